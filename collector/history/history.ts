@@ -20,6 +20,7 @@ import {
 } from "../../core/model/bucket-table.js";
 import { type ClusterIndex, NONE } from "../../core/model/cluster-index.js";
 import { FloatPieces } from "../../core/model/float-pieces.js";
+import { SPACING_SAMPLES_MIN } from "../../core/model/held-at.js";
 import type { ValueKind } from "../../core/model/metric.js";
 import type { Buckets, Series, SeriesKey } from "../../core/model/series.js";
 import type { RecentWindow } from "../window/recent-window.js";
@@ -33,7 +34,7 @@ import {
 } from "./limits.js";
 import { type OlderQuery, readOlder } from "./older.js";
 import { RawAnswer } from "./raw-answer.js";
-import { knownNames, type RecentTaker, SeriesTaker, takeRecent } from "./recent.js";
+import { knownNames, type RecentTaker, type SeriesSink, SeriesTaker, takeRecent } from "./recent.js";
 
 export { HistoryError, type HistoryLimits } from "./limits.js";
 
@@ -95,7 +96,11 @@ export class History {
     const count = new SampleCount(names, range.samplesMax ?? this.#limits.samplesMax);
     const taker = new SeriesTaker((samples) => count.add(samples));
     const recent = this.#takeRecent(names, range, taker);
-    const answers = new Map([...taker.finish()].map(([name, series]) => [name, new RawAnswer(series)]));
+    const answers = new Map<string, RawAnswer>();
+    for (const [name, series] of taker.finish()) {
+      answers.set(name, new RawAnswer(series));
+      if (isEnough(series, range)) recent.boundariesMs.set(name, range.fromMs);
+    }
     const { archive } = this.#options;
     if (archive !== undefined && !recent.isAll) {
       const query = this.#olderQuery(names, range, signal, recent.isMerged ? undefined : recent.boundariesMs);
@@ -138,11 +143,7 @@ export class History {
     const { archive } = this.#options;
     const counted = this.#isMerged(names.cluster) ? new Map<string, Set<number>>() : undefined;
     const recent = this.#takeRecent(names, range, {
-      number(name, timeMs, value) {
-        rows.add(name, timeMs, value);
-        if (counted !== undefined) getOrInsert(counted, name, () => new Set()).add(timeMs);
-      },
-      text() {},
+      sinkOf: (name) => new BucketSink(rows, name, counted && getOrInsert(counted, name, () => new Set())),
     });
     if (archive === undefined || recent.isAll) return finish();
     const { boundariesMs } = recent;
@@ -227,10 +228,36 @@ export class History {
 }
 
 interface Recent {
-  readonly boundariesMs: ReadonlyMap<string, number>;
+  readonly boundariesMs: Map<string, number>;
   readonly isMerged: boolean;
   /** The archive has nothing to add. */
   readonly isAll: boolean;
+}
+
+/** Whether these recent samples make older ones unnecessary. */
+function isEnough({ timesMs }: Series, { neededFromMs }: HistoryRange): boolean {
+  return neededFromMs !== undefined && (timesMs[0] as number) <= neededFromMs && timesMs.length >= SPACING_SAMPLES_MIN;
+}
+
+/** Texts are skipped. */
+class BucketSink implements SeriesSink {
+  readonly #rows: NamedGrid;
+  readonly #name: string;
+  readonly #timesMs: Set<number> | undefined;
+  #row: number | undefined;
+
+  /** @param timesMs receives the time of each number */
+  constructor(rows: NamedGrid, name: string, timesMs: Set<number> | undefined) {
+    [this.#rows, this.#name, this.#timesMs] = [rows, name, timesMs];
+  }
+
+  number(timeMs: number, value: number): void {
+    this.#row ??= this.#rows.rowOf(this.#name);
+    if (this.#row !== undefined) this.#rows.grid.add(this.#row, timeMs, value);
+    this.#timesMs?.add(timeMs);
+  }
+
+  text(): void {}
 }
 
 class SampleCount {

@@ -29,6 +29,8 @@ export interface HistoryRange {
   readonly stepMs?: number | undefined;
   /** For raw samples: numbers that do not matter at these times may be left out. */
   readonly heldAt?: HeldAt | undefined;
+  /** For raw samples: before this time, only a few are needed, which give the value at this time and the distance between samples. */
+  readonly neededFromMs?: number | undefined;
   /** For raw samples: replaces the usual limit, because queries have their own. */
   readonly samplesMax?: number | undefined;
 }

@@ -5,6 +5,7 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import type { ManyNames } from "../../core/model/archive.js";
 import { type ClusterIndex, type ColumnFacts, NONE } from "../../core/model/cluster-index.js";
+import { FloatPieces } from "../../core/model/float-pieces.js";
 import { isJobUsage } from "../../core/model/job-usage.js";
 import type { ValueKind } from "../../core/model/metric.js";
 import type { Series } from "../../core/model/series.js";
@@ -13,10 +14,15 @@ import type { ColumnVisitor, RecentWindow } from "../window/recent-window.js";
 import { HeldRows } from "./held-rows.js";
 import type { HistoryRange } from "./limits.js";
 
+/** Receives the samples of one series that are in the range, in order of time unless the clock was set back. */
+export interface SeriesSink {
+  number(timeMs: number, value: number): void;
+  text(timeMs: number, text: string): void;
+}
+
 export interface RecentTaker {
-  /** A sample in the range; those of one series come in order of time unless the clock was set back. */
-  number(name: string, timeMs: number, value: number): void;
-  text(name: string, timeMs: number, text: string): void;
+  /** Called before the first sample, so that no name has to be looked up for each of them. */
+  sinkOf(name: string): SeriesSink;
 }
 
 /**
@@ -49,21 +55,21 @@ function takeColumn(
 ): Map<string, number> {
   const rows = only === undefined ? undefined : new Set([index.findRow(only)]);
   if (rows?.has(NONE)) return new Map();
-  // By row, so that no name has to be looked up for each sample.
   const firstMs = new Float64Array(index.rowCount).fill(Number.POSITIVE_INFINITY);
   const nameOf = (row: number) => (rows === undefined ? index.host(row)?.name : metric);
   const names = Array.from(firstMs, (_, row) => nameOf(row));
-  const takeNumber = (row: number, timeMs: number, value: number) => taker.number(names[row] as string, timeMs, value);
+  const sinks = new Array<SeriesSink | undefined>(names.length);
+  const sinkOf = (row: number) => (sinks[row] ??= taker.sinkOf(names[row] as string));
+  const takeNumber = (row: number, timeMs: number, value: number) => sinkOf(row).number(timeMs, value);
   const held = heldAt && new HeldRows(index.rowCount, heldAt, takeNumber);
   for (const kind of KINDS) {
     const column = index.findColumn(metric, kind);
     if (column === NONE || isJobUsage({ name: metric, kind })) continue;
     const visit: ColumnVisitor = (row, timeMs, value, text) => {
-      const name = names[row];
-      if (name === undefined) return;
+      if (names[row] === undefined) return;
       if (timeMs < (firstMs[row] as number)) firstMs[row] = timeMs;
       if (timeMs < fromMs) return;
-      if (kind === "text") taker.text(name, timeMs, text);
+      if (kind === "text") sinkOf(row).text(timeMs, text);
       else if (held === undefined) takeNumber(row, timeMs, value);
       else held.add(row, timeMs, value);
     };
@@ -91,12 +97,15 @@ function takeMetrics(
   if (row === NONE) return boundaries;
   const columns = Array.from({ length: index.columnCount }, (_, column) => index.columnFacts(column));
   const firstMs = new Float64Array(columns.length).fill(Number.POSITIVE_INFINITY);
+  const sinks = new Array<SeriesSink | undefined>(columns.length);
   window.readRow(index, row, toMs, (column, timeMs, value, text) => {
     const { name, kind } = columns[column] as ColumnFacts;
     if (timeMs < (firstMs[column] as number)) firstMs[column] = timeMs;
     if (timeMs < fromMs) return;
-    if (kind === "number") taker.number(name, timeMs, value);
-    else if (!isJobUsage({ name, kind })) taker.text(name, timeMs, text);
+    if (isJobUsage({ name, kind })) return;
+    sinks[column] ??= taker.sinkOf(name);
+    if (kind === "number") sinks[column].number(timeMs, value);
+    else sinks[column].text(timeMs, text);
   });
   for (const [column, { name }] of columns.entries()) {
     const boundaryMs = Math.min(firstMs[column] as number, boundaries.get(name) ?? Number.POSITIVE_INFINITY);
@@ -115,13 +124,9 @@ export function knownNames(index: ClusterIndex, { host, metric }: ManyNames): It
   return new Set(Array.from({ length: index.columnCount }, (_, column) => index.columnFacts(column).name));
 }
 
-const noNumbers = () => ({ timesMs: [], values: [] });
-const noTexts = () => ({ timesMs: [], texts: [] });
-
-/** Collects the samples of each series. If a metric changed its kind, the newest kind counts. */
+/** Collects the samples of each series. */
 export class SeriesTaker implements RecentTaker {
-  readonly #numbers = new Map<string, { timesMs: number[]; values: number[] }>();
-  readonly #texts = new Map<string, { timesMs: number[]; texts: string[] }>();
+  readonly #sinks = new Map<string, SampleLists>();
   readonly #taken: (count: number) => void;
 
   /** @param taken called with each sample; throws if there are too many */
@@ -129,36 +134,48 @@ export class SeriesTaker implements RecentTaker {
     this.#taken = taken;
   }
 
-  number(name: string, timeMs: number, value: number): void {
-    const series = getOrInsert(this.#numbers, name, noNumbers);
-    series.timesMs.push(timeMs);
-    series.values.push(value);
-    this.#taken(1);
-  }
-
-  text(name: string, timeMs: number, text: string): void {
-    const series = getOrInsert(this.#texts, name, noTexts);
-    series.timesMs.push(timeMs);
-    series.texts.push(text);
-    this.#taken(1);
+  sinkOf(name: string): SeriesSink {
+    return getOrInsert(this.#sinks, name, () => new SampleLists(this.#taken));
   }
 
   finish(): Map<string, Series> {
-    const found = new Map<string, Series>();
-    for (const [name, { timesMs, values }] of this.#numbers) {
-      const series = {
-        kind: "number",
-        timesMs: Float64Array.from(timesMs),
-        values: Float64Array.from(values),
-      } as const;
-      found.set(name, inOrder(series));
-    }
-    for (const [name, { timesMs, texts }] of this.#texts) {
-      const number = found.get(name);
-      const newestMs = number?.timesMs.at(-1) ?? Number.NEGATIVE_INFINITY;
-      const series = inOrder({ kind: "text", timesMs: Float64Array.from(timesMs), texts });
-      if ((series.timesMs.at(-1) as number) > newestMs) found.set(name, series);
-    }
-    return found;
+    const memory = new FloatPieces();
+    return new Map(Array.from(this.#sinks, ([name, lists]) => [name, lists.finish(memory)]));
+  }
+}
+
+class SampleLists implements SeriesSink {
+  readonly #numbersMs: number[] = [];
+  readonly #numbers: number[] = [];
+  readonly #textsMs: number[] = [];
+  readonly #texts: string[] = [];
+  readonly #taken: (count: number) => void;
+
+  constructor(taken: (count: number) => void) {
+    this.#taken = taken;
+  }
+
+  number(timeMs: number, value: number): void {
+    this.#numbersMs.push(timeMs);
+    this.#numbers.push(value);
+    this.#taken(1);
+  }
+
+  text(timeMs: number, text: string): void {
+    this.#textsMs.push(timeMs);
+    this.#texts.push(text);
+    this.#taken(1);
+  }
+
+  /** If the metric changed its kind, the newest kind counts. */
+  finish(memory: FloatPieces): Series {
+    const numbers = inOrder({
+      kind: "number",
+      timesMs: memory.copy(this.#numbersMs),
+      values: memory.copy(this.#numbers),
+    });
+    if (this.#texts.length === 0) return numbers;
+    const texts = inOrder({ kind: "text", timesMs: memory.copy(this.#textsMs), texts: this.#texts });
+    return (texts.timesMs.at(-1) as number) > (numbers.timesMs.at(-1) ?? Number.NEGATIVE_INFINITY) ? texts : numbers;
   }
 }

@@ -7,7 +7,7 @@ import { type ClusterIndex, NONE } from "../../core/model/cluster-index.js";
 import { columnParts, type LabelPair } from "../../core/model/column-name.js";
 import { type ClusterView, rowsOf, slotOf } from "../../core/model/columns.js";
 import { groupBy } from "../../core/model/group-by.js";
-import { type HeldAt, samplesOf, stepOf } from "../../core/model/held-at.js";
+import { type HeldAt, SPACING_SAMPLES_MIN, samplesOf, stepOf } from "../../core/model/held-at.js";
 import { type HostFacts, newHostFacts } from "../../core/model/host.js";
 import { isJobUsage } from "../../core/model/job-usage.js";
 import { TMAX_FACTOR } from "../../core/model/liveness.js";
@@ -266,6 +266,7 @@ export class SeriesSource implements QueryData {
       const range = {
         fromMs: fromMs - Math.max(holdOf(NONE), OLD_ROWS_MS),
         toMs: toMs + 1,
+        neededFromMs: fromMs,
         heldAt,
         samplesMax: samplesLeft,
       };
@@ -293,13 +294,13 @@ export class SeriesSource implements QueryData {
       const ofHost = this.#labelsOf(index, index.host(row) ?? newHostFacts(host));
       const labels = withTarget(ofHost, index.meta(row, columns[0] ?? NONE)).withAll(own);
       if (!isSelected(series.kind === "text" ? ofHosts : matchers, metric, labels)) continue;
-      const common = { name: metric, labels, repeatMs: REPEAT_MS };
       const holdMs = Math.max(holdOf(row), spacingMs(series.timesMs, heldAt) * 1.5);
       if (series.kind === "number") {
         const { timesMs, values } = series;
-        const hasEnds = isOwn || own.length > 0;
-        answers.push({ ...common, holdMs, ...(hasEnds ? withEnds(timesMs, values) : { timesMs, values }) });
-      } else answers.push(...textSeries(series, { ...common, holdMs }, matchers));
+        // Spreading an object here took a tenth of a query's time.
+        const data = { name: metric, labels, repeatMs: REPEAT_MS, holdMs, timesMs, values };
+        answers.push(isOwn || own.length > 0 ? withEnds(data) : data);
+      } else answers.push(...textSeries(series, { name: metric, labels, repeatMs: REPEAT_MS, holdMs }, matchers));
     }
     return answers;
   }
@@ -392,7 +393,7 @@ const GAPS = 9;
  * @returns the median; 0 if there are too few samples
  */
 function spacingMs(timesMs: Float64Array, heldAt: HeldAt | undefined): number {
-  if (timesMs.length < 3) return 0;
+  if (timesMs.length < SPACING_SAMPLES_MIN) return 0;
   if (heldAt === undefined) return medianGapMs(timesMs, () => true);
   const step = (i: number) => stepOf(heldAt, timesMs[i] as number);
   const isPair = (i: number) => step(i) === step(i - 1) && followsItsNeighbour(timesMs, i, heldAt);
@@ -421,9 +422,11 @@ function followsItsNeighbour(timesMs: Float64Array, i: number, heldAt: HeldAt): 
 }
 
 /** In our own series and those with labels, NaN marks the end of the series, see own-series.ts and sensors/openmetrics. */
-function withEnds(timesMs: Float64Array, values: Float64Array): Pick<SeriesData, "timesMs" | "values" | "endsMs"> {
-  if (!values.some(Number.isNaN)) return { timesMs, values };
+function withEnds(data: SeriesData): SeriesData {
+  const { timesMs, values } = data;
+  if (!values.some(Number.isNaN)) return data;
   return {
+    ...data,
     timesMs: timesMs.filter((_, i) => !Number.isNaN(values[i])),
     values: values.filter((value) => !Number.isNaN(value)),
     endsMs: timesMs.filter((_, i) => Number.isNaN(values[i])),

@@ -15,4 +15,11 @@ export class FloatPieces {
     this.#used += length;
     return this.#piece.subarray(this.#used - length, this.#used);
   }
+
+  /** @returns the first `length` numbers in a new array */
+  copy(numbers: ArrayLike<number>, length = numbers.length): Float64Array {
+    const copy = this.take(length);
+    for (let i = 0; i < length; i++) copy[i] = numbers[i] as number;
+    return copy;
+  }
 }

@@ -17,6 +17,9 @@ export const EVERY_SIX_MINUTES: HeldAt = Object.freeze({ startMs: 0, stepMs: 360
  */
 const SPACING_EVERY = 11;
 
+/** Fewer samples do not show the interval between them. */
+export const SPACING_SAMPLES_MIN = 3;
+
 export function stepOf({ startMs, stepMs }: HeldAt, timeMs: number): number {
   return Math.max(0, Math.ceil((timeMs - startMs) / stepMs));
 }

@@ -11,32 +11,18 @@ const newFloats: MakeFloats = (count) => new Float64Array(count);
  * @returns undefined if there are no samples
  */
 export function joinSeries(parts: readonly Series[], floats: MakeFloats = newFloats): Series | undefined {
-  const filled = parts.filter((part) => part.timesMs.length > 0);
-  const last = filled.at(-1);
-  if (last === undefined) return undefined;
-  const alike = filled.filter((part) => part.kind === last.kind);
-  const timesMs = joinFloats(
-    alike.map((part) => part.timesMs),
-    floats,
-  );
-  return last.kind === "number"
-    ? {
-        kind: "number",
-        timesMs,
-        values: joinFloats(
-          alike.flatMap((part) => (part.kind === "number" ? [part.values] : [])),
-          floats,
-        ),
-      }
-    : { kind: "text", timesMs, texts: alike.flatMap((part) => (part.kind === "text" ? part.texts : [])) };
-}
-
-function joinFloats(parts: readonly Float64Array[], floats: MakeFloats): Float64Array {
-  const joined = floats(parts.reduce((total, part) => total + part.length, 0));
+  const kind = parts.findLast((part) => part.timesMs.length > 0)?.kind;
+  if (kind === undefined) return undefined;
+  const alike = parts.filter((part) => part.kind === kind);
+  const count = alike.reduce((total, part) => total + part.timesMs.length, 0);
+  const timesMs = floats(count);
+  const values = floats(kind === "number" ? count : 0);
   let at = 0;
-  for (const part of parts) {
-    joined.set(part, at);
-    at += part.length;
+  for (const part of alike) {
+    timesMs.set(part.timesMs, at);
+    if (part.kind === "number") values.set(part.values, at);
+    at += part.timesMs.length;
   }
-  return joined;
+  if (kind === "number") return { kind, timesMs, values };
+  return { kind, timesMs, texts: alike.flatMap((part) => (part.kind === "text" ? part.texts : [])) };
 }

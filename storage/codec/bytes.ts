@@ -83,20 +83,31 @@ export class BytesError extends Error {
 }
 
 export class ByteReader {
-  readonly #bytes: Uint8Array;
+  /** For hot loops, which read by themselves what they have skipped: creating a view takes as long as reading a short part. */
+  readonly bytes: Uint8Array;
+  #view: DataView | undefined;
   #at = 0;
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
+    this.bytes = bytes;
+  }
+
+  get view(): DataView {
+    this.#view ??= new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.length);
+    return this.#view;
+  }
+
+  get at(): number {
+    return this.#at;
   }
 
   get left(): number {
-    return this.#bytes.length - this.#at;
+    return this.bytes.length - this.#at;
   }
 
   /** @throws BytesError at the end, like all reads */
   byte(): number {
-    const value = this.#bytes[this.#at];
+    const value = this.bytes[this.#at];
     if (value === undefined) throw new BytesError(`ended at byte ${this.#at}, expected more`);
     this.#at++;
     return value;
@@ -117,18 +128,20 @@ export class ByteReader {
 
   signed(): number {
     const value = this.varint();
-    return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+    // The remainder of a large number takes much longer.
+    const half = Math.floor(value / 2);
+    return 2 * half === value ? half : -half - 1;
   }
 
-  /** Returns all remaining bytes as a view, without moving the reader. */
-  rest(): Uint8Array {
-    return this.#bytes.subarray(this.#at);
+  /** @returns the position of the first byte that was skipped */
+  skip(count: number): number {
+    if (count > this.left) throw new BytesError(`${count} bytes wanted at byte ${this.#at}, ${this.left} left`);
+    this.#at += count;
+    return this.#at - count;
   }
 
   /** Returns a view, not a copy. */
   raw(count: number): Uint8Array {
-    if (count > this.left) throw new BytesError(`${count} bytes wanted at byte ${this.#at}, ${this.left} left`);
-    this.#at += count;
-    return this.#bytes.subarray(this.#at - count, this.#at);
+    return this.bytes.subarray(this.skip(count), this.#at);
   }
 }

@@ -63,12 +63,12 @@ export function readPaced(reader: ByteReader, count: number, unitMs: number, tim
   const least = reader.signed();
   const width = reader.byte();
   if (width > WIDTH_MAX) throw new BytesError(`fields of ${width} bits, at most ${WIDTH_MAX} are known`);
-  const bytes = reader.raw(Math.ceil((width * count) / 8));
+  const { bytes } = reader;
+  let at = reader.skip(Math.ceil((width * count) / 8));
   const mask = (1 << width) - 1;
   const leastOf = first + least;
   let held = 0;
   let bits = 0;
-  let at = 0;
   // Hot: runs for each sample of a day of a thousand hosts.
   for (let i = 0; i < count; i++) {
     while (bits < width) {

@@ -267,7 +267,7 @@ export function readLevels(reader: ByteReader, first: number, count: number, pow
   if (surprises > 0) {
     const runParameter = readParameter(reader);
     const changeParameter = readParameter(reader);
-    const bits = new BitReader(reader.rest());
+    const bits = new BitReader(reader);
     for (; s < surprises && end <= needed; s++) {
       bits.surprise(runParameter, changeParameter);
       end += bits.run;
@@ -301,7 +301,7 @@ function readRice(reader: ByteReader, count: number, found: Surprises, withChang
   found.reserve(count);
   found.count = count;
   const { runs, changes } = found;
-  const bits = new BitReader(reader.rest());
+  const bits = new BitReader(reader);
   for (let i = 0; i < count; i++) {
     if (withChanges) {
       bits.surprise(runParameter, changeParameter);
@@ -316,13 +316,16 @@ class BitReader {
   /** Of the surprise that was read last. */
   run = 0;
   change = 0;
-  #at = 0;
-  readonly #bytes: Uint8Array;
+  /** In bits. */
+  #at: number;
   readonly #view: DataView;
+  readonly #length: number;
 
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  /** Begins where the reader is, which moves only at end(). */
+  constructor({ bytes, view, at }: ByteReader) {
+    this.#view = view;
+    this.#length = bytes.length;
+    this.#at = 8 * at;
   }
 
   /**
@@ -330,25 +333,18 @@ class BitReader {
    * take the slow path.
    */
   surprise(runParameter: number, changeParameter: number): void {
-    const byteAt = this.#at >>> 3;
-    // Five bytes are read at once.
-    if (byteAt <= this.#bytes.length - 5) {
-      const shift = this.#at & 7;
-      // With a shift of zero, the fifth byte is shifted out completely.
-      const word = (this.#view.getInt32(byteAt) << shift) | ((this.#bytes[byteAt + 4] as number) >>> (8 - shift));
-      const runOnes = Math.clz32(~word);
-      const used = runOnes + 1 + runParameter;
-      const rest = word << used;
-      const ones = Math.clz32(~rest);
-      const length = used + ones + 1 + changeParameter;
-      if (length <= 32 && runOnes < ESCAPE && ones < ESCAPE) {
-        this.#at += length;
-        // JavaScript treats a shift by 32 as zero, so parameters of zero need two shifts.
-        this.run = (runOnes << runParameter) | (((word << (runOnes + 1)) >>> 1) >>> (31 - runParameter));
-        const code = (ones << changeParameter) | (((rest << (ones + 1)) >>> 1) >>> (31 - changeParameter));
-        this.change = changeOf(code);
-        return;
-      }
+    const word = wordAt(this.#view, this.#length, this.#at);
+    const runOnes = Math.clz32(~word);
+    const used = runOnes + 1 + runParameter;
+    const rest = word << used;
+    const ones = Math.clz32(~rest);
+    const length = used + ones + 1 + changeParameter;
+    if (length <= 32 && runOnes < ESCAPE && ones < ESCAPE) {
+      this.#at += length;
+      // JavaScript treats a shift by 32 as zero, so parameters of zero need two shifts.
+      this.run = (runOnes << runParameter) | (((word << (runOnes + 1)) >>> 1) >>> (31 - runParameter));
+      this.change = changeOf((ones << changeParameter) | (((rest << (ones + 1)) >>> 1) >>> (31 - changeParameter)));
+      return;
     }
     this.run = this.rice(runParameter);
     const code = this.rice(changeParameter);
@@ -357,11 +353,11 @@ class BitReader {
 
   /** Reads past the end return zeros; this throws if there were any. */
   end(reader: ByteReader): void {
-    reader.raw((this.#at + 7) >>> 3);
+    reader.skip(((this.#at + 7) >>> 3) - reader.at);
   }
 
   rice(parameter: number): number {
-    const ones = Math.clz32(~wordAt(this.#bytes, this.#at));
+    const ones = Math.clz32(~wordAt(this.#view, this.#length, this.#at));
     if (ones < ESCAPE) {
       this.#at += ones + 1;
       return ones * (FACTORS[parameter] as number) + this.#bits(parameter);
@@ -375,16 +371,19 @@ class BitReader {
 
   #bits(count: number): number {
     if (count === 0) return 0;
-    const value = wordAt(this.#bytes, this.#at) >>> (32 - count);
+    const value = wordAt(this.#view, this.#length, this.#at) >>> (32 - count);
     this.#at += count;
     return value;
   }
 }
 
 /** Returns 32 bits from this position; zeros past the end. */
-function wordAt(bytes: Uint8Array, bitAt: number): number {
+function wordAt(view: DataView, length: number, bitAt: number): number {
   const i = bitAt >>> 3;
   const shift = bitAt & 7;
-  const word = ((bytes[i] ?? 0) << 24) | ((bytes[i + 1] ?? 0) << 16) | ((bytes[i + 2] ?? 0) << 8) | (bytes[i + 3] ?? 0);
-  return shift === 0 ? word : (word << shift) | ((bytes[i + 4] ?? 0) >>> (8 - shift));
+  // With a shift of zero, the fifth byte is shifted out completely.
+  if (i + 4 < length) return (view.getInt32(i) << shift) | (view.getUint8(i + 4) >>> (8 - shift));
+  let word = 0;
+  for (let at = i; at < length; at++) word |= view.getUint8(at) << (24 - 8 * (at - i));
+  return word << shift;
 }

@@ -58,10 +58,8 @@ export class HeldSamples {
     const count = this.#count;
     if (count === 0) return undefined;
     this.#count = 0;
-    const [timesMs, values] = [this.#memory.take(count), this.#memory.take(count)];
-    timesMs.set(this.#timesMs.subarray(0, count));
-    values.set(this.#values.subarray(0, count));
-    return { kind: "number", timesMs, values };
+    const memory = this.#memory;
+    return { kind: "number", timesMs: memory.copy(this.#timesMs, count), values: memory.copy(this.#values, count) };
   }
 
   #reserve(count: number): void {

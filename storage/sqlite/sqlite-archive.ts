@@ -276,6 +276,7 @@ export class SqliteArchive implements Archive, HistoryFeed {
   /** Like forEachPart, up to the end of the query; texts are skipped. */
   #readNumbers(query: ManyQuery, segments: Segments, takeRuns: (runs: Runs) => void, take: (part: Series) => void) {
     const toMs = endOf(query, segments.name);
+    if (toMs <= query.fromMs) return;
     this.#withDamageReport(query, segments, () => {
       for (const blob of segments.blobs) if (kindOfChunk(blob) === "number") forEachPart(blob, takeRuns, take, toMs);
     });

@@ -1,6 +1,6 @@
 /**
- * Measures queries over history, including reading: a metric of 1,000 hosts over a day, one value every 15 s, the last hour in
- * our window and the rest in SQLite. VictoriaMetrics and Prometheus have the same samples and are queried over HTTP in the same
+ * Measures queries over history, including reading: a metric of 1,000 hosts over a day and over the last ten minutes,
+ * one value every 15 s, from our window and SQLite. VictoriaMetrics and Prometheus have the same samples and are queried over HTTP in the same
  * way: median times to the last byte of the answer. Ours is also measured within the collector, and how long its main loop,
  * which handles polls, is blocked. HOSTS, RUNS and GRATE_SEED set the size; PEERS=no skips the others.
  */
@@ -22,9 +22,8 @@ const HOSTS = Number(process.env["HOSTS"] ?? 1_000);
 const RUNS = Number(process.env["RUNS"] ?? 15);
 const SEED = Number(process.env["GRATE_SEED"] ?? 20_261);
 const PEERS = process.env["PEERS"] !== "no";
-const STEPS = 240;
-const STEP_MS = (END_MS - START_MS) / STEPS;
-const TIMES = { startMs: START_MS + STEP_MS, endMs: END_MS, stepMs: STEP_MS };
+const DAY = { name: "a day", lengthMs: END_MS - START_MS, steps: 240 };
+const RECENT = { name: "the last ten minutes", lengthMs: 600_000, steps: 40 };
 const PAUSE_MS_MAX = 20;
 
 const folder = mkdtempSync(join(tmpdir(), "grate-query-bench-"));
@@ -90,16 +89,20 @@ afterAll(async () => {
 }, 60_000);
 
 test.each([
-  ["one metric", METRIC, 100],
-  ["their average", `avg by (cluster) (${METRIC})`, 60],
-])(`${HOSTS} hosts over a day in ${STEPS} steps: %s`, { timeout: 600_000 }, async (what, text, budgetMs) => {
-  const peerAsked: AskedOfPeer = { text, startS: TIMES.startMs / 1e3, endS: TIMES.endMs / 1e3, stepS: STEP_MS / 1e3 };
+  ["one metric", METRIC, DAY, " (budget 100 ms)"],
+  ["their average", `avg by (cluster) (${METRIC})`, DAY, " (budget 60 ms)"],
+  ["one recent metric", METRIC, RECENT, ""],
+  ["their recent average", `avg by (cluster) (${METRIC})`, RECENT, ""],
+])(`${HOSTS} hosts: %s`, { timeout: 600_000 }, async (what, text, { name, lengthMs, steps }, budget) => {
+  const stepMs = lengthMs / steps;
+  const times = { startMs: END_MS - lengthMs + stepMs, endMs: END_MS, stepMs };
+  const peerAsked: AskedOfPeer = { text, startS: times.startMs / 1e3, endS: times.endMs / 1e3, stepS: stepMs / 1e3 };
   const found = await Promise.all([...urls.values()].map((url) => askPrometheus(url, peerAsked)));
   for (const theirs of found) expect(difference(theirs, found[0] as (typeof found)[0])).toBeUndefined();
   expect(found[0]).toHaveProperty("size", text === METRIC ? HOSTS : 1);
 
-  say(`${HOSTS} hosts over a day in ${STEPS} steps, ${what} (budget ${budgetMs} ms):`);
-  const { tookMs = [], cpuMs: [store = 0, main = 0] = [] } = await ask({ text, runs: RUNS, ...TIMES });
+  say(`${HOSTS} hosts over ${name} in ${steps} steps, ${what}${budget}:`);
+  const { tookMs = [], cpuMs: [store = 0, main = 0] = [] } = await ask({ text, runs: RUNS, ...times });
   say(`  grate, within the collector      ${shown(tookMs)}`);
   say(`  its CPU, store and main loop     ${(store + main).toFixed(0).padStart(5)} ms`);
   for (const [name, url] of urls) say(`  ${`${name}, over HTTP`.padEnd(32)} ${shown(await timesOf(url, peerAsked))}`);

@@ -299,6 +299,19 @@ describe("the boundary between window and archive", () => {
   });
 });
 
+describe("samples before the time that is needed", () => {
+  const samplesAt = (...timesMs: number[]) => timesMs.map((timeMs): Sample => [timeMs, 1]);
+  it.each([
+    ["are not read if the window has the value at that time, and the distance", [20, 30, 40], 20, [20, 30, 40]],
+    ["are read if the window begins later", [20, 30, 40], 19, [10, 20, 30, 40]],
+    ["are read if the window has too few to show the distance", [20, 30], 30, [10, 20, 30]],
+    ["are read if the window has none", [], 30, [10]],
+  ])("%s", async (_, window, neededMs, expected) => {
+    const history = await makeHistory({ archive: samplesAt(10), window: samplesAt(...window) });
+    expect(await raw(history, { neededFromMs: T + neededMs })).toEqual(samplesAt(...expected));
+  });
+});
+
 describe("buckets", () => {
   const at = (step: number, from: number, to: number, stores: Stores) =>
     makeHistory(stores).then((history) => history.read({ key: KEY, fromMs: T + from, toMs: T + to, stepMs: step }));
