@@ -3,9 +3,33 @@
  * Run as `vite build -c vite.program.config.ts`.
  */
 import { resolve } from "node:path";
-import { defineConfig } from "vite";
+import { defineConfig, parseAst, Visitor } from "vite";
+
+/**
+ * Rewrites `{ ...a, b }` as `{ ...null, ...a, b }`, which means the same. In Node.js 20, an object that begins with a spread and then
+ * gets a new property has a hidden class of its own: creating it takes 15 times as long, and reading it is slow everywhere.
+ */
+export function withoutLeadingSpreads(code: string): string {
+  const starts: number[] = [];
+  new Visitor({
+    ObjectExpression({ properties: [first, second] }) {
+      if (first?.type === "SpreadElement" && second !== undefined) starts.push(first.start);
+    },
+  }).visit(parseAst(code));
+  return [0, ...starts].map((start, i) => code.slice(start, starts[i])).join("...null, ");
+}
 
 export default defineConfig({
+  plugins: [
+    {
+      name: "leading-spreads",
+      // After the bundler's own simplifications, which would undo it.
+      generateBundle(_, files) {
+        for (const file of Object.values(files))
+          if (file.type === "chunk") file.code = withoutLeadingSpreads(file.code);
+      },
+    },
+  ],
   publicDir: false,
   resolve: { alias: { "rrd-ts": resolve(import.meta.dirname, "storage/rrd-ts/index.ts") } },
   // Compiled code stays where its package has it.

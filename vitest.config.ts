@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { withoutLeadingSpreads } from "./vite.program.config.js";
 
 /** Small files that take long. Where no earlier run is known, the largest begin, and these would be left over at the end. */
 const LONG = /\/(?:kill|built-in-triggers)\.test\.ts$/;
@@ -22,6 +23,17 @@ const env = { NODE_EXTRA_CA_CERTS: "" };
  * torture: the unit tests' hostile input and kills many times over, run by name.
  */
 export default defineConfig({
+  plugins: [
+    // As in the program. After TypeScript has been removed.
+    {
+      name: "leading-spreads",
+      enforce: "post",
+      transform: {
+        filter: { code: /\{\s*\.\.\./ },
+        handler: (code) => ({ code: withoutLeadingSpreads(code), map: null }),
+      },
+    },
+  ],
   // From its sources, so that no test needs a build of it.
   resolve: { alias: { "rrd-ts": resolve(import.meta.dirname, "storage/rrd-ts/index.ts") } },
   test: {

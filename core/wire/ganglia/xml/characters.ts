@@ -84,19 +84,25 @@ export function endOfPlainText(bytes: Uint8Array, start: number, bytesMax: numbe
 }
 
 /**
- * Whether view[at..] and kept[keptAt..] have the same `length` bytes. Compares four at a time: most of a document is
+ * Whether view[at..] and kept[keptAt..] have the same `length` bytes. Compares eight at a time: most of a document is
  * compared, so this loop determines how fast it is read.
  */
 export function sameBytes(view: DataView, at: number, kept: DataView, keptAt: number, length: number): boolean {
   if (at + length > view.byteLength) return false;
-  const wordsEnd = length & ~3;
-  for (let i = 0; i < wordsEnd; i += 4) {
-    if (view.getInt32(at + i, true) !== kept.getInt32(keptAt + i, true)) return false;
-  }
-  for (let i = wordsEnd; i < length; i++) {
+  const last = length - 8;
+  let i = 0;
+  while (i < last && isSureToMatch(view, at + i, kept, keptAt + i)) i += 8;
+  if (i >= last && last >= 0 && isSureToMatch(view, at + last, kept, keptAt + last)) return true;
+  for (; i < length; i++) {
     if (view.getUint8(at + i) !== kept.getUint8(keptAt + i)) return false;
   }
   return true;
+}
+
+/** Compares eight bytes as a double. That cannot decide for NaN, which differs from itself, nor for 0, which equals -0. */
+function isSureToMatch(view: DataView, at: number, kept: DataView, keptAt: number): boolean {
+  const word = view.getFloat64(at, true);
+  return word === kept.getFloat64(keptAt, true) && word !== 0;
 }
 
 const FIRST_SIZE = 65_536;
