@@ -1,12 +1,15 @@
 /** Determines the time range covered by the files in a directory, from a sample of them. */
 import { opendirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { RrdError, withRrdFile } from "rrd-ts";
 import type { Coverage } from "../../../core/model/archive.js";
+import { SUMMARY_FOLDER } from "./file-names.js";
 import { readSeries } from "./read-series.js";
 
 /** Number of files to read of each kind below. Each means reading its archives, 630 kB with gmetad's defaults. */
 const READ_MAX = 32;
+/** More than one, because some metrics were added later. */
+const SUMMARIES_MAX = 8;
 /** Enough for clusters, hosts, and parts of long names. */
 const DEPTH_MAX = 24;
 /**
@@ -24,14 +27,16 @@ interface FoundFile {
 
 /**
  * Hosts come and go, so the sample consists of the files created first and those written last. In a copied directory, all
- * were created at the same time, so some from the whole directory are read too.
+ * were created at the same time, so some from the whole directory are read too, and some summaries of the grid, which are
+ * as old as its oldest host.
  *
  * @returns undefined if no file has a sample
  */
 export function surveyCoverage(root: string): Coverage | undefined {
   const found = filesBelow(root);
-  const stride = Math.ceil(found.length / READ_MAX);
-  const spread = found.filter((_, i) => i % stride === 0);
+  const summaryFolder = join(root, SUMMARY_FOLDER, sep);
+  const summaries = found.filter(({ path }) => path.startsWith(summaryFolder));
+  const spread = [...someOf(found, READ_MAX), ...someOf(summaries, SUMMARIES_MAX)];
   const oldest = found.toSorted((a, b) => a.bornMs - b.bornMs).slice(0, READ_MAX);
   const newest = newestOf(found);
   let fromMs = Number.POSITIVE_INFINITY;
@@ -47,6 +52,11 @@ export function surveyCoverage(root: string): Coverage | undefined {
     }
   }
   return fromMs <= toMs ? { fromMs, toMs } : undefined;
+}
+
+function someOf(files: readonly FoundFile[], count: number): FoundFile[] {
+  const stride = Math.ceil(files.length / count);
+  return files.filter((_, i) => i % stride === 0);
 }
 
 /** @returns paths of the files written last */

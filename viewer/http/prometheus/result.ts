@@ -11,11 +11,14 @@ export function* writeResult(result: QueryResult, isRange: boolean, seriesMax: n
   const [type, points] = pointsOf(result, isRange);
   yield `{"status":"success","data":{"resultType":"${type}","result":`;
   if (value.kind === "string") yield JSON.stringify([startMs / 1_000, value.text]);
-  else if (value.kind === "scalar" && !isRange) yield point(startMs, value.values[0] as number);
+  else if (value.kind === "scalar" && !isRange) yield point(formatTime(startMs), value.values[0] as number);
   else {
     let separator = "[";
+    const { stepMs, count } = result;
+    // All series share them, and formatting a time takes longer than formatting a value.
+    const times = Array.from({ length: count }, (_, step) => formatTime(startMs + step * stepMs));
     for (const series of points.slice(0, seriesMax)) {
-      yield `${separator}{"metric":${JSON.stringify(metricOf(series))},${writePoints(result, series, isRange)}}`;
+      yield `${separator}{"metric":${JSON.stringify(metricOf(series))},${writePoints(times, series, isRange)}}`;
       separator = ",";
     }
     yield separator === "[" ? "[]" : "]";
@@ -44,21 +47,22 @@ export function metricOf({ name, labels }: SeriesName): Record<string, string> {
   return { ...(name !== "" && { __name__: name }), ...Object.fromEntries(labels) };
 }
 
-function writePoints({ startMs, stepMs }: QueryResult, series: Points, isRange: boolean): string {
+/** @param times of the steps */
+function writePoints(times: readonly string[], series: Points, isRange: boolean): string {
   const { values } = series;
   if ("timesMs" in series) {
-    return `"values":[${Array.from(values, (value, i) => point(series.timesMs[i] as number, value)).join()}]`;
+    return `"values":[${Array.from(values, (value, i) => point(formatTime(series.timesMs[i] as number), value)).join()}]`;
   }
-  if (!isRange) return `"value":${point(startMs, values[0] as number)}`;
+  if (!isRange) return `"value":${point(times[0] as string, values[0] as number)}`;
   const { present } = series;
   const points: string[] = [];
-  for (const [i, value] of values.entries()) if (present[i] === 1) points.push(point(startMs + i * stepMs, value));
+  for (let i = 0; i < values.length; i++)
+    if (present[i] === 1) points.push(point(times[i] as string, values[i] as number));
   return `"values":[${points.join()}]`;
 }
 
-function point(timeMs: number, value: number): string {
-  return `[${timeMs / 1_000},"${formatNumber(value)}"]`;
-}
+const formatTime = (timeMs: number) => String(timeMs / 1_000);
+const point = (time: string, value: number) => `[${time},"${formatNumber(value)}"]`;
 
 /** Prometheus sends values as text, because JSON has no infinity and no NaN. */
 function formatNumber(value: number): string {

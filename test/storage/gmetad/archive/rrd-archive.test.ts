@@ -358,6 +358,21 @@ describe("gmetad's layout", () => {
     expect(await archive.coverage()).toEqual({ fromMs: START_S * 1_000, toMs: (START_S + 6_000) * 1_000 });
   });
 
+  // A sample of all files may hit one of two neighbours by chance, but not both.
+  test.each(["m", "n"])(
+    "mode read: the coverage of a copied directory begins with its oldest summary, %s",
+    async (old) => {
+      const of = (host: string, metric: string) =>
+        batch([[START_S + (metric === old ? 0 : 3_000), 1]], { key: { ...KEY, host, metric } });
+      const many = (host: string) => Array.from({ length: 100 }, (_, i) => of(host, `m${i}`));
+      const writer = open(directory);
+      for (const batches of [many("a"), [of("grid", "m"), of("grid", "n")], many("z")]) await writer.append(batches);
+      // A summary is read like the file of a host.
+      renameSync(join(directory, "khab/grid"), join(directory, "__SummaryInfo__"));
+      expect((await open(directory, { mode: "read" }).coverage())?.fromMs).toBe(START_S * 1_000);
+    },
+  );
+
   test("mode read: new updates are part of the coverage within a minute", async () => {
     const writer = open(directory);
     await writer.append([batch([[START_S, 1]])]);
