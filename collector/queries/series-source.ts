@@ -297,7 +297,6 @@ export class SeriesSource implements QueryData {
       const holdMs = Math.max(holdOf(row), spacingMs(series.timesMs, heldAt) * 1.5);
       if (series.kind === "number") {
         const { timesMs, values } = series;
-        // Spreading an object here took a tenth of a query's time.
         const data = { name: metric, labels, repeatMs: REPEAT_MS, holdMs, timesMs, values };
         answers.push(isOwn || own.length > 0 ? withEnds(data) : data);
       } else answers.push(...textSeries(series, { name: metric, labels, repeatMs: REPEAT_MS, holdMs }, matchers));
