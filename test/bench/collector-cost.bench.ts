@@ -219,6 +219,9 @@ function print(hosts: number, rras: Rras, rows: readonly Figures[], spills: numb
   printTable(rows);
   say("CPU: of one core, all threads, schedstat. dirtied: pages made dirty by the process, by write(2) or a mapping.");
   say(
+    "read: from the disk. If it is not about 0, pages of RRD files left the cache between updates, which costs CPU time.",
+  );
+  say(
     "to disk: sectors written by the loop device of each one's own ext4, metadata and journal with it; synced before.",
   );
   say(

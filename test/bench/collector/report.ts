@@ -4,9 +4,11 @@ import type { Usage } from "../../support/rig/usage.js";
 export interface Figures {
   readonly name: string;
   readonly cpuPercent: number;
+  readonly kernelPercent: number;
   readonly rssBytes: number;
   readonly pssBytes: number;
   /** Per second. */
+  readonly fromDisk: number;
   readonly dirtied: number;
   readonly toDisk: number | undefined;
   readonly requests: number | undefined;
@@ -29,6 +31,8 @@ export function figuresOf(name: string, before: Reading, after: Reading): Figure
   return {
     name,
     cpuPercent: perSecond("cpuMs") / 10,
+    kernelPercent: perSecond("kernelMs") / 10,
+    fromDisk: perSecond("uncachedBytes"),
     rssBytes: total(after, "rssBytes"),
     pssBytes: total(after, "pssBytes"),
     dirtied: perSecond("dirtiedBytes"),
@@ -39,7 +43,19 @@ export function figuresOf(name: string, before: Reading, after: Reading): Figure
   };
 }
 
-const HEADS = ["", "CPU %", "RSS MB", "PSS MB", "dirtied kB/s", "to disk kB/s", "requests/s", "wchar kB/s", "syscw/s"];
+const HEADS = [
+  "",
+  "CPU %",
+  "in kernel %",
+  "RSS MB",
+  "PSS MB",
+  "read kB/s",
+  "dirtied kB/s",
+  "to disk kB/s",
+  "requests/s",
+  "wchar kB/s",
+  "syscw/s",
+];
 const NAME_WIDTH = 34;
 
 export function printTable(rows: readonly Figures[]): void {
@@ -48,8 +64,10 @@ export function printTable(rows: readonly Figures[]): void {
     line([
       row.name,
       row.cpuPercent.toFixed(3),
+      row.kernelPercent.toFixed(3),
       (row.rssBytes / 1e6).toFixed(1),
       (row.pssBytes / 1e6).toFixed(1),
+      kilobytes(row.fromDisk),
       kilobytes(row.dirtied),
       kilobytes(row.toDisk),
       row.requests?.toFixed(2) ?? "-",

@@ -4,6 +4,10 @@ import { readdirSync, readFileSync } from "node:fs";
 export interface Usage {
   /** CPU time of all threads alive, ms. */
   readonly cpuMs: number;
+  /** The part of it in the kernel, ms, in steps of 10. */
+  readonly kernelMs: number;
+  /** Bytes read from a disk, because they were not in the page cache. */
+  readonly uncachedBytes: number;
   /** Resident set, bytes. */
   readonly rssBytes: number;
   /** Proportional share, bytes. */
@@ -29,8 +33,14 @@ export function usageOf(pid: number): Usage {
   const kilobytes = (key: string) => Number(new RegExp(`^${key}:\\s+(\\d+)`, "m").exec(rollup)?.[1] ?? 0);
   const io = readFileSync(`${root}/io`, "utf8");
   const counted = (key: string) => Number(new RegExp(`^${key}: (\\d+)`, "m").exec(io)?.[1] ?? 0);
+  // The program's name may contain spaces.
+  const afterName = readFileSync(`${root}/stat`, "utf8")
+    .replace(/^.*\) /s, "")
+    .split(" ");
   return {
     cpuMs: cpuNs / 1e6,
+    kernelMs: 10 * Number(afterName[12]),
+    uncachedBytes: counted("read_bytes"),
     rssBytes: kilobytes("Rss") * 1024,
     pssBytes: kilobytes("Pss") * 1024,
     writtenBytes: counted("wchar"),
