@@ -1,6 +1,9 @@
-/** Writes query results as Prometheus's JSON, one series at a time, because large ones have a hundred megabytes. */
+/** Writes query results as Prometheus's JSON, a few series at a time, because large ones have a hundred megabytes. */
 import type { QueryResult, ResultSeries, SampledSeries } from "../../../core/wire/extension/query.js";
 import type { SeriesName } from "../../../core/wire/extension/series.js";
+
+/** Each piece costs a system call. */
+const PIECE_LENGTH = 64_000;
 
 /**
  * @param isRange for range queries, even if only one point in time is within the range
@@ -13,15 +16,17 @@ export function* writeResult(result: QueryResult, isRange: boolean, seriesMax: n
   if (value.kind === "string") yield JSON.stringify([startMs / 1_000, value.text]);
   else if (value.kind === "scalar" && !isRange) yield point(formatTime(startMs), value.values[0] as number);
   else {
-    let separator = "[";
     const { stepMs, count } = result;
     // All series share them, and formatting a time takes longer than formatting a value.
     const times = Array.from({ length: count }, (_, step) => formatTime(startMs + step * stepMs));
-    for (const series of points.slice(0, seriesMax)) {
-      yield `${separator}{"metric":${JSON.stringify(metricOf(series))},${writePoints(times, series, isRange)}}`;
-      separator = ",";
+    let piece = "[";
+    for (const [i, series] of points.slice(0, seriesMax).entries()) {
+      piece += `${i > 0 ? "," : ""}{"metric":${JSON.stringify(metricOf(series))},${writePoints(times, series, isRange)}}`;
+      if (piece.length < PIECE_LENGTH) continue;
+      yield piece;
+      piece = "";
     }
-    yield separator === "[" ? "[]" : "]";
+    yield `${piece}]`;
   }
   const warnings = points.length > seriesMax ? `,"warnings":${JSON.stringify([TRUNCATED])}` : "";
   yield `}${warnings}}`;
