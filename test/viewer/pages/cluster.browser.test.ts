@@ -5,6 +5,7 @@ import { makeAlert, makeEvent, makeSilence } from "../../support/alerts.js";
 import { hostNames } from "../../support/emulated-collector.js";
 import { faultsOf } from "../support/axe.js";
 import { DESKTOP, describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
+import { isBusy } from "../support/page-states.js";
 
 const MINUTE_MS = 60_000;
 
@@ -95,6 +96,9 @@ describeInChromium("a cluster", () => {
 
   test("a click opens the host at that time, a drag marks a time in one step", async () => {
     await open();
+    // The answers that are still missing move the lines slightly.
+    await pages.page.locator(".firing-marks > div").first().waitFor({ state: "attached" });
+    await expect.poll(() => isBusy(pages.page)).toBe(false);
     const [from, to] = [await lineOf("node002", 0.25), await lineOf("node005", 0.5)];
     const steps = await pages.page.evaluate(() => history.length);
     await pages.page.mouse.move(from.x, from.y);
