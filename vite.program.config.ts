@@ -23,7 +23,7 @@ export default defineConfig({
   plugins: [
     {
       name: "leading-spreads",
-      // After the bundler's own simplifications, which would undo it.
+      // This hook runs last, so the bundler cannot simplify the empty spread away.
       generateBundle(_, files) {
         for (const file of Object.values(files))
           if (file.type === "chunk") file.code = withoutLeadingSpreads(file.code);

@@ -29,7 +29,7 @@ export interface HistoryRange {
   readonly stepMs?: number | undefined;
   /** For raw samples: numbers that do not matter at these times may be left out. */
   readonly heldAt?: HeldAt | undefined;
-  /** For raw samples: before this time, only a few are needed, which give the value at this time and the distance between samples. */
+  /** For raw samples: earlier ones are needed only to find the value at this time and the interval between samples. */
   readonly neededFromMs?: number | undefined;
   /** For raw samples: replaces the usual limit, because queries have their own. */
   readonly samplesMax?: number | undefined;

@@ -83,7 +83,7 @@ export class BytesError extends Error {
 }
 
 export class ByteReader {
-  /** For hot loops, which read by themselves what they have skipped: creating a view takes as long as reading a short part. */
+  /** Hot loops call skip() and index these directly, because creating a view takes as long as reading a short part. */
   readonly bytes: Uint8Array;
   #view: DataView | undefined;
   #at = 0;

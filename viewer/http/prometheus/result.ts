@@ -17,7 +17,7 @@ export function* writeResult(result: QueryResult, isRange: boolean, seriesMax: n
   else if (value.kind === "scalar" && !isRange) yield point(formatTime(startMs), value.values[0] as number);
   else {
     const { stepMs, count } = result;
-    // All series share them, and formatting a time takes longer than formatting a value.
+    // All series have the same times, so they are formatted only once.
     const times = Array.from({ length: count }, (_, step) => formatTime(startMs + step * stepMs));
     let piece = "[";
     for (const [i, series] of points.slice(0, seriesMax).entries()) {
