@@ -1,4 +1,4 @@
-// What each room may import, and what to do when a rule fires. test/arch proves that each rule can fire.
+// What each folder may import, and what to do when a rule fires. test/arch proves that each rule can fire.
 const TIERS = "sensors|collector|viewer|triggers|storage";
 const BASE_PACKAGES = "^node_modules/pino/";
 const BROWSER_PACKAGES = "^node_modules/(preact|@preact|@codemirror|@lezer|@prometheus-io)/";
@@ -7,7 +7,7 @@ const PORTABLE = [
   "^core/(model|chart|runbooks)/",
   "^core/config/(glob|host-pattern)\\.ts$",
   "^core/difference/summary\\.ts$",
-  "^core/query/(labels|parse/literals)\\.ts$",
+  "^core/promql/(labels|parse/literals)\\.ts$",
 ];
 const RRD_ENGINE = "^storage/rrd-ts/";
 const SOCKETS_AND_FILES =
@@ -42,7 +42,7 @@ module.exports = {
       severity: "error",
       comment: "What all tiers share knows none of them.",
       from: { path: "^core/" },
-      to: { path: `^(cli|${TIERS})/` },
+      to: { path: `^(cli|app|${TIERS})/` },
     },
     {
       name: "base-is-leaf",
@@ -54,16 +54,37 @@ module.exports = {
     {
       name: "tiers-do-not-meet",
       severity: "error",
-      comment: "Declare the two or three methods you need in your own tier and let cli/ pass them in.",
+      comment: "Declare the two or three methods you need in your own tier and let app/ pass them in.",
       from: { path: `^(${TIERS})/` },
       to: { path: `^(${TIERS})/`, pathNot: "^$1/" },
     },
     {
       name: "nobody-imports-cli",
       severity: "error",
-      comment: "cli/ joins the tiers; nothing below it may know it.",
+      comment: "cli/ is the top level. Move what others need into app/ or core/.",
       from: { pathNot: "^(cli|test)/" },
       to: { path: "^cli/" },
+    },
+    {
+      name: "tiers-see-no-app",
+      severity: "error",
+      comment: "app/ connects the tiers, so no tier may depend on it. Let app/ pass in what you need.",
+      from: { path: `^(${TIERS})/` },
+      to: { path: "^app/" },
+    },
+    {
+      name: "window-sees-no-log-or-spill",
+      severity: "error",
+      comment: "The log and the spill read from the window. Move what all three need into samples/window.",
+      from: { path: "^collector/samples/window/" },
+      to: { path: "^collector/samples/(log|spill)/" },
+    },
+    {
+      name: "people-and-jobs-see-no-server",
+      severity: "error",
+      comment: "Servers call people and jobs, not the reverse. The types of handlers are in core/control-port.",
+      from: { path: "^collector/(people|jobs)/" },
+      to: { path: "^collector/serve/" },
     },
     {
       name: "nobody-imports-the-entry-point",
@@ -89,8 +110,8 @@ module.exports = {
     {
       name: "collector-is-platform-free",
       severity: "error",
-      comment: "Only collector/serve and the ways to sign in touch sockets and files; inject a port.",
-      from: { path: "^collector/", pathNot: "^collector/(?:serve|people/sign-in)/" },
+      comment: "Only servers, sign-in methods, the audit log and tokens touch sockets and files; inject a port.",
+      from: { path: "^collector/", pathNot: "^collector/(?:serve/|people/(?:sign-in/|audit-|token\\.ts$))" },
       to: { path: SOCKETS_AND_FILES },
     },
     {
@@ -119,7 +140,7 @@ module.exports = {
       name: "no-dev-package-in-product",
       severity: "error",
       comment: "Move the package to dependencies, or the code to test/.",
-      from: { path: `^(cli|core|${TIERS})/`, pathNot: "^viewer/web/|/build\\.mjs$" },
+      from: { path: `^(cli|app|core|${TIERS})/`, pathNot: "^viewer/web/|/build\\.mjs$" },
       to: { dependencyTypes: ["npm-dev"], dependencyTypesNot: ["type-only", "triple-slash-type-reference"] },
     },
     {
@@ -131,7 +152,7 @@ module.exports = {
     },
   ],
   options: {
-    tsConfig: { fileName: "tsconfig.test.json" },
+    tsConfig: { fileName: "tsconfig.json" },
     tsPreCompilationDeps: true,
     doNotFollow: { path: "node_modules" },
     exclude: { path: "^(dist/|storage/rrd-ts/dist/|test/arch/seeded)" },

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { withoutLeadingSpreads } from "./vite.program.config.js";
+import { withoutLeadingSpreads } from "./scripts/vite.program.config.js";
 
 /** Small files that take long. Where no earlier run is known, the largest begin, and these would be left over at the end. */
 const LONG = /\/(?:kill|built-in-triggers)\.test\.ts$/;

@@ -6,13 +6,13 @@ import { z } from "zod";
 import { address, duration, hostPatterns, ownNames, size } from "../core/config/fields.js";
 import { hostNamesSchema } from "../core/config/host-names.js";
 import { requireControlTls, tlsServer } from "../core/config/tls.js";
-import { DEFAULT_INDEX_LIMITS } from "../core/model/cluster-index.js";
-import { UNSPECIFIED } from "../core/model/host.js";
-import { nameFault } from "../core/model/names.js";
-import { DEFAULT_QUERY_LIMITS } from "../core/query/run.js";
+import { DEFAULT_INDEX_LIMITS } from "../core/model/hosts/cluster-index.js";
+import { UNSPECIFIED } from "../core/model/hosts/host.js";
+import { nameFault } from "../core/model/hosts/names.js";
+import { DEFAULT_QUERY_LIMITS } from "../core/promql/run.js";
+import { jobsSchema } from "./jobs/config.js";
 import { peopleShape } from "./people/config.js";
 import { poolsSchema } from "./pick/config.js";
-import { jobsSchema } from "./scheduler/config.js";
 
 /** Nobody maintains more networks by hand, and each one is compared for every connection. */
 const ALLOW_MAX = 256;

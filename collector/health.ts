@@ -1,7 +1,8 @@
 /** The health of the collector, in words for people and in numbers for monitoring. */
-import type { Spill } from "./spill/spill.js";
-import type { FrameLog, FrameLogReport } from "./wal/wal.js";
-import type { RecentWindow } from "./window/recent-window.js";
+
+import type { FrameLog, FrameLogReport } from "./samples/log/frame-log.js";
+import type { Spill } from "./samples/spill/spill.js";
+import type { RecentWindow } from "./samples/window/recent-window.js";
 
 export interface CollectorHealth {
   /** Frames are accepted, and survive a restart of the process. */

@@ -6,12 +6,12 @@
 import type { Clock, Timer } from "../core/base/clock.js";
 import { messageOf } from "../core/base/errors.js";
 import type { Logger, RateLimitedLog } from "../core/base/log.js";
-import type { Expiry } from "./expiry.js";
-import type { Spill } from "./spill/spill.js";
+import type { Expiry } from "./ingest/expiry.js";
+import type { FrameLog } from "./samples/log/frame-log.js";
+import type { Spill } from "./samples/spill/spill.js";
+import type { RecentWindow } from "./samples/window/recent-window.js";
 import type { Clusters } from "./state/clusters.js";
 import type { SourceClusters } from "./state/source-clusters.js";
-import type { FrameLog } from "./wal/wal.js";
-import type { RecentWindow } from "./window/recent-window.js";
 
 export interface HousekeepingOptions {
   readonly clock: Clock;

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { address, duration, name, parsedWith, shownName, size } from "../core/config/fields.js";
 import { expandHosts } from "../core/config/host-pattern.js";
 import { tlsClient, withTlsFilesIn } from "../core/config/tls.js";
-import { nameFault, quoteName } from "../core/model/names.js";
+import { nameFault, quoteName } from "../core/model/hosts/names.js";
 import { NETWORK_EXPECTED, parseNetwork } from "../core/net/access-list.js";
 import { ADDRESS_EXPECTED, type Address, parseAddress } from "../core/net/address.js";
 import { LEGACY_SYSTEMS } from "../core/wire/ganglia/packets/legacy-metrics.js";

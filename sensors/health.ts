@@ -4,10 +4,10 @@
  */
 import type { Clock } from "../core/base/clock.js";
 import { GrateError } from "../core/base/errors.js";
-import type { ClusterIndex } from "../core/model/cluster-index.js";
-import type { Frame, FrameSink } from "../core/model/frame.js";
-import type { SourceHealth, SourceState } from "../core/model/source.js";
-import type { ReportedSummary } from "../core/model/summary.js";
+import type { ClusterIndex } from "../core/model/hosts/cluster-index.js";
+import type { Frame, FrameSink } from "../core/model/hosts/frame.js";
+import type { SourceHealth, SourceState } from "../core/model/hosts/source.js";
+import type { ReportedSummary } from "../core/model/hosts/summary.js";
 import type { SourceDeps } from "./source.js";
 
 export class HealthRecord implements FrameSink {

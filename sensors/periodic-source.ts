@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import { type Clock, sleep } from "../core/base/clock.js";
 import { messageOf } from "../core/base/errors.js";
 import { type RateLimitedLog, rateLimited } from "../core/base/log.js";
-import type { SourceHealth } from "../core/model/source.js";
+import type { SourceHealth } from "../core/model/hosts/source.js";
 import { HealthRecord } from "./health.js";
 import type { Source, SourceDeps } from "./source.js";
 

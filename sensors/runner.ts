@@ -8,11 +8,11 @@
 import { hostname, networkInterfaces } from "node:os";
 import { withDeadline } from "../core/base/clock.js";
 import { GrateError, messageOf } from "../core/base/errors.js";
-import { type ClusterIndex, NONE } from "../core/model/cluster-index.js";
-import { formatDuration } from "../core/model/duration.js";
-import { Frame } from "../core/model/frame.js";
-import { DEFAULT_HOST_TMAX_S, newHostFacts } from "../core/model/host.js";
-import { kindOf } from "../core/model/metric.js";
+import { type ClusterIndex, NONE } from "../core/model/hosts/cluster-index.js";
+import { Frame } from "../core/model/hosts/frame.js";
+import { DEFAULT_HOST_TMAX_S, newHostFacts } from "../core/model/hosts/host.js";
+import { kindOf } from "../core/model/hosts/metric.js";
+import { formatDuration } from "../core/model/util/duration.js";
 import type { SensorConfig } from "./config.js";
 import { PeriodicSource } from "./periodic-source.js";
 import { type Instant, type MetricSpec, metaOf, type Probe, type Reading } from "./probes/probe.js";

@@ -3,10 +3,10 @@ import type { Clock } from "../core/base/clock.js";
 import type { Component } from "../core/base/component.js";
 import type { Logger } from "../core/base/log.js";
 import type { HostNamesConfig } from "../core/config/host-names.js";
-import type { FrameSink } from "../core/model/frame.js";
-import type { HostProcesses } from "../core/model/host-processes.js";
-import type { SchedulerSink } from "../core/model/scheduler.js";
-import type { SourceHealth } from "../core/model/source.js";
+import type { FrameSink } from "../core/model/hosts/frame.js";
+import type { SourceHealth } from "../core/model/hosts/source.js";
+import type { HostProcesses } from "../core/model/jobs/host-processes.js";
+import type { SchedulerSink } from "../core/model/jobs/scheduler.js";
 
 /**
  * start() rejects only for faults that an administrator must fix, such as an address in use. A peer that does not answer is

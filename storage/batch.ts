@@ -1,9 +1,9 @@
 /** Validates batches and events for all stores, before anything is written. */
-import type { AlertEvent } from "../core/model/alert.js";
-import type { SeriesBatch } from "../core/model/archive.js";
-import { kindOf } from "../core/model/metric.js";
-import { nameFault, quoteName } from "../core/model/names.js";
-import type { Series } from "../core/model/series.js";
+import type { AlertEvent } from "../core/model/alerts/alert.js";
+import type { SeriesBatch } from "../core/model/history/archive.js";
+import type { Series } from "../core/model/history/series.js";
+import { kindOf } from "../core/model/hosts/metric.js";
+import { nameFault, quoteName } from "../core/model/hosts/names.js";
 import { StorageError } from "./errors.js";
 
 /** The limit of Date: 100 million days around 1970. */

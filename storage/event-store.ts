@@ -1,5 +1,5 @@
 /** The interface of a store for alert events. */
-import type { AlertEvent } from "../core/model/alert.js";
+import type { AlertEvent } from "../core/model/alerts/alert.js";
 
 /** Maximum number of events in one read; larger limits are reduced to it. */
 export const EVENTS_READ_MAX = 10_000;

@@ -8,7 +8,7 @@
  *
  * Hot: one object is used for all series, and its arrays are reused.
  */
-import { resized } from "../core/model/resized.js";
+import { resized } from "../core/model/util/resized.js";
 
 export class FilledSamples {
   times = new Float64Array(256);

@@ -1,5 +1,5 @@
 /** Opens the configured stores read-only, in this thread, while the collector writes to them. */
-import type { Archive } from "../core/model/archive.js";
+import type { Archive } from "../core/model/history/archive.js";
 import { HistoryArchive } from "./history/history-archive.js";
 import { BESIDE_HISTORY, STORES } from "./list.js";
 import type { Store, StoreContext } from "./store.js";

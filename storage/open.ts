@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { Clock } from "../core/base/clock.js";
 import { codeOf } from "../core/base/errors.js";
 import type { Logger } from "../core/base/log.js";
-import type { Archive, ArchiveTraits } from "../core/model/archive.js";
+import type { Archive, ArchiveTraits } from "../core/model/history/archive.js";
 import type { StorageConfig } from "./config.js";
 import type { EventStore } from "./event-store.js";
 import type { StoreHealth } from "./health.js";

@@ -1,7 +1,7 @@
 /** Slices series. Times are in order, so every slice is a binary search. */
 import { firstIndex } from "../core/base/first-index.js";
-import type { Coverage, ManyQuery } from "../core/model/archive.js";
-import type { Series } from "../core/model/series.js";
+import type { Coverage, ManyQuery } from "../core/model/history/archive.js";
+import type { Series } from "../core/model/history/series.js";
 
 /** @returns index of the first time >= instantMs, or the length */
 export function firstAtOrAfter(timesMs: Float64Array, instantMs: number): number {

@@ -1,6 +1,6 @@
 /** The interface of a store; list.ts lists all stores. */
 import type { Clock } from "../core/base/clock.js";
-import type { Archive } from "../core/model/archive.js";
+import type { Archive } from "../core/model/history/archive.js";
 import type { StorageConfig } from "./config.js";
 import type { EventStore } from "./event-store.js";
 import type { StoreHealth } from "./health.js";

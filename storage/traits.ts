@@ -1,5 +1,5 @@
 /** The traits of each store, known before it is opened: a store whose disk does not respond must not delay the others. */
-import type { ArchiveTraits } from "../core/model/archive.js";
+import type { ArchiveTraits } from "../core/model/history/archive.js";
 
 export const SQLITE_TRAITS: ArchiveTraits = Object.freeze({
   name: "sqlite",

@@ -37,21 +37,22 @@ const BUILD = ["npm", "run", "--silent", "build"];
 const BUILT = "dist/cli/grate.js";
 const BUILT_FROM = [
   "cli",
+  "app",
   "core",
   "sensors",
   "collector",
   "viewer",
   "triggers",
   "storage",
-  "vite.config.ts",
-  "vite.program.config.ts",
+  "scripts/vite.pages.config.ts",
+  "scripts/vite.program.config.ts",
 ];
 
 const TSC = ["npm", "run", "--silent", "tsc", "--"];
 
 /** Static checks, each one line of the result. test/arch tests the import rules. */
 const CHECKS = Object.freeze({
-  "types, tests": [...TSC, "-p", "tsconfig.test.json", ...incremental("test")],
+  "types, tests": [...TSC, "-p", "tsconfig.json", ...incremental("test")],
   "types, browser": [...TSC, "-p", "viewer/web/tsconfig.json", ...incremental("browser")],
   lint: ["npx", "biome", "check", "."],
   "dead code": ["npx", "knip"],

@@ -5,13 +5,20 @@
 import { z } from "zod";
 import { duration, hostPatterns, name } from "../core/config/fields.js";
 import { closest } from "../core/config/suggest.js";
-import { SEVERITIES, type Severity } from "../core/model/alert.js";
-import { DAY_MS } from "../core/model/duration.js";
-import { isOwnMetric } from "../core/model/own-metrics.js";
-import { runbookPath } from "../core/model/runbook.js";
+import { SEVERITIES, type Severity } from "../core/model/alerts/alert.js";
+import { runbookPath } from "../core/model/alerts/runbook.js";
+import { isOwnMetric } from "../core/model/hosts/own-metrics.js";
+import { DAY_MS } from "../core/model/util/duration.js";
 import type { CommandsConfig } from "./actions/config.js";
-import { ALWAYS_ON, type BuiltInTrigger, OF_INFRA, OF_POOLS, PACKS } from "./built-in.js";
-import { CONDITION_EXPECTED, type Condition, condition, hasHost, limitIn, parseWithLimit } from "./condition-text.js";
+import { ALWAYS_ON, type BuiltInTrigger, OF_INFRA, OF_POOLS, PACKS } from "./definition/built-in.js";
+import {
+  CONDITION_EXPECTED,
+  type Condition,
+  condition,
+  hasHost,
+  limitIn,
+  parseWithLimit,
+} from "./definition/condition-text.js";
 import { dutySchema } from "./duty/config.js";
 import { RECEIVER_SCHEMAS } from "./notify/list.js";
 import { type PolicyConfig, sending } from "./policy/config.js";

@@ -9,7 +9,7 @@ import { type Component, startAll, stopAll } from "../core/base/component.js";
 import { GrateError } from "../core/base/errors.js";
 import type { Logger } from "../core/base/log.js";
 import { tlsPeer } from "../core/config/tls.js";
-import type { LinkTemplates } from "../core/model/links.js";
+import type { LinkTemplates } from "../core/model/alerts/links.js";
 import { type Address, formatAddress } from "../core/net/address.js";
 import { listenError } from "../core/net/listening.js";
 import type { CollectorClient } from "./client/client.js";

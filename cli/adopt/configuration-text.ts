@@ -1,6 +1,6 @@
 /** Writes the configuration for the Ganglia that was found, with comments for administrators who are new to Grate. */
 import { printable } from "../../core/base/printable.js";
-import { nameFault } from "../../core/model/names.js";
+import { nameFault } from "../../core/model/hosts/names.js";
 import { formatAddress } from "../../core/net/address.js";
 import type { DataSource } from "./facts/gmetad-facts.js";
 import type { Found, FoundRrds, FoundSlurm } from "./find-ganglia.js";

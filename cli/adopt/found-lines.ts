@@ -1,7 +1,7 @@
 /** Output of `grate adopt`: what was found on this machine. */
 import { printable } from "../../core/base/printable.js";
-import type { Coverage } from "../../core/model/archive.js";
-import { DAY_MS } from "../../core/model/duration.js";
+import type { Coverage } from "../../core/model/history/archive.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 import { count } from "../terminal/output.js";
 import type { Found } from "./find-ganglia.js";
 

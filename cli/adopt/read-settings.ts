@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { messageOf } from "../../core/base/errors.js";
 import { readTextFile } from "../../core/base/read-text-file.js";
 import { expandGlob } from "../../core/config/config-files.js";
-import { mixUpOf } from "./parse/whose-file.js";
+import { mixUpOf } from "./parse/wrong-file.js";
 import type { ParseSettings, PassedOver, PlacedSetting } from "./setting.js";
 
 /** A slurm.conf that names 10,000 nodes one by one has 1 MB. */

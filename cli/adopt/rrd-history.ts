@@ -2,7 +2,7 @@
 import { type Dirent, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../core/base/errors.js";
-import type { Coverage } from "../../core/model/archive.js";
+import type { Coverage } from "../../core/model/history/archive.js";
 import { SUMMARY_FOLDER } from "../../storage/gmetad/archive/file-names.js";
 import { surveyCoverage } from "../../storage/gmetad/archive/survey.js";
 

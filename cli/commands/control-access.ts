@@ -1,12 +1,12 @@
 /** Access to the control port, with the token and the user's name. */
 import { userInfo } from "node:os";
 import type { z } from "zod";
+import { tokenIn } from "../../app/state/control-token.js";
 import { systemClock } from "../../core/base/clock.js";
 import { GrateError, messageOf } from "../../core/base/errors.js";
 import { stateDirPath } from "../../core/base/state-dir.js";
 import { CollectorRejected, CollectorUnreachable, MalformedAnswer } from "../../viewer/client/client.js";
 import { ControlClient, type Parameters } from "../../viewer/client/control-client.js";
-import { tokenIn } from "../services/control-token.js";
 import { printable } from "../terminal/printable.js";
 import { collectorAddresses, type TerminalOptions } from "./terminal.js";
 

@@ -1,7 +1,7 @@
 /** Names of the metrics that a collector has. */
-import type { Expression } from "../../core/query/ast.js";
-import { writtenMetric } from "../../core/query/parse/written.js";
-import { NOW } from "../../core/wire/extension/request.js";
+import type { Expression } from "../../core/promql/ast.js";
+import { writtenMetric } from "../../core/promql/parse/written.js";
+import { NOW } from "../../core/wire/query-port/request.js";
 import { metricsOf } from "../../triggers/engine/condition.js";
 import type { QueryClient } from "../../viewer/client/query-client.js";
 

@@ -1,10 +1,10 @@
 /** Options shared by several commands, and parsers for their values. */
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { LOG_LEVELS, type LogLevel } from "../../core/base/log-levels.js";
-import { DURATION_EXPECTED, parseDuration } from "../../core/model/duration.js";
-import { ROLES } from "../../core/model/people.js";
+import { ROLES } from "../../core/model/people/people.js";
+import { DURATION_EXPECTED, parseDuration } from "../../core/model/util/duration.js";
 import { ADDRESS_EXPECTED, type Address, parseAddress } from "../../core/net/address.js";
-import type { TimePoint } from "../../core/wire/extension/request.js";
+import type { TimePoint } from "../../core/wire/query-port/request.js";
 
 /** Each file in this folder exports one as `command`. It is loaded only for that command, so it may import what it needs. */
 export interface CommandDefinition {

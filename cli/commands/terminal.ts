@@ -1,4 +1,6 @@
 /** Shared by all terminal commands: finding the collector, and printing. */
+
+import { whereListening } from "../../app/state/listening.js";
 import { systemClock } from "../../core/base/clock.js";
 import { GrateError, messageOf, UsageError } from "../../core/base/errors.js";
 import { stateDirPath } from "../../core/base/state-dir.js";
@@ -7,7 +9,6 @@ import { ADDRESS_EXPECTED, type Address, formatAddress, parseAddress } from "../
 import type { TlsPeer } from "../../core/net/tls-client.js";
 import { CollectorRejected, CollectorUnreachable, MalformedAnswer } from "../../viewer/client/client.js";
 import { QueryClient } from "../../viewer/client/query-client.js";
-import { whereListening } from "../services/listening.js";
 import type { OutputOptions } from "../terminal/output.js";
 import { withTimes } from "../terminal/output.js";
 import { printable, printableJson } from "../terminal/printable.js";
@@ -66,7 +67,7 @@ function defaultAddresses(): CollectorAddresses {
 
 async function configuredAddresses(file: string): Promise<CollectorAddresses> {
   // Its schemas take longer to load than everything else.
-  const { loadConfiguration } = await import("../config/configuration.js");
+  const { loadConfiguration } = await import("../../app/config/configuration.js");
   const { viewer } = loadConfiguration(file).config;
   return { query: viewer.collector, control: viewer.control, tls: tlsPeer(viewer.tls) };
 }

@@ -1,6 +1,6 @@
 /** The collector's own state, as reported by the control port. */
 import { z } from "zod";
-import { type Status, statusAnswer } from "../../core/wire/extension/index.js";
+import { type Status, statusAnswer } from "../../core/wire/query-port/index.js";
 import type { ControlClient } from "../../viewer/client/control-client.js";
 
 const readinessSchema = z.object({ reasons: z.array(z.string()), notes: z.array(z.string()).default([]) });

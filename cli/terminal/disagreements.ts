@@ -1,7 +1,8 @@
 /** Where a scheduler and Ganglia disagree, in sentences. */
-import { fillBraces } from "../../core/model/braces.js";
-import { DISAGREEMENT_TEXTS, type Disagreement } from "../../core/model/disagreements.js";
-import { foldHosts } from "../../core/model/host-list.js";
+
+import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { DISAGREEMENT_TEXTS, type Disagreement } from "../../core/model/jobs/disagreements.js";
+import { fillBraces } from "../../core/model/util/braces.js";
 import { printable } from "./printable.js";
 
 /** A problem that somebody should look at. */

@@ -1,8 +1,8 @@
 /** `grate idle`: hosts that jobs hardly use; one line for hosts with the same jobs and cause. */
-import type { HoldingJob, IdleAnswer } from "../../core/control/idle-answer.js";
-import { groupBy } from "../../core/model/group-by.js";
-import { foldHosts } from "../../core/model/host-list.js";
-import { explainedIn, type IdleFinding } from "../../core/model/idle.js";
+import type { HoldingJob, IdleAnswer } from "../../core/control-port/idle-response.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { explainedIn, type IdleFinding } from "../../core/model/jobs/idle.js";
+import { groupBy } from "../../core/model/util/group-by.js";
 import { formatAge, type OutputOptions, withTimes } from "./output.js";
 import { printable, printableJson } from "./printable.js";
 import { formatTable, type TableColumn } from "./table.js";

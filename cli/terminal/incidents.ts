@@ -1,7 +1,7 @@
 /** Incidents for a terminal: who was notified, the next notification, and who has acknowledged it. */
-import type { Severity } from "../../core/model/alert.js";
-import { formatDuration } from "../../core/model/duration.js";
-import { type IncidentStatus, incidentReference } from "../../core/model/incident.js";
+import type { Severity } from "../../core/model/alerts/alert.js";
+import { type IncidentStatus, incidentReference } from "../../core/model/alerts/incident.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import { count, formatAge, type OutputOptions } from "./output.js";
 import type { Tone } from "./style.js";
 import { formatTable, type TableColumn } from "./table.js";

@@ -1,5 +1,5 @@
 /** Notes for a terminal. */
-import { isOpen, type Note, noteSubject } from "../../core/model/note.js";
+import { isOpen, type Note, noteSubject } from "../../core/model/alerts/note.js";
 import { formatAge, type OutputOptions } from "./output.js";
 import { formatTable, type TableColumn } from "./table.js";
 

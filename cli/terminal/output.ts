@@ -1,5 +1,5 @@
 /** Output settings of terminal commands. */
-import { formatDuration } from "../../core/model/duration.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 
 export interface OutputOptions {
   readonly json: boolean;

@@ -1,6 +1,6 @@
 /** Tokens and the audit log for a terminal. */
 import type { z } from "zod";
-import type { auditSchema, tokensSchema } from "../../core/control/people-answer.js";
+import type { auditSchema, tokensSchema } from "../../core/control-port/people-response.js";
 import { formatAge, type OutputOptions } from "./output.js";
 import { formatTable, type TableColumn } from "./table.js";
 

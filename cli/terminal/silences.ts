@@ -1,5 +1,5 @@
 /** Silences for a terminal, and a preview of their effects. */
-import type { SilencePreview, SilenceStatus } from "../../core/model/incident.js";
+import type { SilencePreview, SilenceStatus } from "../../core/model/alerts/incident.js";
 import { count, formatAge, formatTime, type OutputOptions } from "./output.js";
 import { printable } from "./printable.js";
 import { formatTable, type TableColumn, wrap } from "./table.js";

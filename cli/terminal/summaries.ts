@@ -1,6 +1,6 @@
 /** Grids and clusters of which only summaries are known, for `grate hosts` and `grate status`. */
-import { isSummaryLive, summaryAt } from "../../core/model/summary.js";
-import type { SummariesStatus } from "../../core/wire/extension/index.js";
+import { isSummaryLive, summaryAt } from "../../core/model/hosts/summary.js";
+import type { SummariesStatus } from "../../core/wire/query-port/index.js";
 import type { Store } from "../../viewer/client/store.js";
 import { type StoredSummaries, totalOf } from "../../viewer/client/stored-summaries.js";
 import { formatAge, formatTime, type OutputOptions } from "./output.js";

@@ -1,4 +1,4 @@
-import { type HeldAt, samplesOf, stepOf } from "../../core/model/held-at.js";
+import { type HeldAt, samplesOf, stepOf } from "../../core/model/history/held-at.js";
 
 type TakeNumber = (row: number, timeMs: number, value: number) => void;
 

@@ -10,20 +10,20 @@
  * that stores averages cannot be merged, so only the window counts.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { Archive, ManyNames } from "../../core/model/archive.js";
+import type { Archive, ManyNames } from "../../core/model/history/archive.js";
 import {
   type BucketGrid,
   type BucketTable,
   bucketsOfRow,
   type GridShape,
   NamedGrid,
-} from "../../core/model/bucket-table.js";
-import { type ClusterIndex, NONE } from "../../core/model/cluster-index.js";
-import { FloatPieces } from "../../core/model/float-pieces.js";
-import { SPACING_SAMPLES_MIN } from "../../core/model/held-at.js";
-import type { ValueKind } from "../../core/model/metric.js";
-import type { Buckets, Series, SeriesKey } from "../../core/model/series.js";
-import type { RecentWindow } from "../window/recent-window.js";
+} from "../../core/model/history/bucket-table.js";
+import { FloatPieces } from "../../core/model/history/float-pieces.js";
+import { SPACING_SAMPLES_MIN } from "../../core/model/history/held-at.js";
+import type { Buckets, Series, SeriesKey } from "../../core/model/history/series.js";
+import { type ClusterIndex, NONE } from "../../core/model/hosts/cluster-index.js";
+import type { ValueKind } from "../../core/model/hosts/metric.js";
+import type { RecentWindow } from "../samples/window/recent-window.js";
 import {
   checkRange,
   DEFAULT_HISTORY_LIMITS,
@@ -33,7 +33,7 @@ import {
   wholeBuckets,
 } from "./limits.js";
 import { type OlderQuery, readOlder } from "./older.js";
-import { RawAnswer } from "./raw-answer.js";
+import { RawAnswer } from "./raw-response.js";
 import { knownNames, type RecentTaker, type SeriesSink, SeriesTaker, takeRecent } from "./recent.js";
 
 export { HistoryError, type HistoryLimits } from "./limits.js";

@@ -1,6 +1,6 @@
 /** Limits of questions about history, and the error that says how to ask instead. */
 import { GrateError } from "../../core/base/errors.js";
-import type { HeldAt } from "../../core/model/held-at.js";
+import type { HeldAt } from "../../core/model/history/held-at.js";
 
 /** The question cannot be answered; the message says how to change it. */
 export class HistoryError extends GrateError {

@@ -7,9 +7,9 @@ import type {
   ManyQuery,
   NamedBuckets,
   NamedSeries,
-} from "../../core/model/archive.js";
-import type { HeldAt } from "../../core/model/held-at.js";
-import type { SeriesKey } from "../../core/model/series.js";
+} from "../../core/model/history/archive.js";
+import type { HeldAt } from "../../core/model/history/held-at.js";
+import type { SeriesKey } from "../../core/model/history/series.js";
 
 /** One metric of 1,000 hosts, sampled every 15 s, has 5.8 million samples a day: about 100 ms in the store's thread. */
 const PIECE_MS = 86_400_000;

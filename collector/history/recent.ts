@@ -3,14 +3,14 @@
  * there: older ones come from an archive.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { ManyNames } from "../../core/model/archive.js";
-import { type ClusterIndex, type ColumnFacts, NONE } from "../../core/model/cluster-index.js";
-import { FloatPieces } from "../../core/model/float-pieces.js";
-import { isJobUsage } from "../../core/model/job-usage.js";
-import type { ValueKind } from "../../core/model/metric.js";
-import type { Series } from "../../core/model/series.js";
-import { inOrder } from "../spill/in-order.js";
-import type { ColumnVisitor, RecentWindow } from "../window/recent-window.js";
+import type { ManyNames } from "../../core/model/history/archive.js";
+import { FloatPieces } from "../../core/model/history/float-pieces.js";
+import type { Series } from "../../core/model/history/series.js";
+import { type ClusterIndex, type ColumnFacts, NONE } from "../../core/model/hosts/cluster-index.js";
+import type { ValueKind } from "../../core/model/hosts/metric.js";
+import { isJobUsage } from "../../core/model/jobs/job-usage.js";
+import { inOrder } from "../samples/window/in-order.js";
+import type { ColumnVisitor, RecentWindow } from "../samples/window/recent-window.js";
 import { HeldRows } from "./held-rows.js";
 import type { HistoryRange } from "./limits.js";
 

@@ -4,16 +4,16 @@ import { messageOf } from "../../core/base/errors.js";
 import { type Logger, type RateLimitedLog, rateLimited } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
 import { readSecret } from "../../core/config/read-secret.js";
-import type { Caller, JobScope, Role } from "../../core/model/people.js";
+import type { Caller, JobScope, Role } from "../../core/model/people/people.js";
 import { isLoopback } from "../../core/net/access-list.js";
 import { isLocalOrigin } from "../../core/net/browser-guard.js";
-import { sameToken } from "../serve/control/token.js";
 import type { PeopleConfig } from "./config.js";
 import { type Credential, isPersonName } from "./credential.js";
 import { type Credentials, idOf } from "./credentials.js";
 import type { Groups } from "./groups.js";
 import { higher, lower, rightsOf, roleOf } from "./roles.js";
 import type { SignInMethods } from "./sign-in/method.js";
+import { sameToken } from "./token.js";
 
 /** The name of the person at the shell; percent-encoded like all names in headers. */
 const USER_HEADER = "x-grate-user";

@@ -1,6 +1,6 @@
 /** What people prove their name with, once they have signed in. */
-import type { SIGN_IN_METHODS } from "../../core/control/people-answer.js";
-import type { Role } from "../../core/model/people.js";
+import type { SIGN_IN_METHODS } from "../../core/control-port/people-response.js";
+import type { Role } from "../../core/model/people/people.js";
 
 /** A link signs in once. */
 export type CredentialKind = "link" | "session" | "token";

@@ -7,8 +7,8 @@ import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
-import { DAY_MS, HOUR_MS } from "../../core/model/duration.js";
-import type { Role } from "../../core/model/people.js";
+import type { Role } from "../../core/model/people/people.js";
+import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 import type { Credential, CredentialKind, CredentialStore } from "./credential.js";
 
 export const LINK_MS = 5 * 60_000;

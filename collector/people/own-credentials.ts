@@ -1,13 +1,13 @@
 /** Lets people see and end their sessions and tokens, and admins everybody's. Also creates tokens. */
+
 import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
 import { Rejection } from "../../core/base/rejection.js";
-import { parsedBody } from "../../core/control/parsed-body.js";
-import type { newTokenSchema, sessionsSchema, tokensSchema } from "../../core/control/people-answer.js";
-import { DAY_MS } from "../../core/model/duration.js";
-import { type Caller, ROLES } from "../../core/model/people.js";
-import type { Actions } from "../serve/control/actions.js";
-import type { Reads } from "../serve/control/control-server.js";
+import type { Actions, Reads } from "../../core/control-port/handlers.js";
+import { parsedBody } from "../../core/control-port/parsed-body.js";
+import type { newTokenSchema, sessionsSchema, tokensSchema } from "../../core/control-port/people-response.js";
+import { type Caller, ROLES } from "../../core/model/people/people.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 import type { Callers } from "./callers.js";
 import type { Credential } from "./credential.js";
 import { type Credentials, idOf } from "./credentials.js";

@@ -1,10 +1,10 @@
 /** Everything about people on the control port: who is asking, signing in, sessions, tokens and the audit log. */
+
 import { z } from "zod";
-import { parsedBody } from "../../core/control/parsed-body.js";
-import type { Actions } from "../serve/control/actions.js";
-import type { AuditLog } from "../serve/control/audit-log.js";
-import { readAudit } from "../serve/control/audit-reader.js";
-import type { Reads } from "../serve/control/control-server.js";
+import type { Actions, Reads } from "../../core/control-port/handlers.js";
+import { parsedBody } from "../../core/control-port/parsed-body.js";
+import type { AuditLog } from "./audit-log.js";
+import { readAudit } from "./audit-reader.js";
 import { Callers, type CallersOptions, type PeopleSources } from "./callers.js";
 import type { CredentialStore } from "./credential.js";
 import { Credentials } from "./credentials.js";

@@ -1,6 +1,6 @@
 /** What requests about people have in common. */
 import { Rejection } from "../../core/base/rejection.js";
-import type { Caller, Role } from "../../core/model/people.js";
+import type { Caller, Role } from "../../core/model/people/people.js";
 import { higher } from "./roles.js";
 
 /** A stolen token must not create others that outlast it. @throws Rejection */

@@ -1,5 +1,5 @@
 /** Which role the configuration gives to whom. */
-import { type Caller, type JobScope, permissionsOf, ROLES, type Role } from "../../core/model/people.js";
+import { type Caller, type JobScope, permissionsOf, ROLES, type Role } from "../../core/model/people/people.js";
 import { type AccessConfig, includesPerson } from "./config.js";
 
 /** @returns "anonymous" for people without a role, who cannot sign in */

@@ -1,6 +1,6 @@
 /** Orders suitable hosts, counting recent recommendations: a load average shows a new process only after a minute. */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { PickOrder } from "../../core/wire/extension/request.js";
+import type { PickOrder } from "../../core/wire/query-port/request.js";
 import { type Candidate, copyOf, type Needs } from "./survey.js";
 
 /** Hosts within this share of each other are equally good, and are shuffled. */

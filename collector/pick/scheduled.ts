@@ -2,7 +2,7 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import type { NameTest } from "../../core/config/glob.js";
 import { domainOf, hostTest } from "../../core/config/host-pattern.js";
-import type { SchedulerState, SchedulerView } from "../scheduler/scheduler-state.js";
+import type { SchedulerState, SchedulerView } from "../jobs/scheduler-state.js";
 import { schedulerReason } from "./reasons.js";
 import type { Exclusion } from "./survey.js";
 

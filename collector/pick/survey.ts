@@ -2,12 +2,12 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import type { NameTest } from "../../core/config/glob.js";
 import { hostTest, splitList } from "../../core/config/host-pattern.js";
-import type { Alert } from "../../core/model/alert.js";
-import type { ClusterIndex } from "../../core/model/cluster-index.js";
-import { type ClusterView, isServed, type NumberColumn } from "../../core/model/columns.js";
-import type { HostFacts } from "../../core/model/host.js";
-import { type ClusterAnswer, hostState, isStale } from "../../core/model/liveness.js";
-import { isPlainHost } from "../../core/model/runbook.js";
+import type { Alert } from "../../core/model/alerts/alert.js";
+import { isPlainHost } from "../../core/model/alerts/runbook.js";
+import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
+import { type ClusterView, isServed, type NumberColumn } from "../../core/model/hosts/columns.js";
+import type { HostFacts } from "../../core/model/hosts/host.js";
+import { type ClusterAnswer, hostState, isStale } from "../../core/model/hosts/liveness.js";
 import type { Reason } from "./reasons.js";
 
 /** Rules out hosts of one cluster. */

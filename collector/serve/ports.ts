@@ -1,16 +1,16 @@
 /** What the servers need from the rest of the collector. The composition root passes it in. */
-import type { Alert, AlertEvent } from "../../core/model/alert.js";
-import type { ClusterView } from "../../core/model/columns.js";
-import type { IncidentStatus, SilenceStatus } from "../../core/model/incident.js";
-import type { ClusterAnswer } from "../../core/model/liveness.js";
-import type { Note } from "../../core/model/note.js";
-import type { Caller } from "../../core/model/people.js";
-import type { ReceiverStatus, SourceHealth, StoreStatus } from "../../core/model/source.js";
-import type { ClusterSummary, ReportedSummary } from "../../core/model/summary.js";
-import type { TriggerList } from "../../core/model/trigger-info.js";
+import type { Alert, AlertEvent } from "../../core/model/alerts/alert.js";
+import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import type { Note } from "../../core/model/alerts/note.js";
+import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
+import type { ClusterView } from "../../core/model/hosts/columns.js";
+import type { ClusterAnswer } from "../../core/model/hosts/liveness.js";
+import type { ReceiverStatus, SourceHealth, StoreStatus } from "../../core/model/hosts/source.js";
+import type { ClusterSummary, ReportedSummary } from "../../core/model/hosts/summary.js";
+import type { Caller } from "../../core/model/people/people.js";
 import type { CollectorHealth } from "../health.js";
-import type { MetricFamily } from "./control/prometheus.js";
-import type { GangliaQuery } from "./ganglia/query.js";
+import type { MetricFamily } from "./control-port/prometheus.js";
+import type { GangliaQuery } from "./ganglia/path.js";
 
 /** The current state. Views are live, see ClusterView. */
 export interface StatePort {
@@ -59,7 +59,7 @@ export interface OperationsPort {
   readonly notes: { readonly add: Operation; readonly end: Operation };
 }
 
-/** Commands that people run on hosts; see core/control/run-answer.ts. Each method may throw a Rejection. */
+/** Commands that people run on hosts; see core/control-port/run-response.ts. Each method may throw a Rejection. */
 export interface HandPort {
   list(caller: Caller): unknown;
   /** Runs by all people. */

@@ -6,7 +6,7 @@
  * sources may still list it. The times of its cells are kept, so that a source that repeats an old sample does not bring it
  * back. Their decimals are DECIMALS_CLEARED, to distinguish them from a NaN that somebody sent.
  */
-import { type ClusterIndex, FEW_ROWS, NONE } from "../../core/model/cluster-index.js";
+import { type ClusterIndex, FEW_ROWS, NONE } from "../../core/model/hosts/cluster-index.js";
 import {
   type ClusterView,
   type Column,
@@ -16,10 +16,10 @@ import {
   rowsOf,
   slotOf,
   type TextColumn,
-} from "../../core/model/columns.js";
-import type { Frame } from "../../core/model/frame.js";
-import { isExpired } from "../../core/model/liveness.js";
-import { resized } from "../../core/model/resized.js";
+} from "../../core/model/hosts/columns.js";
+import type { Frame } from "../../core/model/hosts/frame.js";
+import { isExpired } from "../../core/model/hosts/liveness.js";
+import { resized } from "../../core/model/util/resized.js";
 import type { ForgottenHosts } from "./forgotten-hosts.js";
 import type { FrameChanges } from "./frame-changes.js";
 

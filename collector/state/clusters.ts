@@ -3,10 +3,10 @@
  * lists any more leaves the current state but keeps its index, which is needed for its history and in case it returns.
  */
 import type { Logger } from "../../core/base/log.js";
-import { SELF_CLUSTER } from "../../core/model/alert.js";
-import { ClusterIndex, type IndexLimits } from "../../core/model/cluster-index.js";
-import { isWithinShare } from "../../core/model/fair-share.js";
-import { nameFault, quoteName } from "../../core/model/names.js";
+import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
+import { ClusterIndex, type IndexLimits } from "../../core/model/hosts/cluster-index.js";
+import { nameFault, quoteName } from "../../core/model/hosts/names.js";
+import { isWithinShare } from "../../core/model/util/fair-share.js";
 import { ClusterTable } from "./cluster-table.js";
 import { ForgottenHosts } from "./forgotten-hosts.js";
 import { TableCells } from "./table-cells.js";

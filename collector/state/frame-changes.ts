@@ -1,5 +1,5 @@
 /** What is new in a frame: determined by the table, kept by the log and the window. */
-import type { Frame } from "../../core/model/frame.js";
+import type { Frame } from "../../core/model/hosts/frame.js";
 
 export interface FrameChanges {
   /** Indexes of cells in the frame, ascending; the array is longer than the count. */

@@ -2,8 +2,8 @@
  * Grids and clusters that a source reports only as summaries: children of a gmetad, or of a collector that is asked for its
  * summary. They have no hosts, history or triggers here, but clients get them, and they count in the summary of the whole grid.
  */
-import { nameFault } from "../../core/model/names.js";
-import type { ReportedSummary } from "../../core/model/summary.js";
+import { nameFault } from "../../core/model/hosts/names.js";
+import type { ReportedSummary } from "../../core/model/hosts/summary.js";
 
 /** As long as gmond remembers a silent host by default. */
 const KEPT_MS = 86_400_000;

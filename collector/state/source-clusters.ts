@@ -14,9 +14,9 @@ import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { RateLimitedLog } from "../../core/base/log.js";
 import { storedEntries, type TextStore } from "../../core/base/text-store.js";
-import { DEFAULT_HOST_TMAX_S } from "../../core/model/host.js";
-import { type ClusterAnswer, isHostUp } from "../../core/model/liveness.js";
-import { quoteName } from "../../core/model/names.js";
+import { DEFAULT_HOST_TMAX_S } from "../../core/model/hosts/host.js";
+import { type ClusterAnswer, isHostUp } from "../../core/model/hosts/liveness.js";
+import { quoteName } from "../../core/model/hosts/names.js";
 
 export interface SourceClaim {
   /** As in the configuration and in frames. */

@@ -4,11 +4,11 @@
  * ganglia-web looks for it.
  */
 import type { Clock } from "../../core/base/clock.js";
-import { isGangliaMetric } from "../../core/model/column-name.js";
-import type { ClusterView, NumberColumn } from "../../core/model/columns.js";
-import { isExpired, isHostUp } from "../../core/model/liveness.js";
-import type { ExtraPair, MetricMeta, MetricType } from "../../core/model/metric.js";
-import type { ClusterSummary, MetricSum } from "../../core/model/summary.js";
+import { isGangliaMetric } from "../../core/model/hosts/column-name.js";
+import type { ClusterView, NumberColumn } from "../../core/model/hosts/columns.js";
+import { isExpired, isHostUp } from "../../core/model/hosts/liveness.js";
+import type { ExtraPair, MetricMeta, MetricType } from "../../core/model/hosts/metric.js";
+import type { ClusterSummary, MetricSum } from "../../core/model/hosts/summary.js";
 
 const INTEGERS: ReadonlySet<MetricType> = new Set(["int8", "uint8", "int16", "uint16", "int32", "uint32"]);
 

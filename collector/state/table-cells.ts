@@ -4,10 +4,10 @@
  * the other clusters get no further cells.
  */
 import type { Logger } from "../../core/base/log.js";
-import { SELF_CLUSTER } from "../../core/model/alert.js";
-import type { CellBudget } from "../../core/model/cluster-index.js";
-import { isWithinShare } from "../../core/model/fair-share.js";
-import { quoteName } from "../../core/model/names.js";
+import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
+import type { CellBudget } from "../../core/model/hosts/cluster-index.js";
+import { quoteName } from "../../core/model/hosts/names.js";
+import { isWithinShare } from "../../core/model/util/fair-share.js";
 
 interface Wanted {
   readonly sender: string;

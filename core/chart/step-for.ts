@@ -1,5 +1,5 @@
 /** The interval between the values of a chart. */
-import { DAY_MS } from "../model/duration.js";
+import { DAY_MS } from "../model/util/duration.js";
 
 /** From six minutes on, multiples of it, which are fast to read: held-at.ts. */
 const STEPS_MS = [1, 2, 5, 15, 30, 60, 120, 360, 720, 1_800, 3_600, 7_200, 14_400, 21_600, 43_200, 86_400].map(

@@ -1,5 +1,5 @@
 /** The labels of a time axis: round times, and the date at the beginning of each day. */
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../model/duration.js";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../model/util/duration.js";
 import { fromZoned, zonedDate, zoneOffsetMs } from "./time-zone.js";
 
 export interface TimeTick {

@@ -1,5 +1,5 @@
 /** Local times in any time zone, from the JavaScript engine's data. */
-import { DAY_MS } from "../model/duration.js";
+import { DAY_MS } from "../model/util/duration.js";
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 /** Zones change their offset only at whole quarters of an hour. */

@@ -1,7 +1,7 @@
 /** Field types shared by the configuration schemas of all programs. */
 import { z } from "zod";
-import { DURATION_EXPECTED, parseDuration } from "../model/duration.js";
-import { nameFault } from "../model/names.js";
+import { nameFault } from "../model/hosts/names.js";
+import { DURATION_EXPECTED, parseDuration } from "../model/util/duration.js";
 import { ADDRESS_EXPECTED, parseAddress } from "../net/address.js";
 
 /**

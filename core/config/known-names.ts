@@ -4,8 +4,8 @@
  */
 import { getOrInsert } from "../base/maps.js";
 import { printable } from "../base/printable.js";
-import type { AlertLabels } from "../model/alert.js";
-import { foldedParts } from "../model/host-list.js";
+import type { AlertLabels } from "../model/alerts/alert.js";
+import { foldedParts } from "../model/hosts/host-list.js";
 import { hasWildcard } from "./glob.js";
 import { domainOf, expandLists, nameTest, splitList } from "./host-pattern.js";
 import { closest } from "./suggest.js";

@@ -1,8 +1,10 @@
 /** Finds what was different in a time range. It reads through a port, one metric or server at a time. */
+
 import { getOrInsert } from "../base/maps.js";
-import type { ManyNames } from "../model/archive.js";
-import { type Change, IN_SERVICE, type MeasuredDifference } from "../model/difference.js";
-import { TMAX_FACTOR } from "../model/liveness.js";
+import type { ManyNames } from "../model/history/archive.js";
+import { type Change, IN_SERVICE, type MeasuredDifference } from "../model/history/difference.js";
+import { TMAX_FACTOR } from "../model/hosts/liveness.js";
+import { HOUR_MS } from "../model/util/duration.js";
 import { countOf, filled, meanOf, type Values } from "./departure.js";
 import { compareHosts, compareSeries, type Finding, isCovered, type Table } from "./findings.js";
 import {
@@ -36,7 +38,6 @@ export interface DifferenceData {
 
 const METRICS_MAX = 200;
 const SERVERS_MAX = 100;
-const HOUR_MS = 3_600_000;
 /** A host is reporting while it sends any of these, or of the most common metrics. */
 const PULSES = ["load_one", "cpu_user"];
 const SERVICE = {

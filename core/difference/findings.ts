@@ -1,6 +1,6 @@
 /** Compares one metric of one series, or of all compute hosts, with the time before and with earlier days. */
 
-import type { Change } from "../model/difference.js";
+import type { Change } from "../model/history/difference.js";
 import {
   averageOf,
   type Band,

@@ -9,8 +9,8 @@ import type {
   JobShare,
   MeasuredDifference,
   NamedJob,
-} from "../model/difference.js";
-import { type JobRecord, jobNamer, runName } from "../model/scheduler.js";
+} from "../model/history/difference.js";
+import { type JobRecord, jobNamer, runName } from "../model/jobs/scheduler.js";
 import { meanOf } from "./departure.js";
 import { termOf } from "./metrics.js";
 import { isExchange } from "./usage.js";

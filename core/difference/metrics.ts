@@ -1,7 +1,7 @@
 /** What the comparison knows about metrics. Unknown ones are judged by their units. */
 
-import type { Resource } from "../model/difference.js";
-import type { MetricMeta } from "../model/metric.js";
+import type { Resource } from "../model/history/difference.js";
+import type { MetricMeta } from "../model/hosts/metric.js";
 
 export type KnownMetric = Pick<MetricMeta, "name" | "units" | "slope" | "tmaxS">;
 

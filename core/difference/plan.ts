@@ -1,12 +1,10 @@
 /** Which times are read to compare a range, and in which steps. */
+
 import { stepFor } from "../chart/step-for.js";
 import { fromZoned, zoneOffsetMs } from "../chart/time-zone.js";
-import { HOURLY_SUMS_HOSTS_MIN } from "../model/archive.js";
-import type { Comparison } from "../model/difference.js";
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
+import { HOURLY_SUMS_HOSTS_MIN } from "../model/history/archive.js";
+import type { Comparison } from "../model/history/difference.js";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../model/util/duration.js";
 
 const RANGE_MS_MIN = MINUTE_MS;
 const RANGE_MS_MAX = 31 * DAY_MS;

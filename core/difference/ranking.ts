@@ -1,7 +1,7 @@
 /** Puts changes in order, with one line for metrics that measure the same thing. */
 
-import { type Change, IN_SERVICE } from "../model/difference.js";
-import { groupBy } from "../model/group-by.js";
+import { type Change, IN_SERVICE } from "../model/history/difference.js";
+import { groupBy } from "../model/util/group-by.js";
 import { magnitudeOf } from "./departure.js";
 import { type Finding, isRegular } from "./findings.js";
 import { EXPECTED_OF_SERVERS, familyOf, type Metric, termOf } from "./metrics.js";

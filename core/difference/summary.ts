@@ -1,7 +1,13 @@
 /** The facts of an answer in a few sentences, for pages and the terminal. They say what was measured and when, never why. */
 import { formatValue } from "../chart/units.js";
-import type { Say } from "../model/braces.js";
-import { type Change, type DifferenceAnswer, IN_SERVICE, type JobRanking, type NamedJob } from "../model/difference.js";
+import {
+  type Change,
+  type DifferenceAnswer,
+  IN_SERVICE,
+  type JobRanking,
+  type NamedJob,
+} from "../model/history/difference.js";
+import type { Say } from "../model/util/braces.js";
 
 /** Numbers stand where other languages need no plural forms. */
 export const SUMMARY_TEXTS = {

@@ -1,6 +1,6 @@
 /** Adds up the metrics of compute hosts to what each of them used, for comparing jobs. */
 import { getOrInsert } from "../base/maps.js";
-import { type HostUsage, RESOURCES, type Resource } from "../model/difference.js";
+import { type HostUsage, RESOURCES, type Resource } from "../model/history/difference.js";
 import { meanOf, type Values } from "./departure.js";
 import type { Table } from "./findings.js";
 import { type Metric, termOf, USAGE_UNITS } from "./metrics.js";

@@ -1,5 +1,5 @@
 /** Limits the memory for answers that clients have not read yet. A slow client leaves a share of it to others. */
-import { isWithinShare } from "../model/fair-share.js";
+import { isWithinShare } from "../model/util/fair-share.js";
 
 export class SharedBytes {
   readonly #max: number;

@@ -7,7 +7,7 @@
  */
 import type { Clock, Timer } from "../../core/base/clock.js";
 import { codeOf, GrateError, messageOf } from "../../core/base/errors.js";
-import { formatDuration } from "../../core/model/duration.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import { type Address, formatAddress } from "../../core/net/address.js";
 import { closedAfterHandshake, dialTls, TLS_READY, type TlsPeer, tlsFault } from "../../core/net/tls-client.js";
 import { type Dial, type DialFacts, dialTcp } from "./dial.js";

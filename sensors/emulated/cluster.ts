@@ -2,15 +2,12 @@
  * A computed cluster: what a host reports depends only on the seed, the host and the time, so that history and current values
  * always agree.
  */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
 import { clamp, hostLoadOf, hostStateOf, serverWorkOf, type Work, workOf } from "./host-state.js";
 import { type Job, JobSchedule } from "./job-schedule.js";
 import type { HostReading } from "./metrics.js";
 import { noise, wandering } from "./noise.js";
-import { isPartOf, Racks, type Story, storyOf } from "./story.js";
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
+import { isPartOf, Racks, type Story, storyOf } from "./scenario.js";
 
 /** After a power cut, hosts take different times to boot, up to this. */
 const BOOT_MS_MAX = 4 * MINUTE_MS;

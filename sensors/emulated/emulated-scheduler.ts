@@ -1,14 +1,15 @@
 /** Reports the jobs and nodes of the emulated cluster, as a scheduler would. */
+
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Job, SchedulerNode, SchedulerSink } from "../../core/model/scheduler.js";
+import type { Job, SchedulerNode, SchedulerSink } from "../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { EmulatedCluster } from "./cluster.js";
 import type { EmulatedConfig } from "./config.js";
 import { CORES } from "./host-state.js";
 import type { Job as EmulatedJob } from "./job-schedule.js";
-import { isPartOf } from "./story.js";
+import { isPartOf } from "./scenario.js";
 
-const HOUR_MS = 3_600_000;
 const EVERY_MS = 30_000;
 /** Used while the demo simulates a day in seconds. */
 const EVERY_MS_OF_PAST = 10 * 60_000;

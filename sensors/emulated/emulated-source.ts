@@ -1,16 +1,16 @@
 /** Reports an emulated cluster, as a poll of its gmond would. */
 import { GrateError } from "../../core/base/errors.js";
-import { NONE } from "../../core/model/cluster-index.js";
-import { Frame } from "../../core/model/frame.js";
-import { newHostFacts } from "../../core/model/host.js";
-import { kindOf } from "../../core/model/metric.js";
+import { NONE } from "../../core/model/hosts/cluster-index.js";
+import { Frame } from "../../core/model/hosts/frame.js";
+import { newHostFacts } from "../../core/model/hosts/host.js";
+import { kindOf } from "../../core/model/hosts/metric.js";
 import { PeriodicSource } from "../periodic-source.js";
 import type { SourceDeps } from "../source.js";
 import { EmulatedCluster } from "./cluster.js";
 import type { EmulatedConfig } from "./config.js";
 import { EmulatedScheduler } from "./emulated-scheduler.js";
 import { type EmulatedMetric, type HostReading, METRICS } from "./metrics.js";
-import { SERVERS } from "./story.js";
+import { SERVERS } from "./scenario.js";
 
 const POWERS_OF_TEN = Array.from({ length: 7 }, (_, decimals) => 10 ** decimals);
 

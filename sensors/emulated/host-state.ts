@@ -1,15 +1,14 @@
 /** Computes what would be measured on a host of the emulated cluster. */
+import { DAY_MS, MINUTE_MS } from "../../core/model/util/duration.js";
 import type { Job } from "./job-schedule.js";
 import { noise, wandering } from "./noise.js";
-import type { SERVERS } from "./story.js";
+import type { SERVERS } from "./scenario.js";
 
 export const CORES = 32;
 export const MEMORY_KB = 131_892_736;
 export const SWAP_KB = 8_388_604;
 export const DISK_GB = 959.2;
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
 const KB_PER_GB = 2 ** 20;
 
 const CHECKPOINT_MS = 4 * MINUTE_MS;

@@ -3,11 +3,9 @@
  * time is split into two blocks, again and again, until each block is one job. Where a block is split depends on the block
  * alone.
  */
+import { HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
 import { noise } from "./noise.js";
-import { type Happening, isPartOf, type Racks, type Story } from "./story.js";
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
+import { type Happening, isPartOf, type Racks, type Story } from "./scenario.js";
 
 /** A kind of job, and the load that it causes. */
 interface Program {

@@ -1,5 +1,5 @@
 /** What hosts of the emulated cluster report: the metrics of a stock gmond 3.7, plus clock, temperature, fan speed and power. */
-import type { MetricMeta } from "../../core/model/metric.js";
+import type { MetricMeta } from "../../core/model/hosts/metric.js";
 import { CLOCK_SPECS } from "../probes/clock/index.js";
 import { gmondSpec, type MetricSpec, metaOf } from "../probes/probe.js";
 import { CPU_TEMP } from "../probes/temperature/index.js";

@@ -1,7 +1,7 @@
 /** Generates C code for the node sensor: the table of all metrics, from sensors/probes, and the texts of its services. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { METRIC_TYPES, SLOPES } from "../../core/model/metric.js";
+import { METRIC_TYPES, SLOPES } from "../../core/model/hosts/metric.js";
 import { gmondSpec, type MetricSpec } from "../probes/probe.js";
 import { PROBE_SPECS } from "../probes/specs.js";
 

@@ -1,7 +1,7 @@
 /** Warnings about the exporters of a configuration, with their places. */
 import { type ConfigFault, messageOf } from "../../core/base/errors.js";
 import type { LoadedConfig } from "../../core/config/load.js";
-import { foldHosts } from "../../core/model/host-list.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { isLoopback } from "../../core/net/access-list.js";
 import { readAuthority } from "./access.js";
 import type { OpenMetricsConfig } from "./config.js";

@@ -1,12 +1,12 @@
 /** Maps series of exporters to columns of the cluster: which are taken, their names and their metadata. */
 import { printable } from "../../core/base/printable.js";
 import { globTest, type NameTest } from "../../core/config/glob.js";
-import { SCHEDULER_LABELS } from "../../core/model/alert-place.js";
-import { type ClusterIndex, NONE } from "../../core/model/cluster-index.js";
-import { columnName, type LabelPair } from "../../core/model/column-name.js";
-import { type ExtraPair, type MetricMeta, sameMeta } from "../../core/model/metric.js";
-import { exportedName } from "../../core/model/own-metrics.js";
-import { TARGET_LABELS, targetExtra } from "../../core/query/target-labels.js";
+import { SCHEDULER_LABELS } from "../../core/model/alerts/alert-place.js";
+import { type ClusterIndex, NONE } from "../../core/model/hosts/cluster-index.js";
+import { columnName, type LabelPair } from "../../core/model/hosts/column-name.js";
+import { type ExtraPair, type MetricMeta, sameMeta } from "../../core/model/hosts/metric.js";
+import { exportedName } from "../../core/model/hosts/own-metrics.js";
+import { TARGET_LABELS, targetExtra } from "../../core/promql/target-labels.js";
 import type { ExposedSeries, SeriesNumbers } from "../../core/wire/openmetrics/exposition-reader.js";
 import type { Target } from "./targets.js";
 

@@ -4,8 +4,8 @@
  */
 import { isIP } from "node:net";
 import { HostNames, type HostNamesConfig } from "../../core/config/host-names.js";
-import { type ClusterIndex, NONE } from "../../core/model/cluster-index.js";
-import { type HostFacts, newHostFacts } from "../../core/model/host.js";
+import { type ClusterIndex, NONE } from "../../core/model/hosts/cluster-index.js";
+import { type HostFacts, newHostFacts } from "../../core/model/hosts/host.js";
 
 /** DMAX of a host that turned out to be another one: the cluster forgets it at its next check. */
 const WITHDRAWN_DMAX_S = 1;

@@ -1,8 +1,8 @@
 /** Puts the answers of targets into frames. A series that is missing from an answer ends. */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { ClusterIndex } from "../../core/model/cluster-index.js";
-import { DECIMALS_CLEARED } from "../../core/model/columns.js";
-import type { Frame } from "../../core/model/frame.js";
+import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
+import { DECIMALS_CLEARED } from "../../core/model/hosts/columns.js";
+import type { Frame } from "../../core/model/hosts/frame.js";
 import { ExpositionReader, type ExpositionReport } from "../../core/wire/openmetrics/exposition-reader.js";
 import type { Exposition } from "./scrape.js";
 import { SeriesColumns, type SeriesColumnsOptions } from "./series-columns.js";

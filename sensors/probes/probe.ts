@@ -8,7 +8,7 @@ import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Clock } from "../../core/base/clock.js";
 import { codeOf, GrateError, messageOf } from "../../core/base/errors.js";
-import type { MetricMeta, MetricType, Slope } from "../../core/model/metric.js";
+import type { MetricMeta, MetricType, Slope } from "../../core/model/hosts/metric.js";
 import { BUILTIN_METRICS } from "../../core/wire/ganglia/builtin-metrics.js";
 
 /** One metric that a probe can report. Names, types and units are gmond's where gmond has the metric. */

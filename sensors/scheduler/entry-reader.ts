@@ -1,8 +1,8 @@
 /** Reads lists of nodes and jobs that others wrote. A bad entry is skipped and counted; the others are not affected. */
 import { messageOf } from "../../core/base/errors.js";
 import { printable } from "../../core/base/printable.js";
-import { nameFault, quoteName } from "../../core/model/names.js";
-import type { WaitingJobs } from "../../core/model/scheduler.js";
+import { nameFault, quoteName } from "../../core/model/hosts/names.js";
+import type { WaitingJobs } from "../../core/model/jobs/scheduler.js";
 
 /** Limit for each kind of entry. */
 const ENTRIES_MAX = 100_000;

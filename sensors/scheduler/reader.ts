@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { type Clock, withDeadline } from "../../core/base/clock.js";
 import { printable } from "../../core/base/printable.js";
-import { formatDuration } from "../../core/model/duration.js";
-import type { SchedulerReport } from "../../core/model/scheduler.js";
+import type { SchedulerReport } from "../../core/model/jobs/scheduler.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import { DEFAULT_PATH, type RunProcess } from "../../core/process/process-runner.js";
 import type { SchedulerConfig } from "./config.js";
 

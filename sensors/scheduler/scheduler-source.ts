@@ -1,6 +1,6 @@
 /** Polls a scheduler for nodes and jobs. While it does not answer, its last answer stays. */
 import type { Clock } from "../../core/base/clock.js";
-import type { SchedulerSink } from "../../core/model/scheduler.js";
+import type { SchedulerSink } from "../../core/model/jobs/scheduler.js";
 import { processRunner } from "../../core/process/process-runner.js";
 import { PeriodicSource } from "../periodic-source.js";
 import type { SourceDeps } from "../source.js";

@@ -5,7 +5,7 @@
  */
 import { messageOf } from "../../core/base/errors.js";
 import { printable } from "../../core/base/printable.js";
-import { parseTree, type XmlElement } from "../../core/wire/extension/element.js";
+import { parseTree, type XmlElement } from "../../core/wire/query-port/element.js";
 import { CHARACTERS } from "../../core/wire/xml/escape.js";
 
 const FAULT_LENGTH_MAX = 120;

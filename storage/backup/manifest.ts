@@ -14,7 +14,7 @@ import { GrateError, messageOf } from "../../core/base/errors.js";
 export const MANIFEST = "backup.json";
 export const HISTORY = "history.db";
 
-/** Directories that are copied unchanged, see core/wal/RECORD-LOG.md. */
+/** Directories that are copied unchanged, see core/record-log/RECORD-LOG.md. */
 export const LOGS = ["frames", "triggers"] as const;
 
 /**

@@ -3,8 +3,8 @@
  * Changes need a new format number, and old formats remain readable. Numbers are written in format 2, texts in format 1.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { joinSeries } from "../../core/model/join-series.js";
-import type { Series, TextSeries } from "../../core/model/series.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
+import type { Series, TextSeries } from "../../core/model/history/series.js";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.js";
 import { readNumbers } from "./chunk-numbers.js";
 import { PART_SAMPLES_MAX, Runs, readRunsPart, writeRunsPart } from "./chunk-runs.js";

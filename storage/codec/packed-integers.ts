@@ -3,7 +3,7 @@
  * correct ones before it, and the deviation. Repeated values and constant steps therefore take no space. Both numbers are
  * Rice codes with parameters chosen for each chunk. SCHEMA.md describes the bits.
  */
-import { resized } from "../../core/model/resized.js";
+import { resized } from "../../core/model/util/resized.js";
 import { type ByteReader, BytesError, type ByteWriter } from "./bytes.js";
 
 /** Predicts that the next number equals the previous one (1), or differs from it by the previous difference (2). */

@@ -1,6 +1,6 @@
 /** Finds the parts of a time range in which SQLite was not written. Pure. */
-import type { Coverage } from "../../core/model/archive.js";
-import type { Series } from "../../core/model/series.js";
+import type { Coverage } from "../../core/model/history/archive.js";
+import type { Series } from "../../core/model/history/series.js";
 import { firstAtOrAfter } from "../series.js";
 
 /** Shorter times without samples are not gaps. Longer than the 90 s that gmond takes at most between two load values. */

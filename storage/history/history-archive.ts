@@ -18,10 +18,10 @@ import type {
   SeriesBatch,
   SeriesQuery,
   SummaryTable,
-} from "../../core/model/archive.js";
-import { formatDuration } from "../../core/model/duration.js";
-import { joinSeries } from "../../core/model/join-series.js";
-import type { Series, SeriesKey } from "../../core/model/series.js";
+} from "../../core/model/history/archive.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
+import type { Series, SeriesKey } from "../../core/model/history/series.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
 import { cutSeries, widen } from "../series.js";
 import type { StoreLog } from "../store.js";

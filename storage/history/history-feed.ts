@@ -1,5 +1,5 @@
 /** Provides the history to outputs, in addition to the Archive interface. */
-import type { Coverage } from "../../core/model/archive.js";
+import type { Coverage } from "../../core/model/history/archive.js";
 import type { PackedBatches } from "../worker/pack.js";
 
 /** Samples with fromMs <= time < toMs. */

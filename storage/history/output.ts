@@ -8,8 +8,8 @@
  */
 import { type Clock, sleep, withDeadline } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
-import type { Archive, SummaryTable } from "../../core/model/archive.js";
-import { formatDuration } from "../../core/model/duration.js";
+import type { Archive, SummaryTable } from "../../core/model/history/archive.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
 import type { StoreHealth } from "../health.js";
 import type { StoreLog } from "../store.js";

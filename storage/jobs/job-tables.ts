@@ -1,7 +1,7 @@
 /** Reads and writes jobs in an open database. */
 import type { Database } from "better-sqlite3";
-import { ERASED, type KeptJob, PERSONAL_FIELDS } from "../../core/model/kept-job.js";
-import type { JobQuestion, JobRecord } from "../../core/model/scheduler.js";
+import { ERASED, type KeptJob, PERSONAL_FIELDS } from "../../core/model/jobs/kept-job.js";
+import type { JobQuestion, JobRecord } from "../../core/model/jobs/scheduler.js";
 
 /** Above this, the oldest jobs are deleted, whatever their age. About 1 GB. */
 const JOBS_MAX = 1_000_000;

@@ -7,8 +7,8 @@
  */
 import { rmSync } from "node:fs";
 import type { Clock } from "../../core/base/clock.js";
-import type { KeptJob } from "../../core/model/kept-job.js";
-import type { JobQuestion } from "../../core/model/scheduler.js";
+import type { KeptJob } from "../../core/model/jobs/kept-job.js";
+import type { JobQuestion } from "../../core/model/jobs/scheduler.js";
 import { damagedBeside } from "../sqlite/damaged-file.js";
 import { PrivateFile } from "../sqlite/private-file.js";
 import { storageErrorOf } from "../sqlite/sqlite-errors.js";

@@ -5,13 +5,13 @@
  * changed, the label "metric" contains the original, so that "a/b" and "a_b" remain two metrics. Cluster and host are
  * labels, whose values may be any text. The metric's own labels, and those of its exporter, are labels too.
  */
-import { SELF_CLUSTER } from "../../core/model/alert.js";
-import type { ManyNames } from "../../core/model/archive.js";
-import { columnName, columnParts } from "../../core/model/column-name.js";
-import type { SeriesKey } from "../../core/model/series.js";
-import { ownHostName, ownLabels } from "../../core/query/host-labels.js";
-import { Labels as LabelSet } from "../../core/query/labels.js";
-import { targetLabels } from "../../core/query/target-labels.js";
+import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
+import type { ManyNames } from "../../core/model/history/archive.js";
+import type { SeriesKey } from "../../core/model/history/series.js";
+import { columnName, columnParts } from "../../core/model/hosts/column-name.js";
+import { ownHostName, ownLabels } from "../../core/promql/host-labels.js";
+import { Labels as LabelSet } from "../../core/promql/labels.js";
+import { targetLabels } from "../../core/promql/target-labels.js";
 
 export type Labels = readonly (readonly [name: string, value: string])[];
 

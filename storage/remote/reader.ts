@@ -4,15 +4,15 @@ import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import { requestHeaders } from "../../core/config/http.js";
-import type { ManySamplesQuery, NamedSeries } from "../../core/model/archive.js";
-import { joinSeries } from "../../core/model/join-series.js";
-import type { NumberSeries, Series } from "../../core/model/series.js";
+import type { ManySamplesQuery, NamedSeries } from "../../core/model/history/archive.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
+import type { NumberSeries, Series } from "../../core/model/history/series.js";
 import { StorageError } from "../errors.js";
 import { cutSeries } from "../series.js";
 import type { RemoteConfig } from "./config.js";
 import { excerpt, placeOf, post } from "./http.js";
 import { hostOf, metricOf, selectorOf, selectorOfAlike } from "./names.js";
-import { parseQueryAnswer } from "./query-answer.js";
+import { parseQueryAnswer } from "./query-response.js";
 
 /** Range of one request: 180,000 samples at one every 15 s, about 5 MB of JSON. Servers limit the length of a range. */
 const PIECE_MS = 31 * 86_400_000;

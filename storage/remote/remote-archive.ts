@@ -10,8 +10,8 @@ import type {
   NamedSeries,
   SeriesBatch,
   SeriesQuery,
-} from "../../core/model/archive.js";
-import type { Series } from "../../core/model/series.js";
+} from "../../core/model/history/archive.js";
+import type { Series } from "../../core/model/history/series.js";
 import { areNames, requireBatches } from "../batch.js";
 import { StorageError } from "../errors.js";
 import type { StoreHealth } from "../health.js";

@@ -8,7 +8,7 @@
 
 import { type Clock, withDeadline } from "../../core/base/clock.js";
 import { requestHeaders } from "../../core/config/http.js";
-import type { SeriesBatch } from "../../core/model/archive.js";
+import type { SeriesBatch } from "../../core/model/history/archive.js";
 import { StorageError } from "../errors.js";
 import { cutSeries, sliceSeries } from "../series.js";
 import type { StoreLog } from "../store.js";

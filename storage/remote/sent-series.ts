@@ -9,10 +9,12 @@
  * silent, or samples are delayed, it is unknown which hosts have left, and after a marker sent too early the store would
  * reject the series' next samples as too old.
  */
+
 import { getOrInsert } from "../../core/base/maps.js";
-import type { SeriesBatch } from "../../core/model/archive.js";
-import { isStale, TMAX_FACTOR } from "../../core/model/liveness.js";
-import type { Series, SeriesKey } from "../../core/model/series.js";
+import type { SeriesBatch } from "../../core/model/history/archive.js";
+import type { Series, SeriesKey } from "../../core/model/history/series.js";
+import { isStale, TMAX_FACTOR } from "../../core/model/hosts/liveness.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 import { FilledSamples } from "../filled-samples.js";
 
 /**
@@ -27,7 +29,6 @@ const REPEAT_MS = 60_000;
  * Series that have been silent for this much longer than their cluster are forgotten. This is also the longest time to
  * repeat a value at once.
  */
-const DAY_MS = 86_400_000;
 
 interface Sent {
   /** Time of its newest sample. */

@@ -1,6 +1,6 @@
 /** Converts batches for remote stores: only numbers, with times in whole ms. Pure. */
-import type { SeriesBatch } from "../../core/model/archive.js";
-import type { NumberSeries } from "../../core/model/series.js";
+import type { SeriesBatch } from "../../core/model/history/archive.js";
+import type { NumberSeries } from "../../core/model/history/series.js";
 
 /** Keeps the first of several samples within one ms. @returns the same batches if nothing had to be changed */
 export function wholeMs(batches: readonly SeriesBatch[]): SeriesBatch[] {

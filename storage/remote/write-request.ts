@@ -4,7 +4,7 @@
  */
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { compress } from "snappyjs";
-import type { SeriesBatch } from "../../core/model/archive.js";
+import type { SeriesBatch } from "../../core/model/history/archive.js";
 import { labelsOf, type Naming } from "./names.js";
 
 const FIELD = {

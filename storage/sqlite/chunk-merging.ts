@@ -4,7 +4,7 @@
  * three times. The work is spread over appends, because series fill their tails at different times.
  */
 import type { Database } from "better-sqlite3";
-import { joinSeries } from "../../core/model/join-series.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
 import { ChunkError, decodeChunk, kindOfChunk } from "../codec/chunk-codec.js";
 import { type Chunk, chunkOf, type Segment } from "./tail-growth.js";
 

@@ -1,6 +1,6 @@
 /** Stores alert events in the same SQLite file, as JSON, by sequence number. */
 import type { Database } from "better-sqlite3";
-import type { AlertEvent } from "../../core/model/alert.js";
+import type { AlertEvent } from "../../core/model/alerts/alert.js";
 import { requireSequences } from "../batch.js";
 import { EVENTS_READ_MAX, type EventQuery, type EventStore } from "../event-store.js";
 import { runOn } from "./sqlite-errors.js";

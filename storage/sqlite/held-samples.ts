@@ -1,7 +1,7 @@
-import { FloatPieces } from "../../core/model/float-pieces.js";
-import { type HeldAt, samplesOf, stepOf } from "../../core/model/held-at.js";
-import { resized } from "../../core/model/resized.js";
-import type { NumberSeries } from "../../core/model/series.js";
+import { FloatPieces } from "../../core/model/history/float-pieces.js";
+import { type HeldAt, samplesOf, stepOf } from "../../core/model/history/held-at.js";
+import type { NumberSeries } from "../../core/model/history/series.js";
+import { resized } from "../../core/model/util/resized.js";
 import type { Runs } from "../codec/chunk-runs.js";
 
 /** Collects the samples that series hold at given times, one series after another, without decoding the other samples. */

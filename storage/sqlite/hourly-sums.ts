@@ -4,10 +4,10 @@
  */
 import type { Database, Statement } from "better-sqlite3";
 import { getOrInsert } from "../../core/base/maps.js";
-import { HOURLY_SUMS_HOSTS_MIN, type ManyBucketsQuery, type NamedBuckets } from "../../core/model/archive.js";
-import type { NamedGrid } from "../../core/model/bucket-table.js";
-import { DAY_MS, HOUR_MS } from "../../core/model/duration.js";
-import type { SeriesKey } from "../../core/model/series.js";
+import { HOURLY_SUMS_HOSTS_MIN, type ManyBucketsQuery, type NamedBuckets } from "../../core/model/history/archive.js";
+import type { NamedGrid } from "../../core/model/history/bucket-table.js";
+import type { SeriesKey } from "../../core/model/history/series.js";
+import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 
 /** Created when it is first needed, so files of small sites and of older versions do not have it. */
 const TABLE = `CREATE TABLE IF NOT EXISTS hourly (

@@ -6,8 +6,8 @@
  * after a failed transaction.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import { resized } from "../../core/model/resized.js";
-import type { SeriesKey } from "../../core/model/series.js";
+import type { SeriesKey } from "../../core/model/history/series.js";
+import { resized } from "../../core/model/util/resized.js";
 import { areAlike, type SeriesFacts } from "./series-facts.js";
 
 /** Size of a series: 37 bytes in the arrays, about 50 in the map. */

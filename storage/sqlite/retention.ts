@@ -8,7 +8,7 @@
 import type { Database } from "better-sqlite3";
 import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
-import { formatDuration } from "../../core/model/duration.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import type { StoreLog } from "../store.js";
 import { prepareCut } from "./written-intervals.js";
 

@@ -1,6 +1,6 @@
 /** Summarizes the runs of a chunk by steps, one run at a time, without creating samples. */
 import { firstIndex } from "../../core/base/first-index.js";
-import type { BucketGrid } from "../../core/model/bucket-table.js";
+import type { BucketGrid } from "../../core/model/history/bucket-table.js";
 import type { Runs } from "../codec/chunk-runs.js";
 
 /**

@@ -1,9 +1,9 @@
 /** Prepared statements for the tables series, tail and chunk, without any logic. */
 import type { Database } from "better-sqlite3";
-import type { Coverage, HostsByMetric, HostsQuery, ManyQuery, SeriesBatch } from "../../core/model/archive.js";
-import { TMAX_FACTOR } from "../../core/model/liveness.js";
-import type { MetricType, Slope } from "../../core/model/metric.js";
-import type { SeriesKey } from "../../core/model/series.js";
+import type { Coverage, HostsByMetric, HostsQuery, ManyQuery, SeriesBatch } from "../../core/model/history/archive.js";
+import type { SeriesKey } from "../../core/model/history/series.js";
+import { TMAX_FACTOR } from "../../core/model/hosts/liveness.js";
+import type { MetricType, Slope } from "../../core/model/hosts/metric.js";
 import type { SeriesFacts } from "./series-facts.js";
 import type { Chunk, Segment } from "./tail-growth.js";
 

@@ -1,5 +1,5 @@
 /** Metadata of a series. */
-import type { SeriesBatch } from "../../core/model/archive.js";
+import type { SeriesBatch } from "../../core/model/history/archive.js";
 
 export type SeriesFacts = Pick<SeriesBatch, "type" | "units" | "tmaxS" | "slope" | "target">;
 

@@ -16,13 +16,13 @@ import type {
   NamedSeries,
   SeriesBatch,
   SeriesQuery,
-} from "../../core/model/archive.js";
-import { NamedGrid } from "../../core/model/bucket-table.js";
-import { type HeldAt, isEverySixMinutes } from "../../core/model/held-at.js";
-import { joinSeries } from "../../core/model/join-series.js";
-import { kindOf } from "../../core/model/metric.js";
-import { quoteName } from "../../core/model/names.js";
-import type { NumberSeries, Series, SeriesKey } from "../../core/model/series.js";
+} from "../../core/model/history/archive.js";
+import { NamedGrid } from "../../core/model/history/bucket-table.js";
+import { type HeldAt, isEverySixMinutes } from "../../core/model/history/held-at.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
+import type { NumberSeries, Series, SeriesKey } from "../../core/model/history/series.js";
+import { kindOf } from "../../core/model/hosts/metric.js";
+import { quoteName } from "../../core/model/hosts/names.js";
 import { areNames, requireBatches } from "../batch.js";
 import { ChunkError, decodeChunk, forEachPart, kindOfChunk } from "../codec/chunk-codec.js";
 import type { Runs } from "../codec/chunk-runs.js";

@@ -6,7 +6,7 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Database } from "better-sqlite3";
 import { messageOf } from "../../core/base/errors.js";
-import type { Archive } from "../../core/model/archive.js";
+import type { Archive } from "../../core/model/history/archive.js";
 import { StorageError } from "../errors.js";
 import { callMethod, forward } from "../forward.js";
 import type { StoreHealth } from "../health.js";

@@ -3,9 +3,9 @@
  * append and is cheap to rewrite. When the tail is full, its samples are encoded again as a whole and become a chunk, which
  * is merged with others later (chunk-merging.ts). Pure.
  */
-import { EVERY_SIX_MINUTES, samplesOf, stepOf } from "../../core/model/held-at.js";
-import { joinSeries } from "../../core/model/join-series.js";
-import type { NumberSeries, Series } from "../../core/model/series.js";
+import { EVERY_SIX_MINUTES, samplesOf, stepOf } from "../../core/model/history/held-at.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
+import type { NumberSeries, Series } from "../../core/model/history/series.js";
 import { decodeChunk, encodeChunk, encodePart, kindOfChunk } from "../codec/chunk-codec.js";
 import { sliceSeries } from "../series.js";
 

@@ -5,7 +5,7 @@
  * not start one, because the first frame after a long stop has values that were reported long before.
  */
 import type { Database } from "better-sqlite3";
-import type { Coverage } from "../../core/model/archive.js";
+import type { Coverage } from "../../core/model/history/archive.js";
 import { GAP_MS } from "../history/gaps.js";
 
 export class WrittenIntervals {

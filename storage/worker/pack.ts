@@ -4,8 +4,8 @@
  * of the buffer. Shared memory would save these copies, but the garbage collector does not count it: with 1,000 hosts, the
  * process kept 50 MB more.
  */
-import type { Archive, SeriesBatch } from "../../core/model/archive.js";
-import { type MetricType, SLOPES } from "../../core/model/metric.js";
+import type { Archive, SeriesBatch } from "../../core/model/history/archive.js";
+import { type MetricType, SLOPES } from "../../core/model/hosts/metric.js";
 import { noteChecked, requireBatches } from "../batch.js";
 import { takeAppendMemory } from "./append-memory.js";
 

@@ -1,5 +1,5 @@
 /** The parts of a store that runs in a worker thread. Each call is a request to the thread. */
-import type { Archive, ArchiveTraits, NamedSeries } from "../../core/model/archive.js";
+import type { Archive, ArchiveTraits, NamedSeries } from "../../core/model/history/archive.js";
 import type { EventStore } from "../event-store.js";
 import { forward } from "../forward.js";
 import type { HistoryFeed } from "../history/history-feed.js";

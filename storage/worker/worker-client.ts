@@ -7,7 +7,7 @@ import type { Transferable } from "node:worker_threads";
 import { type Clock, withDeadline } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
-import { formatDuration } from "../../core/model/duration.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
 import type { StoreHealth } from "../health.js";
 import type { StoreLog } from "../store.js";

@@ -13,7 +13,7 @@ import { type Clock, sleep } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
-import { HOUR_MS } from "../../core/model/duration.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { StoreHealth } from "../health.js";
 import type { XmlConfig } from "./config.js";
 

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { withoutLeadingSpreads } from "../../vite.program.config.js";
+import { withoutLeadingSpreads } from "../../scripts/vite.program.config.js";
 import { compile } from "../storage/support/compiled.js";
 
 test.each([

@@ -11,9 +11,9 @@ import { afterEach, describe, expect, test } from "vitest";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const SEEDED = resolve(import.meta.dirname, "seeded");
-const ROOMS = ["cli", "core", "sensors", "collector", "viewer", "triggers", "storage", "test"];
+const ROOMS = ["cli", "app", "core", "sensors", "collector", "viewer", "triggers", "storage", "test"];
 
-const TS_CONFIG = resolve(ROOT, "tsconfig.test.json");
+const TS_CONFIG = resolve(ROOT, "tsconfig.json");
 
 const { options, ...ruleSet } = createRequire(import.meta.url)(resolve(ROOT, ".dependency-cruiser.cjs"));
 const rules: { name: string; comment?: string }[] = ruleSet.forbidden;

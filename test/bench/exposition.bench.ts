@@ -3,10 +3,10 @@
  * 1,500 samples each, and of hosts with 8 GPUs each, whose labels are unique. No network.
  */
 import { test } from "vitest";
-import { ClusterIndex } from "../../core/model/cluster-index.js";
-import { Frame } from "../../core/model/frame.js";
+import { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
+import { Frame } from "../../core/model/hosts/frame.js";
 import { type TargetSeries, TargetValues } from "../../sensors/openmetrics/target-values.js";
-import { DcgmAnswer } from "./gpu/dcgm-answer.js";
+import { DcgmAnswer } from "./gpu/dcgm-response.js";
 
 const TARGETS = 1_000;
 const SAMPLES = 1_500;

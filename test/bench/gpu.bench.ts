@@ -8,25 +8,27 @@
  * PROFILE=FOLDER   where --cpu-prof leaves a profile of the collector
  * SEED             of the moments
  */
+
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { ALLOCATOR_ENVIRONMENT } from "../../cli/services/allocator.js";
+import { ALLOCATOR_ENVIRONMENT } from "../../app/process/allocator.js";
 import { systemClock } from "../../core/base/clock.js";
-import type { AlertEvent } from "../../core/model/alert.js";
-import { alertsAnswer } from "../../core/wire/extension/json-answers.js";
+import type { AlertEvent } from "../../core/model/alerts/alert.js";
+import { MINUTE_MS } from "../../core/model/util/duration.js";
+import { alertsAnswer } from "../../core/wire/query-port/json-responses.js";
 import { compile } from "../storage/support/compiled.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { writeConfig } from "../support/rig/grate.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import { type Running, runProcess, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 import { usageOf } from "../support/rig/usage.js";
 import { SEED } from "./emulator/start.js";
-import { SAMPLES_OF_HOST } from "./gpu/dcgm-answer.js";
+import { SAMPLES_OF_HOST } from "./gpu/dcgm-response.js";
 import type { Orders, Scrapes } from "./gpu/exporters.js";
 import { addressOf, GPUS_OF_HOST, type Heat, hotFrom } from "./gpu/heat.js";
 
@@ -35,7 +37,6 @@ const MINUTES = Number(process.env["MINUTES"] ?? 60);
 const PROFILE = process.env["PROFILE"];
 const ENTRY_POINT = resolve(process.env["GRATE_DIST"] ?? "dist", "cli/grate.js");
 
-const MINUTE_MS = 60_000;
 const EVERY_MS = 15_000;
 const TRIGGER = "gpu-too-hot";
 const IS_SHORT = MINUTES < 15;

@@ -14,7 +14,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { gmondConfig, startGmond, startGmondGroup } from "../support/rig/gmond.js";
@@ -22,6 +21,7 @@ import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type NetCounters, netCounters, since } from "../support/rig/net-counters.js";
 import { type Running, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 import { SEED, startEmulator } from "./emulator/start.js";
 import { listeningGmondConfig, medianMs, startTracedGmond, visitsIn } from "./harmless/lock-time.js";
 

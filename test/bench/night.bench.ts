@@ -13,7 +13,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
 import { expandHosts } from "../../core/config/host-pattern.js";
-import type { AlertEvent, AlertLabels } from "../../core/model/alert.js";
+import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
 import { mailHtml } from "../../triggers/notify/email/mail.js";
 import { notificationText } from "../../triggers/notify/text.js";
 import { startAlertmanager } from "../storage/remote/support/servers.js";

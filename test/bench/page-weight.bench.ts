@@ -14,7 +14,7 @@ const EDITOR = /^editor-/;
 test("weight of the pages", { timeout: 60_000 }, async () => {
   const outDir = mkdtempSync(join(tmpdir(), "grate-weight-"));
   try {
-    const configFile = join(import.meta.dirname, "../../vite.config.ts");
+    const configFile = join(import.meta.dirname, "../../scripts/vite.pages.config.ts");
     await build({ configFile, logLevel: "error", build: { outDir, emptyOutDir: true } });
     const files = ["index.html", ...readdirSync(join(outDir, "assets")).map((name) => join("assets", name))]
       .filter((name) => !/\.(gz|br)$/.test(name))

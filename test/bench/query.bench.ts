@@ -1,22 +1,23 @@
 /** The cost of evaluating a query alone, with all data in memory. */
+
 import { test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
-import type { Expression } from "../../core/query/ast.js";
-import type { SeriesData } from "../../core/query/data.js";
-import { CellBudget } from "../../core/query/evaluate/budget.js";
-import { Evaluator } from "../../core/query/evaluate/evaluator.js";
-import type { Inputs } from "../../core/query/evaluate/inputs.js";
-import { Labels } from "../../core/query/labels.js";
-import { LoadedInputs } from "../../core/query/loaded.js";
-import { parseQuery } from "../../core/query/parse/parse.js";
-import { Rows } from "../../core/query/rows.js";
-import { DEFAULT_QUERY_LIMITS } from "../../core/query/run.js";
-import { NOTHING, type Vector } from "../../core/query/vector.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
+import type { Expression } from "../../core/promql/ast.js";
+import type { SeriesData } from "../../core/promql/data.js";
+import { CellBudget } from "../../core/promql/evaluate/budget.js";
+import { Evaluator } from "../../core/promql/evaluate/evaluator.js";
+import type { Inputs } from "../../core/promql/evaluate/inputs.js";
+import { Labels } from "../../core/promql/labels.js";
+import { LoadedInputs } from "../../core/promql/loaded.js";
+import { parseQuery } from "../../core/promql/parse/parse.js";
+import { Rows } from "../../core/promql/rows.js";
+import { DEFAULT_QUERY_LIMITS } from "../../core/promql/run.js";
+import { NOTHING, type Vector } from "../../core/promql/vector.js";
 import { memoryQueryData } from "../support/memory-query-data.js";
 import { SeededRandom } from "../support/seeded-random.js";
 
 const POLL_MS = 15_000;
-const HOUR_MS = 3_600_000;
 const MEASURE_MS = 1_000;
 
 function madeSeries(name: string, count: number): SeriesData[] {

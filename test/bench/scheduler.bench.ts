@@ -3,14 +3,14 @@
  * series in the collector. NODES, JOBS and ROUNDS set the size. Jobs have the variables of a usual login.
  */
 import { test } from "vitest";
-import { SchedulerState } from "../../collector/scheduler/scheduler-state.js";
+import { SchedulerState } from "../../collector/jobs/scheduler-state.js";
 import { PLAIN_HOST_NAMES } from "../../core/config/host-names.js";
 import { EntryReader } from "../../sensors/scheduler/entry-reader.js";
 import { createGridEngineReader } from "../../sensors/scheduler/grid-engine/index.js";
 import { createPbsReader } from "../../sensors/scheduler/pbs/index.js";
 import { askerOf, type MakeReader } from "../../sensors/scheduler/reader.js";
 import { parseJobs } from "../../sensors/scheduler/slurm/job-lines.js";
-import { queueQuestion } from "../../sensors/scheduler/slurm/job-questions.js";
+import { queueQuestion } from "../../sensors/scheduler/slurm/job-queries.js";
 import { parseNodes } from "../../sensors/scheduler/slurm/nodes.js";
 import { configOf, FakeCommands } from "../sensors/scheduler/fake-commands.js";
 import { nodesDocument } from "../sensors/scheduler/slurm/documents.js";

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
-import { get } from "../support/rig/ask.js";
 import { gmondConfig } from "../support/rig/gmond.js";
 import { writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig } from "../support/rig/namespaces.js";
 import { startProcess } from "../support/rig/process.js";
+import { get } from "../support/rig/request.js";
 import { sensorProgram } from "../support/rig/sensor.js";
 import { type Usage, usageOf } from "../support/rig/usage.js";
 

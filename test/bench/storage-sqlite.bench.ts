@@ -6,6 +6,7 @@
  * HOSTS=1000 METRICS=3  series of the day
  * SEED                  of the values
  */
+
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,8 +14,9 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { sleep, systemClock } from "../../core/base/clock.js";
 import { silentLogger } from "../../core/base/log.js";
-import type { SeriesBatch } from "../../core/model/archive.js";
-import { bucketsOfRow } from "../../core/model/bucket-table.js";
+import type { SeriesBatch } from "../../core/model/history/archive.js";
+import { bucketsOfRow } from "../../core/model/history/bucket-table.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 import { openStorage, type Storage } from "../../storage/open.js";
 import { missing, startVictoriaMetrics } from "../storage/remote/support/servers.js";
 import { compile } from "../storage/support/compiled.js";
@@ -27,7 +29,6 @@ const SEED = Number(process.env["SEED"] ?? 20_261);
 const RUNS = 20;
 const PACE_MS = 15_000;
 const SPILL = 40;
-const DAY_MS = 86_400_000;
 /** A multiple of a day, and of all steps in the queries. */
 const END_MS = 20_778 * DAY_MS;
 const START_MS = END_MS - DAY_MS;

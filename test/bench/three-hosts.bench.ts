@@ -7,13 +7,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig } from "../support/rig/namespaces.js";
 import { type Running, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 import { type Usage, usageOf } from "../support/rig/usage.js";
 
 const MINUTES = Number(process.env["MINUTES"] ?? 10);

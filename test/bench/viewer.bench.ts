@@ -12,7 +12,8 @@ import { setTimeout } from "node:timers/promises";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
-import { thisMorningMs } from "../../sensors/emulated/story.js";
+import { MINUTE_MS } from "../../core/model/util/duration.js";
+import { thisMorningMs } from "../../sensors/emulated/scenario.js";
 import type { JobsAnswer } from "../../viewer/api/jobs.js";
 import { CHROMIUM_FLAGS } from "../setup/peers.mjs";
 import { eventually } from "../support/rig/eventually.js";
@@ -22,7 +23,6 @@ import { isBusy } from "../viewer/support/page-states.js";
 
 const HOSTS = Number(process.env["HOSTS"] ?? 1_000);
 const VISITS = 5;
-const MINUTE_MS = 60_000;
 /** The trace category of performance.mark(). */
 const MARKS = "blink.user_timing";
 const START = "start";

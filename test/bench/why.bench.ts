@@ -6,7 +6,7 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { test } from "vitest";
-import { ALLOCATOR_ENVIRONMENT } from "../../cli/services/allocator.js";
+import { ALLOCATOR_ENVIRONMENT } from "../../app/process/allocator.js";
 import { compile } from "../storage/support/compiled.js";
 
 const SOURCE = "test/bench/why/measure.ts";

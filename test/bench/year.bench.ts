@@ -4,7 +4,9 @@
  *
  * WEEKS=52, SEED=1. LIST=1 prints every mail with its time instead of each subject once.
  */
+
 import { test } from "vitest";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
 import { notificationText } from "../../triggers/notify/text.js";
 import { SeededRandom } from "../support/seeded-random.js";
 import { Harness } from "../triggers/support/harness.js";
@@ -13,9 +15,6 @@ import { TestTable } from "../triggers/support/table.js";
 const WEEKS = Number(process.env["WEEKS"] ?? 52);
 const SEED = Number(process.env["SEED"] ?? 1);
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
 const START_MS = Date.parse("2026-01-05T00:00Z");
 

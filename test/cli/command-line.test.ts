@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { check } from "../../cli/commands/check.js";
+import { check } from "../../cli/commands/set-up/check.js";
 import { ConfigError } from "../../core/base/errors.js";
 import { grateProcess } from "./entry-point.js";
 import { grate } from "./in-process.js";
@@ -48,7 +48,7 @@ const COMMANDS = [
 
 test("documents, pages and messages name only commands that exist", async () => {
   const { stdout: help } = await grate(["--help"]);
-  const folders = ["cli", "collector", "core", "deploy", "docs", "storage", "triggers", "viewer", "README.md"];
+  const folders = ["cli", "app", "collector", "core", "deploy", "docs", "storage", "triggers", "viewer", "README.md"];
   const { stdout } = spawnSync("grep", ["-rIhoP", "(?<=`grate |<code>grate )[a-z][a-z-]+", ...folders]);
   const named = new Set(String(stdout).trim().split("\n"));
   expect(named).toContain("hosts");

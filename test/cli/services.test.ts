@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
-import { alertsAnswer, statusAnswer } from "../../core/wire/extension/json-answers.js";
+import { alertsAnswer, statusAnswer } from "../../core/wire/query-port/json-responses.js";
 import { ask } from "../support/loopback.js";
 import { eventually } from "../support/rig/eventually.js";
 import { grateProcess, type RunningGrate, startGrate } from "./entry-point.js";

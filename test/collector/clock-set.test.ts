@@ -1,11 +1,11 @@
 /** A host that dies after the machine's clock was set counts as down as soon as usual. */
 import { expect, it } from "vitest";
-import { OwnSeries } from "../../collector/own-series.js";
+import { OwnSeries } from "../../collector/ingest/own-series.js";
 import { steadyClock } from "../../core/base/clock.js";
-import { SELF_CLUSTER } from "../../core/model/alert.js";
-import { NONE } from "../../core/model/cluster-index.js";
-import { ownHostName } from "../../core/query/host-labels.js";
-import { Labels } from "../../core/query/labels.js";
+import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
+import { NONE } from "../../core/model/hosts/cluster-index.js";
+import { ownHostName } from "../../core/promql/host-labels.js";
+import { Labels } from "../../core/promql/labels.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { directoryOf, makeCollector, makeFrame } from "./support.js";
 

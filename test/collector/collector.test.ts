@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Collector } from "../../collector/collector.js";
-import type { ClusterView } from "../../core/model/columns.js";
-import type { Frame } from "../../core/model/frame.js";
-import { newHostFacts } from "../../core/model/host.js";
-import { LogFormatError } from "../../core/wal/record-log.js";
+import type { ClusterView } from "../../core/model/hosts/columns.js";
+import type { Frame } from "../../core/model/hosts/frame.js";
+import { newHostFacts } from "../../core/model/hosts/host.js";
+import { LogFormatError } from "../../core/record-log/record-log.js";
 import { knownOf } from "../support/changes-mirror.js";
 import { diskError, MemoryLogFiles } from "../support/memory-log-files.js";
 import { VirtualClock } from "../support/virtual-clock.js";

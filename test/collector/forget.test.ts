@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from "vitest";
 import { Collector } from "../../collector/collector.js";
 import { collectorSchema } from "../../collector/config.js";
-import type { ForgetResult } from "../../collector/expiry.js";
+import type { ForgetResult } from "../../collector/ingest/expiry.js";
 import { silentLogger } from "../../core/base/log.js";
 import type { TextStore } from "../../core/base/text-store.js";
 import { MemoryLogFiles } from "../support/memory-log-files.js";

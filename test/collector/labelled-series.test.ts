@@ -1,11 +1,11 @@
 /** Metrics with labels of their own, from frames to queries; Ganglia's documents have no place for them. */
 import { beforeAll, describe, expect, test } from "vitest";
 import type { Collector } from "../../collector/collector.js";
-import { GangliaAnswers } from "../../collector/serve/ganglia/answers.js";
+import { GangliaAnswers } from "../../collector/serve/ganglia/responses.js";
 import { selectPath } from "../../collector/serve/ganglia/selection.js";
-import { columnName } from "../../core/model/column-name.js";
-import { DECIMALS_CLEARED } from "../../core/model/columns.js";
-import { parseQuery } from "../../core/query/parse/parse.js";
+import { columnName } from "../../core/model/hosts/column-name.js";
+import { DECIMALS_CLEARED } from "../../core/model/hosts/columns.js";
+import { parseQuery } from "../../core/promql/parse/parse.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { directoryOf, makeCollector, makeFrame, meta, queriesOf } from "./support.js";
 

@@ -7,9 +7,9 @@
  */
 import { expect, it } from "vitest";
 import type { Collector } from "../../collector/collector.js";
-import type { Archive, SeriesBatch, SeriesQuery } from "../../core/model/archive.js";
-import { newHostFacts } from "../../core/model/host.js";
-import type { SeriesKey } from "../../core/model/series.js";
+import type { Archive, SeriesBatch, SeriesQuery } from "../../core/model/history/archive.js";
+import type { SeriesKey } from "../../core/model/history/series.js";
+import { newHostFacts } from "../../core/model/hosts/host.js";
 import { MemoryArchive, type MemoryData } from "../support/memory-archive.js";
 import { diskError, MemoryLogFiles } from "../support/memory-log-files.js";
 import { VirtualClock } from "../support/virtual-clock.js";

@@ -1,14 +1,14 @@
 /** Helpers for tests of the collector: frames in a few words, a collector on a broken disk. */
 import { Collector } from "../../collector/collector.js";
 import { collectorSchema } from "../../collector/config.js";
-import { Queries } from "../../collector/queries/queries.js";
-import type { AskHost } from "../../collector/silent-hosts.js";
+import { Queries } from "../../collector/history/queries.js";
+import type { AskHost } from "../../collector/ingest/silent-hosts.js";
 import type { Clock } from "../../core/base/clock.js";
 import { silentLogger } from "../../core/base/log.js";
-import type { Archive } from "../../core/model/archive.js";
-import type { ClusterIndex } from "../../core/model/cluster-index.js";
-import { Frame } from "../../core/model/frame.js";
-import type { MetricMeta, MetricType } from "../../core/model/metric.js";
+import type { Archive } from "../../core/model/history/archive.js";
+import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
+import { Frame } from "../../core/model/hosts/frame.js";
+import type { MetricMeta, MetricType } from "../../core/model/hosts/metric.js";
 import { MemoryLogFiles } from "../support/memory-log-files.js";
 
 /** A cell; its metric is a text if the value is one. */

@@ -1,5 +1,5 @@
 /**
- * The behavior that every store of history must have: the Archive port (core/model/archive.ts) as a test suite. What is
+ * The behavior that every store of history must have: the Archive port (core/model/history/archive.ts) as a test suite. What is
  * expected depends on the traits of the store: if it is not exact or keeps steps, nearby values are accepted; without text
  * support, it must skip texts. Whoever runs the suite declares what the store lacks, and this is tested as well.
  */
@@ -11,13 +11,13 @@ import type {
   ManySamplesQuery,
   SeriesBatch,
   SeriesQuery,
-} from "../../core/model/archive.js";
-import { bucketsOfRow } from "../../core/model/bucket-table.js";
-import type { HeldAt } from "../../core/model/held-at.js";
-import type { MetricType } from "../../core/model/metric.js";
-import type { Buckets, Series, SeriesKey } from "../../core/model/series.js";
-import { bucketsOf } from "../support/buckets-of.js";
+} from "../../core/model/history/archive.js";
+import { bucketsOfRow } from "../../core/model/history/bucket-table.js";
+import type { HeldAt } from "../../core/model/history/held-at.js";
+import type { Buckets, Series, SeriesKey } from "../../core/model/history/series.js";
+import type { MetricType } from "../../core/model/hosts/metric.js";
 import { heldSamples } from "../support/held-samples.js";
+import { bucketsOf } from "../support/reference-buckets.js";
 
 export interface ArchiveHarness {
   readonly archive: Archive;

@@ -1,7 +1,7 @@
 /** The behavior that every source must have, whatever it reads. Each type runs this suite with its own rig. */
 import { describe, expect, it } from "vitest";
-import { ClusterIndex } from "../../core/model/cluster-index.js";
-import type { Frame, FrameSink } from "../../core/model/frame.js";
+import { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
+import type { Frame, FrameSink } from "../../core/model/hosts/frame.js";
 import type { Source } from "../../sensors/source.js";
 import type { VirtualClock } from "../support/virtual-clock.js";
 

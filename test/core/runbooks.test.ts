@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { aboutHost } from "../../core/model/runbook.js";
+import { aboutHost } from "../../core/model/alerts/runbook.js";
 import { meaningOf, RUNBOOKS } from "../../core/runbooks/texts.js";
-import { ALWAYS_ON, OF_INFRA, OF_POOLS, PACKS } from "../../triggers/built-in.js";
+import { ALWAYS_ON, OF_INFRA, OF_POOLS, PACKS } from "../../triggers/definition/built-in.js";
 
 const BUILT_IN = [...ALWAYS_ON, ...OF_INFRA, ...OF_POOLS, ...Object.values(PACKS).flat()].map(({ name }) => name);
 

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { loadConfiguration } from "../../cli/config/configuration.js";
-import { ALLOCATOR_ENVIRONMENT } from "../../cli/services/allocator.js";
+import { loadConfiguration } from "../../app/config/configuration.js";
+import { ALLOCATOR_ENVIRONMENT } from "../../app/process/allocator.js";
 import { RECEIVER_SCHEMAS } from "../../triggers/notify/list.js";
 import { wholeSample } from "./whole-sample.js";
 

@@ -2,11 +2,13 @@
  * Every way to reach Grate from outside, and how much one client or source can use. docs/limits.md is generated from it, and
  * limits.test.ts compares it with what the program opens. Figures are the program's own constants.
  */
-import { CONNECT_LIMIT_MS } from "../../cli/commands/pick.js";
-import { ATTEMPTS_MAX } from "../../cli/commands/pick-request.js";
-import * as pages from "../../cli/services/munge-link.js";
-import { RESPONSE_GRACE_MS } from "../../cli/services/query-process.js";
-import { TIME_LIMIT_MS } from "../../cli/services/scheduled-backup.js";
+
+import { RESPONSE_GRACE_MS } from "../../app/query-process/parent.js";
+import { TIME_LIMIT_MS } from "../../app/state/scheduled-backup.js";
+import * as pages from "../../cli/commands/administer/munge-link.js";
+import { CONNECT_LIMIT_MS } from "../../cli/commands/free-host/pick.js";
+import { ATTEMPTS_MAX } from "../../cli/commands/free-host/pick-request.js";
+import { AT_ONCE } from "../../collector/ingest/silent-hosts.js";
 import * as checks from "../../collector/people/sign-in/checks.js";
 import * as groups from "../../collector/people/sign-in/groups.js";
 import * as munge from "../../collector/people/sign-in/munge.js";
@@ -14,26 +16,25 @@ import * as names from "../../collector/people/user-names.js";
 import { POOLS_MAX } from "../../collector/pick/config.js";
 import { UPDATE_LIMIT_MS } from "../../collector/pick/pools.js";
 import { PER_CLIENT_MAX, RECOMMENDATIONS_MAX, REMEMBERED_MS } from "../../collector/pick/ranking.js";
-import * as control from "../../collector/serve/control/control-server.js";
+import * as control from "../../collector/serve/control-port/control-server.js";
 import { LIVE_BYTES_MAX } from "../../collector/serve/ganglia/documents.js";
-import { WAITERS_MAX } from "../../collector/serve/query/frame-waiters.js";
-import * as picks from "../../collector/serve/query/pick-answers.js";
-import * as query from "../../collector/serve/query/query-server.js";
-import * as questions from "../../collector/serve/query/question-answers.js";
-import { AT_ONCE } from "../../collector/silent-hosts.js";
+import { WAITERS_MAX } from "../../collector/serve/query-port/frame-waiters.js";
+import * as picks from "../../collector/serve/query-port/pick-handler.js";
+import * as query from "../../collector/serve/query-port/query-server.js";
+import * as questions from "../../collector/serve/query-port/series-handlers.js";
 import * as config from "../../core/config/load.js";
 import { SECRET_CHARS_MAX } from "../../core/config/read-secret.js";
-import { formatDuration as time } from "../../core/model/duration.js";
-import * as hosts from "../../core/net/ask-host.js";
+import * as picture from "../../core/image/render-png.js";
+import { formatDuration as time } from "../../core/model/util/duration.js";
 import { WRITE_LIMITS } from "../../core/net/client-writer.js";
 import * as sockets from "../../core/net/private-socket.js";
+import * as hosts from "../../core/net/probe-host.js";
 import { CLIENTS_MAX } from "../../core/net/tcp-server.js";
 import * as tls from "../../core/net/tls-files.js";
-import * as picture from "../../core/picture/render-png.js";
 import { OUTPUT_BYTES_MAX } from "../../core/process/output-head.js";
-import { DEFAULT_QUERY_LIMITS } from "../../core/query/run.js";
-import { WAIT_MS_MAX } from "../../core/wire/extension/request.js";
-import { HOST_LIST_CHARS_MAX } from "../../core/wire/extension/request-values.js";
+import { DEFAULT_QUERY_LIMITS } from "../../core/promql/run.js";
+import { WAIT_MS_MAX } from "../../core/wire/query-port/request.js";
+import { HOST_LIST_CHARS_MAX } from "../../core/wire/query-port/request-values.js";
 import { gangliaXmlSchema } from "../../sensors/config.js";
 import { DEFAULT_HOST_LIMITS } from "../../sensors/ganglia/listener/listener-hosts.js";
 import { DATAGRAM_BYTES_MAX } from "../../sensors/ganglia/listener/packet-reader.js";
@@ -47,9 +48,9 @@ import * as command from "../../sensors/scheduler/reader.js";
 import * as rrdcached from "../../storage/gmetad/archive/daemon/daemon-client.js";
 import * as remote from "../../storage/remote/reader.js";
 import * as store from "../../storage/worker/worker-client.js";
-import * as byHand from "../../triggers/actions/by-hand.js";
 import { RUNNING_MAX } from "../../triggers/actions/command-queue.js";
 import * as commands from "../../triggers/actions/command-runner.js";
+import * as byHand from "../../triggers/actions/manual-runs.js";
 import * as duty from "../../triggers/duty/duty-rosters.js";
 import * as calendars from "../../triggers/duty/read-calendar.js";
 import * as shifts from "../../triggers/duty/shifts.js";
@@ -58,10 +59,10 @@ import * as absence from "../../triggers/policy/planned-absence.js";
 import * as jobs from "../../viewer/client/control-client.js";
 import * as line from "../../viewer/client/line-client.js";
 import * as app from "../../viewer/http/app.js";
-import * as asker from "../../viewer/http/asker.js";
 import * as hub from "../../viewer/http/hub.js";
-import * as pictures from "../../viewer/http/pictures/routes.js";
+import * as pictures from "../../viewer/http/images/routes.js";
 import * as prometheus from "../../viewer/http/prometheus/routes.js";
+import * as asker from "../../viewer/http/request-limiter.js";
 import * as people from "../../viewer/http/routes/people.js";
 import { UNREAD_BYTES_MAX } from "../../viewer/http/unread.js";
 import { PICTURE_BYTES, QUESTION_BYTES, REQUEST_BYTES } from "./memory.js";
@@ -134,7 +135,7 @@ export const ROUTES = {
     time: `as above, plus ${time(picture.TIMEOUT_MS)} to draw`,
     places: `as above; ${mostOf(pictures.RENDERED_AT_ONCE)} for drawing, and ${pictures.WAITING_MAX} more wait`,
     left: `${TURNS}; further requests get an SVG`,
-    code: ["core/picture/render-png.ts"],
+    code: ["core/image/render-png.ts"],
   },
   stream: {
     entry: "live updates of pages",
@@ -206,7 +207,7 @@ export const PORTS: readonly Row[] = [
     time: `${time(query.LINE_LIMITS.timeMs)} to send it; the answer as for \`serve.dump\``,
     places: `${CLIENTS_MAX} connections`,
     left: NEWCOMER,
-    code: ["collector/serve/query/query-server.ts"],
+    code: ["collector/serve/query-port/query-server.ts"],
   },
   {
     entry: "`serve.control`, with the token",
@@ -214,7 +215,7 @@ export const PORTS: readonly Row[] = [
     time: `${time(control.REQUEST_MS_MAX)} to send it. **No limit for reading the answer**`,
     places: `${control.CONNECTIONS_MAX} connections`,
     left: NEWCOMER,
-    code: ["collector/serve/control/control-server.ts", "collector/serve/servers.ts"],
+    code: ["collector/serve/control-port/control-server.ts", "collector/serve/servers.ts"],
   },
   {
     entry: "Unix sockets for `serve.query` and `serve.control`, used by the same user and group, and by root",
@@ -307,7 +308,7 @@ export const SOURCES: Readonly<Record<keyof typeof SOURCE_TYPES, Row>> = {
     time: "none",
     places: "none",
     left: SHARE,
-    code: ["cli/services/demo/demo-ports.ts", "sensors/emulated/emulated-scheduler.ts"],
+    code: ["app/demo/demo-ports.ts", "sensors/emulated/emulated-scheduler.ts"],
   },
 };
 
@@ -324,7 +325,7 @@ export const FILES: readonly Row[] = [
       "core/config/read-secret.ts",
       "core/net/tls-files.ts",
       "core/base/read-text-file.ts",
-      "cli/config/files-as-read.ts",
+      "app/config/files-as-read.ts",
     ],
   },
   {
@@ -341,7 +342,7 @@ export const FILES: readonly Row[] = [
     time: `${time(duty.ANSWER_MS_MAX)}, and ${time(shifts.READ_MS_MAX)} to evaluate it in a thread of its own`,
     places: "1 of each",
     left: "everything; the last copy is used meanwhile",
-    code: ["cli/config/duty-warnings.ts", "triggers/duty/read-aside.ts"],
+    code: ["app/config/duty-warnings.ts", "triggers/duty/read-aside.ts"],
   },
   {
     entry: "gmetad's RRD files (`storage.rrd`)",
@@ -371,10 +372,10 @@ export const FILES: readonly Row[] = [
     places: "only the service's user has write access",
     left: "frames are kept in memory while the disk cannot be written",
     code: [
-      "core/wal/record-log-files.ts",
-      "collector/serve/control/audit-log.ts",
-      "collector/serve/control/audit-reader.ts",
-      "collector/serve/control/token.ts",
+      "core/record-log/record-log-files.ts",
+      "collector/people/audit-log.ts",
+      "collector/people/audit-reader.ts",
+      "collector/people/token.ts",
       "viewer/http/routes/pages.ts",
       "storage/directory-lock.ts",
       "storage/backup/files.ts",
@@ -383,11 +384,11 @@ export const FILES: readonly Row[] = [
       "storage/sqlite/database.ts",
       "storage/sqlite/file-system.ts",
       "storage/xml/document-recorder.ts",
-      "cli/services/listening.ts",
-      "cli/services/state-file.ts",
-      "cli/services/unreadable-state.ts",
-      "cli/services/upgrade-failure.ts",
-      "cli/services/version.ts",
+      "app/state/listening.ts",
+      "app/state/state-file.ts",
+      "app/state/unreadable-state.ts",
+      "app/state/upgrade-failure.ts",
+      "app/process/version.ts",
       "cli/adopt/read-settings.ts",
     ],
   },
@@ -440,7 +441,7 @@ export const PROCESSES: readonly Row[] = [
     time: time(UPDATE_LIMIT_MS),
     places: `1 for each of ${POOLS_MAX} pools`,
     left: "everything, including other pools",
-    code: ["cli/services/composition.ts"],
+    code: ["app/collector/composition.ts"],
   },
   {
     entry: "`grate ssh` and `grate pick --connect`, in the user's own process",
@@ -448,7 +449,7 @@ export const PROCESSES: readonly Row[] = [
     time: `10s and ${time(CONNECT_LIMIT_MS)} to connect`,
     places: `1 host, and up to ${ATTEMPTS_MAX} in turn`,
     left: "everything",
-    code: ["cli/commands/pick.ts", "cli/commands/ssh.ts"],
+    code: ["cli/commands/free-host/pick.ts", "cli/commands/free-host/ssh.ts"],
   },
   {
     entry: "backups of the collector",
@@ -456,7 +457,7 @@ export const PROCESSES: readonly Row[] = [
     time: time(TIME_LIMIT_MS),
     places: "1",
     left: "everything else",
-    code: ["cli/services/scheduled-backup.ts"],
+    code: ["app/state/scheduled-backup.ts"],
   },
   {
     entry: "threads of the stores",
@@ -472,7 +473,7 @@ export const PROCESSES: readonly Row[] = [
     time: `ended when it has answered nothing for ${time(RESPONSE_GRACE_MS)} longer than \`limits.queries.time\``,
     places: "1, while somebody asks",
     left: "polls, alerts and current values do not need it; it starts again with the next query",
-    code: ["cli/services/query-process.ts"],
+    code: ["app/query-process/parent.ts"],
   },
   {
     entry: "collector and viewer, by `grate start`",
@@ -480,7 +481,7 @@ export const PROCESSES: readonly Row[] = [
     time: "restarted when one ends",
     places: "1 of each",
     left: "the other process keeps running",
-    code: ["cli/commands/start.ts"],
+    code: ["cli/commands/run/start.ts"],
   },
 ];
 
@@ -495,8 +496,8 @@ export const ANSWERS: readonly Row[] = [
       "triggers/notify/http.ts",
       "triggers/notify/syslog/receiver.ts",
       "triggers/notify/email/receiver.ts",
-      "cli/services/watchdog.ts",
-      "cli/commands/ready.ts",
+      "app/process/watchdog.ts",
+      "cli/commands/inspect/ready.ts",
       "core/net/outgoing.ts",
     ],
   },
@@ -514,7 +515,7 @@ export const ANSWERS: readonly Row[] = [
     time: `15s for current state, ${time(jobs.ANSWER_LIMIT_MS)} by \`serve.control\``,
     places: "1 connection for each request",
     left: "pages keep showing the last known state",
-    code: ["viewer/client/connection.ts", "viewer/client/control-client.ts", "cli/services/embedded.ts"],
+    code: ["viewer/client/connection.ts", "viewer/client/control-client.ts", "app/process/embedded.ts"],
   },
   {
     entry: "silent hosts that are asked whether they are running (`ask-silent-hosts`)",
@@ -522,7 +523,7 @@ export const ANSWERS: readonly Row[] = [
     time: time(hosts.LIMIT_MS),
     places: `${AT_ONCE} hosts`,
     left: "everything",
-    code: ["core/net/ask-host.ts"],
+    code: ["core/net/probe-host.ts"],
   },
   {
     entry: "the pages, to `grate sign-in` on login nodes",
@@ -530,6 +531,6 @@ export const ANSWERS: readonly Row[] = [
     time: time(pages.TIME_LIMIT_MS),
     places: "1 connection",
     left: "everything",
-    code: ["cli/services/munge-link.ts"],
+    code: ["cli/commands/administer/munge-link.ts"],
   },
 ];

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { METRIC_NAME } from "../../core/query/labels.js";
-import { selectorsOf } from "../../core/query/loaded.js";
-import { parseQuery } from "../../core/query/parse/parse.js";
+import { METRIC_NAME } from "../../core/promql/labels.js";
+import { selectorsOf } from "../../core/promql/loaded.js";
+import { parseQuery } from "../../core/promql/parse/parse.js";
 import { BUILTIN_METRICS } from "../../core/wire/ganglia/builtin-metrics.js";
 import { dashboardQueries, type Panel, readDashboards } from "../support/dashboard-queries.js";
 import { EmulatedCollector, hostNames } from "../support/emulated-collector.js";

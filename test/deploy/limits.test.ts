@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { FairLimit } from "../../core/base/fair-limit.js";
-import * as request from "../../core/wire/extension/request.js";
+import * as request from "../../core/wire/query-port/request.js";
 import { SOURCE_TYPES } from "../../sensors/list.js";
 import { BYTES_MAX } from "../../storage/worker/worker-client.js";
 import { startGrate } from "../cli/entry-point.js";
@@ -84,7 +84,7 @@ async function routesByLimit(): Promise<Map<string, string[]>> {
     if (!route.endsWith("*")) expect(statusCode, `${url}: ${body}`).toBeLessThan(400);
     const limits = [...new Set(passed.mock.contexts)];
     const isLimited = limits.length > 0 || asked.every((spy) => spy.mock.calls.length === 0);
-    expect(isLimited, `${route} asks the collector without a place, see viewer/http/asker.ts`).toBe(true);
+    expect(isLimited, `${route} asks the collector without a place, see viewer/http/request-limiter.ts`).toBe(true);
     return limits;
   };
   // Limits are identified by requests to which they are known to apply.
@@ -114,7 +114,7 @@ async function routesByLimit(): Promise<Map<string, string[]>> {
 /** @returns verbs of the query port by the limits that apply to a line */
 async function verbsByLimit(): Promise<Map<string, string[]>> {
   const passed = vi.spyOn(FairLimit.prototype, "run");
-  const page = readFileSync("core/wire/extension/FORMAT.md", "utf8");
+  const page = readFileSync("core/wire/query-port/FORMAT.md", "utf8");
   const { answer } = makeExtension();
   const found = new Map<string, string[]>();
   for (const verb of request.VERBS) {
@@ -156,7 +156,7 @@ const OPENERS =
   /\b(?:createServer|createSocket|connect|request|openRequest|TcpServer|ControlServer|spawn|execFile|fork|processRunner|Worker|open|openSync|readFile|readFileSync|createReadStream|readTextFile|nodeConfigFiles|Fastify)\b|\* as fs/;
 
 function openingFiles(): string[] {
-  return ["core", "sensors", "collector", "viewer", "triggers", "storage", "cli"]
+  return ["core", "sensors", "collector", "viewer", "triggers", "storage", "app", "cli"]
     .flatMap((tier) => readdirSync(tier, { encoding: "utf8", recursive: true }).map((file) => join(tier, file)))
     .filter(
       (file) => file.endsWith(".ts") && !/^(?:viewer\/web|sensors\/node|storage\/rrd-ts\/(?:test|dist))\//.test(file),

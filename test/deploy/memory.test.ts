@@ -1,7 +1,7 @@
 /** The memory that all concurrent requests can take must fit into the limits of the units. */
 import { expect, test } from "vitest";
-import { QUESTIONS_AT_ONCE } from "../../collector/serve/query/question-answers.js";
-import { REQUESTS_AT_ONCE } from "../../viewer/http/asker.js";
+import { QUESTIONS_AT_ONCE } from "../../collector/serve/query-port/series-handlers.js";
+import { REQUESTS_AT_ONCE } from "../../viewer/http/request-limiter.js";
 import { MEMORY, memoryMax, totalOf } from "./memory.js";
 
 test.each(Object.entries(MEMORY))("of %s", (unit, parts) => {

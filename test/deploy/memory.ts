@@ -2,14 +2,14 @@
 import { readFileSync } from "node:fs";
 import { collectorSchema } from "../../collector/config.js";
 import { LIVE_BYTES_MAX } from "../../collector/serve/ganglia/documents.js";
-import { QUESTIONS_AT_ONCE } from "../../collector/serve/query/question-answers.js";
-import { ANSWER_CHARS_MAX } from "../../collector/serve/query/write-in-turns.js";
-import { CELL_BYTES } from "../../core/query/evaluate/budget.js";
-import { DEFAULT_QUERY_LIMITS } from "../../core/query/run.js";
+import { QUESTIONS_AT_ONCE } from "../../collector/serve/query-port/series-handlers.js";
+import { ANSWER_CHARS_MAX } from "../../collector/serve/query-port/write-in-turns.js";
+import { CELL_BYTES } from "../../core/promql/evaluate/budget.js";
+import { DEFAULT_QUERY_LIMITS } from "../../core/promql/run.js";
 import { gangliaXmlSchema } from "../../sensors/config.js";
 import { BYTES_MAX } from "../../storage/worker/worker-client.js";
-import { REQUESTS_AT_ONCE } from "../../viewer/http/asker.js";
-import { RENDERED_AT_ONCE } from "../../viewer/http/pictures/routes.js";
+import { RENDERED_AT_ONCE } from "../../viewer/http/images/routes.js";
+import { REQUESTS_AT_ONCE } from "../../viewer/http/request-limiter.js";
 import { CHANGE_BYTES_MAX, CHANGES_AT_ONCE } from "../../viewer/http/routes/people.js";
 import { UNREAD_BYTES_MAX } from "../../viewer/http/unread.js";
 

@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
-import { billOfMaterials, bundledComponents, releaseNotes, releaseVersion } from "../../release/describe.mjs";
-import { bashCompletion, commandsOf, manPage } from "../../release/manuals.mjs";
+import { billOfMaterials, bundledComponents, releaseNotes, releaseVersion } from "../../scripts/release/describe.mjs";
+import { bashCompletion, commandsOf, manPage } from "../../scripts/release/manuals.mjs";
 import { grate } from "../cli/in-process.js";
 
 test.each([

@@ -13,12 +13,12 @@ import { systemClock } from "../../core/base/clock.js";
 import type { ChartAnswer } from "../../viewer/api/chart.js";
 import { findProgram } from "../setup/peers.mjs";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, get } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { gmondConfig, startGmond } from "../support/rig/gmond.js";
 import { runGrate, startGrate } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, runProcess, startProcess } from "../support/rig/process.js";
+import { ask, get } from "../support/rig/request.js";
 
 const DAY_S = 86_400;
 const YEAR_S = 365 * DAY_S;

@@ -7,12 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import { type Running, runProcess, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 const SOURCES = ["unreachable", "hanging", "truncated", "endless", "not-xml", "hostile", "good"];
 

@@ -9,7 +9,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { startGmetad } from "../support/rig/gmetad.js";
@@ -17,6 +16,7 @@ import { gmondConfig, startGmond, startGmondGroup } from "../support/rig/gmond.j
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 const SMTP_PORT = 2525;
 const SINK = join(import.meta.dirname, "../support/rig/smtp-sink.mjs");

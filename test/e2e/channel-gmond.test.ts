@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { startListener, tell } from "../support/rig/channel-listener.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { gmetric, gmondConfig, startGmond, startGmondGroup } from "../support/rig/gmond.js";
 import { makeEmptyNamespace, makeRig } from "../support/rig/namespaces.js";
 import { runProcess, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 const PORT = 8649;
 /** 239.2.11.71 in /proc/net/igmp. */

@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { alertsAnswer } from "../../core/wire/extension/index.js";
+import { alertsAnswer } from "../../core/wire/query-port/index.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, get } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { ask, get } from "../support/rig/request.js";
 
 const CONFIG = `
 spill-every: 10s

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, get } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { samples } from "../support/rig/history.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { ask, get } from "../support/rig/request.js";
 
 const CONFIG = `
 sources:

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
 import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 const CONFIG = `
 sources:

@@ -18,13 +18,13 @@ import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { comparable, type Element, elements, tree } from "../support/ganglia-tree.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { startGmetad } from "../support/rig/gmetad.js";
 import { gmondConfig, startGmond, startGmondGroup } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig, type Rig } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 /** Metrics of gmond that do not change, so their sums are known. */
 const CONSTANT = ["cpu_num", "mem_total", "boottime"];

@@ -15,13 +15,13 @@ import { findProgram } from "../setup/peers.mjs";
 import { type CertificateFiles, makeAuthority } from "../support/certificates.js";
 import { comparable, type Element, elements, tree } from "../support/ganglia-tree.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { startGmetad } from "../support/rig/gmetad.js";
 import { gmetric, gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, runProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 const HOSTS = ["10.77.0.11", "10.77.0.12", "10.77.0.13"];
 const CLUSTER = "the rig";

@@ -9,7 +9,6 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, get } from "../support/rig/ask.js";
 import { launchBrowser } from "../support/rig/browser.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf, type SeenHost, type SeenMetric } from "../support/rig/ganglia-document.js";
@@ -19,6 +18,7 @@ import { samples } from "../support/rig/history.js";
 import { type Mail, type MailSink, startMailSink } from "../support/rig/mail-sink.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, runProcess } from "../support/rig/process.js";
+import { ask, get } from "../support/rig/request.js";
 
 const SMTP_PORT = 2525;
 

@@ -6,12 +6,12 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
 import { type DashboardQuery, dashboardQueries } from "../support/dashboard-queries.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { get, type HttpAnswer } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { gmondConfig, startGmond } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { get, type HttpAnswer } from "../support/rig/request.js";
 
 const HOST = "10.77.0.11";
 const queries = dashboardQueries({ cluster: "rig", host: HOST });

@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
@@ -16,6 +15,7 @@ import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { netCounters, since } from "../support/rig/net-counters.js";
 import type { Running } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 /** The reports for joining and leaving are each repeated once. */
 const IGMP_MAX = 4;

@@ -1,19 +1,20 @@
 /**
  * Jobs of an emulated cluster, with the built programs: they run, end, survive a kill, and their users are named nowhere else.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
-import type { JobRecord } from "../../core/model/scheduler.js";
+import type { JobRecord } from "../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { PROGRAMS } from "../../sensors/emulated/job-schedule.js";
 import { type RunningGrate, startGrate } from "../cli/entry-point.js";
 import { grate } from "../cli/in-process.js";
 import { ask } from "../support/loopback.js";
 import { eventually } from "../support/rig/eventually.js";
 
-const HOUR_MS = 3_600_000;
 /** A job of the emulated day, which takes 80 minutes and starts 18 hours before the reference time. */
 const SWAPPING = { user: "rcosta", name: "matlab" };
 /** Short names might occur in any file by chance. */

@@ -8,13 +8,13 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { gmondConfig, startGmond } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig, type Rig } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 import { startSensor } from "../support/rig/sensor.js";
 import { IS_THOROUGH } from "../support/thorough.js";
 

@@ -6,12 +6,12 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
 import { type Element, elements, tree } from "../support/ganglia-tree.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { startGmetad } from "../support/rig/gmetad.js";
 import { gmondConfig, startGmond } from "../support/rig/gmond.js";
 import { makeEmptyNamespace, makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, runProcess, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 import { sensorProgram, startSensor } from "../support/rig/sensor.js";
 
 const CHANNEL = ["--send", "239.2.11.71", "--interface", "eth0", "--every", "1s"];

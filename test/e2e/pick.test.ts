@@ -10,11 +10,11 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
 import { cluster, document, host, metric } from "../support/ganglia-documents.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, stopAsking } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { ENTRY_POINT, startGrate, writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, runProcess, startProcess } from "../support/rig/process.js";
+import { ask, stopAsking } from "../support/rig/request.js";
 import { IS_THOROUGH } from "../support/thorough.js";
 
 const POOL = "free.lab.example";

@@ -23,13 +23,13 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
 import { findProgram } from "../setup/peers.mjs";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { gmetric, gmondConfig, startGmond } from "../support/rig/gmond.js";
 import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
 import { samples } from "../support/rig/history.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, runProcess, startProcess } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 const PHASE_S = Number(process.env["TAKEOVER_S"] ?? 10);
 const isLong = PHASE_S >= 60;

@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { startGmetad } from "../support/rig/gmetad.js";
@@ -16,6 +15,7 @@ import { gmondConfig, startGmond } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig, type Rig } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 import { startSensor } from "../support/rig/sensor.js";
 
 const GMOND = 5;

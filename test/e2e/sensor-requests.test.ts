@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readToken } from "../../collector/serve/control/token.js";
-import { processesAnswerSchema } from "../../core/control/processes-answer.js";
+import { readToken } from "../../collector/people/token.js";
+import { processesAnswerSchema } from "../../core/control-port/processes-response.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, get, stopAsking } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import { type Running, startProcess } from "../support/rig/process.js";
+import { ask, get, stopAsking } from "../support/rig/request.js";
 import { sensorProgram } from "../support/rig/sensor.js";
 
 const EVERY_S = 2;

@@ -10,7 +10,6 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { wholeSample } from "../deploy/whole-sample.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, get } from "../support/rig/ask.js";
 import { launchBrowser } from "../support/rig/browser.js";
 import { eventually } from "../support/rig/eventually.js";
 import { gmetric, gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
@@ -18,6 +17,7 @@ import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
 import { type MailSink, startMailSink } from "../support/rig/mail-sink.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { ask, get } from "../support/rig/request.js";
 import { SCHEDULING, SLURM_PROGRAMS, SlurmRig } from "../support/rig/slurm.js";
 
 const SMTP_PORT = 2525;

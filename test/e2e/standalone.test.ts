@@ -5,12 +5,12 @@ import { join, resolve } from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, stopAsking } from "../support/rig/ask.js";
 import { launchBrowser } from "../support/rig/browser.js";
 import { eventually } from "../support/rig/eventually.js";
 import { hostsOf } from "../support/rig/ganglia-document.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import { type Running, runProcess, startProcess } from "../support/rig/process.js";
+import { ask, stopAsking } from "../support/rig/request.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 

@@ -6,7 +6,6 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { elements, tree } from "../support/ganglia-tree.js";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask } from "../support/rig/ask.js";
 import { launchBrowser } from "../support/rig/browser.js";
 import { eventually } from "../support/rig/eventually.js";
 import { startGmetad } from "../support/rig/gmetad.js";
@@ -14,6 +13,7 @@ import { gmondConfig, startGmond } from "../support/rig/gmond.js";
 import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import type { Running } from "../support/rig/process.js";
+import { ask } from "../support/rig/request.js";
 
 const SCREENSHOTS = resolve(import.meta.dirname, "../../test-results/screenshots");
 

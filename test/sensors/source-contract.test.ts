@@ -1,6 +1,6 @@
 /** Checks every source type of sensors/list.ts against the contract of sources. */
 import { silentLogger } from "../../core/base/log.js";
-import type { FrameSink } from "../../core/model/frame.js";
+import type { FrameSink } from "../../core/model/hosts/frame.js";
 import { sourcesSchema } from "../../sensors/config.js";
 import { GangliaMulticastListener } from "../../sensors/ganglia/listener/multicast-listener.js";
 import type { ListenerHandlers } from "../../sensors/ganglia/listener/socket.js";

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { DAY_MS } from "../../core/model/util/duration.js";
 import { spillEveryMs, storageSchema } from "../../storage/config.js";
-
-const DAY_MS = 86_400_000;
 
 describe("accepted", () => {
   const cases: [name: string, input: unknown, file: string, keep: number | undefined][] = [

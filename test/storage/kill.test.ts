@@ -6,7 +6,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { joinSeries } from "../../core/model/join-series.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
 import { closeDatabase } from "../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../storage/sqlite/sqlite-archive.js";
 import { appendAndKill } from "./support/append-and-kill.js";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { joinSeries } from "../../core/model/join-series.js";
-import type { Series } from "../../core/model/series.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
+import type { Series } from "../../core/model/history/series.js";
 import { cutSeries, firstAfter, firstAtOrAfter, sliceSeries } from "../../storage/series.js";
 
 const numbers = (...timesMs: number[]): Series => ({

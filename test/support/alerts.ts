@@ -1,8 +1,8 @@
 /** Alerts, incidents and events with default fields that can be overridden. */
 import type { AlertsPort } from "../../collector/serve/ports.js";
-import type { Alert, AlertEvent } from "../../core/model/alert.js";
-import type { IncidentStatus, SilenceStatus } from "../../core/model/incident.js";
-import type { Alerts } from "../../core/wire/extension/json-answers.js";
+import type { Alert, AlertEvent } from "../../core/model/alerts/alert.js";
+import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import type { Alerts } from "../../core/wire/query-port/json-responses.js";
 import type { FiredAlert } from "../../triggers/state/incident.js";
 
 export function makeAlert(fields: Partial<Alert> = {}): Alert {

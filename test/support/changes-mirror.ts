@@ -1,9 +1,9 @@
 /** What a reader of `changes` knows, in the simplest form, for comparison with the actual state. */
-import { type ClusterView, slotOf } from "../../core/model/columns.js";
-import type { HostFacts } from "../../core/model/host.js";
-import type { MetricMeta } from "../../core/model/metric.js";
-import { formatNumber } from "../../core/model/number-text.js";
-import type { ChangesDocument, ClusterDelta } from "../../core/wire/extension/index.js";
+import { type ClusterView, slotOf } from "../../core/model/hosts/columns.js";
+import type { HostFacts } from "../../core/model/hosts/host.js";
+import type { MetricMeta } from "../../core/model/hosts/metric.js";
+import { formatNumber } from "../../core/model/hosts/number-text.js";
+import type { ChangesDocument, ClusterDelta } from "../../core/wire/query-port/index.js";
 
 export interface KnownCell {
   readonly value: number | string;

@@ -1,8 +1,8 @@
 /** A FrameSink that computes digests of everything it receives, cheaply enough for a million documents. */
-import { ClusterIndex } from "../../core/model/cluster-index.js";
-import type { Frame, FrameSink } from "../../core/model/frame.js";
-import { nameFault } from "../../core/model/names.js";
-import type { ReportedSummary } from "../../core/model/summary.js";
+import { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
+import type { Frame, FrameSink } from "../../core/model/hosts/frame.js";
+import { nameFault } from "../../core/model/hosts/names.js";
+import type { ReportedSummary } from "../../core/model/hosts/summary.js";
 
 /** Mutated documents keep adding clusters; beyond this number, all of them are forgotten. */
 const CLUSTERS_MAX = 100;

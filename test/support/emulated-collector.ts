@@ -2,25 +2,27 @@
  * An emulated collector. The values of its hosts are functions of host, metric and time, so that current state and history
  * always agree. Tests can make hosts fall silent, alerts fire, and the collector restart.
  */
+
 import type { Clock, Timer } from "../../core/base/clock.js";
 import { compare, type DifferenceData } from "../../core/difference/compare.js";
 import { type DifferenceQuestion, planOf } from "../../core/difference/plan.js";
-import type { Alert, AlertEvent } from "../../core/model/alert.js";
-import type { MeasuredDifference } from "../../core/model/difference.js";
-import { newHostFacts } from "../../core/model/host.js";
-import type { IncidentStatus, SilenceStatus } from "../../core/model/incident.js";
-import type { ClusterAnswer } from "../../core/model/liveness.js";
-import { kindOf, type MetricMeta } from "../../core/model/metric.js";
-import type { Note } from "../../core/model/note.js";
-import type { Buckets, NumberSeries, SeriesKey } from "../../core/model/series.js";
-import type { ReportedSummary } from "../../core/model/summary.js";
-import type { TriggerList } from "../../core/model/trigger-info.js";
-import { Labels } from "../../core/query/labels.js";
-import type { SeriesName } from "../../core/query/port.js";
-import type { ChangesDocument, ClusterDelta } from "../../core/wire/extension/changes.js";
-import type { HistoryData, HistorySeries } from "../../core/wire/extension/history.js";
-import type { Status } from "../../core/wire/extension/json-answers.js";
-import type { Since } from "../../core/wire/extension/request.js";
+import type { Alert, AlertEvent } from "../../core/model/alerts/alert.js";
+import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import type { Note } from "../../core/model/alerts/note.js";
+import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
+import type { MeasuredDifference } from "../../core/model/history/difference.js";
+import type { Buckets, NumberSeries, SeriesKey } from "../../core/model/history/series.js";
+import { newHostFacts } from "../../core/model/hosts/host.js";
+import type { ClusterAnswer } from "../../core/model/hosts/liveness.js";
+import { kindOf, type MetricMeta } from "../../core/model/hosts/metric.js";
+import type { ReportedSummary } from "../../core/model/hosts/summary.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
+import { Labels } from "../../core/promql/labels.js";
+import type { SeriesName } from "../../core/promql/port.js";
+import type { ChangesDocument, ClusterDelta } from "../../core/wire/query-port/changes.js";
+import type { HistoryData, HistorySeries } from "../../core/wire/query-port/history.js";
+import type { Status } from "../../core/wire/query-port/json-responses.js";
+import type { Since } from "../../core/wire/query-port/request.js";
 import type {
   AlertsResult,
   CollectorClient,
@@ -30,9 +32,9 @@ import type {
   SeriesQuery,
 } from "../../viewer/client/client.js";
 import { CollectorUnreachable } from "../../viewer/client/client.js";
-import { bucketsOf } from "./buckets-of.js";
 import { EmulatedQueries } from "./emulated-queries.js";
 import { makeStatus } from "./make-status.js";
+import { bucketsOf } from "./reference-buckets.js";
 
 export interface EmulatedCluster {
   readonly name: string;
@@ -49,7 +51,6 @@ export interface EmulatedMetric {
   readonly value: (seed: number, timeMs: number) => number | string;
 }
 
-const HOUR_MS = 3_600_000;
 export const FRAME_EVERY_MS = 15_000;
 /** Limit for one series. */
 const SAMPLES_MAX = 3_000;

@@ -1,8 +1,8 @@
 /** The polls of an emulated cluster as frames, without writing and parsing documents. */
-import type { ClusterIndex } from "../../core/model/cluster-index.js";
-import type { Frame } from "../../core/model/frame.js";
-import { newHostFacts } from "../../core/model/host.js";
-import { isMetricType, isSlope, kindOf, type MetricMeta } from "../../core/model/metric.js";
+import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
+import type { Frame } from "../../core/model/hosts/frame.js";
+import { newHostFacts } from "../../core/model/hosts/host.js";
+import { isMetricType, isSlope, kindOf, type MetricMeta } from "../../core/model/hosts/metric.js";
 import { EmulatedCluster } from "../bench/emulator/cluster.js";
 import { readTemplate, type TemplateMetric } from "../bench/emulator/template.js";
 import { SeededRandom } from "./seeded-random.js";

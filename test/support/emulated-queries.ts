@@ -1,17 +1,17 @@
 /** PromQL for an emulated collector, evaluated by the real code. */
 
-import type { Asked } from "../../collector/serve/query/asked.js";
-import { answerQuery, answerSeries } from "../../collector/serve/query/query-answers.js";
+import type { Asked } from "../../collector/serve/query-port/parsed-request.js";
+import { answerQuery, answerSeries } from "../../collector/serve/query-port/query-handlers.js";
 import type { Clock } from "../../core/base/clock.js";
-import type { QueryData, Selection, SeriesData } from "../../core/query/data.js";
-import { METRIC_NAME } from "../../core/query/labels.js";
-import { matches } from "../../core/query/parse/matcher.js";
-import type { SeriesName } from "../../core/query/port.js";
-import { runQuery } from "../../core/query/run.js";
-import { readQuery, readSeriesNames } from "../../core/wire/extension/index.js";
+import type { QueryData, Selection, SeriesData } from "../../core/promql/data.js";
+import { METRIC_NAME } from "../../core/promql/labels.js";
+import { matches } from "../../core/promql/parse/matcher.js";
+import type { SeriesName } from "../../core/promql/port.js";
+import { runQuery } from "../../core/promql/run.js";
+import { readQuery, readSeriesNames } from "../../core/wire/query-port/index.js";
 import type { CollectorClient, ExpressionQuery, SeriesQuery } from "../../viewer/client/client.js";
-import { madeHistory } from "./made-current-state.js";
-import { NO_SITE } from "./made-questions.js";
+import { madeHistory } from "./fake-current-state.js";
+import { NO_SITE } from "./fake-handlers.js";
 
 /** Four times the longest TMAX. */
 const HOLD_MS = 80 * 60_000;

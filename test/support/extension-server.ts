@@ -1,14 +1,14 @@
 /** A query port with a generated current state, and everything else that a collector has except an archive. */
-import { StatusReporter } from "../../collector/serve/control/status-reporter.js";
-import { GangliaAnswers } from "../../collector/serve/ganglia/answers.js";
+import { StatusReporter } from "../../collector/serve/control-port/status-reporter.js";
 import { Documents } from "../../collector/serve/ganglia/documents.js";
-import { ExtensionAnswers, type ExtensionOptions } from "../../collector/serve/query/extension-answers.js";
-import { createQueryServer } from "../../collector/serve/query/query-server.js";
+import { GangliaAnswers } from "../../collector/serve/ganglia/responses.js";
+import { createQueryServer } from "../../collector/serve/query-port/query-server.js";
+import { ExtensionAnswers, type ExtensionOptions } from "../../collector/serve/query-port/request-router.js";
 import { silentLogger } from "../../core/base/log.js";
 import { NO_ALERTS } from "./alerts.js";
-import { MadeCurrentState, madeHistory } from "./made-current-state.js";
-import { madePickSite } from "./made-lab.js";
-import { type MadeQuestions, madeQuestions } from "./made-questions.js";
+import { MadeCurrentState, madeHistory } from "./fake-current-state.js";
+import { type MadeQuestions, madeQuestions } from "./fake-handlers.js";
+import { madePickSite } from "./fake-lab.js";
 import { memoryQueryPort, seriesUntil } from "./memory-query-port.js";
 import { VirtualClock } from "./virtual-clock.js";
 

@@ -1,5 +1,5 @@
 /** Ganglia 3.1 datagrams as gmond and gmetric send them, for tests and emulators. */
-import { type ExtraPair, type MetricMeta, SLOPES } from "../../core/model/metric.js";
+import { type ExtraPair, type MetricMeta, SLOPES } from "../../core/model/hosts/metric.js";
 import {
   PACKET_DOUBLE,
   PACKET_FLOAT,

@@ -1,5 +1,5 @@
-import { type HeldAt, samplesOf, stepOf } from "../../core/model/held-at.js";
-import type { Series } from "../../core/model/series.js";
+import { type HeldAt, samplesOf, stepOf } from "../../core/model/history/held-at.js";
+import type { Series } from "../../core/model/history/series.js";
 
 /** The samples that a read with `heldAt` must return, as "time value": up to the last of its times before toMs; all texts. */
 export function heldSamples(series: Series | undefined, heldAt: HeldAt, toMs: number): string[] {

@@ -1,5 +1,5 @@
 /** The status of a healthy collector, whose fields can be overridden. */
-import type { Status } from "../../core/wire/extension/index.js";
+import type { Status } from "../../core/wire/query-port/index.js";
 
 export function makeStatus<T extends Partial<Status>>(fields: T) {
   const lists = { sources: [], clusters: [], stores: [], receivers: [] };

@@ -10,10 +10,10 @@ import type {
   NamedSeries,
   SeriesBatch,
   SeriesQuery,
-} from "../../core/model/archive.js";
-import { NamedGrid } from "../../core/model/bucket-table.js";
-import { joinSeries } from "../../core/model/join-series.js";
-import type { Series, SeriesKey } from "../../core/model/series.js";
+} from "../../core/model/history/archive.js";
+import { NamedGrid } from "../../core/model/history/bucket-table.js";
+import { joinSeries } from "../../core/model/history/join-series.js";
+import type { Series, SeriesKey } from "../../core/model/history/series.js";
 import { requireBatches } from "../../storage/batch.js";
 import { StorageError } from "../../storage/errors.js";
 import { cutSeries, endOf, firstAfter, sliceSeries } from "../../storage/series.js";

@@ -1,5 +1,5 @@
 /** Log segments in memory, with simulated disk errors, kills and power failures. */
-import type { LogFile, LogFiles } from "../../core/wal/record-log.js";
+import type { LogFile, LogFiles } from "../../core/record-log/record-log.js";
 
 export type LogOperation = "open" | "write" | "sync" | "flush" | "truncate" | "remove" | "read";
 

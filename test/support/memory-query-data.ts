@@ -1,7 +1,7 @@
 /** Query data from the given series: each sample counts once and is valid for five minutes, as in Prometheus. */
-import type { QueryData, Selection, SeriesData } from "../../core/query/data.js";
-import { Labels, METRIC_NAME } from "../../core/query/labels.js";
-import { matches } from "../../core/query/parse/matcher.js";
+import type { QueryData, Selection, SeriesData } from "../../core/promql/data.js";
+import { Labels, METRIC_NAME } from "../../core/promql/labels.js";
+import { matches } from "../../core/promql/parse/matcher.js";
 
 export const LOOKBACK_MS = 5 * 60_000;
 

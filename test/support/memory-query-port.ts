@@ -1,8 +1,8 @@
 /** Answers queries with the given series. */
 import type { Clock } from "../../core/base/clock.js";
-import type { SeriesData } from "../../core/query/data.js";
-import type { QueryPort } from "../../core/query/port.js";
-import { runQuery } from "../../core/query/run.js";
+import type { SeriesData } from "../../core/promql/data.js";
+import type { QueryPort } from "../../core/promql/port.js";
+import { runQuery } from "../../core/promql/run.js";
 import { madeSeries, memoryQueryData } from "./memory-query-data.js";
 
 export function memoryQueryPort(series: readonly SeriesData[], clock: Clock): QueryPort {

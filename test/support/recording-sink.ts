@@ -1,11 +1,11 @@
 /** A FrameSink that keeps only the newest values, with a view like the collector's. */
-import { ClusterIndex, type IndexLimits } from "../../core/model/cluster-index.js";
-import type { ClusterView, Column } from "../../core/model/columns.js";
-import type { Frame, FrameSink } from "../../core/model/frame.js";
-import type { ClusterFacts, HostFacts } from "../../core/model/host.js";
-import type { MetricMeta } from "../../core/model/metric.js";
-import { nameFault } from "../../core/model/names.js";
-import type { ReportedSummary } from "../../core/model/summary.js";
+import { ClusterIndex, type IndexLimits } from "../../core/model/hosts/cluster-index.js";
+import type { ClusterView, Column } from "../../core/model/hosts/columns.js";
+import type { Frame, FrameSink } from "../../core/model/hosts/frame.js";
+import type { ClusterFacts, HostFacts } from "../../core/model/hosts/host.js";
+import type { MetricMeta } from "../../core/model/hosts/metric.js";
+import { nameFault } from "../../core/model/hosts/names.js";
+import type { ReportedSummary } from "../../core/model/hosts/summary.js";
 
 export interface RecordedCell {
   readonly value: number | string;

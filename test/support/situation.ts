@@ -12,20 +12,21 @@
  *       jobs: [{ id: "1", name: "wrf", hosts: "cn[01-08]" }],
  *     });
  *
- * core/model/difference.ts describes the answer. `lines` is what the terminal shows.
+ * core/model/history/difference.ts describes the answer. `lines` is what the terminal shows.
  */
-import { formatWhy } from "../../cli/terminal/why.js";
+
+import { formatWhy } from "../../cli/commands/inspect/why-output.js";
 import { expandHosts } from "../../core/config/host-pattern.js";
 import { compare, type DifferenceData } from "../../core/difference/compare.js";
 import { withJobs } from "../../core/difference/jobs.js";
 import { type Period, planOf } from "../../core/difference/plan.js";
-import type { Comparison, DifferenceAnswer } from "../../core/model/difference.js";
-import type { Slope } from "../../core/model/metric.js";
+import type { Comparison, DifferenceAnswer } from "../../core/model/history/difference.js";
+import type { Slope } from "../../core/model/hosts/metric.js";
+import { MINUTE_MS } from "../../core/model/util/duration.js";
 import { PROBE_SPECS } from "../../sensors/probes/specs.js";
 
 /** In minutes. */
 export const DAY = 1_440;
-const MINUTE_MS = 60_000;
 const RANGE_MINUTES = 35;
 
 /**

@@ -19,12 +19,12 @@ import { RRD_BYTES_OF_HOST } from "../bench/collector/peers.js";
 import { startEmulator } from "../bench/emulator/start.js";
 import { findProgram } from "../setup/peers.mjs";
 import { describeWithPeers } from "../support/peer-test.js";
-import { ask, get } from "../support/rig/ask.js";
 import { eventually } from "../support/rig/eventually.js";
 import { gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type Running, startProcess } from "../support/rig/process.js";
+import { ask, get } from "../support/rig/request.js";
 import { usageOf } from "../support/rig/usage.js";
 
 const MINUTES = Number(process.env["MINUTES"] ?? 10);

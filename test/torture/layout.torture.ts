@@ -2,13 +2,15 @@
  * Opens every page with few and many hosts, racks and alerts, and with long names, and reports text that cannot be read.
  * `-t "200 hosts.*wall"` runs a part; PICTURES=/tmp/pictures saves a screenshot of each page.
  */
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { makeAlert, makeIncident } from "../support/alerts.js";
 import { hostNames } from "../support/emulated-collector.js";
 import { type BrowserPages, DESKTOP, describeInChromium, openPages, PHONE } from "../viewer/support/browser-pages.js";
 import { makeJob } from "../viewer/support/fake-control.js";
-import { textFaultsOf } from "../viewer/support/text-faults.js";
+import { textFaultsOf } from "../viewer/support/text-problems.js";
 
 /** Every number of racks and alerts occurs with short and with long names. */
 const SCENES = [
@@ -24,7 +26,6 @@ const WALLS = [
   { width: 2_560, height: 1_440 },
   { width: 1_280, height: 1_024 },
 ];
-const HOUR_MS = 3_600_000;
 const FEW_METRICS = /^(load_one|cpu_(user|num|temp)|mem_(total|free))$/;
 const TRIGGERS = ["cpu-too-hot", "host-down", "memory-nearly-exhausted", "fan-stopped", "disk-filling-up"];
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
-import { sh } from "../../release/tools.mjs";
+import { sh } from "../../scripts/release/tools.mjs";
 import { Debian } from "./release/debian.js";
 import { makeVariants } from "./release/variants.js";
 
@@ -12,7 +12,7 @@ const files = mkdtempSync(join(tmpdir(), "grate-release-files-"));
 beforeAll(() => makeVariants(files));
 afterAll(() => rmSync(files, { recursive: true }));
 
-const VERSION = /^grate_(.+)_amd64\.deb$/m.exec(readdirSync("release/out").join("\n"))?.[1] ?? "";
+const VERSION = /^grate_(.+)_amd64\.deb$/m.exec(readdirSync("release").join("\n"))?.[1] ?? "";
 const THIS = `grate_${VERSION}_amd64.deb`;
 const SUITES = ["bullseye", "bookworm", "trixie"];
 const SLOW = { timeout: 150_000, interval: 1_000 };

@@ -1,6 +1,6 @@
 /** Conditions on metrics that have their own labels. */
 import { expect, test } from "vitest";
-import { columnName } from "../../core/model/column-name.js";
+import { columnName } from "../../core/model/hosts/column-name.js";
 import { Harness, START_MS } from "./support/harness.js";
 
 const temp = (host: string, name: string) => `${host}:${columnName("temp", [["name", name]])}`;

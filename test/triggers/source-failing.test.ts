@@ -1,7 +1,7 @@
 /** From a failed poll to the notification. With a single source, there are no frames in the meantime. */
 import { expect, test } from "vitest";
-import { sourceSamples } from "../../cli/services/own-samples.js";
-import { OwnSeries } from "../../collector/own-series.js";
+import { sourceSamples } from "../../app/collector/own-samples.js";
+import { OwnSeries } from "../../collector/ingest/own-series.js";
 import { GrateError } from "../../core/base/errors.js";
 import { silentLogger } from "../../core/base/log.js";
 import { sourcesSchema } from "../../sensors/config.js";

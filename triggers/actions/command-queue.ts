@@ -2,7 +2,7 @@
 import type { Clock, Timer } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
-import { alertKey, hostKey } from "../../core/model/alert-place.js";
+import { alertKey, hostKey } from "../../core/model/alerts/alert-place.js";
 import type { ProcessJob, ProcessResult, RunningProcess, RunProcess } from "../../core/process/process-runner.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { AlertStore } from "../state/alert-store.js";

@@ -1,9 +1,9 @@
 /** Records what happens to commands, in the journal and the history. */
 import { printable, printableName } from "../../core/base/printable.js";
-import type { HandState } from "../../core/control/run-answer.js";
-import type { AlertEventKind } from "../../core/model/alert.js";
-import { hostKey } from "../../core/model/alert-place.js";
-import { formatDuration } from "../../core/model/duration.js";
+import type { HandState } from "../../core/control-port/run-response.js";
+import type { AlertEventKind } from "../../core/model/alerts/alert.js";
+import { hostKey } from "../../core/model/alerts/alert-place.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import type { ProcessResult } from "../../core/process/process-runner.js";
 import type { Transaction } from "../state/alert-store.js";
 import type { CommandJob, Unhelpful } from "../state/command-states.js";

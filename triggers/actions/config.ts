@@ -6,10 +6,10 @@ import { z } from "zod";
 import { printable, printableName } from "../../core/base/printable.js";
 import { checkedBy, duration, hostPatterns, name } from "../../core/config/fields.js";
 import { hostTest } from "../../core/config/host-pattern.js";
-import { DAY_MS } from "../../core/model/duration.js";
-import { fillPlaceholders, placeholderFault } from "../../core/model/placeholders.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
+import { fillPlaceholders, placeholderFault } from "../../core/model/util/placeholders.js";
 import type { ProcessJob } from "../../core/process/process-runner.js";
-import { condition, hasHost } from "../condition-text.js";
+import { condition, hasHost } from "../definition/condition-text.js";
 import type { CommandJob } from "../state/command-states.js";
 
 const CLUSTER_LENGTH_MAX = 512;

@@ -1,7 +1,7 @@
 /** What happens after commands have ended: whether they helped, and which are undone. */
 import { getOrInsert } from "../../core/base/maps.js";
-import { alertKey } from "../../core/model/alert-place.js";
-import type { IsTrue } from "../condition-text.js";
+import { alertKey } from "../../core/model/alerts/alert-place.js";
+import type { IsTrue } from "../definition/condition-text.js";
 import type { Transaction } from "../state/alert-store.js";
 import type { CommandJob, CommandRun, CommandStates } from "../state/command-states.js";
 import { recordHelp, recordNoHelp, recordNotUndone } from "./command-records.js";

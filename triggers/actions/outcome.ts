@@ -1,6 +1,6 @@
 /** Describes how a program ended. */
 import { printable } from "../../core/base/printable.js";
-import { formatDuration } from "../../core/model/duration.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import type { ProcessResult } from "../../core/process/process-runner.js";
 
 const REASON_LENGTH_MAX = 300;

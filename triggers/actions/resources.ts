@@ -4,8 +4,8 @@
  */
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
-import { hostKey } from "../../core/model/alert-place.js";
-import { foldHosts } from "../../core/model/host-list.js";
+import { hostKey } from "../../core/model/alerts/alert-place.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
 import type { CommandJob, CommandRun, CommandStates } from "../state/command-states.js";
 import type { CommandConfig, CommandsConfig } from "./config.js";
 

@@ -1,10 +1,10 @@
 /** Estimates for all hosts when their disks will be full, as a series for triggers, pages and `grate explain`. */
-import type { AlertLabels } from "../../core/model/alert.js";
-import { hostKey } from "../../core/model/alert-place.js";
-import { DISK_FULL, DISK_USED, diskFullText } from "../../core/model/disk-full.js";
-import type { Labels } from "../../core/query/labels.js";
-import { parseQuery } from "../../core/query/parse/parse.js";
-import type { Samples } from "../../core/query/vector.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { hostKey } from "../../core/model/alerts/alert-place.js";
+import { DISK_FULL, DISK_USED, diskFullText } from "../../core/model/alerts/disk-full.js";
+import type { Labels } from "../../core/promql/labels.js";
+import { parseQuery } from "../../core/promql/parse/parse.js";
+import type { Samples } from "../../core/promql/vector.js";
 import { evaluateNow } from "../engine/condition.js";
 import { amended, type Receiver } from "../notify/receiver.js";
 import type { RecordedSample } from "../rules/recorder.js";

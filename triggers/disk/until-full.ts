@@ -1,7 +1,7 @@
 /** Estimates when a disk will be full. Triggers, notifications, pages and `grate explain` all use this estimate. */
-import { HOUR_MS } from "../../core/model/duration.js";
-import { OVER_TIME } from "../../core/query/functions/over-time.js";
-import type { Samples } from "../../core/query/vector.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
+import { OVER_TIME } from "../../core/promql/functions/over-time.js";
+import type { Samples } from "../../core/promql/vector.js";
 
 export const TRENDS_MS = [HOUR_MS, 6 * HOUR_MS] as const;
 

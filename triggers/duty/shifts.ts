@@ -4,7 +4,7 @@ import type ICAL from "ical.js";
 import { messageOf } from "../../core/base/errors.js";
 import { printable } from "../../core/base/printable.js";
 import { fromZoned, isTimeZone } from "../../core/chart/time-zone.js";
-import { groupBy } from "../../core/model/group-by.js";
+import { groupBy } from "../../core/model/util/group-by.js";
 
 export interface Shift {
   readonly title: string;

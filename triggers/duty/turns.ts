@@ -1,5 +1,5 @@
 /** Determines who is notified when, from the shifts of a roster. */
-import type { Turn } from "../../core/control/duty-answer.js";
+import type { Turn } from "../../core/control-port/duty-response.js";
 import type { Shift, Span } from "./shifts.js";
 
 export interface Team {

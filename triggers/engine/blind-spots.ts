@@ -1,15 +1,15 @@
 /** Finds triggers that can never fire because their metrics or labels do not exist. */
 import type { Clock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
-import { SERIES_DISCARDED } from "../../core/model/cluster-index.js";
-import { DISK_FULL } from "../../core/model/disk-full.js";
-import type { Expression, Matcher } from "../../core/query/ast.js";
-import { childrenOf } from "../../core/query/children.js";
-import { type Labels, METRIC_NAME } from "../../core/query/labels.js";
-import { metricNameOf } from "../../core/query/metric-name.js";
-import { matches } from "../../core/query/parse/matcher.js";
-import { unknownNameMessage, unknownNames } from "../../core/query/parse/names.js";
-import { TEXT_LABEL } from "../../core/query/text-label.js";
+import { DISK_FULL } from "../../core/model/alerts/disk-full.js";
+import { SERIES_DISCARDED } from "../../core/model/hosts/cluster-index.js";
+import type { Expression, Matcher } from "../../core/promql/ast.js";
+import { childrenOf } from "../../core/promql/children.js";
+import { type Labels, METRIC_NAME } from "../../core/promql/labels.js";
+import { metricNameOf } from "../../core/promql/metric-name.js";
+import { matches } from "../../core/promql/parse/matcher.js";
+import { unknownNameMessage, unknownNames } from "../../core/promql/parse/names.js";
+import { TEXT_LABEL } from "../../core/promql/text-label.js";
 import { PLANNED_ABSENCE } from "../policy/planned-absence.js";
 import type { CurrentSeries } from "../series/current-series.js";
 import { SILENT_TOGETHER } from "./silent-together.js";

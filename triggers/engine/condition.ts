@@ -3,19 +3,19 @@
  * holds if it does both times, does not hold if it does neither time, and is unknown otherwise.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import { hostKey } from "../../core/model/alert-place.js";
-import type { ComparisonOperator, Expression } from "../../core/query/ast.js";
-import { CellBudget } from "../../core/query/evaluate/budget.js";
-import { Evaluator } from "../../core/query/evaluate/evaluator.js";
-import { withoutName } from "../../core/query/evaluate/names.js";
-import { Labels } from "../../core/query/labels.js";
-import { selectorsOf } from "../../core/query/loaded.js";
-import { metricNameOf } from "../../core/query/metric-name.js";
-import type { Vector } from "../../core/query/vector.js";
-import type { IsTrue } from "../condition-text.js";
+import { hostKey } from "../../core/model/alerts/alert-place.js";
+import type { ComparisonOperator, Expression } from "../../core/promql/ast.js";
+import { CellBudget } from "../../core/promql/evaluate/budget.js";
+import { Evaluator } from "../../core/promql/evaluate/evaluator.js";
+import { withoutName } from "../../core/promql/evaluate/names.js";
+import { Labels } from "../../core/promql/labels.js";
+import { selectorsOf } from "../../core/promql/loaded.js";
+import { metricNameOf } from "../../core/promql/metric-name.js";
+import type { Vector } from "../../core/promql/vector.js";
+import type { IsTrue } from "../definition/condition-text.js";
+import type { VariantConfig } from "../definition/variants.js";
 import { type CurrentSeries, DEFAULT_STEP_MS, EVERYTHING, type Scope } from "../series/current-series.js";
 import type { Bounds, Mode } from "../series/window.js";
-import type { VariantConfig } from "../variants.js";
 
 /** Limit for one trigger. A thousand hosts with a value for each minute of a day need 1.4 million. */
 const CELLS_MAX = 100_000_000;

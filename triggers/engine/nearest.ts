@@ -1,10 +1,10 @@
 /** Finds how close a trigger is to its limit, for the series that comes closest. */
-import type { NearestToLimit } from "../../core/model/trigger-info.js";
-import type { Binary, Expression } from "../../core/query/ast.js";
-import { metricNameOf } from "../../core/query/metric-name.js";
-import type { Vector } from "../../core/query/vector.js";
+import type { NearestToLimit } from "../../core/model/alerts/trigger-info.js";
+import type { Binary, Expression } from "../../core/promql/ast.js";
+import { metricNameOf } from "../../core/promql/metric-name.js";
+import type { Vector } from "../../core/promql/vector.js";
+import { shownOnce } from "../definition/variants.js";
 import type { CurrentSeries } from "../series/current-series.js";
-import { shownOnce } from "../variants.js";
 import { evaluateNow } from "./condition.js";
 import type { Trigger, Variant } from "./trigger.js";
 

@@ -1,8 +1,8 @@
 /** Sends notifications about incidents when they are due, and applies what people change about them. */
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
-import type { IncidentStatus, SilenceStatus } from "../../core/model/incident.js";
-import type { Note } from "../../core/model/note.js";
+import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import type { Note } from "../../core/model/alerts/note.js";
 import type { TriggersConfig } from "../config.js";
 import { Notifier } from "../notify/notifier.js";
 import type { QueueHealth } from "../notify/queue.js";

@@ -1,12 +1,12 @@
 /** Finds hosts in one place (a rack, a switch, a room) that went silent within a minute, whatever the cause. */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { AlertLabels } from "../../core/model/alert.js";
-import { hostKey, hostOf, SCHEDULER_LABELS } from "../../core/model/alert-place.js";
-import { isHostUp } from "../../core/model/liveness.js";
-import type { OwnMetric } from "../../core/model/own-metrics.js";
-import type { Expression } from "../../core/query/ast.js";
-import type { Labels } from "../../core/query/labels.js";
-import { parseQuery } from "../../core/query/parse/parse.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { hostKey, hostOf, SCHEDULER_LABELS } from "../../core/model/alerts/alert-place.js";
+import { isHostUp } from "../../core/model/hosts/liveness.js";
+import type { OwnMetric } from "../../core/model/hosts/own-metrics.js";
+import type { Expression } from "../../core/promql/ast.js";
+import type { Labels } from "../../core/promql/labels.js";
+import { parseQuery } from "../../core/promql/parse/parse.js";
 import type { RecordedSample } from "../rules/recorder.js";
 import type { KnownHost } from "../series/universe.js";
 

@@ -1,12 +1,12 @@
 /** A trigger from the configuration, prepared for evaluation. */
 import { hostTest, nameTest } from "../../core/config/host-pattern.js";
-import type { NearestToLimit, TriggerInfo } from "../../core/model/trigger-info.js";
-import type { Labels } from "../../core/query/labels.js";
+import type { NearestToLimit, TriggerInfo } from "../../core/model/alerts/trigger-info.js";
+import type { Labels } from "../../core/promql/labels.js";
 import type { TriggerConfig } from "../config.js";
+import { type Coverage, type VariantConfig, variantsOf } from "../definition/variants.js";
 import type { RoutedTrigger } from "../policy/routes.js";
 import type { Template } from "../rules/template/template.js";
 import { EVERYTHING, type Scope } from "../series/current-series.js";
-import { type Coverage, type VariantConfig, variantsOf } from "../variants.js";
 import { metricsOf } from "./condition.js";
 
 /** Conditions and limits for some of the hosts. */

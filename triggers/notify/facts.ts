@@ -2,15 +2,15 @@
 
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
-import { SEVERITIES, type Severity } from "../../core/model/alert.js";
-import { subjectOf, withCluster } from "../../core/model/alert-place.js";
-import { formatDuration, HOUR_MS, MINUTE_MS } from "../../core/model/duration.js";
-import { groupBy } from "../../core/model/group-by.js";
-import { foldHosts } from "../../core/model/host-list.js";
-import type { ReportKind } from "../../core/model/incident.js";
-import { incidentReference, NOT_ACKNOWLEDGED } from "../../core/model/incident.js";
-import type { LinkTemplates } from "../../core/model/links.js";
-import { hostPath, incidentPath } from "../../core/model/page-paths.js";
+import { SEVERITIES, type Severity } from "../../core/model/alerts/alert.js";
+import { subjectOf, withCluster } from "../../core/model/alerts/alert-place.js";
+import type { ReportKind } from "../../core/model/alerts/incident.js";
+import { incidentReference, NOT_ACKNOWLEDGED } from "../../core/model/alerts/incident.js";
+import type { LinkTemplates } from "../../core/model/alerts/links.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { formatDuration, HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
+import { groupBy } from "../../core/model/util/group-by.js";
+import { hostPath, incidentPath } from "../../core/model/util/page-paths.js";
 import type { EarlierNotice, IncidentReport, Notification, NotificationItem } from "../state/incident.js";
 import {
   conditionWords,

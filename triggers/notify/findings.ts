@@ -1,9 +1,9 @@
 /** Puts the values of alerts into plain words: "94 to 95 °C", first at 15:39. */
 import { printable, printableName } from "../../core/base/printable.js";
 import { readingOf, SPACE } from "../../core/chart/units.js";
-import { comparisonOf } from "../../core/model/comparison.js";
-import { groupBy } from "../../core/model/group-by.js";
-import { foldHosts } from "../../core/model/host-list.js";
+import { comparisonOf } from "../../core/model/alerts/comparison.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { groupBy } from "../../core/model/util/group-by.js";
 import type { IncidentReport, NotificationItem, ReportedIdleness } from "../state/incident.js";
 
 /** One metric with its value, as engine/evidence.ts writes it. */

@@ -1,5 +1,5 @@
 /** Converts a notification to JSON for programs, as described in JSON.md. */
-import { allLabels } from "../../core/model/alert-place.js";
+import { allLabels } from "../../core/model/alerts/alert-place.js";
 import type { IncidentReport, Notification, NotificationItem } from "../state/incident.js";
 import { pageOf, type Site } from "./facts.js";
 import { linksOf, runbookAddress } from "./links.js";

@@ -1,6 +1,6 @@
 import { printable } from "../../core/base/printable.js";
-import { type Link, type LinkTemplates, linksTo, spanAround } from "../../core/model/links.js";
-import { isPlainHost, runbookName } from "../../core/model/runbook.js";
+import { type Link, type LinkTemplates, linksTo, spanAround } from "../../core/model/alerts/links.js";
+import { isPlainHost, runbookName } from "../../core/model/alerts/runbook.js";
 import type { IncidentReport } from "../state/incident.js";
 
 const HOST_SHOWN_MAX = 100;

@@ -4,7 +4,7 @@ import type { Clock, Timer } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import { type Logger, rateLimited } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
-import type { ReportKind } from "../../core/model/incident.js";
+import type { ReportKind } from "../../core/model/alerts/incident.js";
 import { reportOf } from "../policy/report.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { AlertStore, Subject, Transaction } from "../state/alert-store.js";

@@ -4,7 +4,7 @@ import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
-import type { Alert } from "../../core/model/alert.js";
+import type { Alert } from "../../core/model/alerts/alert.js";
 import type { IncidentReport, Notification } from "../state/incident.js";
 import type { RecentValues } from "./chart/recent-values.js";
 import type { Site } from "./facts.js";

@@ -1,12 +1,12 @@
 /** The part of the configuration that decides who is notified, of what and when. Durations are converted to ms. */
 import { z } from "zod";
 import { checkedBy, duration, hostPatterns, name } from "../../core/config/fields.js";
-import { SEVERITIES } from "../../core/model/alert.js";
-import { DAY_MS, MINUTE_MS } from "../../core/model/duration.js";
-import { SENDING } from "../../core/model/incident.js";
-import { LINK_PLACEHOLDERS } from "../../core/model/links.js";
-import { fillPlaceholders, placeholderFault } from "../../core/model/placeholders.js";
-import { jobOwnersSchema } from "../idle/job-owners/config.js";
+import { SEVERITIES } from "../../core/model/alerts/alert.js";
+import { SENDING } from "../../core/model/alerts/incident.js";
+import { LINK_PLACEHOLDERS } from "../../core/model/alerts/links.js";
+import { DAY_MS, MINUTE_MS } from "../../core/model/util/duration.js";
+import { fillPlaceholders, placeholderFault } from "../../core/model/util/placeholders.js";
+import { jobOwnersSchema } from "../jobs/job-owners/config.js";
 import { query } from "../rules/rule-group.js";
 import type { AlertFilter } from "../state/silence.js";
 import { Calendar } from "./calendar.js";

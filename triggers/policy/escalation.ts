@@ -1,6 +1,6 @@
 /** Decides who else is notified while nobody acknowledges an alert, and when, based on what was delivered to whom. */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { Severity } from "../../core/model/alert.js";
+import type { Severity } from "../../core/model/alerts/alert.js";
 import type { FiredAlert, Incident, IncidentReport } from "../state/incident.js";
 import type { Audible, NextReport } from "./next-report.js";
 import type { Escalation, Routes } from "./routes.js";

@@ -1,8 +1,8 @@
 /** The rules for what a receiver is notified of next about an incident, and when. */
 
-import type { AlertLabels } from "../../core/model/alert.js";
-import { alertKey } from "../../core/model/alert-place.js";
-import { acknowledgementText, NOT_ACKNOWLEDGED, type ReportKind } from "../../core/model/incident.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { alertKey } from "../../core/model/alerts/alert-place.js";
+import { acknowledgementText, NOT_ACKNOWLEDGED, type ReportKind } from "../../core/model/alerts/incident.js";
 import {
   type CommandProblem,
   type FiredAlert,

@@ -4,10 +4,10 @@ import { printableName } from "../../core/base/printable.js";
 import { Rejection } from "../../core/base/rejection.js";
 import { clockText } from "../../core/chart/time-zone.js";
 import { KnownNames } from "../../core/config/known-names.js";
-import { lineOf } from "../../core/control/fields.js";
-import { parsedBody } from "../../core/control/parsed-body.js";
-import type { AlertLabels } from "../../core/model/alert.js";
-import { hostKey, withCluster } from "../../core/model/alert-place.js";
+import { lineOf } from "../../core/control-port/fields.js";
+import { parsedBody } from "../../core/control-port/parsed-body.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { hostKey, withCluster } from "../../core/model/alerts/alert-place.js";
 import {
   isDrainReason,
   isOpen,
@@ -15,7 +15,7 @@ import {
   type Note,
   type NoteSubject,
   noteSubject,
-} from "../../core/model/note.js";
+} from "../../core/model/alerts/note.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { Subject } from "../state/alert-store.js";
 import { alertTest, patternsOf } from "../state/silence.js";

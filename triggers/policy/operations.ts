@@ -3,11 +3,9 @@ import { z } from "zod";
 import { printable, printableName } from "../../core/base/printable.js";
 import { Rejection } from "../../core/base/rejection.js";
 import { clockText } from "../../core/chart/time-zone.js";
-import { lineOf, namePatterns } from "../../core/control/fields.js";
-import { parsedBody } from "../../core/control/parsed-body.js";
-import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/common-place.js";
-import { DAY_MS, formatDuration, MINUTE_MS } from "../../core/model/duration.js";
-import { foldHosts } from "../../core/model/host-list.js";
+import { lineOf, namePatterns } from "../../core/control-port/fields.js";
+import { parsedBody } from "../../core/control-port/parsed-body.js";
+import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/alerts/common-place.js";
 import {
   type AcknowledgedIncident,
   type Acknowledgement,
@@ -15,7 +13,9 @@ import {
   type IncidentStatus,
   type SilencePreview,
   type SilenceStatus,
-} from "../../core/model/incident.js";
+} from "../../core/model/alerts/incident.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { DAY_MS, formatDuration, MINUTE_MS } from "../../core/model/util/duration.js";
 import type { CommandsConfig } from "../actions/config.js";
 import { type Incident, incidentSubject } from "../state/incident.js";
 import { coveredHosts, filterText, type Silence } from "../state/silence.js";

@@ -5,11 +5,11 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
 import { clockText } from "../../core/chart/time-zone.js";
-import type { Alert, Audience, Notice, Severity } from "../../core/model/alert.js";
-import { alertKey, hostKey } from "../../core/model/alert-place.js";
-import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/common-place.js";
-import { HOUR_MS } from "../../core/model/duration.js";
-import type { Acknowledgement, IncidentStatus, SilenceStatus } from "../../core/model/incident.js";
+import type { Alert, Audience, Notice, Severity } from "../../core/model/alerts/alert.js";
+import { alertKey, hostKey } from "../../core/model/alerts/alert-place.js";
+import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/alerts/common-place.js";
+import type { Acknowledgement, IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { Transaction } from "../state/alert-store.js";
 import {

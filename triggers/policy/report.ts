@@ -2,13 +2,13 @@
 
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
-import type { AlertEvent, AlertLabels, Severity } from "../../core/model/alert.js";
-import { alertKey, hostKey, SCHEDULER_LABELS } from "../../core/model/alert-place.js";
-import { COMMON_PLACE_LENGTH_MAX, commonPlace, sharedLabel } from "../../core/model/common-place.js";
-import { groupBy } from "../../core/model/group-by.js";
-import { foldHosts } from "../../core/model/host-list.js";
-import type { ReportKind } from "../../core/model/incident.js";
-import { NOTE_LENGTH_MAX, type Note } from "../../core/model/note.js";
+import type { AlertEvent, AlertLabels, Severity } from "../../core/model/alerts/alert.js";
+import { alertKey, hostKey, SCHEDULER_LABELS } from "../../core/model/alerts/alert-place.js";
+import { COMMON_PLACE_LENGTH_MAX, commonPlace, sharedLabel } from "../../core/model/alerts/common-place.js";
+import type { ReportKind } from "../../core/model/alerts/incident.js";
+import { NOTE_LENGTH_MAX, type Note } from "../../core/model/alerts/note.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { groupBy } from "../../core/model/util/group-by.js";
 import { withLastLine } from "../actions/outcome.js";
 import {
   type CommandProblem,

@@ -1,6 +1,6 @@
 /** Decides whom an alert reaches, and how soon. */
-import type { Severity } from "../../core/model/alert.js";
-import { SENDING, type Sending } from "../../core/model/incident.js";
+import type { Severity } from "../../core/model/alerts/alert.js";
+import { SENDING, type Sending } from "../../core/model/alerts/incident.js";
 import { alertTest, type Filtered } from "../state/silence.js";
 import { filterOf, type PolicyConfig } from "./config.js";
 

@@ -1,6 +1,6 @@
 /** What the policy needs from the configuration. */
-import type { AlertLabels } from "../../core/model/alert.js";
-import type { Note } from "../../core/model/note.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import type { Note } from "../../core/model/alerts/note.js";
 import { Calendar } from "./calendar.js";
 import { filterOf, type PolicyConfig } from "./config.js";
 import { type RoutedTrigger, routing } from "./routes.js";

@@ -1,10 +1,10 @@
 /** Shows what a silence would do before somebody creates it. */
 import { printableName } from "../../core/base/printable.js";
 import { KnownNames } from "../../core/config/known-names.js";
-import type { AlertLabels } from "../../core/model/alert.js";
-import { groupBy } from "../../core/model/group-by.js";
-import { foldHosts } from "../../core/model/host-list.js";
-import type { OtherSilence, SilencePreview } from "../../core/model/incident.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import type { OtherSilence, SilencePreview } from "../../core/model/alerts/incident.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { groupBy } from "../../core/model/util/group-by.js";
 import type { AlertStates } from "../state/alert-states.js";
 import { type AlertFilter, alertTest, filterText, patternsOf, type Silence } from "../state/silence.js";
 import type { Policy } from "./policy.js";

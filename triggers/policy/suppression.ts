@@ -1,7 +1,7 @@
 /** Decides whether notifications of an alert are suppressed, and why. Evaluation is not affected. */
 import { getOrInsert } from "../../core/base/maps.js";
-import { SEVERITIES, type Severity } from "../../core/model/alert.js";
-import { acknowledgementText, CONFIGURED_ID } from "../../core/model/incident.js";
+import { SEVERITIES, type Severity } from "../../core/model/alerts/alert.js";
+import { acknowledgementText, CONFIGURED_ID } from "../../core/model/alerts/incident.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { FiredAlert } from "../state/incident.js";
 import { type AlertFilter, type AlertTest, alertTest, type Filtered, type Silence } from "../state/silence.js";

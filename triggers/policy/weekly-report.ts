@@ -1,11 +1,11 @@
 /** The weekly report: what is still open, what fired, and which triggers would be quieter with a longer `for`. */
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
-import type { AlertEvent, AlertLabels } from "../../core/model/alert.js";
-import { alertKey, withCluster } from "../../core/model/alert-place.js";
-import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/common-place.js";
-import { formatDuration } from "../../core/model/duration.js";
-import type { IncidentStatus } from "../../core/model/incident.js";
+import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
+import { alertKey, withCluster } from "../../core/model/alerts/alert-place.js";
+import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/alerts/common-place.js";
+import type { IncidentStatus } from "../../core/model/alerts/incident.js";
+import { formatDuration } from "../../core/model/util/duration.js";
 import type { Letter } from "../state/incident.js";
 import { clusterOf } from "./report.js";
 

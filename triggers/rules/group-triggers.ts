@@ -1,5 +1,5 @@
 /** Converts Prometheus's alerting rules to triggers. */
-import type { Severity } from "../../core/model/alert.js";
+import type { Severity } from "../../core/model/alerts/alert.js";
 import type { AlertRule, RuleGroup } from "./rule-group.js";
 import type { Template } from "./template/template.js";
 

@@ -1,11 +1,11 @@
 /** Recording rules: their results become series with the rule's name, for other rules, queries and charts. */
 import { messageOf } from "../../core/base/errors.js";
 import type { RateLimitedLog } from "../../core/base/log.js";
-import { SERIES_DISCARDED } from "../../core/model/cluster-index.js";
-import { CLUSTER_TOTALS } from "../../core/model/cluster-totals.js";
-import type { RecordingInfo } from "../../core/model/trigger-info.js";
-import type { Labels } from "../../core/query/labels.js";
-import { NOTHING } from "../../core/query/vector.js";
+import type { RecordingInfo } from "../../core/model/alerts/trigger-info.js";
+import { SERIES_DISCARDED } from "../../core/model/hosts/cluster-index.js";
+import { CLUSTER_TOTALS } from "../../core/model/hosts/cluster-totals.js";
+import type { Labels } from "../../core/promql/labels.js";
+import { NOTHING } from "../../core/promql/vector.js";
 import { evaluateNow } from "../engine/condition.js";
 import { type CurrentSeries, EVERYTHING } from "../series/current-series.js";
 import { type RecordRule, type RuleGroup, ruleGroupsSchema } from "./rule-group.js";

@@ -1,13 +1,13 @@
 /** Rule groups in Prometheus's format. In addition, a group can name receivers and commands for all of its alerts. */
 import { z } from "zod";
 import { name, parsedWith } from "../../core/config/fields.js";
-import type { Expression } from "../../core/query/ast.js";
-import { QueryError } from "../../core/query/error.js";
-import { METRIC_NAME } from "../../core/query/labels.js";
-import { parsePromDuration } from "../../core/query/parse/literals.js";
-import { parseQuery } from "../../core/query/parse/parse.js";
-import { typeOf } from "../../core/query/parse/types.js";
-import { parsedBy } from "../parsed-text.js";
+import type { Expression } from "../../core/promql/ast.js";
+import { QueryError } from "../../core/promql/error.js";
+import { METRIC_NAME } from "../../core/promql/labels.js";
+import { parsePromDuration } from "../../core/promql/parse/literals.js";
+import { parseQuery } from "../../core/promql/parse/parse.js";
+import { typeOf } from "../../core/promql/parse/types.js";
+import { parsedBy } from "../definition/parsed-text.js";
 import { parseTemplate, type Template } from "./template/template.js";
 
 /** Text as in Prometheus's files, where YAML may parse it as a number or boolean. */

@@ -3,22 +3,22 @@
  * once per evaluation of all triggers.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import { SELF_CLUSTER } from "../../core/model/alert.js";
-import { NONE } from "../../core/model/cluster-index.js";
-import { columnParts } from "../../core/model/column-name.js";
-import type { ClusterView } from "../../core/model/columns.js";
-import type { Expression, Matcher, RangeSelector, Selector } from "../../core/query/ast.js";
-import type { QueryData } from "../../core/query/data.js";
-import type { Inputs } from "../../core/query/evaluate/inputs.js";
-import type { HostLabels } from "../../core/query/host-labels.js";
-import { type Labels, METRIC_NAME } from "../../core/query/labels.js";
-import { selectorsOf } from "../../core/query/loaded.js";
-import { metricNameOf } from "../../core/query/metric-name.js";
-import { matches } from "../../core/query/parse/matcher.js";
-import { Rows } from "../../core/query/rows.js";
-import { isScraped, TARGET_LABELS } from "../../core/query/target-labels.js";
-import { TEXT_LABEL } from "../../core/query/text-label.js";
-import { NOTHING, type Samples, type Vector } from "../../core/query/vector.js";
+import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
+import { NONE } from "../../core/model/hosts/cluster-index.js";
+import { columnParts } from "../../core/model/hosts/column-name.js";
+import type { ClusterView } from "../../core/model/hosts/columns.js";
+import type { Expression, Matcher, RangeSelector, Selector } from "../../core/promql/ast.js";
+import type { QueryData } from "../../core/promql/data.js";
+import type { Inputs } from "../../core/promql/evaluate/inputs.js";
+import type { HostLabels } from "../../core/promql/host-labels.js";
+import { type Labels, METRIC_NAME } from "../../core/promql/labels.js";
+import { selectorsOf } from "../../core/promql/loaded.js";
+import { metricNameOf } from "../../core/promql/metric-name.js";
+import { matches } from "../../core/promql/parse/matcher.js";
+import { Rows } from "../../core/promql/rows.js";
+import { isScraped, TARGET_LABELS } from "../../core/promql/target-labels.js";
+import { TEXT_LABEL } from "../../core/promql/text-label.js";
+import { NOTHING, type Samples, type Vector } from "../../core/promql/vector.js";
 import { type MetricPart, partOf, plainPart } from "./metric-rows.js";
 import {
   isLate,
@@ -50,7 +50,7 @@ interface Picked {
 /** Default step of subqueries. */
 export const DEFAULT_STEP_MS = 60_000;
 
-/** See collector/own-series.ts: a host that is up may be silent, too. */
+/** See collector/ingest/own-series.ts: a host that is up may be silent, too. */
 const UP = "up";
 const SILENCE = "host_silence_seconds";
 

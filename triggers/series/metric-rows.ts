@@ -2,15 +2,15 @@
  * Assigns a row to each series of a metric: first the rows of the universe, for series without further labels, then one for
  * each host and set of labels.
  */
-import { type ClusterIndex, FEW_ROWS, NONE } from "../../core/model/cluster-index.js";
-import { columnParts, type LabelPair } from "../../core/model/column-name.js";
-import type { MetricMeta } from "../../core/model/metric.js";
-import type { Matcher } from "../../core/query/ast.js";
-import type { HostLabels } from "../../core/query/host-labels.js";
-import { type Labels, METRIC_NAME } from "../../core/query/labels.js";
-import { mayMatch } from "../../core/query/own-labels.js";
-import { Rows } from "../../core/query/rows.js";
-import { isScraped, withTarget } from "../../core/query/target-labels.js";
+import { type ClusterIndex, FEW_ROWS, NONE } from "../../core/model/hosts/cluster-index.js";
+import { columnParts, type LabelPair } from "../../core/model/hosts/column-name.js";
+import type { MetricMeta } from "../../core/model/hosts/metric.js";
+import type { Matcher } from "../../core/promql/ast.js";
+import type { HostLabels } from "../../core/promql/host-labels.js";
+import { type Labels, METRIC_NAME } from "../../core/promql/labels.js";
+import { mayMatch } from "../../core/promql/own-labels.js";
+import { Rows } from "../../core/promql/rows.js";
+import { isScraped, withTarget } from "../../core/promql/target-labels.js";
 import type { Span, Universe } from "./universe.js";
 
 /**

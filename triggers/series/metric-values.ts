@@ -2,8 +2,8 @@
  * Reads the latest value of one metric for each row, and whether it is still valid. An overdue series keeps its last value,
  * because conditions are evaluated with and without it.
  */
-import { SELF_CLUSTER } from "../../core/model/alert.js";
-import type { ClusterIndex } from "../../core/model/cluster-index.js";
+import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
+import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import {
   type ClusterView,
   type Column,
@@ -11,10 +11,10 @@ import {
   hasSample,
   slotOf,
   slotsOf,
-} from "../../core/model/columns.js";
-import { isStale } from "../../core/model/liveness.js";
-import { NO_ROWS, Rows } from "../../core/query/rows.js";
-import { TEXT_LABEL } from "../../core/query/text-label.js";
+} from "../../core/model/hosts/columns.js";
+import { isStale } from "../../core/model/hosts/liveness.js";
+import { NO_ROWS, Rows } from "../../core/promql/rows.js";
+import { TEXT_LABEL } from "../../core/promql/text-label.js";
 import { type MetricPart, MetricRows, type SeriesColumn } from "./metric-rows.js";
 import type { Universe } from "./universe.js";
 

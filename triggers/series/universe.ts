@@ -3,12 +3,12 @@
  * series about a host share the host's row, so that `up` and `load_one` can be matched without comparing labels.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import { SELF_CLUSTER } from "../../core/model/alert.js";
-import type { ClusterView } from "../../core/model/columns.js";
-import type { HostFacts } from "../../core/model/host.js";
-import type { HostLabels } from "../../core/query/host-labels.js";
-import type { Labels } from "../../core/query/labels.js";
-import { Rows } from "../../core/query/rows.js";
+import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
+import type { ClusterView } from "../../core/model/hosts/columns.js";
+import type { HostFacts } from "../../core/model/hosts/host.js";
+import type { HostLabels } from "../../core/promql/host-labels.js";
+import type { Labels } from "../../core/promql/labels.js";
+import { Rows } from "../../core/promql/rows.js";
 
 export interface Span {
   readonly view: ClusterView;

@@ -3,11 +3,11 @@
  * added only once, so that evaluations need not read history.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { Selection, SeriesData } from "../../core/query/data.js";
-import { OVER_TIME } from "../../core/query/functions/over-time.js";
-import type { Labels } from "../../core/query/labels.js";
-import { NO_ROWS, type Rows } from "../../core/query/rows.js";
-import type { Samples, Vector } from "../../core/query/vector.js";
+import type { Selection, SeriesData } from "../../core/promql/data.js";
+import { OVER_TIME } from "../../core/promql/functions/over-time.js";
+import type { Labels } from "../../core/promql/labels.js";
+import { NO_ROWS, type Rows } from "../../core/promql/rows.js";
+import type { Samples, Vector } from "../../core/promql/vector.js";
 import type { MetricValues } from "./metric-values.js";
 
 /** Columns of a window; a six-hour window has a value every three minutes. */

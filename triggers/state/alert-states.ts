@@ -4,10 +4,10 @@
  */
 import { GrateError } from "../../core/base/errors.js";
 import { getOrInsert, keepNewest } from "../../core/base/maps.js";
-import type { AlertLabels } from "../../core/model/alert.js";
-import { alertKey } from "../../core/model/alert-place.js";
-import { HOUR_MS } from "../../core/model/duration.js";
-import { isOpen, type Note } from "../../core/model/note.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { alertKey } from "../../core/model/alerts/alert-place.js";
+import { isOpen, type Note } from "../../core/model/alerts/note.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { CommandStates } from "./command-states.js";
 import { EventRing } from "./event-feed.js";
 import type { CommandProblem, FiredAlert, Incident, IncidentRecord, IncidentReport, Notification } from "./incident.js";

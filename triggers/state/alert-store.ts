@@ -9,7 +9,7 @@ import type { Clock, Timer } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
-import type { AlertEvent, AlertEventKind } from "../../core/model/alert.js";
+import type { AlertEvent, AlertEventKind } from "../../core/model/alerts/alert.js";
 import { AlertStates } from "./alert-states.js";
 import type { FiredAlert } from "./incident.js";
 import { type OpenJournal, TransactionReader, TransactionWriter, type TriggerJournal } from "./journal.js";

@@ -3,10 +3,10 @@
  * notified of an incident is decided afterwards, in triggers/policy.
  */
 import { printable } from "../../core/base/printable.js";
-import type { AlertLabels } from "../../core/model/alert.js";
-import { alertKey, placeOf } from "../../core/model/alert-place.js";
-import { formatDuration } from "../../core/model/duration.js";
-import { groupBy } from "../../core/model/group-by.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { alertKey, placeOf } from "../../core/model/alerts/alert-place.js";
+import { formatDuration } from "../../core/model/util/duration.js";
+import { groupBy } from "../../core/model/util/group-by.js";
 import type { Trigger, Variant } from "../engine/trigger.js";
 import type { Firing } from "./alert-states.js";
 import type { Subject, Transaction } from "./alert-store.js";

@@ -6,7 +6,7 @@ import type { Clock, Timer } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import { firstIndex } from "../../core/base/first-index.js";
 import type { Logger } from "../../core/base/log.js";
-import type { AlertEvent } from "../../core/model/alert.js";
+import type { AlertEvent } from "../../core/model/alerts/alert.js";
 
 export const EVENTS_MAX = 10_000;
 

@@ -1,5 +1,5 @@
 /** Commands that people run, with the result on each host. Like everything in the journal, they are changed only by records. */
-import type { HandRun, HandState } from "../../core/control/run-answer.js";
+import type { HandRun, HandState } from "../../core/control-port/run-response.js";
 
 /** The latest runs are kept, and older ones that are still in effect. */
 const RUNS_MAX = 100;

@@ -1,7 +1,7 @@
 /** Alerts that began together are one problem: an incident. People are notified of incidents, not of alerts. */
-import type { Alert, AlertLabels } from "../../core/model/alert.js";
-import type { ExplainedIdleness } from "../../core/model/idle.js";
-import type { Acknowledgement, IncidentStatus, ReportKind } from "../../core/model/incident.js";
+import type { Alert, AlertLabels } from "../../core/model/alerts/alert.js";
+import type { Acknowledgement, IncidentStatus, ReportKind } from "../../core/model/alerts/incident.js";
+import type { ExplainedIdleness } from "../../core/model/jobs/idle.js";
 
 /** An alert that has returned this often is flapping. */
 export const FLAPS_AFTER = 3;

@@ -2,8 +2,8 @@
  * The entries of the journal. Applied in order, they recreate the engine's state, and there is no other way to change it.
  * JOURNAL.md explains what they mean and when they are written.
  */
-import type { AlertEvent, AlertLabels } from "../../core/model/alert.js";
-import type { Note } from "../../core/model/note.js";
+import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
+import type { Note } from "../../core/model/alerts/note.js";
 import type { CommandRecord } from "./command-states.js";
 import type {
   AlertAcknowledgement,

@@ -2,10 +2,10 @@
  * Converts entries to records and back. A transaction, which is everything that one frame or one result changes, takes effect
  * as a whole or not at all. Layout: JOURNAL.md.
  */
-import { type LogFiles, RecordLog } from "../../core/wal/record-log.js";
+import { type LogFiles, RecordLog } from "../../core/record-log/record-log.js";
 import type { JournalRecord } from "./journal-records.js";
 
-/** The part of core/wal/record-log.ts that is used here. Every method may throw disk errors. */
+/** The part of core/record-log/record-log.ts that is used here. Every method may throw disk errors. */
 export interface TriggerJournal {
   /**
    * Once this returns, the record survives the end of the process. If it throws, nothing was written. The payload is not kept.

@@ -2,9 +2,9 @@
 import type { NameTest } from "../../core/config/glob.js";
 import { hostTest, nameTest } from "../../core/config/host-pattern.js";
 import type { NamePatterns } from "../../core/config/known-names.js";
-import type { AlertLabels } from "../../core/model/alert.js";
-import { allLabels } from "../../core/model/alert-place.js";
-import type { CoveredHosts, SilenceStatus } from "../../core/model/incident.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { allLabels } from "../../core/model/alerts/alert-place.js";
+import type { CoveredHosts, SilenceStatus } from "../../core/model/alerts/incident.js";
 
 /** What an alert must match; missing fields match everything. */
 export interface AlertFilter {

@@ -1,6 +1,6 @@
 /** Types of incidents with their charts and notifications, for the alerts page. */
-import type { Alert, AlertEventKind } from "../../core/model/alert.js";
-import type { IncidentChart, IncidentStatus, SilenceStatus } from "../../core/model/incident.js";
+import type { Alert, AlertEventKind } from "../../core/model/alerts/alert.js";
+import type { IncidentChart, IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
 import type { TimelineSpan } from "./timeline.js";
 
 export interface IncidentsAnswer {

@@ -1,6 +1,6 @@
 /** Types of jobs and how well they use their hosts, for all pages that show them. */
-import type { IdleFinding } from "../../core/model/idle.js";
-import type { AnsweringScheduler, JobRecord } from "../../core/model/scheduler.js";
+import type { IdleFinding } from "../../core/model/jobs/idle.js";
+import type { AnsweringScheduler, JobRecord } from "../../core/model/jobs/scheduler.js";
 
 /** Lists by host are in the order of `hosts`. If there are several schedulers, the id begins with the scheduler's name. */
 export interface ShownJob extends Omit<JobRecord, "nodes" | "submitMs"> {

@@ -1,6 +1,6 @@
 /** Types of what the time axis shows on all pages. */
-import type { Severity } from "../../core/model/alert.js";
-import type { Note } from "../../core/model/note.js";
+import type { Severity } from "../../core/model/alerts/alert.js";
+import type { Note } from "../../core/model/alerts/note.js";
 
 export interface TimelineAnswer {
   /** Newest first. */
@@ -31,6 +31,6 @@ export interface TimelineSpan {
   readonly toMs: number;
   /** Acknowledged, or its notifications are held back. */
   readonly isHandled: boolean;
-  /** It is still firing, but can wait: see `isQuiet` in core/model/incident.ts. */
+  /** It is still firing, but can wait: see `isQuiet` in core/model/alerts/incident.ts. */
   readonly isQuiet?: true;
 }

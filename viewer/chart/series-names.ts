@@ -1,5 +1,5 @@
 /** Names the series of a chart, using only the labels in which they differ. */
-import { METRIC_NAME } from "../../core/query/labels.js";
+import { METRIC_NAME } from "../../core/promql/labels.js";
 
 type LabelSet = Readonly<Record<string, string>>;
 

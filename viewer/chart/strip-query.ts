@@ -1,8 +1,8 @@
 /** PromQL for strips, and its results by metric. */
-import type { Merge } from "../../core/model/cluster-totals.js";
-import { columnParts } from "../../core/model/column-name.js";
-import { METRIC_NAME } from "../../core/query/labels.js";
-import { quoted } from "../../core/query/parse/literals.js";
+import type { Merge } from "../../core/model/hosts/cluster-totals.js";
+import { columnParts } from "../../core/model/hosts/column-name.js";
+import { METRIC_NAME } from "../../core/promql/labels.js";
+import { quoted } from "../../core/promql/parse/literals.js";
 import type { ChartSeries } from "../api/chart.js";
 import { type MetricColumns, metricsOf, type StripKind } from "./strips.js";
 

@@ -3,7 +3,7 @@
  * first metric exists.
  */
 import type { Values } from "../../core/chart/paths.js";
-import type { Merge } from "../../core/model/cluster-totals.js";
+import type { Merge } from "../../core/model/hosts/cluster-totals.js";
 
 /** One of the colours series-0 ... series-8; 0 is the text colour. */
 export type Colour = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;

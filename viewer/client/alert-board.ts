@@ -1,11 +1,11 @@
 /** The alerts of the newest answer, with counts and an index by host. */
-import { type Alert, type AlertEvent, bySeverity, type Severity } from "../../core/model/alert.js";
-import { alertKey } from "../../core/model/alert-place.js";
-import { groupBy } from "../../core/model/group-by.js";
-import { compareText } from "../../core/model/host-list.js";
-import type { IncidentStatus, SilenceStatus } from "../../core/model/incident.js";
-import type { Note } from "../../core/model/note.js";
-import { ALERT_LETTER, type AlertCounts } from "../api/answers.js";
+import { type Alert, type AlertEvent, bySeverity, type Severity } from "../../core/model/alerts/alert.js";
+import { alertKey } from "../../core/model/alerts/alert-place.js";
+import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import type { Note } from "../../core/model/alerts/note.js";
+import { compareText } from "../../core/model/hosts/host-list.js";
+import { groupBy } from "../../core/model/util/group-by.js";
+import { ALERT_LETTER, type AlertCounts } from "../api/responses.js";
 import type { AlertsResult } from "./client.js";
 
 /** No cluster has this name. */

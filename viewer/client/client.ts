@@ -3,15 +3,15 @@
  */
 
 import type { DifferenceQuestion } from "../../core/difference/plan.js";
-import type { MeasuredDifference } from "../../core/model/difference.js";
-import type { TriggerList } from "../../core/model/trigger-info.js";
-import type { ChangesDocument } from "../../core/wire/extension/changes.js";
-import type { HistorySeries } from "../../core/wire/extension/history.js";
-import type { Alerts } from "../../core/wire/extension/index.js";
-import type { Status } from "../../core/wire/extension/json-answers.js";
-import type { QueryResult } from "../../core/wire/extension/query.js";
-import type { QueryRequest, SeriesRequest, Since } from "../../core/wire/extension/request.js";
-import type { SeriesName } from "../../core/wire/extension/series.js";
+import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
+import type { MeasuredDifference } from "../../core/model/history/difference.js";
+import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
+import type { HistorySeries } from "../../core/wire/query-port/history.js";
+import type { Alerts } from "../../core/wire/query-port/index.js";
+import type { Status } from "../../core/wire/query-port/json-responses.js";
+import type { QueryResult } from "../../core/wire/query-port/query.js";
+import type { QueryRequest, SeriesRequest, Since } from "../../core/wire/query-port/request.js";
+import type { SeriesName } from "../../core/wire/query-port/series.js";
 
 /** Of one host. */
 export interface HistoryQuery {

@@ -2,9 +2,9 @@
  * The current state as the viewer knows it: columns, alerts, the collector's own state, and how old all of it is.
  */
 import type { Clock } from "../../core/base/clock.js";
-import type { TriggerList } from "../../core/model/trigger-info.js";
-import type { ChangesDocument } from "../../core/wire/extension/changes.js";
-import type { CollectorLink } from "../api/answers.js";
+import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
+import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
+import type { CollectorLink } from "../api/responses.js";
 import { AlertBoard } from "./alert-board.js";
 import type { AlertsResult, CollectorStatus } from "./client.js";
 import { Store } from "./store.js";

@@ -1,9 +1,9 @@
 /** What was different in a time range, joined with the jobs that the asker may see. */
-import { jobsAnswerSchema } from "../../core/control/jobs-answer.js";
+import { jobsAnswerSchema } from "../../core/control-port/jobs-response.js";
 import { withJobs } from "../../core/difference/jobs.js";
 import type { DifferenceQuestion } from "../../core/difference/plan.js";
-import type { DifferenceAnswer } from "../../core/model/difference.js";
-import { JOBS_READ_MAX } from "../../core/model/kept-job.js";
+import type { DifferenceAnswer } from "../../core/model/history/difference.js";
+import { JOBS_READ_MAX } from "../../core/model/jobs/kept-job.js";
 import type { CollectorClient } from "./client.js";
 import type { ControlClient } from "./control-client.js";
 

@@ -1,6 +1,6 @@
 /** The collector's events, as far back as they have been requested. They never change, so each is read only once. */
-import type { AlertEvent } from "../../core/model/alert.js";
-import { EVENTS_MAX } from "../../core/wire/extension/request.js";
+import type { AlertEvent } from "../../core/model/alerts/alert.js";
+import { EVENTS_MAX } from "../../core/wire/query-port/request.js";
 import type { AlertsResult } from "./client.js";
 import type { CurrentState } from "./current-state.js";
 

@@ -2,16 +2,16 @@
 import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { DifferenceQuestion } from "../../core/difference/plan.js";
-import type { MeasuredDifference } from "../../core/model/difference.js";
-import type { TriggerList } from "../../core/model/trigger-info.js";
+import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
+import type { MeasuredDifference } from "../../core/model/history/difference.js";
 import type { Address } from "../../core/net/address.js";
 import type { TlsPeer } from "../../core/net/tls-client.js";
-import { QueryError } from "../../core/query/error.js";
-import type { ChangesDocument } from "../../core/wire/extension/changes.js";
-import { readChanges } from "../../core/wire/extension/changes-reader.js";
-import { differenceAnswer } from "../../core/wire/extension/difference-answer.js";
-import { type ExpressionFault, RejectedError } from "../../core/wire/extension/errors.js";
-import { type HistorySeries, readHistory } from "../../core/wire/extension/history.js";
+import { QueryError } from "../../core/promql/error.js";
+import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
+import { readChanges } from "../../core/wire/query-port/changes-reader.js";
+import { differenceAnswer } from "../../core/wire/query-port/difference-response.js";
+import { type ExpressionFault, RejectedError } from "../../core/wire/query-port/errors.js";
+import { type HistorySeries, readHistory } from "../../core/wire/query-port/history.js";
 import {
   alertsAnswer,
   type ClusterMetadata,
@@ -19,16 +19,16 @@ import {
   type Status,
   statusAnswer,
   triggersAnswer,
-} from "../../core/wire/extension/json-answers.js";
-import { type PickAnswer, pickAnswer } from "../../core/wire/extension/pick-answer.js";
-import { type QueryResult, readQuery } from "../../core/wire/extension/query.js";
+} from "../../core/wire/query-port/json-responses.js";
+import { type PickAnswer, pickAnswer } from "../../core/wire/query-port/pick-response.js";
+import { type QueryResult, readQuery } from "../../core/wire/query-port/query.js";
 import {
   type ExtensionRequest,
   formatRequest,
   type PickRequest,
   type Since,
-} from "../../core/wire/extension/request.js";
-import { readSeriesNames, type SeriesName } from "../../core/wire/extension/series.js";
+} from "../../core/wire/query-port/request.js";
+import { readSeriesNames, type SeriesName } from "../../core/wire/query-port/series.js";
 import {
   type AlertsResult,
   type CollectorClient,

@@ -2,7 +2,7 @@
  * Values by row: an array once many hosts have one, until then a map, so that a metric of a single host takes no memory for
  * all others.
  */
-import { FEW_ROWS } from "../../core/model/cluster-index.js";
+import { FEW_ROWS } from "../../core/model/hosts/cluster-index.js";
 
 export class RowValues<T> {
   #few: Map<number, T> | undefined = new Map();

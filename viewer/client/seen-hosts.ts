@@ -1,6 +1,6 @@
 /** Which hosts report, by the collector's own rule: hosts are not down just because their source fails. */
-import type { SeenHost } from "../../core/model/disagreements.js";
-import { NOW } from "../../core/wire/extension/request.js";
+import type { SeenHost } from "../../core/model/jobs/disagreements.js";
+import { NOW } from "../../core/wire/query-port/request.js";
 import type { CollectorClient } from "./client.js";
 
 /** 1 for hosts that report, 0 for others, even if they are running. */

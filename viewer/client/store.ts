@@ -1,7 +1,7 @@
 /** The viewer's own copy of the collector's columns. */
-import { quoteName } from "../../core/model/names.js";
-import type { ChangesDocument } from "../../core/wire/extension/changes.js";
-import type { Since } from "../../core/wire/extension/request.js";
+import { quoteName } from "../../core/model/hosts/names.js";
+import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
+import type { Since } from "../../core/wire/query-port/request.js";
 import { MalformedAnswer } from "./client.js";
 import { StoredCluster } from "./stored-cluster.js";
 import { applySummaries, type SummariesByKey } from "./stored-summaries.js";

@@ -1,9 +1,9 @@
 /** The viewer's copy of one cluster, with the collector's row and column numbers. */
-import { type ClusterFacts, type HostFacts, NO_CLUSTER_FACTS } from "../../core/model/host.js";
-import type { ClusterAnswer } from "../../core/model/liveness.js";
-import type { MetricMeta, ValueKind } from "../../core/model/metric.js";
-import { quoteName } from "../../core/model/names.js";
-import type { ClusterDelta } from "../../core/wire/extension/changes.js";
+import { type ClusterFacts, type HostFacts, NO_CLUSTER_FACTS } from "../../core/model/hosts/host.js";
+import type { ClusterAnswer } from "../../core/model/hosts/liveness.js";
+import type { MetricMeta, ValueKind } from "../../core/model/hosts/metric.js";
+import { quoteName } from "../../core/model/hosts/names.js";
+import type { ClusterDelta } from "../../core/wire/query-port/changes.js";
 import { MalformedAnswer } from "./client.js";
 import { RowValues } from "./row-values.js";
 

@@ -1,8 +1,8 @@
 /** The viewer's copy of grids and clusters for which the collector has only summaries. */
-import { nameFault, quoteName } from "../../core/model/names.js";
-import type { ClusterSummary, MetricSum, ReportedSummary } from "../../core/model/summary.js";
-import type { ChangesDocument } from "../../core/wire/extension/changes.js";
-import type { SummariesDelta } from "../../core/wire/extension/summaries.js";
+import { nameFault, quoteName } from "../../core/model/hosts/names.js";
+import type { ClusterSummary, MetricSum, ReportedSummary } from "../../core/model/hosts/summary.js";
+import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
+import type { SummariesDelta } from "../../core/wire/query-port/summaries.js";
 import { MalformedAnswer } from "./client.js";
 
 /** No real collector has more. */

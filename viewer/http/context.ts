@@ -1,11 +1,11 @@
 /** What all routes need. */
 import type { Clock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
-import type { LinkTemplates } from "../../core/model/links.js";
+import type { LinkTemplates } from "../../core/model/alerts/links.js";
 import type { CollectorClient } from "../client/client.js";
 import type { CurrentState } from "../client/current-state.js";
-import type { Asker } from "./asker.js";
 import type { Hub } from "./hub.js";
+import type { Asker } from "./request-limiter.js";
 import type { Visitors } from "./visitors.js";
 
 export interface RouteContext {

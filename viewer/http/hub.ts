@@ -5,7 +5,7 @@
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import { ClientLimit } from "../../core/net/client-limit.js";
-import type { ChangesDocument } from "../../core/wire/extension/changes.js";
+import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
 import type { CurrentState } from "../client/current-state.js";
 import { alertsEventOf, tickOf } from "./views/overview.js";
 

@@ -2,7 +2,7 @@
 import { STATUS_CODES } from "node:http";
 import type { FastifyReply } from "fastify";
 import type { ZodType, z } from "zod";
-import type { Problem } from "../api/answers.js";
+import type { Problem } from "../api/responses.js";
 import { CollectorRejected, CollectorUnreachable, MalformedAnswer } from "../client/client.js";
 
 /** An error that the client can do something about. */

@@ -1,7 +1,7 @@
 /** The time range of a request, and the steps of a chart within it. */
 import { z } from "zod";
 import { duration } from "../../core/config/fields.js";
-import { parseDuration } from "../../core/model/duration.js";
+import { parseDuration } from "../../core/model/util/duration.js";
 import type { Steps } from "../api/chart.js";
 import { HttpProblem } from "./problem.js";
 

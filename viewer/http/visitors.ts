@@ -7,7 +7,7 @@ import type { FastifyRequest } from "fastify";
 import { type Clock, type Timer, withDeadline } from "../../core/base/clock.js";
 import { FairLimit } from "../../core/base/fair-limit.js";
 import { keepNewest } from "../../core/base/maps.js";
-import { type Me, meSchema } from "../../core/control/people-answer.js";
+import { type Me, meSchema } from "../../core/control-port/people-response.js";
 import { isLoopback } from "../../core/net/access-list.js";
 import { isLocalOrigin } from "../../core/net/browser-guard.js";
 import { clientOf } from "../../core/net/client-limit.js";

@@ -1,5 +1,5 @@
 /** Facts from gmond.conf: the cluster, and where its gmond listens. */
-import { groupBy } from "../../../core/model/group-by.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
 import type { Address } from "../../../core/net/address.js";
 import { type Setting, settingOf } from "../setting.js";
 

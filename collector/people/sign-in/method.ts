@@ -1,5 +1,5 @@
 /** A way to prove who one is with the cluster's own means, such as a password. */
-import type { Role } from "../../../core/model/people.js";
+import type { Role } from "../../../core/model/people/people.js";
 
 export interface SignInAttempt {
   /** JSON from the request. If it has a `name`, failures are counted for this name and address. */

@@ -10,7 +10,7 @@ import type { Logger } from "../../../core/base/log.js";
 import { keepNewest } from "../../../core/base/maps.js";
 import { printableName } from "../../../core/base/printable.js";
 import { Rejection } from "../../../core/base/rejection.js";
-import type { Role } from "../../../core/model/people.js";
+import type { Role } from "../../../core/model/people/people.js";
 import { DEFAULT_PATH, type ProcessResult, type RunProcess } from "../../../core/process/process-runner.js";
 import { Checks } from "./checks.js";
 import type { SignInConfig } from "./config.js";

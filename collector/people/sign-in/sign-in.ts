@@ -1,14 +1,20 @@
 /** Signing in and out, by a link that works once or by the cluster's own means. */
+
 import { z } from "zod";
 import { messageOf } from "../../../core/base/errors.js";
 import { type RateLimitedLog, rateLimited } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
-import { parsedBody } from "../../../core/control/parsed-body.js";
-import { type linkSchema, type Me, SIGN_IN_METHODS, type signedInSchema } from "../../../core/control/people-answer.js";
-import { type Caller, ROLES } from "../../../core/model/people.js";
+import type { Actions } from "../../../core/control-port/handlers.js";
+import { parsedBody } from "../../../core/control-port/parsed-body.js";
+import {
+  type linkSchema,
+  type Me,
+  SIGN_IN_METHODS,
+  type signedInSchema,
+} from "../../../core/control-port/people-response.js";
+import { type Caller, ROLES } from "../../../core/model/people/people.js";
 import { isLocalOrigin } from "../../../core/net/browser-guard.js";
-import type { Actions } from "../../serve/control/actions.js";
-import type { AuditLog } from "../../serve/control/audit-log.js";
+import type { AuditLog } from "../audit-log.js";
 import type { Callers, CallersOptions } from "../callers.js";
 import { type Credential, isPersonName } from "../credential.js";
 import { idOf, LINK_MS, SESSION_MS } from "../credentials.js";

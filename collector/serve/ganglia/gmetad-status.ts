@@ -7,9 +7,9 @@
  */
 import { availableParallelism, hostname, loadavg, machine, release, totalmem, type, uptime } from "node:os";
 import type { Clock } from "../../../core/base/clock.js";
-import type { SourceHealth } from "../../../core/model/source.js";
+import type { SourceHealth } from "../../../core/model/hosts/source.js";
 import type { PortCounters } from "../../../core/net/counters.js";
-import type { Status } from "../../../core/wire/extension/index.js";
+import type { Status } from "../../../core/wire/query-port/index.js";
 import { httpHead, httpRejection, JSON_TYPE } from "./http-form.js";
 
 /** Ensures that the answer is nothing but a function call, whatever page loads it as a script. */

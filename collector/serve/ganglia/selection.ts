@@ -2,12 +2,12 @@
  * Finds what a path in gmetad's grammar refers to. For bare lines, nothing is ever "not found": an unknown name gives the
  * subtree of what was matched before it. For HTTP requests, it gives the tags of what was matched, with nothing in them.
  */
-import { NONE } from "../../../core/model/cluster-index.js";
-import { isGangliaMetric } from "../../../core/model/column-name.js";
-import { type ClusterView, hasSample, isServed } from "../../../core/model/columns.js";
-import type { ValueKind } from "../../../core/model/metric.js";
-import type { ReportedSummary } from "../../../core/model/summary.js";
-import { EVERY } from "./query.js";
+import { NONE } from "../../../core/model/hosts/cluster-index.js";
+import { isGangliaMetric } from "../../../core/model/hosts/column-name.js";
+import { type ClusterView, hasSample, isServed } from "../../../core/model/hosts/columns.js";
+import type { ValueKind } from "../../../core/model/hosts/metric.js";
+import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
+import { EVERY } from "./path.js";
 
 export type Selection =
   | { readonly kind: "all" }

@@ -2,7 +2,7 @@
  * Metadata of the metrics built into gmond 3.7. By default, gmond sends them only when it starts, so listeners that start
  * later need them from here.
  */
-import type { MetricMeta, MetricType, Slope } from "../../model/metric.js";
+import type { MetricMeta, MetricType, Slope } from "../../model/hosts/metric.js";
 
 export interface BuiltinMetric {
   readonly name: string;

@@ -5,7 +5,7 @@
  *
  * A received format is never executed. It is compared with harmless formats; anything else is ignored.
  */
-import { DECIMALS_SHORTEST } from "../../model/number-text.js";
+import { DECIMALS_SHORTEST } from "../../model/hosts/number-text.js";
 import { POWERS_OF_TEN } from "./powers.js";
 
 export interface ValueFormat {

@@ -10,13 +10,13 @@
  * skipped up to the next one of its host, a malformed host up to the next host. Both are counted and reported. If a
  * document is incomplete, its complete hosts are used.
  */
-import type { FrameSink } from "../../model/frame.js";
-import { type ClusterFacts, NO_CLUSTER_FACTS, UNSPECIFIED } from "../../model/host.js";
-import { nameFault, quoteName } from "../../model/names.js";
+import type { FrameSink } from "../../model/hosts/frame.js";
+import { type ClusterFacts, NO_CLUSTER_FACTS, UNSPECIFIED } from "../../model/hosts/host.js";
+import { nameFault, quoteName } from "../../model/hosts/names.js";
 import { CUT, FAULT, GREATER, isTagAt, LESS, openDocument, skipSpace } from "./xml/characters.js";
 import { ClusterMemory } from "./xml/cluster-memory.js";
 import { ClusterReader, findHostOrEnd, isHostAt } from "./xml/cluster-reader.js";
-import { FaultList } from "./xml/fault-list.js";
+import { FaultList } from "./xml/error-list.js";
 import { GridStack, type SummariesPlace } from "./xml/grid-stack.js";
 import { DEFAULT_READER_LIMITS, type ReaderLimits } from "./xml/limits.js";
 import { findRoot } from "./xml/prologue.js";

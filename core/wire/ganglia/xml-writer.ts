@@ -5,14 +5,14 @@
  *
  * Written in chunks of at most one host, so that a cluster never exists in memory as a single string.
  */
-import { NONE } from "../../model/cluster-index.js";
-import { isGangliaMetric } from "../../model/column-name.js";
-import { type ClusterView, type Column, hasSample } from "../../model/columns.js";
-import type { ClusterFacts, HostFacts } from "../../model/host.js";
-import { isExpired } from "../../model/liveness.js";
-import type { ExtraPair, MetricMeta } from "../../model/metric.js";
-import { formatNumber } from "../../model/number-text.js";
-import { type ClusterSummary, type MetricSum, type ReportedSummary, summaryAt } from "../../model/summary.js";
+import { NONE } from "../../model/hosts/cluster-index.js";
+import { isGangliaMetric } from "../../model/hosts/column-name.js";
+import { type ClusterView, type Column, hasSample } from "../../model/hosts/columns.js";
+import type { ClusterFacts, HostFacts } from "../../model/hosts/host.js";
+import { isExpired } from "../../model/hosts/liveness.js";
+import type { ExtraPair, MetricMeta } from "../../model/hosts/metric.js";
+import { formatNumber } from "../../model/hosts/number-text.js";
+import { type ClusterSummary, type MetricSum, type ReportedSummary, summaryAt } from "../../model/hosts/summary.js";
 import { escapeXml } from "../xml/escape.js";
 
 const TYPES = "(string | int8 | uint8 | int16 | uint16 | int32 | uint32 | float | double | timestamp)";

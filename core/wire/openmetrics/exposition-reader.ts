@@ -6,9 +6,9 @@
  * series, without creating strings. Unwanted metrics are skipped by name. The stored texts only affect the speed, never the
  * result.
  */
-import type { LabelPair } from "../../model/column-name.js";
-import { quoteName } from "../../model/names.js";
-import { decimalsOf, parseNumber } from "../../model/number-text.js";
+import type { LabelPair } from "../../model/hosts/column-name.js";
+import { quoteName } from "../../model/hosts/names.js";
+import { decimalsOf, parseNumber } from "../../model/hosts/number-text.js";
 import { decodeText, hash, TextCache } from "../ganglia/text.js";
 import { ByteStore, HASH, isAt, isSpace, LF, sameBytes } from "../ganglia/xml/characters.js";
 import { NumberScan } from "../ganglia/xml/number-scan.js";

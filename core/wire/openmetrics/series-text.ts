@@ -1,5 +1,5 @@
 /** Parses the part of a line that identifies the series: node_cpu_seconds_total{cpu="0",mode="idle"} */
-import type { LabelPair } from "../../model/column-name.js";
+import type { LabelPair } from "../../model/hosts/column-name.js";
 import { decodeText } from "../ganglia/text.js";
 import { LF, NINE, QUOTE, SPACE, TAB, ZERO } from "../ganglia/xml/characters.js";
 

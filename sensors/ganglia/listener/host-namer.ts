@@ -5,7 +5,7 @@
 import { lookupService } from "node:dns/promises";
 import { type Clock, withDeadline } from "../../../core/base/clock.js";
 import { keepNewest } from "../../../core/base/maps.js";
-import { nameFault } from "../../../core/model/names.js";
+import { nameFault } from "../../../core/model/hosts/names.js";
 
 /** @returns the name of an address, undefined if it has none. A rejection also means that there is no name. */
 export type ReverseLookup = (ip: string) => Promise<string | undefined>;

@@ -5,9 +5,9 @@
  *
  * While a name is being looked up the host's packets wait, up to a limit.
  */
-import { type ClusterIndex, NONE } from "../../../core/model/cluster-index.js";
-import { DEFAULT_HOST_TMAX_S, type HostFacts } from "../../../core/model/host.js";
-import { nameFault } from "../../../core/model/names.js";
+import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
+import { DEFAULT_HOST_TMAX_S, type HostFacts } from "../../../core/model/hosts/host.js";
+import { nameFault } from "../../../core/model/hosts/names.js";
 import { addressKey } from "./addresses.js";
 import type { HeldPacket, ListenerHost } from "./listener-host.js";
 

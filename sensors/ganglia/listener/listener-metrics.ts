@@ -3,10 +3,10 @@
  * gmond by default sends only when it starts. Missing metadata is looked up in the cluster's index, which polls and other hosts
  * fill, then in the table of gmond's own metrics; otherwise the latest value waits until metadata arrives.
  */
-import { type ClusterIndex, NONE } from "../../../core/model/cluster-index.js";
-import type { Frame } from "../../../core/model/frame.js";
-import { kindOf, type MetricMeta } from "../../../core/model/metric.js";
-import { decimalsOf, formatNumber, parseNumber } from "../../../core/model/number-text.js";
+import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
+import type { Frame } from "../../../core/model/hosts/frame.js";
+import { kindOf, type MetricMeta } from "../../../core/model/hosts/metric.js";
+import { decimalsOf, formatNumber, parseNumber } from "../../../core/model/hosts/number-text.js";
 import { BUILTIN_METRICS, builtinMeta } from "../../../core/wire/ganglia/builtin-metrics.js";
 import type { ValueShape, ValueShapes } from "../../../core/wire/ganglia/packets/shapes.js";
 import type { ListenerHost, MetricSlot, PacketValue, ReadText } from "./listener-host.js";

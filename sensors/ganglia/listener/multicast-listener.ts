@@ -8,10 +8,10 @@
 import { type Clock, type Timer, withDeadline } from "../../../core/base/clock.js";
 import { GrateError, messageOf } from "../../../core/base/errors.js";
 import { type Logger, type RateLimitedLog, rateLimited } from "../../../core/base/log.js";
-import { formatDuration } from "../../../core/model/duration.js";
-import type { HostProcesses } from "../../../core/model/host-processes.js";
-import { quoteName } from "../../../core/model/names.js";
-import type { SourceHealth } from "../../../core/model/source.js";
+import { quoteName } from "../../../core/model/hosts/names.js";
+import type { SourceHealth } from "../../../core/model/hosts/source.js";
+import type { HostProcesses } from "../../../core/model/jobs/host-processes.js";
+import { formatDuration } from "../../../core/model/util/duration.js";
 import { type Address, formatAddress } from "../../../core/net/address.js";
 import type { GangliaUdpConfig } from "../../config.js";
 import { createTcpFetch, type Fetch } from "../../connections/tcp.js";

@@ -1,8 +1,8 @@
 /** Turns datagrams of the channel into frames. Uses no socket and no timer; the time comes with each datagram. */
-import { type ClusterIndex, NONE } from "../../../core/model/cluster-index.js";
-import { Frame, type FrameSink } from "../../../core/model/frame.js";
-import { SENSOR_VERSION } from "../../../core/model/host-processes.js";
-import { parseNumber } from "../../../core/model/number-text.js";
+import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
+import { Frame, type FrameSink } from "../../../core/model/hosts/frame.js";
+import { parseNumber } from "../../../core/model/hosts/number-text.js";
+import { SENSOR_VERSION } from "../../../core/model/jobs/host-processes.js";
 import type { LegacySystem } from "../../../core/wire/ganglia/packets/legacy-metrics.js";
 import { type GangliaPacket, PacketDecoder } from "../../../core/wire/ganglia/packets/packet-decoder.js";
 import { addressKey } from "./addresses.js";

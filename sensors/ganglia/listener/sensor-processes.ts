@@ -2,7 +2,7 @@
 import { type Clock, sleep, withDeadline } from "../../../core/base/clock.js";
 import { GrateError } from "../../../core/base/errors.js";
 import { printableName } from "../../../core/base/printable.js";
-import type { HostProcess, HostProcesses, Login } from "../../../core/model/host-processes.js";
+import type { HostProcess, HostProcesses, Login } from "../../../core/model/jobs/host-processes.js";
 import type { Address } from "../../../core/net/address.js";
 
 const REQUEST = "grate1 top 10";

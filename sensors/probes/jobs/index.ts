@@ -1,6 +1,6 @@
 /** What each job of the scheduler uses on this machine, from its control group. */
 import { join } from "node:path";
-import { JOB_USAGE } from "../../../core/model/job-usage.js";
+import { JOB_USAGE } from "../../../core/model/jobs/job-usage.js";
 import { listFolder, type MetricSpec, type ProbeFactory, parseCount, readOptional } from "../probe.js";
 
 /** Longer texts break gmond's XML. */

@@ -1,6 +1,6 @@
 /** Speed and errors of the network ports of this machine, InfiniBand and Ethernet. */
 import { join } from "node:path";
-import { parseNumber } from "../../../core/model/number-text.js";
+import { parseNumber } from "../../../core/model/hosts/number-text.js";
 import { type RateSpec, Rates } from "../counters.js";
 import { listFolder, type MetricSpec, type ProbeFactory, parseCount, type Roots, readOptional } from "../probe.js";
 

@@ -1,5 +1,5 @@
 /** The load averages of this machine. The model for other probes: see README.md. */
-import { parseNumber } from "../../../core/model/number-text.js";
+import { parseNumber } from "../../../core/model/hosts/number-text.js";
 import { cannotParse, gmondSpec, type ProbeFactory, readProc, words } from "../probe.js";
 
 interface LoadAverages {

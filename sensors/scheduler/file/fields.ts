@@ -1,5 +1,5 @@
 /** Typed access to the fields of a node or job in the file. Unknown fields are ignored. */
-import { parseDuration } from "../../../core/model/duration.js";
+import { parseDuration } from "../../../core/model/util/duration.js";
 
 export class Fields {
   readonly #kind: string;

@@ -2,7 +2,7 @@
 import { stat } from "node:fs/promises";
 import { messageOf } from "../../../core/base/errors.js";
 import { readTextFile } from "../../../core/base/read-text-file.js";
-import { formatDuration } from "../../../core/model/duration.js";
+import { formatDuration } from "../../../core/model/util/duration.js";
 import { EntryReader } from "../entry-reader.js";
 import { type MakeReader, readWithDeadline, type SchedulerAnswer } from "../reader.js";
 import { parseReport } from "./parse-report.js";

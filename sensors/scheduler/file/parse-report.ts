@@ -3,7 +3,7 @@ import { parse as parseYaml } from "yaml";
 import { messageOf } from "../../../core/base/errors.js";
 import { printable } from "../../../core/base/printable.js";
 import { expandHosts } from "../../../core/config/host-pattern.js";
-import { isEnded, JOB_STATES, type Job, NODE_STATES, type SchedulerNode } from "../../../core/model/scheduler.js";
+import { isEnded, JOB_STATES, type Job, NODE_STATES, type SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import { checkedName, type EntryReader, shownText } from "../entry-reader.js";
 import { Fields } from "./fields.js";
 

@@ -1,5 +1,5 @@
 /** Lines of Grid Engine's accounting file: one for each job that ended, with fields separated by colons. */
-import type { Job, JobState } from "../../../core/model/scheduler.js";
+import type { Job, JobState } from "../../../core/model/jobs/scheduler.js";
 import { checkedName, type EntryReader, parseTimeMs, shownText } from "../entry-reader.js";
 
 /** Positions of the fields that are used here. */

@@ -4,7 +4,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { codeOf } from "../../../core/base/errors.js";
-import type { Job } from "../../../core/model/scheduler.js";
+import type { Job } from "../../../core/model/jobs/scheduler.js";
 import type { SchedulerConfig } from "../config.js";
 import { EntryReader } from "../entry-reader.js";
 import { askerOf, type ReaderDeps, readWithDeadline, type SchedulerReader, schedulerEnvironment } from "../reader.js";

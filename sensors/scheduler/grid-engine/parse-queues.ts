@@ -1,6 +1,6 @@
 /** Answers of Grid Engine to `qstat -f -xml`: queues by host, each with the jobs that run in it. */
 import { getOrInsert } from "../../../core/base/maps.js";
-import type { Job, NodeState, SchedulerNode } from "../../../core/model/scheduler.js";
+import type { Job, NodeState, SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import { checkedName, countTasks, type EntryReader, parseSpanMs, parseTimeMs, shownText } from "../entry-reader.js";
 import { SchedulerXml } from "../scheduler-xml.js";
 

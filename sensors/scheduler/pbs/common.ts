@@ -1,6 +1,6 @@
 /** What OpenPBS and Torque have in common. */
 
-import type { NodeState } from "../../../core/model/scheduler.js";
+import type { NodeState } from "../../../core/model/jobs/scheduler.js";
 import { countTasks, shownText } from "../entry-reader.js";
 
 /**

@@ -1,7 +1,7 @@
 /** Queries OpenPBS (PBS Professional) or Torque, whose commands have the same names. The first answer shows which one it is. */
 import type { Clock } from "../../../core/base/clock.js";
 import { messageOf } from "../../../core/base/errors.js";
-import { isEnded, type Job, type SchedulerNode } from "../../../core/model/scheduler.js";
+import { isEnded, type Job, type SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import { EntryReader } from "../entry-reader.js";
 import { askerOf, type MakeReader, schedulerEnvironment } from "../reader.js";
 import { parseOpenPbsJobs, parseOpenPbsNodes } from "./openpbs.js";

@@ -1,7 +1,7 @@
 /** Answers of OpenPBS to `pbsnodes -a -F json` and `qstat -f -F json`. */
 import { messageOf } from "../../../core/base/errors.js";
 import { printable } from "../../../core/base/printable.js";
-import { isEnded, type Job, type JobState, type SchedulerNode } from "../../../core/model/scheduler.js";
+import { isEnded, type Job, type JobState, type SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import {
   checkedName,
   type EntryReader,

@@ -1,6 +1,6 @@
 /** Answers of Torque to `pbsnodes -x` and `qstat -x`. It still lists jobs for some minutes after their end. */
-import { isEnded, type Job, type JobState, type SchedulerNode } from "../../../core/model/scheduler.js";
-import type { XmlElement } from "../../../core/wire/extension/element.js";
+import { isEnded, type Job, type JobState, type SchedulerNode } from "../../../core/model/jobs/scheduler.js";
+import type { XmlElement } from "../../../core/wire/query-port/element.js";
 import {
   checkedName,
   countTasks,

@@ -4,12 +4,12 @@
  */
 import type { Clock } from "../../../core/base/clock.js";
 import { messageOf } from "../../../core/base/errors.js";
-import { HOUR_MS, MINUTE_MS } from "../../../core/model/duration.js";
-import type { Job } from "../../../core/model/scheduler.js";
+import type { Job } from "../../../core/model/jobs/scheduler.js";
+import { HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import { EntryReader } from "../entry-reader.js";
 import type { Ask } from "../reader.js";
 import { parseJobs } from "./job-lines.js";
-import { accountingQuestion } from "./job-questions.js";
+import { accountingQuestion } from "./job-queries.js";
 
 /** Delay of the first query, so that a collector that is restarted again and again does not query each time. */
 const FIRST_MS = MINUTE_MS;

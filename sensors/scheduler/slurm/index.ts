@@ -1,11 +1,11 @@
 /** Queries Slurm with its own commands: sinfo for nodes, squeue for jobs, and from time to time sacct for jobs that ended. */
 import type { Clock } from "../../../core/base/clock.js";
-import { isEnded, type Job } from "../../../core/model/scheduler.js";
+import { isEnded, type Job } from "../../../core/model/jobs/scheduler.js";
 import { EntryReader } from "../entry-reader.js";
 import { type Ask, askerOf, type MakeReader, type SchedulerReader, schedulerEnvironment } from "../reader.js";
 import { Accounting } from "./accounting.js";
 import { parseJobs } from "./job-lines.js";
-import { queueQuestion } from "./job-questions.js";
+import { queueQuestion } from "./job-queries.js";
 import { parseNodes } from "./nodes.js";
 import { Privacy } from "./privacy.js";
 

@@ -1,8 +1,8 @@
 /** Jobs, from the lines that squeue and sacct print. */
 import { expandHosts } from "../../../core/config/host-pattern.js";
-import { isEnded, type Job, type JobState } from "../../../core/model/scheduler.js";
+import { isEnded, type Job, type JobState } from "../../../core/model/jobs/scheduler.js";
 import { checkedName, countTasks, type EntryReader, parseSpanMs, parseTimeMs, shownText } from "../entry-reader.js";
-import { isWaiting, type JobColumn, type JobQuestion, jobStateOf } from "./job-questions.js";
+import { isWaiting, type JobColumn, type JobQuestion, jobStateOf } from "./job-queries.js";
 import { FOR_RESOURCES, type IdleNode, StartableCount } from "./startable.js";
 
 /** Slurm's own limit. */

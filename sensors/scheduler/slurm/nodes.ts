@@ -1,8 +1,8 @@
 /** Nodes, from the JSON that sinfo prints. */
 import { printable } from "../../../core/base/printable.js";
 import { expandHosts } from "../../../core/config/host-pattern.js";
-import { quoteName } from "../../../core/model/names.js";
-import type { NodeState, SchedulerNode } from "../../../core/model/scheduler.js";
+import { quoteName } from "../../../core/model/hosts/names.js";
+import type { NodeState, SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import { checkedName, type EntryReader, shownText } from "../entry-reader.js";
 import { isObject, type JsonObject, objectOf, textOf } from "../json-values.js";
 

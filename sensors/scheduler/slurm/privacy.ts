@@ -2,7 +2,7 @@
 import type { Clock } from "../../../core/base/clock.js";
 import { messageOf } from "../../../core/base/errors.js";
 import { getOrInsert } from "../../../core/base/maps.js";
-import type { JobPrivacy } from "../../../core/model/scheduler.js";
+import type { JobPrivacy } from "../../../core/model/jobs/scheduler.js";
 import type { Ask } from "../reader.js";
 
 const EVERY_MS = 3_600_000;

@@ -3,8 +3,8 @@
  * those that request no GPUs, features or specific nodes, and that fit on nodes that are completely idle and not planned for
  * others.
  */
-import type { SchedulerNode } from "../../../core/model/scheduler.js";
-import type { JobColumn } from "./job-questions.js";
+import type { SchedulerNode } from "../../../core/model/jobs/scheduler.js";
+import type { JobColumn } from "./job-queries.js";
 
 /** Reason of a job that only waits for free nodes. Other jobs wait behind it, are held, or reached a limit. */
 export const FOR_RESOURCES = "Resources";

@@ -2,7 +2,7 @@
 import { parseArchive } from "rrd-ts";
 import { z } from "zod";
 import { duration, size } from "../../../core/config/fields.js";
-import { HOUR_MS } from "../../../core/model/duration.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { DAEMON_ADDRESS_EXPECTED, parseDaemonAddress } from "./daemon/daemon-address.js";
 
 /** gmetad's default since 3.7. With a step of 15 s: a day in steps of 15 s, 14 days in minutes, a year in ten minutes. */

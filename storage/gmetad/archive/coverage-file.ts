@@ -5,7 +5,7 @@
 import { constants, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { codeOf, messageOf } from "../../../core/base/errors.js";
-import type { Coverage } from "../../../core/model/archive.js";
+import type { Coverage } from "../../../core/model/history/archive.js";
 import { diskCode, StorageError } from "../../errors.js";
 
 /** Cluster folders never begin with a dot, see file-names.ts. */

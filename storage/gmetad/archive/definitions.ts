@@ -8,7 +8,7 @@
  * whereas a COUNTER would jump by 2^32.
  */
 import type { DataSource, DsType, RoundRobinArchive, RrdDefinition } from "rrd-ts";
-import type { MetricType, Slope } from "../../../core/model/metric.js";
+import type { MetricType, Slope } from "../../../core/model/hosts/metric.js";
 
 /** gmetad's heartbeat is eight polls. */
 export const HEARTBEAT_STEPS = 8;

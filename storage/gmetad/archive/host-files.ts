@@ -7,9 +7,9 @@
 import { join, sep } from "node:path";
 import type { RoundRobinArchive, RrdDefinition } from "rrd-ts";
 import { getOrInsert } from "../../../core/base/maps.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
-import { TMAX_FACTOR } from "../../../core/model/liveness.js";
-import type { NumberSeries, SeriesKey } from "../../../core/model/series.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import type { NumberSeries, SeriesKey } from "../../../core/model/history/series.js";
+import { TMAX_FACTOR } from "../../../core/model/hosts/liveness.js";
 import { FilledSamples } from "../../filled-samples.js";
 import { requireBelow, requireFileBelow } from "./below-root.js";
 import { HEARTBEAT_STEPS, hostDefinition } from "./definitions.js";

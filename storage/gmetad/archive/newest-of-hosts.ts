@@ -1,9 +1,9 @@
 /** The time of each host's newest sample in an append, up to which its values are repeated in the same write. */
 import { getOrInsert } from "../../../core/base/maps.js";
-import { SELF_CLUSTER } from "../../../core/model/alert.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
-import { isGangliaMetric } from "../../../core/model/column-name.js";
-import type { NumberSeries, SeriesKey } from "../../../core/model/series.js";
+import { SELF_CLUSTER } from "../../../core/model/alerts/alert.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import type { NumberSeries, SeriesKey } from "../../../core/model/history/series.js";
+import { isGangliaMetric } from "../../../core/model/hosts/column-name.js";
 
 /**
  * @returns whether a batch has a file. Like in gmetad, texts and timestamps have none, nor do series that Ganglia does not

@@ -12,7 +12,7 @@ import {
   readSettled,
   withRrdFile,
 } from "rrd-ts";
-import type { Series } from "../../../core/model/series.js";
+import type { Series } from "../../../core/model/history/series.js";
 
 /** Time of a file's newest update, seconds since 1970; undefined if it cannot be read. */
 export function lastUpdateOf(path: string): number | undefined {

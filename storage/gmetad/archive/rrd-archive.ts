@@ -14,8 +14,8 @@ import type {
   SeriesBatch,
   SeriesQuery,
   SummaryTable,
-} from "../../../core/model/archive.js";
-import type { Series, SeriesKey } from "../../../core/model/series.js";
+} from "../../../core/model/history/archive.js";
+import type { Series, SeriesKey } from "../../../core/model/history/series.js";
 import { areNames, requireBatches } from "../../batch.js";
 import { diskCode, StorageError } from "../../errors.js";
 import type { StoreHealth } from "../../health.js";
@@ -30,7 +30,7 @@ import { GmetadWatch } from "./gmetad-watch.js";
 import { HostFiles } from "./host-files.js";
 import { hasCurve, NewestOfHosts } from "./newest-of-hosts.js";
 import { readSeries } from "./read-series.js";
-import { SpillFault } from "./spill-fault.js";
+import { SpillFault } from "./spill-failure.js";
 import { SummaryFiles } from "./summary-files.js";
 import { surveyCoverage } from "./survey.js";
 

@@ -4,8 +4,8 @@
  */
 import { join, sep } from "node:path";
 import type { RoundRobinArchive } from "rrd-ts";
-import type { SummaryTable } from "../../../core/model/archive.js";
-import { nameFault } from "../../../core/model/names.js";
+import type { SummaryTable } from "../../../core/model/history/archive.js";
+import { nameFault } from "../../../core/model/hosts/names.js";
 import { requireBelow, requireFileBelow } from "./below-root.js";
 import { sumDefinition } from "./definitions.js";
 import { nameToPath, SUMMARY_FOLDER } from "./file-names.js";

@@ -2,7 +2,7 @@
 import { opendirSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
 import { RrdError, withRrdFile } from "rrd-ts";
-import type { Coverage } from "../../../core/model/archive.js";
+import type { Coverage } from "../../../core/model/history/archive.js";
 import { SUMMARY_FOLDER } from "./file-names.js";
 import { readSeries } from "./read-series.js";
 

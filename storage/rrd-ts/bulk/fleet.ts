@@ -13,7 +13,7 @@ import { readingOf } from "../arithmetic/reading-value.js";
 import { isOutside, takeReadings } from "../arithmetic/readings.js";
 import { RrdState } from "../arithmetic/state.js";
 import { gaugeText, readingText } from "../arithmetic/value-text.js";
-import { systemFault } from "../file/system-fault.js";
+import { systemFault } from "../file/system-error.js";
 import { readAt, writeAt } from "../file/transfer.js";
 import { DS_TYPES, type DsType, type RrdDefinition } from "../format/definition.js";
 import type { RrdHeader } from "../format/header.js";

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readdirSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { systemFault } from "../file/system-fault.js";
+import { systemFault } from "../file/system-error.js";
 import { RrdError } from "../rrd-error.js";
 import type { CommandContext } from "./command.js";
 import { COMMANDS } from "./list.js";

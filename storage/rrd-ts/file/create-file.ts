@@ -13,7 +13,7 @@ import { layoutOf } from "../format/layout.js";
 import { writeLive } from "../format/live.js";
 import { NAN_HIGH } from "../format/words.js";
 import { RrdError } from "../rrd-error.js";
-import { systemFault } from "./system-fault.js";
+import { systemFault } from "./system-error.js";
 
 /** Returns an integer in [0, below). */
 export type RandomInteger = (below: number) => number;

@@ -7,7 +7,7 @@ import { decodeHeader, HEADER_START_BYTES, headerSizeOf, type RrdHeader } from "
 import { rowOffset, rowPointerOffset } from "../format/layout.js";
 import { getCount } from "../format/words.js";
 import { RrdError } from "../rrd-error.js";
-import { systemFault } from "./system-fault.js";
+import { systemFault } from "./system-error.js";
 import { readAt, writeAt } from "./transfer.js";
 
 /** A FIFO in place of a file would block forever. Opened without blocking, it is rejected like a damaged file. */

@@ -1,7 +1,7 @@
 /** Positioned reads and writes that are repeated until all bytes are transferred. */
 import { readSync, writeSync } from "node:fs";
 import { RrdError } from "../rrd-error.js";
-import { systemFault } from "./system-fault.js";
+import { systemFault } from "./system-error.js";
 
 /**
  * Fills `bytes` from an offset in the file.

@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import { Collector } from "../../../collector/collector.js";
 import { collectorSchema } from "../../../collector/config.js";
 import { silentLogger } from "../../../core/base/log.js";
-import { nodeLogFiles } from "../../../core/wal/record-log-files.js";
+import { nodeLogFiles } from "../../../core/record-log/record-log-files.js";
 import { GangliaXmlReader } from "../../../core/wire/ganglia/xml-reader.js";
 import { Alerting } from "../../../triggers/alerting.js";
 import { triggersSchema } from "../../../triggers/config.js";

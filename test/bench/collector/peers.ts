@@ -1,12 +1,12 @@
 /** The programs whose cost is compared: each polls its own port of the emulator and writes to its own disk. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { ALLOCATOR_ENVIRONMENT } from "../../../cli/services/allocator.js";
+import { ALLOCATOR_ENVIRONMENT } from "../../../app/process/allocator.js";
 import { storageSchema } from "../../../storage/config.js";
 import { findProgram } from "../../setup/peers.mjs";
-import { ask, get } from "../../support/rig/ask.js";
 import { eventually } from "../../support/rig/eventually.js";
 import { type Running, startProcess } from "../../support/rig/process.js";
+import { ask, get } from "../../support/rig/request.js";
 import { triggersYaml } from "./triggers.js";
 
 export const POLL_S = 15;

@@ -1,5 +1,5 @@
 /** An emulated cluster as the packets of its gmonds: metadata once, then the values of each round, hosts spoofed. */
-import { isMetricType, isSlope } from "../../../core/model/metric.js";
+import { isMetricType, isSlope } from "../../../core/model/hosts/metric.js";
 import {
   doublePacket,
   floatPacket,

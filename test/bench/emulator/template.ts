@@ -1,6 +1,6 @@
 /** The captured host from which emulated ones are cloned: its 39 metrics, and all text of a document except the values. */
 import { readFileSync } from "node:fs";
-import { decimalsOf } from "../../../core/model/number-text.js";
+import { decimalsOf } from "../../../core/model/hosts/number-text.js";
 
 export interface TemplateMetric {
   readonly name: string;

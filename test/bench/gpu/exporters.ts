@@ -5,7 +5,7 @@
  */
 import { createServer } from "node:http";
 import { systemClock } from "../../../core/base/clock.js";
-import { DcgmAnswer } from "./dcgm-answer.js";
+import { DcgmAnswer } from "./dcgm-response.js";
 import { GPUS_OF_HOST, type Heat, hostAt, hotFrom } from "./heat.js";
 
 export interface Orders extends Heat {

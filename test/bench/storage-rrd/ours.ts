@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import { createRrdFile, RrdFleet, withRrdFile } from "rrd-ts";
 import { systemClock } from "../../../core/base/clock.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { archivesOf } from "../../../storage/gmetad/archive/archives.js";
 import { RrdArchive } from "../../../storage/gmetad/archive/rrd-archive.js";
 import { packBatches, unpackBatches } from "../../../storage/worker/pack.js";

@@ -1,22 +1,23 @@
 /** The program of why.bench.ts. */
+
 import assert from "node:assert";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../../core/base/clock.js";
-import { differenceAnswer } from "../../../core/wire/extension/index.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
+import { differenceAnswer } from "../../../core/wire/query-port/index.js";
 import { metaOf } from "../../../sensors/probes/probe.js";
 import { PROBE_SPECS } from "../../../sensors/probes/specs.js";
 import { closeDatabase, openDatabase, openForReading } from "../../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { directoryOf, makeCollector, makeFrame, queriesOf } from "../../collector/support.js";
-import { madeQuestions, NO_SITE } from "../../support/made-questions.js";
+import { madeQuestions, NO_SITE } from "../../support/fake-handlers.js";
 import { BUSY_HOST, chance } from "../../support/situation.js";
 
 const HOSTS = Number(process.env["HOSTS"] ?? 1_000);
 const DAYS = Number(process.env["DAYS"] ?? 10);
 const RUNS = Number(process.env["RUNS"] ?? 3);
-const HOUR_MS = 3_600_000;
 const POLL_MS = 15_000;
 const SPILL_MS = 600_000;
 const END_MS = Date.parse("2026-03-19T00:00Z");

@@ -1,13 +1,15 @@
 /** From the configuration files of a machine to a valid configuration. */
+
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
 import { configurationText } from "../../../cli/adopt/configuration-text.js";
 import { type Found, findGanglia } from "../../../cli/adopt/find-ganglia.js";
 import { foundLines, spanOf } from "../../../cli/adopt/found-lines.js";
 import { ownPorts } from "../../../cli/adopt/own-ports.js";
-import { type Configuration, loadConfiguration } from "../../../cli/config/configuration.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import { formatAddress } from "../../../core/net/address.js";
 import { grate } from "../in-process.js";
 
@@ -183,7 +185,6 @@ test("a gmetad on our usual ports keeps them", async () => {
   expect([viewer.collector.port, viewer.control.port]).toEqual([8672, 8673]);
 });
 
-const DAY_MS = 86_400_000;
 test.each([
   [0, "1 day"],
   [20 * DAY_MS, "20 days"],

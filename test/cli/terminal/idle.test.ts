@@ -1,11 +1,12 @@
 /** The output of `grate idle` and `grate explain`. */
+
 import { expect, test } from "vitest";
-import { formatExplanation } from "../../../cli/terminal/explanation.js";
+import { formatExplanation } from "../../../cli/commands/inspect/explain-output.js";
 import { formatIdle } from "../../../cli/terminal/idle.js";
-import type { HostExplanation, IdleAnswer } from "../../../core/control/idle-answer.js";
+import type { HostExplanation, IdleAnswer } from "../../../core/control-port/idle-response.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 
 const NOW = Date.UTC(2026, 10, 21, 20);
-const HOUR_MS = 3_600_000;
 const OPTIONS = { json: false, header: true, color: false, width: 100 };
 
 const JOB = {

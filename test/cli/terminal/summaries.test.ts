@@ -1,11 +1,11 @@
 /** Output about grids and clusters of which only summaries are known. */
 import { describe, expect, test } from "vitest";
+import { formatHosts } from "../../../cli/commands/inspect/hosts-output.js";
+import { formatStatus } from "../../../cli/commands/inspect/status-output.js";
 import type { CollectorReport } from "../../../cli/terminal/collector-report.js";
-import { formatHosts } from "../../../cli/terminal/hosts.js";
 import type { OutputOptions } from "../../../cli/terminal/output.js";
-import { formatStatus } from "../../../cli/terminal/status.js";
-import type { ReportedSummary } from "../../../core/model/summary.js";
-import { madeSum, madeSummaries } from "../../support/made-summaries.js";
+import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
+import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
 import { NOW_MS, storeOf } from "../../viewer/terminal/changes.js";
 
 const PLAIN: OutputOptions = { json: false, header: true, color: false, width: 80 };

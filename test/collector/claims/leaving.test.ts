@@ -2,11 +2,11 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { Collector } from "../../../collector/collector.js";
 import { collectorSchema } from "../../../collector/config.js";
-import { ChangeTracker } from "../../../collector/serve/query/change-tracker.js";
+import { ChangeTracker } from "../../../collector/serve/query-port/change-tracker.js";
 import type { SourceClaim } from "../../../collector/state/source-clusters.js";
 import { createLogger } from "../../../core/base/log.js";
 import type { TextStore } from "../../../core/base/text-store.js";
-import { madeSummaries } from "../../support/made-summaries.js";
+import { madeSummaries } from "../../support/fake-summaries.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { directoryOf, makeFrame } from "../support.js";

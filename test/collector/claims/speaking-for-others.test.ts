@@ -1,6 +1,6 @@
 /** Gmonds that report the hosts of others, from their documents to the collector's current state. */
 import { beforeEach, describe, expect, it } from "vitest";
-import { claimsOf } from "../../../cli/services/source-claims.js";
+import { claimsOf } from "../../../app/collector/source-claims.js";
 import { Collector } from "../../../collector/collector.js";
 import { collectorSchema } from "../../../collector/config.js";
 import { silentLogger } from "../../../core/base/log.js";
@@ -8,7 +8,7 @@ import type { TextStore } from "../../../core/base/text-store.js";
 import { sourcesSchema } from "../../../sensors/config.js";
 import { GangliaXmlPoller } from "../../../sensors/ganglia/xml-poller.js";
 import { gmondDocument } from "../../sensors/support/ganglia-xml.js";
-import { madeSummaries } from "../../support/made-summaries.js";
+import { madeSummaries } from "../../support/fake-summaries.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 

@@ -2,13 +2,15 @@
  * One question answered from all stores: the window, SQLite, RRD files and a real VictoriaMetrics. Each has a part of four
  * hours, with an overlap of ten minutes, so that a gap or duplicate at any boundary shows.
  */
+
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Collector } from "../../../collector/collector.js";
 import { collectorSchema } from "../../../collector/config.js";
 import { type Clock, systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { storageSchema } from "../../../storage/config.js";
 import { openStorage, type Storage } from "../../../storage/open.js";
 import { openRemote, remoteConfig } from "../../storage/remote/support/remote.js";
@@ -21,7 +23,6 @@ import { makeFrame } from "../support.js";
 /** The start of a step in the RRD files, 2023-11-14. */
 const START_MS = 1_700_000_100_000;
 const STEP_MS = 15_000;
-const MINUTE_MS = 60_000;
 const KEY = { cluster: "khab", host: "n1", metric: "load_one" };
 const LAST_MINUTE = 240;
 

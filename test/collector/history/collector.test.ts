@@ -2,8 +2,8 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Collector } from "../../../collector/collector.js";
-import type { Archive } from "../../../core/model/archive.js";
-import { bucketsOfRow } from "../../../core/model/bucket-table.js";
+import type { Archive } from "../../../core/model/history/archive.js";
+import { bucketsOfRow } from "../../../core/model/history/bucket-table.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { SeededRandom } from "../../support/seeded-random.js";

@@ -1,11 +1,11 @@
 /** Answers about one series or many, from any store, have every sample exactly once. */
 import { describe, expect, test } from "vitest";
 import { History, HistoryError, type HistoryLimits } from "../../../collector/history/history.js";
-import { RecentWindow } from "../../../collector/window/recent-window.js";
-import type { Archive, ManyNames } from "../../../core/model/archive.js";
-import { BucketGrid, bucketsOfRow } from "../../../core/model/bucket-table.js";
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import type { Buckets, Series } from "../../../core/model/series.js";
+import { RecentWindow } from "../../../collector/samples/window/recent-window.js";
+import type { Archive, ManyNames } from "../../../core/model/history/archive.js";
+import { BucketGrid, bucketsOfRow } from "../../../core/model/history/bucket-table.js";
+import type { Buckets, Series } from "../../../core/model/history/series.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { heldSamples } from "../../support/held-samples.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 import { SeededRandom } from "../../support/seeded-random.js";

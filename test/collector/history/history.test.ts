@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { History, HistoryError, type HistoryLimits, type HistoryQuery } from "../../../collector/history/history.js";
+import { RecentWindow } from "../../../collector/samples/window/recent-window.js";
 import type { FrameChanges } from "../../../collector/state/frame-changes.js";
-import { RecentWindow } from "../../../collector/window/recent-window.js";
-import type { Archive, ManySamplesQuery, SeriesBatch, SeriesQuery } from "../../../core/model/archive.js";
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import type { Series } from "../../../core/model/series.js";
+import type { Archive, ManySamplesQuery, SeriesBatch, SeriesQuery } from "../../../core/model/history/archive.js";
+import type { Series } from "../../../core/model/history/series.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { StorageError } from "../../../storage/errors.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 import { makeFrame } from "../support.js";

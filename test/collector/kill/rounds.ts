@@ -14,7 +14,7 @@ import { Collector } from "../../../collector/collector.js";
 import { collectorSchema } from "../../../collector/config.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
-import { nodeLogFiles } from "../../../core/wal/record-log-files.js";
+import { nodeLogFiles } from "../../../core/record-log/record-log-files.js";
 import { closeDatabase } from "../../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { compile } from "../../storage/support/compiled.js";

@@ -1,5 +1,5 @@
 /** The contents of frame n in the kill test, for the feeder and for the checks. */
-import type { SeriesKey } from "../../../core/model/series.js";
+import type { SeriesKey } from "../../../core/model/history/series.js";
 
 export const CLUSTER = "killed";
 const START_MS = 1_700_000_000_000;

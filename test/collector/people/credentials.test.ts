@@ -1,14 +1,12 @@
 /** Sessions, tokens and links: how long they last, how many there may be, and repeated requests. */
+
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Credential } from "../../../collector/people/credential.js";
 import { Credentials, LIMITS, type NewCredential } from "../../../collector/people/credentials.js";
 import { silentLogger } from "../../../core/base/log.js";
-import { MemoryCredentials } from "../../support/made-people.js";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
+import { MemoryCredentials } from "../../support/fake-people.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 
 let clock: VirtualClock;
 let store: MemoryCredentials;

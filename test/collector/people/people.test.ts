@@ -1,18 +1,19 @@
 /** Who is asking: links, the proxy, tokens, and roles that change meanwhile. */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import type { AuditRecord } from "../../../collector/people/audit-log.js";
 import { People } from "../../../collector/people/people.js";
 import type { SignInMethods } from "../../../collector/people/sign-in/method.js";
-import type { AuditRecord } from "../../../collector/serve/control/audit-log.js";
 import { createLogger } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
-import type { Role } from "../../../core/model/people.js";
-import { MemoryCredentials, madePeople } from "../../support/made-people.js";
+import type { Role } from "../../../core/model/people/people.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
+import { MemoryCredentials, madePeople } from "../../support/fake-people.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
-const MINUTE_MS = 60_000;
 const SHELL = { authorization: `Bearer ${"c".repeat(43)}`, "x-grate-user": "root" };
 const PAGE = { authorization: `Bearer ${"v".repeat(43)}`, "x-grate-client": "10.1.2.3" };
 

@@ -1,16 +1,16 @@
 /** The verb `pick`, from the line to the document. */
 import { describe, expect, test } from "vitest";
+import { SchedulerState } from "../../../collector/jobs/scheduler-state.js";
 import { PER_CLIENT_MAX, RECOMMENDATIONS_MAX, Recommendations } from "../../../collector/pick/ranking.js";
 import { scheduledHosts } from "../../../collector/pick/scheduled.js";
 import type { PickSite } from "../../../collector/pick/survey.js";
-import { SchedulerState } from "../../../collector/scheduler/scheduler-state.js";
 import { PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
-import { pickAnswer } from "../../../core/wire/extension/index.js";
+import { pickAnswer } from "../../../core/wire/query-port/index.js";
 import { makeExtension, SERVER_NOW_MS } from "../../support/extension-server.js";
-import { metaOf } from "../../support/made-cluster.js";
-import { MadeCurrentState } from "../../support/made-current-state.js";
-import { GB_IN_KB, type LabValues, MadeLab, madePickSite } from "../../support/made-lab.js";
-import { NO_SITE } from "../../support/made-questions.js";
+import { metaOf } from "../../support/fake-cluster.js";
+import { MadeCurrentState } from "../../support/fake-current-state.js";
+import { NO_SITE } from "../../support/fake-handlers.js";
+import { GB_IN_KB, type LabValues, MadeLab, madePickSite } from "../../support/fake-lab.js";
 import { memoryQueryPort, seriesUntil } from "../../support/memory-query-port.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 

@@ -3,7 +3,7 @@ import { poolsSchema } from "../../../collector/pick/config.js";
 import { Pools } from "../../../collector/pick/pools.js";
 import { createLogger } from "../../../core/base/log.js";
 import type { ProcessJob, ProcessResult } from "../../../core/process/process-runner.js";
-import { type LabValues, MadeLab, madePickSite } from "../../support/made-lab.js";
+import { type LabValues, MadeLab, madePickSite } from "../../support/fake-lab.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const POOL = { name: "free.lab.example", server: "10.0.0.53", key: { file: "/etc/pool.key" }, best: 2 };

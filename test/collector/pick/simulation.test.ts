@@ -1,9 +1,9 @@
 /** People start tasks on 40 machines whose load averages are 20 s old. A task is slowed down while its machine is overbooked. */
 import { expect, test } from "vitest";
-import { PickAnswers } from "../../../collector/serve/query/pick-answers.js";
-import { type PickRequest, parseRequest, pickAnswer } from "../../../core/wire/extension/index.js";
-import { MadeLab, madePickSite } from "../../support/made-lab.js";
-import { madeQuestions } from "../../support/made-questions.js";
+import { PickAnswers } from "../../../collector/serve/query-port/pick-handler.js";
+import { type PickRequest, parseRequest, pickAnswer } from "../../../core/wire/query-port/index.js";
+import { madeQuestions } from "../../support/fake-handlers.js";
+import { MadeLab, madePickSite } from "../../support/fake-lab.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 

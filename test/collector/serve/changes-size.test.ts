@@ -2,14 +2,14 @@
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { beforeAll, describe, expect, test } from "vitest";
-import { ChangeTracker } from "../../../collector/serve/query/change-tracker.js";
+import { ChangeTracker } from "../../../collector/serve/query-port/change-tracker.js";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import type { Frame } from "../../../core/model/frame.js";
-import { DTD, readChanges, writeChanges } from "../../../core/wire/extension/index.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import type { Frame } from "../../../core/model/hosts/frame.js";
 import { GangliaXmlReader } from "../../../core/wire/ganglia/xml-reader.js";
+import { DTD, readChanges, writeChanges } from "../../../core/wire/query-port/index.js";
 import { ChangesMirror, knownOf } from "../../support/changes-mirror.js";
-import { MadeCurrentState } from "../../support/made-current-state.js";
+import { MadeCurrentState } from "../../support/fake-current-state.js";
 
 const SEED = 20_260;
 const START_MS = 1_795_289_045_000;

@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Collector } from "../../../collector/collector.js";
 import type { CollectorServers } from "../../../collector/serve/servers.js";
-import { readChanges } from "../../../core/wire/extension/index.js";
 import { GangliaXmlReader } from "../../../core/wire/ganglia/xml-reader.js";
+import { readChanges } from "../../../core/wire/query-port/index.js";
+import { makeServers } from "../../support/fake-servers.js";
 import { comparable, type Element, tree } from "../../support/ganglia-tree.js";
 import { ask } from "../../support/loopback.js";
-import { makeServers } from "../../support/made-servers.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { makeCollector } from "../support.js";
 

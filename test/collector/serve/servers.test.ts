@@ -4,12 +4,12 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { readToken } from "../../../collector/serve/control/token.js";
-import type { AlertEvent } from "../../../core/model/alert.js";
+import { readToken } from "../../../collector/people/token.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { makeEvent, NO_ALERTS } from "../../support/alerts.js";
+import { MadeCurrentState } from "../../support/fake-current-state.js";
+import { makeServers } from "../../support/fake-servers.js";
 import { ask, connected } from "../../support/loopback.js";
-import { MadeCurrentState } from "../../support/made-current-state.js";
-import { makeServers } from "../../support/made-servers.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const stateDir = mkdtempSync(join(tmpdir(), "grate-servers-"));

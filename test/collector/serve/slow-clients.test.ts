@@ -6,9 +6,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import type { ClusterIndex } from "../../../core/model/cluster-index.js";
+import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import { makeServers } from "../../support/fake-servers.js";
 import { ask, connected, dropped, until } from "../../support/loopback.js";
-import { makeServers } from "../../support/made-servers.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { makeCollector, makeFrame, meta } from "../support.js";
 

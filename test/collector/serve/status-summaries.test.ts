@@ -1,9 +1,9 @@
 /** Grids and clusters without hosts in the status. */
 import { describe, expect, test } from "vitest";
-import { statusAnswer } from "../../../core/wire/extension/index.js";
+import { statusAnswer } from "../../../core/wire/query-port/index.js";
 import { makeExtension, SERVER_NOW_MS } from "../../support/extension-server.js";
-import { MadeCluster } from "../../support/made-cluster.js";
-import { madeSummaries } from "../../support/made-summaries.js";
+import { MadeCluster } from "../../support/fake-cluster.js";
+import { madeSummaries } from "../../support/fake-summaries.js";
 
 describe("the status", () => {
   test("lists what is known only from summaries, silent ones with all hosts down", async () => {

@@ -9,13 +9,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { CollectorServers } from "../../../collector/serve/servers.js";
 import { summarize } from "../../../collector/state/summary.js";
-import { METRIC_TYPES, SLOPES } from "../../../core/model/metric.js";
+import { METRIC_TYPES, SLOPES } from "../../../core/model/hosts/metric.js";
 import { findProgram } from "../../setup/peers.mjs";
+import { MadeCluster, metaOf } from "../../support/fake-cluster.js";
+import { MadeCurrentState } from "../../support/fake-current-state.js";
+import { makeServers } from "../../support/fake-servers.js";
+import { madeSummaries } from "../../support/fake-summaries.js";
 import { ask } from "../../support/loopback.js";
-import { MadeCluster, metaOf } from "../../support/made-cluster.js";
-import { MadeCurrentState } from "../../support/made-current-state.js";
-import { makeServers } from "../../support/made-servers.js";
-import { madeSummaries } from "../../support/made-summaries.js";
 import { hostsOf } from "../../support/rig/ganglia-document.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import { DECIMALS_CLEARED } from "../../../core/model/columns.js";
-import { Frame } from "../../../core/model/frame.js";
-import { newHostFacts } from "../../../core/model/host.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import { DECIMALS_CLEARED } from "../../../core/model/hosts/columns.js";
+import { Frame } from "../../../core/model/hosts/frame.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
 import { writeCluster } from "../../../core/wire/ganglia/xml-writer.js";
 import { type Cell, makeFrame, meta } from "../support.js";
 

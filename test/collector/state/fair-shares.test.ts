@@ -1,8 +1,8 @@
 /** Whatever one source sends, others find room, alerting has its own, and metrics that nobody sends any more are released. */
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Collector } from "../../../collector/collector.js";
-import { SELF_CLUSTER } from "../../../core/model/alert.js";
-import { NONE } from "../../../core/model/cluster-index.js";
+import { SELF_CLUSTER } from "../../../core/model/alerts/alert.js";
+import { NONE } from "../../../core/model/hosts/cluster-index.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { makeCollector, makeFrame } from "../support.js";

@@ -1,18 +1,18 @@
 /** Metrics with labels that few hosts have: their columns have cells only for these hosts. */
 import { expect, test } from "vitest";
-import { SeriesSource } from "../../../collector/queries/series-source.js";
-import { ChangeTracker } from "../../../collector/serve/query/change-tracker.js";
+import { SeriesSource } from "../../../collector/history/series-source.js";
+import { ChangeTracker } from "../../../collector/serve/query-port/change-tracker.js";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
-import { ClusterIndex, FEW_ROWS } from "../../../core/model/cluster-index.js";
-import { hasSample, rowsOf, slotOf } from "../../../core/model/columns.js";
-import { newHostFacts } from "../../../core/model/host.js";
-import { HostLabels } from "../../../core/query/host-labels.js";
-import { METRIC_NAME } from "../../../core/query/labels.js";
-import { readChanges, writeChanges } from "../../../core/wire/extension/index.js";
+import { ClusterIndex, FEW_ROWS } from "../../../core/model/hosts/cluster-index.js";
+import { hasSample, rowsOf, slotOf } from "../../../core/model/hosts/columns.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
+import { HostLabels } from "../../../core/promql/host-labels.js";
+import { METRIC_NAME } from "../../../core/promql/labels.js";
+import { readChanges, writeChanges } from "../../../core/wire/query-port/index.js";
 import { MetricReader } from "../../../triggers/series/metric-values.js";
 import { Universe } from "../../../triggers/series/universe.js";
 import { ChangesMirror, knownOf } from "../../support/changes-mirror.js";
-import { MadeCurrentState, madeHistory } from "../../support/made-current-state.js";
+import { MadeCurrentState, madeHistory } from "../../support/fake-current-state.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 import { makeFrame, meta } from "../support.js";
 

@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { beforeEach, describe, expect, it } from "vitest";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
 import { summarize } from "../../../collector/state/summary.js";
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import { Frame } from "../../../core/model/frame.js";
-import { newHostFacts } from "../../../core/model/host.js";
-import type { ExtraPair, MetricMeta, MetricType } from "../../../core/model/metric.js";
-import { decimalsOf, formatNumber } from "../../../core/model/number-text.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import { Frame } from "../../../core/model/hosts/frame.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
+import type { ExtraPair, MetricMeta, MetricType } from "../../../core/model/hosts/metric.js";
+import { decimalsOf, formatNumber } from "../../../core/model/hosts/number-text.js";
 import { meta } from "../support.js";
 
 const T = 1_700_000_000_000;

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { sleep, steadyClock, systemClock, withDeadline } from "../../../core/base/clock.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 test("sleep resolves after the delay, or at once when the signal aborts", async () => {
@@ -44,7 +45,6 @@ test("the system clock runs a timer and cancels one", async () => {
 });
 
 describe("when the machine's clock is set", () => {
-  const MINUTE_MS = 60_000;
   const machine = new VirtualClock(0);
   const steady = steadyClock(machine);
   /** @returns how far the returned time is ahead of the machine's clock */

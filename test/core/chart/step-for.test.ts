@@ -1,8 +1,6 @@
 import { expect, test } from "vitest";
 import { stepFor } from "../../../core/chart/step-for.js";
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
+import { DAY_MS, HOUR_MS } from "../../../core/model/util/duration.js";
 
 test.each([
   [HOUR_MS / 4, 15_000, 15],

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { type TimeNames, timeTicks } from "../../../core/chart/time-axis.js";
 import { fromZoned, isTimeZone, zonedDate, zoneOffsetMs } from "../../../core/chart/time-zone.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 
-const HOUR_MS = 3_600_000;
 const names: TimeNames = {
   day: (date) => `day ${date.getUTCDate()}`,
   month: (date) => `month ${date.getUTCMonth() + 1}`,

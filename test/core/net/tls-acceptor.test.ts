@@ -10,10 +10,10 @@ import { createLogger } from "../../../core/base/log.js";
 import type { PortCounters } from "../../../core/net/counters.js";
 import { findProgram } from "../../setup/peers.mjs";
 import { type Authority, type CertificateFiles, makeAuthority } from "../../support/certificates.js";
+import { MadeCluster, metaOf } from "../../support/fake-cluster.js";
+import { MadeCurrentState } from "../../support/fake-current-state.js";
+import { makeServers } from "../../support/fake-servers.js";
 import { ask, connected, dropped, until } from "../../support/loopback.js";
-import { MadeCluster, metaOf } from "../../support/made-cluster.js";
-import { MadeCurrentState } from "../../support/made-current-state.js";
-import { makeServers } from "../../support/made-servers.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const NONE = { answered: 0, refused: 0, busy: 0, rejected: 0, slow: 0, left: 0 };

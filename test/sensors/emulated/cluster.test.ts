@@ -2,16 +2,16 @@
  * The emulated cluster: values depend only on time, contain the faults that pages and triggers need, and look like a real
  * gmond's.
  */
+
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import { GangliaXmlReader } from "../../../core/wire/ganglia/xml-reader.js";
 import { EmulatedCluster } from "../../../sensors/emulated/cluster.js";
 import { METRICS } from "../../../sensors/emulated/metrics.js";
-import { Racks, SERVERS, storyOf, thisMorningMs } from "../../../sensors/emulated/story.js";
+import { Racks, SERVERS, storyOf, thisMorningMs } from "../../../sensors/emulated/scenario.js";
 import { RecordingSink } from "../../support/recording-sink.js";
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const AS_OF_MS = Date.parse("2026-12-17T15:35:12.345Z");
 
 const clusterOf = (hostCount: number, seed = 1) => new EmulatedCluster({ seed, hostCount, asOfMs: AS_OF_MS });

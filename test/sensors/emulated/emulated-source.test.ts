@@ -1,7 +1,9 @@
 /** Checks the emulated source against the contract of sources, and what it reports about hosts that come and go. */
+
 import { expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
-import type { FrameSink } from "../../../core/model/frame.js";
+import type { FrameSink } from "../../../core/model/hosts/frame.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { emulatedSchema } from "../../../sensors/emulated/config.js";
 import { EmulatedSource } from "../../../sensors/emulated/emulated-source.js";
 import { METRICS } from "../../../sensors/emulated/metrics.js";
@@ -9,7 +11,6 @@ import { describeSource } from "../../contract/source-contract.js";
 import { RecordingSink } from "../../support/recording-sink.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
-const MINUTE_MS = 60_000;
 const AS_OF_MS = Date.parse("2026-12-17T15:35:00Z");
 
 function made(sink: FrameSink, clock: VirtualClock): EmulatedSource {

@@ -1,9 +1,9 @@
 /** Channel and documents of one cluster: no host may appear twice. Uses the poller's reader and the collector's state. */
 import { describe, expect, it } from "vitest";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import type { Frame, FrameSink } from "../../../core/model/frame.js";
-import { isHostUp } from "../../../core/model/liveness.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import type { Frame, FrameSink } from "../../../core/model/hosts/frame.js";
+import { isHostUp } from "../../../core/model/hosts/liveness.js";
 import { GangliaXmlReader } from "../../../core/wire/ganglia/xml-reader.js";
 import { PacketReader } from "../../../sensors/ganglia/listener/packet-reader.js";
 import { floatPacket, type Sender, textPacket, uintPacket } from "../support/ganglia-packets.js";

@@ -2,7 +2,7 @@
 import { PassThrough } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import type { ClusterIndex } from "../../../core/model/cluster-index.js";
+import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { createTcpFetch } from "../../../sensors/connections/tcp.js";
 import { GangliaXmlPoller } from "../../../sensors/ganglia/xml-poller.js";
 import { fixture } from "../../support/ganglia-documents.js";

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import type { MetricMeta } from "../../../core/model/metric.js";
+import type { MetricMeta } from "../../../core/model/hosts/metric.js";
 import { PacketDecoder } from "../../../core/wire/ganglia/packets/packet-decoder.js";
 import { compile, describeCompiled } from "./compile.js";
 

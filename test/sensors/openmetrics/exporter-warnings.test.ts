@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { check } from "../../../cli/commands/check.js";
+import { check } from "../../../cli/commands/set-up/check.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-exporter-warnings-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -2,8 +2,8 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
 import { hostNamesSchema } from "../../../core/config/host-names.js";
-import type { IndexLimits } from "../../../core/model/cluster-index.js";
-import { newHostFacts } from "../../../core/model/host.js";
+import type { IndexLimits } from "../../../core/model/hosts/cluster-index.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
 import { sourcesSchema } from "../../../sensors/config.js";
 import type { OpenMetricsConfig } from "../../../sensors/openmetrics/config.js";
 import { OpenMetricsSource } from "../../../sensors/openmetrics/openmetrics-source.js";

@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Collector } from "../../../collector/collector.js";
 import { silentLogger } from "../../../core/base/log.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
-import { HostLabels } from "../../../core/query/host-labels.js";
-import { parseQuery } from "../../../core/query/parse/parse.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import { HostLabels } from "../../../core/promql/host-labels.js";
+import { parseQuery } from "../../../core/promql/parse/parse.js";
 import { sourcesSchema } from "../../../sensors/config.js";
 import type { OpenMetricsConfig } from "../../../sensors/openmetrics/config.js";
 import { OpenMetricsSource } from "../../../sensors/openmetrics/openmetrics-source.js";
@@ -98,7 +98,7 @@ test.each(EXPECTED)("a trigger sees %s", (text, expected) => {
 });
 
 function spoken(value: unknown): string[] {
-  const { rows, values, present } = value as import("../../../core/query/vector.js").Vector;
+  const { rows, values, present } = value as import("../../../core/promql/vector.js").Vector;
   const shown = rows.labels.map(
     (labels, row) => `${["host", "instance", "job"].map((name) => labels.get(name)).join(" ")} ${values[row]}`,
   );

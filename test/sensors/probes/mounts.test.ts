@@ -1,11 +1,10 @@
 import { expect, it } from "vitest";
+import { HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import { createMountsProbe } from "../../../sensors/probes/mounts/index.js";
 import { describeProbe, type Look } from "./support.js";
 
 const ALL = { fs_mounted: 1, fs_missing: "none" };
 const without = (fs_missing: string) => ({ fs_mounted: 0, fs_missing });
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 
 describeProbe(createMountsProbe, (read) => {
   it.each([

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { NodeState } from "../../../core/model/scheduler.js";
+import type { NodeState } from "../../../core/model/jobs/scheduler.js";
 import { EntryReader } from "../../../sensors/scheduler/entry-reader.js";
 import { accountingPath, parseAccounting } from "../../../sensors/scheduler/grid-engine/accounting.js";
 import { createGridEngineReader, growingFile } from "../../../sensors/scheduler/grid-engine/index.js";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Job, NodeState, SchedulerNode, WaitingJobs } from "../../../core/model/scheduler.js";
+import type { Job, NodeState, SchedulerNode, WaitingJobs } from "../../../core/model/jobs/scheduler.js";
 import { countTasks, EntryReader, parseSpanMs, parseTimeMs } from "../../../sensors/scheduler/entry-reader.js";
 import { nodeStateOf, parseExecHost } from "../../../sensors/scheduler/pbs/common.js";
 import { parseOpenPbsJobs, parseOpenPbsNodes } from "../../../sensors/scheduler/pbs/openpbs.js";

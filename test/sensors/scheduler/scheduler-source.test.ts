@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import type { SchedulerReport } from "../../../core/model/scheduler.js";
+import type { SchedulerReport } from "../../../core/model/jobs/scheduler.js";
 import { schedulerSchema } from "../../../sensors/scheduler/config.js";
 import type { SchedulerAnswer } from "../../../sensors/scheduler/reader.js";
 import { SchedulerSource } from "../../../sensors/scheduler/scheduler-source.js";

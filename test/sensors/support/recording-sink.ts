@@ -1,7 +1,7 @@
 /** A sink that remembers frames as plain objects. */
-import { ClusterIndex, type IndexLimits } from "../../../core/model/cluster-index.js";
-import type { Frame, FrameSink } from "../../../core/model/frame.js";
-import type { ReportedSummary } from "../../../core/model/summary.js";
+import { ClusterIndex, type IndexLimits } from "../../../core/model/hosts/cluster-index.js";
+import type { Frame, FrameSink } from "../../../core/model/hosts/frame.js";
+import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
 
 export interface RecordedCell {
   readonly host: string;

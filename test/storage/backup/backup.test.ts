@@ -12,11 +12,11 @@ import {
 import { dirname, join } from "node:path";
 import Database from "better-sqlite3";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { backup as backupCommand } from "../../../cli/commands/backup.js";
-import { restore } from "../../../cli/commands/restore.js";
-import { lockStateDir } from "../../../cli/services/state-lock.js";
-import { VIEWER_TOKEN_FILE } from "../../../collector/serve/control/token.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import { lockStateDir } from "../../../app/state/state-lock.js";
+import { backup as backupCommand } from "../../../cli/commands/administer/backup.js";
+import { restore } from "../../../cli/commands/administer/restore.js";
+import { VIEWER_TOKEN_FILE } from "../../../collector/people/token.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { makeBackup } from "../../../storage/backup/make-backup.js";
 import { checkBackup, restoreBackup } from "../../../storage/backup/restore-backup.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { NumberSeries, Series, TextSeries } from "../../../core/model/series.js";
+import type { NumberSeries, Series, TextSeries } from "../../../core/model/history/series.js";
 import { ChunkError, decodeChunk, encodeChunk, kindOfChunk } from "../../../storage/codec/chunk-codec.js";
 
 const START_MS = 1_700_000_000_000;

@@ -1,7 +1,9 @@
 /** SQLite with outputs, and with other stores that have more history. The clock is virtual. */
+
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import type { SeriesBatch, SummaryTable } from "../../../core/model/archive.js";
+import type { SeriesBatch, SummaryTable } from "../../../core/model/history/archive.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { HistoryArchive } from "../../../storage/history/history-archive.js";
 import { Output } from "../../../storage/history/output.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
@@ -13,7 +15,6 @@ import { temporaryDirectory } from "../support/temporary.js";
 import { FakeStore } from "./support.js";
 
 const START_MS = 1_700_000_000_000;
-const MINUTE_MS = 60_000;
 const KEY = { cluster: "khab", host: "n1", metric: "load_one" };
 const ALL = { key: KEY, fromMs: 0, toMs: 9e12 };
 

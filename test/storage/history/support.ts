@@ -1,5 +1,11 @@
 /** A store in memory with configurable traits. It fails on demand and records queries. */
-import type { Archive, ArchiveTraits, SeriesBatch, SeriesQuery, SummaryTable } from "../../../core/model/archive.js";
+import type {
+  Archive,
+  ArchiveTraits,
+  SeriesBatch,
+  SeriesQuery,
+  SummaryTable,
+} from "../../../core/model/history/archive.js";
 import { MemoryArchive, type MemoryData } from "../../support/memory-archive.js";
 
 export class FakeStore implements Archive {

@@ -1,22 +1,23 @@
 /** Jobs in their file: queries, retention, damage, a full disk, and erased names. */
+
 import { appendFileSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { isAskedFor } from "../../../collector/scheduler/job-question.js";
-import { ERASED, type KeptJob } from "../../../core/model/kept-job.js";
-import type { JobQuestion } from "../../../core/model/scheduler.js";
+import { isAskedFor } from "../../../collector/jobs/job-filter.js";
+import { ERASED, type KeptJob } from "../../../core/model/jobs/kept-job.js";
+import type { JobQuestion } from "../../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { JobTables } from "../../../storage/jobs/job-tables.js";
 import { requireTables } from "../../../storage/jobs/schema.js";
 import { SqliteJobStore } from "../../../storage/jobs/sqlite-job-store.js";
-import { madeKeptJob, START_MS } from "../../support/made-job.js";
+import { madeKeptJob, START_MS } from "../../support/fake-job.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { KeptLog } from "../support/sqlite.js";
 import { type TemporaryDirectory, temporaryDirectory } from "../support/temporary.js";
 import { mountTmpfs } from "../support/tmpfs.js";
 
 const ANY: JobQuestion = { fromMs: 0, toMs: 9e15, limit: 10_000 };
-const HOUR_MS = 3_600_000;
 
 let directory: TemporaryDirectory;
 let log: KeptLog;

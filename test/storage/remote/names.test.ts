@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { SELF_CLUSTER } from "../../../core/model/alert.js";
+import { SELF_CLUSTER } from "../../../core/model/alerts/alert.js";
 import { hostOf, labelsOf, metricOf, selectorOf } from "../../../storage/remote/names.js";
 
 const NAMING = { prefix: "ganglia_", labels: { site: "north", zone: "z" } };

@@ -1,7 +1,7 @@
 /** Writes to a real Prometheus and reads back; the same with a real VictoriaMetrics, which is restarted in between. */
 import { afterAll, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
-import type { Series } from "../../../core/model/series.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import type { Series } from "../../../core/model/history/series.js";
 import type { RemoteArchive } from "../../../storage/remote/remote-archive.js";
 import { temporaryDirectory } from "../support/temporary.js";
 import { openRemote, remoteConfig } from "./support/remote.js";

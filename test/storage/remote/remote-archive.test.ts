@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { uncompress } from "snappyjs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { RemoteArchive } from "../../../storage/remote/remote-archive.js";
 import { until } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";

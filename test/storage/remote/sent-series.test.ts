@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { SentSeries } from "../../../storage/remote/sent-series.js";
 
 const START_MS = 1_700_000_000_000;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { wholeMs } from "../../../storage/remote/whole-ms.js";
 
 const key = { cluster: "khab", host: "n1", metric: "m" };

@@ -1,6 +1,6 @@
 /** Reads requests with a separate decoder. Other tests in this directory show that real servers accept them. */
 import { expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { metricOf } from "../../../storage/remote/names.js";
 import { SentSeries } from "../../../storage/remote/sent-series.js";
 import { encodeWriteRequest } from "../../../storage/remote/write-request.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type Database from "better-sqlite3";
 import { afterAll, afterEach, beforeEach, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { openTestDatabase } from "../support/sqlite.js";
 import { temporaryDirectory } from "../support/temporary.js";

@@ -3,7 +3,7 @@ import { appendFileSync, readdirSync, rmSync, statSync, truncateSync, writeFileS
 import { join } from "node:path";
 import type Database from "better-sqlite3";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { closeDatabase } from "../../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { KeptLog, openTestDatabase } from "../support/sqlite.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type Database from "better-sqlite3";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
-import type { AlertEvent } from "../../../core/model/alert.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { EVENTS_READ_MAX } from "../../../storage/event-store.js";
 import { closeDatabase } from "../../../storage/sqlite/database.js";
 import { SqliteEventStore } from "../../../storage/sqlite/event-store.js";

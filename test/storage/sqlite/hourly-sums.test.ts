@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import type Database from "better-sqlite3";
 import { afterAll, afterEach, beforeEach, expect, test } from "vitest";
-import { HOURLY_SUMS_HOSTS_MIN, type ManyBucketsQuery, type SeriesBatch } from "../../../core/model/archive.js";
-import { DAY_MS, HOUR_MS } from "../../../core/model/duration.js";
+import { HOURLY_SUMS_HOSTS_MIN, type ManyBucketsQuery, type SeriesBatch } from "../../../core/model/history/archive.js";
+import { DAY_MS, HOUR_MS } from "../../../core/model/util/duration.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { openTestDatabase } from "../support/sqlite.js";
 import { temporaryDirectory } from "../support/temporary.js";

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import type Database from "better-sqlite3";
 import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
-import type { MetricType } from "../../../core/model/metric.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import type { MetricType } from "../../../core/model/hosts/metric.js";
 import { type KnownTail, KnownTails } from "../../../storage/sqlite/known-tails.js";
 import { Retention } from "../../../storage/sqlite/retention.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";

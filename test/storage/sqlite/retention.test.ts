@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import type Database from "better-sqlite3";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { closeDatabase } from "../../../storage/sqlite/database.js";
 import { SqliteEventStore } from "../../../storage/sqlite/event-store.js";
 import { Retention, usedBytes } from "../../../storage/sqlite/retention.js";
@@ -11,7 +12,6 @@ import { KeptLog, openTestDatabase } from "../support/sqlite.js";
 import { temporaryDirectory } from "../support/temporary.js";
 
 const directory = temporaryDirectory();
-const HOUR_MS = 3_600_000;
 const START_MS = 1_700_000_000_000;
 
 let fileNumber = 0;

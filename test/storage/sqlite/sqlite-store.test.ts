@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterAll, afterEach, expect, test } from "vitest";
-import type { AlertEvent } from "../../../core/model/alert.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { openSqliteStore } from "../../../storage/sqlite/sqlite-store.js";
 import type { Store, StoreContext } from "../../../storage/store.js";
 import { VirtualClock } from "../../support/virtual-clock.js";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { joinSeries } from "../../../core/model/join-series.js";
-import type { Series } from "../../../core/model/series.js";
+import { joinSeries } from "../../../core/model/history/join-series.js";
+import type { Series } from "../../../core/model/history/series.js";
 import { decodeChunk } from "../../../storage/codec/chunk-codec.js";
 import { CHUNK_SAMPLES_MAX, growTail, type Segment, samplesMaxOf } from "../../../storage/sqlite/tail-growth.js";
 

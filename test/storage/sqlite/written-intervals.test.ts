@@ -1,7 +1,7 @@
 /** The intervals in which the file was written, as derived from samples. */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { Retention } from "../../../storage/sqlite/retention.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { VirtualClock } from "../../support/virtual-clock.js";

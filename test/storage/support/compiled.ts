@@ -6,7 +6,7 @@ import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "vite";
-import program from "../../../vite.program.config.js";
+import program from "../../../scripts/vite.program.config.js";
 import { temporaryDirectory } from "./temporary.js";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));

@@ -1,5 +1,5 @@
 /** Batches that depend only on their number, so that the test knows what a killed process has written. */
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 
 /** Number of series in each batch. */
 export const SERIES = 25;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { requireBatches } from "../../../storage/batch.js";
 import { giveBackAppendMemory, takeAppendMemory } from "../../../storage/worker/append-memory.js";
 import { bytesOfPacked, copyPacked, memoryOf, packBatches, unpackBatches } from "../../../storage/worker/pack.js";

@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger, silentLogger } from "../../../core/base/log.js";
-import type { AlertEvent } from "../../../core/model/alert.js";
-import type { SeriesBatch } from "../../../core/model/archive.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { openStorage, type Storage } from "../../../storage/open.js";
 import { WorkerClient } from "../../../storage/worker/worker-client.js";
 import { archiveContract } from "../../contract/archive-contract.js";
 import { until } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { compile } from "../support/compiled.js";
-import { madeWorker } from "../support/made-worker.js";
+import { madeWorker } from "../support/fake-worker.js";
 import { DEFAULT_CONFIG } from "../support/sqlite.js";
 import { temporaryDirectory } from "../support/temporary.js";
 

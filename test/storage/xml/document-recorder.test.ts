@@ -1,9 +1,11 @@
 /** Documents of the current state are recorded in hourly files, and can be replayed. */
+
 import { appendFileSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeEach, expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { filesOf, readDocuments } from "../../../sensors/replay/documents.js";
 import { xmlSchema } from "../../../storage/xml/config.js";
 import { DocumentRecorder } from "../../../storage/xml/document-recorder.js";
@@ -13,7 +15,6 @@ import { temporaryDirectory } from "../support/temporary.js";
 import { mountTmpfs } from "../support/tmpfs.js";
 
 const START_MS = Date.parse("2026-11-22T01:59:30Z");
-const HOUR_MS = 3_600_000;
 const documentOf = (number: number) => `<GANGLIA_XML>${number}</GANGLIA_XML>\n`;
 
 let directory: ReturnType<typeof temporaryDirectory>;

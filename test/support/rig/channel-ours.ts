@@ -6,8 +6,8 @@ import { ClusterTable } from "../../../collector/state/cluster-table.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { messageOf } from "../../../core/base/errors.js";
 import { createLogger } from "../../../core/base/log.js";
-import type { FrameSink } from "../../../core/model/frame.js";
-import { ClusterIndex } from "../../../core/model/index.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import type { FrameSink } from "../../../core/model/hosts/frame.js";
 import type { GangliaUdpConfig } from "../../../sensors/config.js";
 import { GangliaMulticastListener } from "../../../sensors/ganglia/listener/multicast-listener.js";
 

@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findProgram } from "../../setup/peers.mjs";
-import { ask } from "./ask.js";
 import { eventually } from "./eventually.js";
 import type { Rig } from "./namespaces.js";
 import { type Running, runProcess, startProcess } from "./process.js";
+import { ask } from "./request.js";
 
 const DEBIAN_CONFIG = "/etc/ganglia/gmond.conf";
 

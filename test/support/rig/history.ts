@@ -1,5 +1,5 @@
 /** The answer to a history query as pairs. */
-import { readHistory } from "../../../core/wire/extension/history.js";
+import { readHistory } from "../../../core/wire/query-port/history.js";
 
 /** @returns [epoch ms, value] of the first host in the answer */
 export function samples(document: string): [timeMs: number, value: number][] {

@@ -1,6 +1,6 @@
 /** Requests to every port: valid ones, and the same with hostile values. */
 import { systemClock } from "../../../core/base/clock.js";
-import { QueryMaker } from "../../core/query/peer/made-queries.js";
+import { QueryMaker } from "../../core/promql/peer/generated-queries.js";
 import type { SeededRandom } from "../../support/seeded-random.js";
 import { CALM_HOSTS, type SitePorts } from "./site.js";
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { debianRoot } from "../../../release/tools.mjs";
+import { debianRoot } from "../../../scripts/release/tools.mjs";
 import { eventually } from "../../support/rig/eventually.js";
 import { type Machine, startMachine } from "../../support/rig/machine.js";
 import { type Running, runProcess } from "../../support/rig/process.js";

@@ -1,7 +1,7 @@
-/** Other versions of the release in release/out, to upgrade from and to. */
+/** Other versions of the release in release, to upgrade from and to. */
 import { join } from "node:path";
-import { buildRpm, GRATE } from "../../../release/packages.mjs";
-import { cached, sh } from "../../../release/tools.mjs";
+import { buildRpm, GRATE } from "../../../scripts/release/packages.mjs";
+import { cached, sh } from "../../../scripts/release/tools.mjs";
 
 /** The last commit that wrote version 2 of the frame log. */
 const OLDER_FORMAT = "44765416^";
@@ -36,7 +36,7 @@ export function makeVariants(folder: string): void {
       dpkg-deb -Znone --build "$root" "$root.deb"`,
       { folder, older: olderBuild() },
     );
-  sh('chmod 755 "$folder"; cp release/out/* "$folder"; dpkg-deb -R "$folder"/grate_*.deb "$folder/unpacked"', {
+  sh('chmod 755 "$folder"; cp release/* "$folder"; dpkg-deb -R "$folder"/grate_*.deb "$folder/unpacked"', {
     folder,
   });
   variant("next", "9.0.0");

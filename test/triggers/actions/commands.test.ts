@@ -1,6 +1,6 @@
 /** What commands do to hosts, what undoes it, and what people are notified of, in a cluster with a scheduler that drains. */
 import { describe, expect, test } from "vitest";
-import { publicEvent } from "../../../core/model/alert.js";
+import { publicEvent } from "../../../core/model/alerts/alert.js";
 import type { ProcessResult } from "../../../core/process/process-runner.js";
 import { notificationText } from "../../../triggers/notify/text.js";
 import { Harness, type HarnessOptions, TestPrograms } from "../support/harness.js";

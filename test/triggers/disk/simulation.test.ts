@@ -1,10 +1,12 @@
 /**
  * Checks the warnings of infra-disk-filling for simulated disks, which differ in each run. GRATE_SEED=<number> repeats a run.
  */
+
 import { setImmediate as others } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
-import { DISK_FULL, DISK_USED, diskFullRange } from "../../../core/model/disk-full.js";
+import { DISK_FULL, DISK_USED, diskFullRange } from "../../../core/model/alerts/disk-full.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { Alerting } from "../../../triggers/alerting.js";
 import { type TriggersConfig, triggersSchema } from "../../../triggers/config.js";
 import { policySchema } from "../../../triggers/policy/config.js";
@@ -14,12 +16,11 @@ import { madeSeries, memoryQueryData } from "../../support/memory-query-data.js"
 import { SeededRandom } from "../../support/seeded-random.js";
 import { TestOwnSeries } from "../support/own-series.js";
 import { TestTable } from "../support/table.js";
-import { DISKS, type DiskKind, HISTORY_MINUTES, type MadeDisk, MINUTES, makeDisk } from "./made-disks.js";
+import { DISKS, type DiskKind, HISTORY_MINUTES, type MadeDisk, MINUTES, makeDisk } from "./simulated-disks.js";
 
 const SEED = Number(process.env["GRATE_SEED"] ?? process.hrtime.bigint() % 1_000_000n);
 const DISKS_OF_EACH_KIND = 20;
 
-const MINUTE_MS = 60_000;
 /** The interval at which gmond sends the fullest disk. */
 const EVERY_MINUTES = 3;
 

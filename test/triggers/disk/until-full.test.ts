@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { diskFullText } from "../../../core/model/disk-full.js";
+import { diskFullText } from "../../../core/model/alerts/disk-full.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { MEMORY_MS, secondsUntilFull, TRENDS_MS } from "../../../triggers/disk/until-full.js";
 
-const HOUR_MS = 3_600_000;
 const STEP_MS = 3 * 60_000;
 
 /** @param usedPercent by hours before now */

@@ -1,5 +1,7 @@
 /** Notifications for the person on duty, in a complete engine with a virtual clock. */
+
 import { describe, expect, test, vi } from "vitest";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { receiversSchema } from "../../../triggers/config.js";
 import { policySchema } from "../../../triggers/policy/config.js";
 import { Harness, type HarnessOptions, START_MS, TestReceiver } from "../support/harness.js";
@@ -8,7 +10,6 @@ import { calendarOf } from "./calendars.js";
 const HOT = { name: "hot", when: "x > 70", severity: "critical", notify: ["night"] };
 const FILE = "/etc/grate/oncall.ics";
 const NAMES = ["eva", "tom", "ops"];
-const MINUTE_MS = 60_000;
 
 /** "eva 0-60": title and minutes since the start. */
 function calendar(...shifts: readonly string[]): string {

@@ -1,8 +1,9 @@
 /** Who is on duty, with all kinds of shifts. */
+
 import { expect, test } from "vitest";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { rosterFaults, turnsOf } from "../../../triggers/duty/turns.js";
 
-const HOUR_MS = 3_600_000;
 const TEAM = { members: ["eva", "tom", "ops"], fallback: ["ops"] };
 const SPAN = { fromMs: 0, untilMs: 24 * HOUR_MS };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { AlertEvent } from "../../../core/model/alert.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { recordLogJournal, TransactionWriter } from "../../../triggers/state/journal.js";
 import type { JournalRecord } from "../../../triggers/state/journal-records.js";
 import { diskError, MemoryLogFiles } from "../../support/memory-log-files.js";

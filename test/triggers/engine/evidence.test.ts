@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { Labels } from "../../../core/query/labels.js";
+import { Labels } from "../../../core/promql/labels.js";
 import { Harness } from "../support/harness.js";
 import { TestTable } from "../support/table.js";
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { HostLabels } from "../../../core/query/host-labels.js";
-import { parseQuery } from "../../../core/query/parse/parse.js";
+import { HostLabels } from "../../../core/promql/host-labels.js";
+import { parseQuery } from "../../../core/promql/parse/parse.js";
 import { evaluateNow, holdsNowhere } from "../../../triggers/engine/condition.js";
 import { CurrentSeries, EVERYTHING } from "../../../triggers/series/current-series.js";
 import { START_MS } from "../support/harness.js";

@@ -1,10 +1,11 @@
 /** People who silence, acknowledge, write notes and run commands while the collector is killed, and remember its answers. */
+
 import { randomUUID } from "node:crypto";
-import type { IncidentStatus, SilenceStatus } from "../../../core/model/incident.js";
-import { isOpen, type Note } from "../../../core/model/note.js";
+import type { IncidentStatus, SilenceStatus } from "../../../core/model/alerts/incident.js";
+import { isOpen, type Note } from "../../../core/model/alerts/note.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { SeededRandom } from "../../support/seeded-random.js";
 
-const DAY_MS = 86_400_000;
 /** Another program may be using the port by now. */
 const ANSWER_LIMIT_MS = 10_000;
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { type ChartData, chartSvg, chartsOf } from "../../../triggers/notify/chart/charts.js";
 import { type RecentValues, recentValues } from "../../../triggers/notify/chart/recent-values.js";
 import { madeSeries, memoryQueryData } from "../../support/memory-query-data.js";
@@ -7,7 +8,6 @@ import { VirtualClock } from "../../support/virtual-clock.js";
 import { AT, fired, item, notificationOf, SITE } from "./notifications.js";
 
 describe("a chart", () => {
-  const HOUR_MS = 3_600_000;
   const svgOf = (values: number[], changes: Partial<ChartData> = {}, stepMs = 60_000) => {
     const timesMs = Float64Array.from(values, (_, i) => AT + i * stepMs);
     return chartSvg({

@@ -1,6 +1,6 @@
 /** Bodies of webhooks as written by the site. */
 import { expect, test, vi } from "vitest";
-import { loadConfiguration } from "../../../cli/config/configuration.js";
+import { loadConfiguration } from "../../../app/config/configuration.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { NOTHING_SENT } from "../../../triggers/notify/receiver.js";
 import { answering, httpServer } from "../../support/http-server.js";

@@ -5,13 +5,15 @@
  * Grate's hour passes on the virtual clock. Alertmanager only knows the real one, so it gets the alerts, and all its times, 300
  * times as fast.
  */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
-import type { AlertEvent } from "../../../core/model/alert.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { missing, startAlertmanager } from "../../storage/remote/support/servers.js";
 import { httpServer } from "../../support/http-server.js";
 import { Harness, START_MS } from "../support/harness.js";
@@ -19,7 +21,6 @@ import { Harness, START_MS } from "../support/harness.js";
 const FASTER = 300;
 const FRAME_S = 15;
 const MINUTE = 60;
-const HOUR_MS = 3_600_000;
 
 /** Values above 70 fire. */
 const STORIES: Readonly<Record<string, (host: number, atS: number) => number>> = {

@@ -1,7 +1,7 @@
 /** Who else is notified while nobody acknowledges an alert, on a virtual clock. */
 import { describe, expect, test, vi } from "vitest";
 import { notificationsOf } from "../../../cli/terminal/incidents.js";
-import type { IncidentStatus } from "../../../core/model/incident.js";
+import type { IncidentStatus } from "../../../core/model/alerts/incident.js";
 import { receiversSchema } from "../../../triggers/config.js";
 import { notificationText } from "../../../triggers/notify/text.js";
 import { policySchema } from "../../../triggers/policy/config.js";

@@ -1,7 +1,7 @@
 /** Notes written by people, in a complete engine. */
 import { describe, expect, test } from "vitest";
 import { Rejection } from "../../../core/base/rejection.js";
-import type { Note } from "../../../core/model/note.js";
+import type { Note } from "../../../core/model/alerts/note.js";
 import { notesAbout } from "../../../triggers/policy/report.js";
 import { Harness, START_MS } from "../support/harness.js";
 

@@ -1,11 +1,12 @@
 /** Silences and acknowledgements made by people, in a complete engine. */
+
 import { describe, expect, test } from "vitest";
 import { Rejection } from "../../../core/base/rejection.js";
-import type { IncidentStatus } from "../../../core/model/incident.js";
+import type { IncidentStatus } from "../../../core/model/alerts/incident.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { Harness, type HarnessOptions, START_MS } from "../support/harness.js";
 
 const MINUTE = 60;
-const HOUR_MS = 3_600_000;
 const HOT = { name: "hot", when: "x > 70", severity: "critical", notify: ["ops"] };
 const NODES = ["node1", "node2", "node3"];
 

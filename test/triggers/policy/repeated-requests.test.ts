@@ -1,6 +1,6 @@
 /** A change by a person takes effect once or not at all, wherever the collector is killed and however often it is requested. */
 import { describe, expect, test } from "vitest";
-import type { AlertEventKind } from "../../../core/model/alert.js";
+import type { AlertEventKind } from "../../../core/model/alerts/alert.js";
 import { diskError } from "../../support/memory-log-files.js";
 import { Harness } from "../support/harness.js";
 

@@ -1,10 +1,11 @@
 /** Who is notified of what, which commands run, and what a crash leaves behind: a short test for each promise. */
+
 import { describe, expect, test } from "vitest";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { triggersSchema } from "../../../triggers/config.js";
 import { Calendar } from "../../../triggers/policy/calendar.js";
 import { Harness, type HarnessOptions, START_MS } from "../support/harness.js";
 
-const HOUR_MS = 3_600_000;
 const HOT = { name: "hot", when: "x > 70", severity: "critical", notify: ["ops"] };
 const FIRST = "firing hot node1";
 

@@ -1,14 +1,13 @@
 /** The weekly report: its text, and when it is sent. */
+
 import { expect, test } from "vitest";
-import type { AlertEvent, Severity } from "../../../core/model/alert.js";
+import type { AlertEvent, Severity } from "../../../core/model/alerts/alert.js";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import { weeklyReport } from "../../../triggers/policy/weekly-report.js";
 import type { Letter } from "../../../triggers/state/incident.js";
 import { makeEvent, makeIncident } from "../../support/alerts.js";
 import { Harness } from "../support/harness.js";
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 const MONDAY_MS = Date.parse("2026-12-14T08:00+01:00");
 const week = { fromMs: MONDAY_MS, toMs: MONDAY_MS + 7 * DAY_MS, events: [], open: [], timezone: "Europe/Berlin" };
 

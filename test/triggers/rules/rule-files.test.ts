@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { loadConfiguration } from "../../../cli/config/configuration.js";
-import { changedKeys } from "../../../cli/config/reread.js";
+import { loadConfiguration } from "../../../app/config/configuration.js";
+import { changedKeys } from "../../../app/config/reread.js";
 import { ConfigError } from "../../../core/base/errors.js";
 import type { ConfigFiles } from "../../../core/config/config-files.js";
 import { triggersInForce } from "../../../triggers/config.js";

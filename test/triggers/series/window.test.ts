@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { Labels } from "../../../core/query/labels.js";
-import { Rows } from "../../../core/query/rows.js";
+import { Labels } from "../../../core/promql/labels.js";
+import { Rows } from "../../../core/promql/rows.js";
 import type { MetricValues } from "../../../triggers/series/metric-values.js";
 import { ColumnCopies, MetricWindow, type Mode } from "../../../triggers/series/window.js";
 import { madeSeries } from "../../support/memory-query-data.js";

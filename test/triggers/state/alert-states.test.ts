@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { ReportKind } from "../../../core/model/incident.js";
-import type { Note } from "../../../core/model/note.js";
+import type { ReportKind } from "../../../core/model/alerts/incident.js";
+import type { Note } from "../../../core/model/alerts/note.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { AlertStates, ENDED_MAX } from "../../../triggers/state/alert-states.js";
 import type { CommandJob } from "../../../triggers/state/command-states.js";
 import {
@@ -11,8 +12,6 @@ import {
 } from "../../../triggers/state/incident.js";
 import { JOURNAL_VERSION, type JournalRecord } from "../../../triggers/state/journal-records.js";
 import { makeFired } from "../../support/alerts.js";
-
-const HOUR_MS = 3_600_000;
 
 const on = (host: string, cluster = "khab") => ({ cluster, host });
 

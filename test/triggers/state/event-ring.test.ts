@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { AlertEvent } from "../../../core/model/alert.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { EVENT_CHARACTERS_MAX, EVENTS_MAX, EventRing } from "../../../triggers/state/event-feed.js";
 import { collectGarbage } from "../../support/collect-garbage.js";
 

@@ -1,10 +1,10 @@
 /** Alerting on a virtual clock, with scripted receivers, programs and a scripted disk. */
 import { type Logger, silentLogger } from "../../../core/base/log.js";
 import type { TextStore } from "../../../core/base/text-store.js";
-import type { AlertEvent } from "../../../core/model/alert.js";
-import { subjectOf } from "../../../core/model/alert-place.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import { subjectOf } from "../../../core/model/alerts/alert-place.js";
 import type { ProcessJob, ProcessResult, RunProcess } from "../../../core/process/process-runner.js";
-import { type ConfiguredLabels, HostLabels } from "../../../core/query/host-labels.js";
+import { type ConfiguredLabels, HostLabels } from "../../../core/promql/host-labels.js";
 import { commandsSchema, resourcesSchema } from "../../../triggers/actions/config.js";
 import { Alerting, type AlertingOptions } from "../../../triggers/alerting.js";
 import {

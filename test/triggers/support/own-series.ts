@@ -1,11 +1,11 @@
 /** The collector's own series about the tables of a test: whether each host is up. */
-import { type OwnSample, OwnSeries } from "../../../collector/own-series.js";
+import { type OwnSample, OwnSeries } from "../../../collector/ingest/own-series.js";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
 import type { Clock } from "../../../core/base/clock.js";
-import { SELF_CLUSTER } from "../../../core/model/alert.js";
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import type { ClusterView } from "../../../core/model/columns.js";
-import type { Frame } from "../../../core/model/frame.js";
+import { SELF_CLUSTER } from "../../../core/model/alerts/alert.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import type { ClusterView } from "../../../core/model/hosts/columns.js";
+import type { Frame } from "../../../core/model/hosts/frame.js";
 
 const EXPIRE_EVERY_MS = 5 * 60_000;
 

@@ -1,9 +1,9 @@
 /** A cluster in memory, filled cell by cell, as the collector's table would show it. */
-import { ClusterIndex } from "../../../core/model/cluster-index.js";
-import type { ClusterView, Column } from "../../../core/model/columns.js";
-import { newHostFacts } from "../../../core/model/host.js";
-import type { MetricMeta } from "../../../core/model/metric.js";
-import { decimalsOf } from "../../../core/model/number-text.js";
+import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import type { ClusterView, Column } from "../../../core/model/hosts/columns.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
+import type { MetricMeta } from "../../../core/model/hosts/metric.js";
+import { decimalsOf } from "../../../core/model/hosts/number-text.js";
 
 type MutableColumn = {
   column: number;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CLUSTER_TOTALS } from "../../../core/model/cluster-totals.js";
+import { CLUSTER_TOTALS } from "../../../core/model/hosts/cluster-totals.js";
 import { metricsOf, STRIPS } from "../../../viewer/chart/strips.js";
 
 test.each(STRIPS)("all metrics of $id are recorded for clusters, merged as in the strip", (kind) => {

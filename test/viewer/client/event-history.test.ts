@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { AlertEvent } from "../../../core/model/alert.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { AlertBoard } from "../../../viewer/client/alert-board.js";
 import { EventHistory } from "../../../viewer/client/event-history.js";
 import { makeEvent, NOTHING } from "../../support/alerts.js";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
-import type { Since } from "../../../core/wire/extension/request.js";
+import type { Since } from "../../../core/wire/query-port/request.js";
 import { type CollectorClient, CollectorUnreachable, MalformedAnswer } from "../../../viewer/client/client.js";
 import { CurrentState } from "../../../viewer/client/current-state.js";
 import {
@@ -14,7 +14,7 @@ import {
 } from "../../../viewer/client/puller.js";
 import { makeAlert } from "../../support/alerts.js";
 import { EmulatedCollector, hostNames } from "../../support/emulated-collector.js";
-import { madeSummaries } from "../../support/made-summaries.js";
+import { madeSummaries } from "../../support/fake-summaries.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 interface Rig {

@@ -1,7 +1,7 @@
 import { createServer, type Server } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
-import { QueryError } from "../../../core/query/error.js";
+import { QueryError } from "../../../core/promql/error.js";
 import {
   alertsAnswer,
   metadataAnswer,
@@ -11,7 +11,7 @@ import {
   writeHistory,
   writeQuery,
   writeSeriesNames,
-} from "../../../core/wire/extension/index.js";
+} from "../../../core/wire/query-port/index.js";
 import { CollectorRejected, MalformedAnswer } from "../../../viewer/client/client.js";
 import { QueryClient } from "../../../viewer/client/query-client.js";
 import { makeAlert, makeEvent, makeIncident, makeSilence, NOTHING } from "../../support/alerts.js";

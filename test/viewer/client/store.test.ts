@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { newHostFacts } from "../../../core/model/host.js";
-import type { MetricMeta } from "../../../core/model/metric.js";
-import type { ChangesDocument, ClusterDelta } from "../../../core/wire/extension/changes.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
+import type { MetricMeta } from "../../../core/model/hosts/metric.js";
+import type { ChangesDocument, ClusterDelta } from "../../../core/wire/query-port/changes.js";
 import { MalformedAnswer } from "../../../viewer/client/client.js";
 import { Store } from "../../../viewer/client/store.js";
 

@@ -1,12 +1,12 @@
 /** How the viewer updates its summaries with each answer. */
 import { describe, expect, test } from "vitest";
-import type { ReportedSummary } from "../../../core/model/summary.js";
-import type { ChangesDocument } from "../../../core/wire/extension/changes.js";
-import type { SummariesDelta } from "../../../core/wire/extension/summaries.js";
+import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
+import type { ChangesDocument } from "../../../core/wire/query-port/changes.js";
+import type { SummariesDelta } from "../../../core/wire/query-port/summaries.js";
 import { MalformedAnswer } from "../../../viewer/client/client.js";
 import { Store } from "../../../viewer/client/store.js";
 import { totalOf } from "../../../viewer/client/stored-summaries.js";
-import { madeSum, madeSummaries } from "../../support/made-summaries.js";
+import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
 
 function delta(full: boolean, { summary, ...rest }: ReportedSummary): SummariesDelta {
   return { ...rest, ...summary, full };

@@ -1,11 +1,11 @@
 /** Several viewers send requests to a collector at random times. After each answer, they have the collector's summaries. */
 import { expect, test } from "vitest";
-import type { ReportedSummary } from "../../../core/model/summary.js";
-import { type ChangesDocument, readChanges } from "../../../core/wire/extension/index.js";
+import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
+import { type ChangesDocument, readChanges } from "../../../core/wire/query-port/index.js";
 import { Store } from "../../../viewer/client/store.js";
 import { makeExtension, SERVER_NOW_MS } from "../../support/extension-server.js";
-import { MadeCluster, metaOf } from "../../support/made-cluster.js";
-import { madeSum, madeSummaries } from "../../support/made-summaries.js";
+import { MadeCluster, metaOf } from "../../support/fake-cluster.js";
+import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 
 const NAMES = ["far", "near", `<a href="x">&'\u{1F525}`];

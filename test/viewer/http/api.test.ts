@@ -7,7 +7,7 @@ import type {
   HostAnswer,
   OverviewAnswer,
   StatusAnswer,
-} from "../../../viewer/api/answers.js";
+} from "../../../viewer/api/responses.js";
 import { CollectorRejected, CollectorUnreachable, MalformedAnswer } from "../../../viewer/client/client.js";
 import { makeAlert, makeEvent, makeIncident } from "../../support/alerts.js";
 import { hostNames } from "../../support/emulated-collector.js";

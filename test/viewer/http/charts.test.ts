@@ -1,13 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stepFor } from "../../../core/chart/step-for.js";
-import { instantMs, NOW } from "../../../core/wire/extension/request.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
+import { instantMs, NOW } from "../../../core/wire/query-port/request.js";
 import type { ChartAnswer, HostHistoryAnswer } from "../../../viewer/api/chart.js";
 import { CollectorUnreachable } from "../../../viewer/client/client.js";
 import { pastEveryMs } from "../../../viewer/web/pages/cluster/carpet/layout.js";
 import { hostNames } from "../../support/emulated-collector.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
-
-const DAY_MS = 86_400_000;
 
 let viewer: ViewerApp;
 beforeAll(async () => {

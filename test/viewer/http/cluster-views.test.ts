@@ -1,6 +1,6 @@
 /** What a cluster's page requests besides its charts. */
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { PlacesAnswer } from "../../../viewer/api/answers.js";
+import type { PlacesAnswer } from "../../../viewer/api/responses.js";
 import type { TimelineAnswer } from "../../../viewer/api/timeline.js";
 import { makeSilence } from "../../support/alerts.js";
 import { hostNames } from "../../support/emulated-collector.js";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { DifferenceAnswer } from "../../../core/model/difference.js";
-import { JOBS_READ_MAX } from "../../../core/model/kept-job.js";
-import { madeKeptJob } from "../../support/made-job.js";
+import type { DifferenceAnswer } from "../../../core/model/history/difference.js";
+import { JOBS_READ_MAX } from "../../../core/model/jobs/kept-job.js";
+import { madeKeptJob } from "../../support/fake-job.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
 const JOB = madeKeptJob({ nodes: ["node001"], startMs: 1 });

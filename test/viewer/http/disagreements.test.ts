@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { NodeState } from "../../../core/model/scheduler.js";
-import type { DisagreementsAnswer } from "../../../viewer/api/answers.js";
+import type { NodeState } from "../../../core/model/jobs/scheduler.js";
+import type { DisagreementsAnswer } from "../../../viewer/api/responses.js";
 import { makeNode } from "../support/fake-control.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 

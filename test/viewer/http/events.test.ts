@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { TickEvent } from "../../../viewer/api/answers.js";
+import type { TickEvent } from "../../../viewer/api/responses.js";
 import { type EventSink, HEARTBEAT_MS, LISTENERS_MAX, PENDING_BYTES_MAX } from "../../../viewer/http/hub.js";
 import { makeAlert } from "../../support/alerts.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";

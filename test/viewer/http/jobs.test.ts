@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { IdleFinding } from "../../../core/model/idle.js";
-import { ERASED } from "../../../core/model/kept-job.js";
-import type { JobRecord } from "../../../core/model/scheduler.js";
+import type { IdleFinding } from "../../../core/model/jobs/idle.js";
+import { ERASED } from "../../../core/model/jobs/kept-job.js";
+import type { JobRecord } from "../../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import type { JobAnswer, JobsAnswer } from "../../../viewer/api/jobs.js";
 import { makeJob } from "../support/fake-control.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
-const HOUR_MS = 3_600_000;
 let viewer: ViewerApp;
 let nowMs: number;
 const SLURM = { source: "slurm", timeMs: 1, clusters: ["khab"] };

@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import type { Me } from "../../../core/control/people-answer.js";
-import { permissionsOf } from "../../../core/model/people.js";
+import type { Me } from "../../../core/control-port/people-response.js";
+import { permissionsOf } from "../../../core/model/people/people.js";
 import { CollectorRejected, CollectorUnconnected, CollectorUnreachable } from "../../../viewer/client/client.js";
 import { CHANGE_BYTES_MAX, CHANGES_AT_ONCE, SIGN_IN_BYTES_MAX } from "../../../viewer/http/routes/people.js";
 import { FRESH_MS, KEPT_MS } from "../../../viewer/http/visitors.js";

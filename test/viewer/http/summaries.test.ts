@@ -1,8 +1,8 @@
 /** Grids and clusters known only by summaries, as the pages get them. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { OverviewAnswer, StatusAnswer, SummariesAnswer, TickEvent } from "../../../viewer/api/answers.js";
+import type { OverviewAnswer, StatusAnswer, SummariesAnswer, TickEvent } from "../../../viewer/api/responses.js";
 import { hostNames } from "../../support/emulated-collector.js";
-import { madeSum, madeSummaries } from "../../support/made-summaries.js";
+import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
 let viewer: ViewerApp;

@@ -1,7 +1,7 @@
 /** What must hold on every page: axe finds nothing, and missing answers do not look like empty ones. */
 import type { Route } from "playwright-core";
 import { expect, test } from "vitest";
-import { PERMISSIONS } from "../../../core/model/people.js";
+import { PERMISSIONS } from "../../../core/model/people/people.js";
 import { PAGES as ROUTES } from "../../../viewer/http/routes/pages.js";
 import { makeAlert, makeEvent } from "../../support/alerts.js";
 import { hostNames } from "../../support/emulated-collector.js";

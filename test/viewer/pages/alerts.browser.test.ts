@@ -1,8 +1,10 @@
 /** The alerts page: its order, filters, links to incidents, their history, and the forms with commands to copy. */
+
 import { expect, test } from "vitest";
-import type { Me } from "../../../core/control/people-answer.js";
-import type { AlertEvent } from "../../../core/model/alert.js";
-import { permissionsOf } from "../../../core/model/people.js";
+import type { Me } from "../../../core/control-port/people-response.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import { permissionsOf } from "../../../core/model/people/people.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { makeAlert, makeEvent, makeIncident, makeSilence } from "../../support/alerts.js";
 import { hostNames } from "../../support/emulated-collector.js";
 import {
@@ -15,7 +17,6 @@ import {
 } from "../support/browser-pages.js";
 import { READER } from "../support/fake-control.js";
 
-const MINUTE_MS = 60_000;
 const HOSTS = [...hostNames(8, "cn"), ...HOSTILE_NAMES];
 const [HOSTILE = ""] = HOSTILE_NAMES;
 const on = (host: string) => ({ cluster: "khab", host });

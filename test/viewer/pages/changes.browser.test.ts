@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { Role } from "../../../core/model/people.js";
+import type { Role } from "../../../core/model/people/people.js";
 import { type RunningGrate, startGrate } from "../../cli/entry-point.js";
 import { grate } from "../../cli/in-process.js";
 import { faultsOf } from "../support/axe.js";

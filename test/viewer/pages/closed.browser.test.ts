@@ -1,7 +1,7 @@
 /** Pages that only people who have signed in may read. */
 import { expect, test } from "vitest";
-import type { Me } from "../../../core/control/people-answer.js";
-import { permissionsOf } from "../../../core/model/people.js";
+import type { Me } from "../../../core/control-port/people-response.js";
+import { permissionsOf } from "../../../core/model/people/people.js";
 import { hostNames } from "../../support/emulated-collector.js";
 import { describeInChromium, openPages } from "../support/browser-pages.js";
 import { READER } from "../support/fake-control.js";

@@ -1,13 +1,13 @@
 /** The page of a cluster: its hosts now and over time, and its links to other pages. */
+
 import { expect, test } from "vitest";
-import type { Change, DifferenceAnswer } from "../../../core/model/difference.js";
+import type { Change, DifferenceAnswer } from "../../../core/model/history/difference.js";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { makeAlert, makeEvent, makeSilence } from "../../support/alerts.js";
 import { hostNames } from "../../support/emulated-collector.js";
 import { faultsOf } from "../support/axe.js";
 import { DESKTOP, describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
 import { isBusy } from "../support/page-states.js";
-
-const MINUTE_MS = 60_000;
 
 describeInChromium("a cluster", () => {
   const pages = openPages([{ name: "khab", hosts: hostNames(12), rackSize: 6 }], (started) => {

@@ -1,11 +1,12 @@
 /** The page of a host: from an alert to its cause. */
+
 import { text } from "node:stream/consumers";
 import { beforeAll, describe, expect, test } from "vitest";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { makeAlert, makeEvent, makeIncident } from "../../support/alerts.js";
 import { EMULATED_METRICS, hostNames, metric } from "../../support/emulated-collector.js";
 import { DESKTOP, describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
 
-const HOUR_MS = 3_600_000;
 const HOSTS = hostNames(6, "cn");
 const [HOT = "", , , DEAD = "", COOLED = "", LEFT = ""] = HOSTS;
 

@@ -1,11 +1,12 @@
 /** Jobs on their own page, and on those of clusters and hosts. */
+
 import { beforeAll, describe, expect, test } from "vitest";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { makeAlert } from "../../support/alerts.js";
 import { EMULATED_METRICS, hostNames, metric } from "../../support/emulated-collector.js";
 import { DESKTOP, describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
 import { makeJob } from "../support/fake-control.js";
 
-const HOUR_MS = 3_600_000;
 const HOSTS = hostNames(12, "cn");
 const [HOSTILE = ""] = HOSTILE_NAMES;
 

@@ -1,7 +1,7 @@
 /** Processes and logins on the page of a host: requested while somebody looks, and only if the host has a sensor. */
 import { beforeEach, expect, test } from "vitest";
-import type { ProcessesAnswer } from "../../../core/control/processes-answer.js";
-import { SENSOR_VERSION } from "../../../core/model/host-processes.js";
+import type { ProcessesAnswer } from "../../../core/control-port/processes-response.js";
+import { SENSOR_VERSION } from "../../../core/model/jobs/host-processes.js";
 import { EMULATED_METRICS, metric } from "../../support/emulated-collector.js";
 import { describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
 

@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { makeAlert } from "../../support/alerts.js";
 import { hostNames } from "../../support/emulated-collector.js";
-import { madeSum, madeSummaries } from "../../support/made-summaries.js";
+import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
 import { describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
-import { textFaultsOf } from "../support/text-faults.js";
+import { textFaultsOf } from "../support/text-problems.js";
 
 /** Omitted on the pages. */
 const DOMAIN = ".hpc.example.org";

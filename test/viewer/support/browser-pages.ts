@@ -7,7 +7,7 @@ import { build } from "vite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect } from "vitest";
 import { sleep, systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
-import type { LinkTemplates } from "../../../core/model/links.js";
+import type { LinkTemplates } from "../../../core/model/alerts/links.js";
 import { viewerSchema } from "../../../viewer/config.js";
 import { Viewer } from "../../../viewer/viewer.js";
 import { CHROMIUM_FLAGS } from "../../setup/peers.mjs";
@@ -216,7 +216,7 @@ async function buildPages(): Promise<Files> {
   if (builtDir !== undefined) return readFiles(builtDir);
   const outDir = mkdtempSync(join(tmpdir(), "grate-build-"));
   try {
-    const configFile = join(import.meta.dirname, "../../../vite.config.ts");
+    const configFile = join(import.meta.dirname, "../../../scripts/vite.pages.config.ts");
     await build({ configFile, logLevel: "error", build: { outDir, emptyOutDir: true } });
     return readFiles(outDir);
   } finally {

@@ -1,7 +1,7 @@
 /** A control port with the jobs of a test. Its answers are checked like real ones. */
 import type { z } from "zod";
-import type { Me } from "../../../core/control/people-answer.js";
-import type { IdleFinding } from "../../../core/model/idle.js";
+import type { Me } from "../../../core/control-port/people-response.js";
+import type { IdleFinding } from "../../../core/model/jobs/idle.js";
 import {
   type AnsweringScheduler,
   isCalled,
@@ -9,7 +9,7 @@ import {
   isFound,
   type JobRecord,
   type SchedulerNode,
-} from "../../../core/model/scheduler.js";
+} from "../../../core/model/jobs/scheduler.js";
 import type { ControlAnswer, ControlPort, PassedRequest } from "../../../viewer/client/control-client.js";
 
 type Parameters = Readonly<Record<string, string | number | undefined>>;

@@ -1,9 +1,9 @@
 /** Documents as a collector would send them, from a table of hosts. */
-import { newHostFacts } from "../../../core/model/host.js";
-import type { ClusterAnswer } from "../../../core/model/liveness.js";
-import type { MetricMeta } from "../../../core/model/metric.js";
-import type { ReportedSummary } from "../../../core/model/summary.js";
-import type { ChangesDocument, ClusterDelta } from "../../../core/wire/extension/changes.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
+import type { ClusterAnswer } from "../../../core/model/hosts/liveness.js";
+import type { MetricMeta } from "../../../core/model/hosts/metric.js";
+import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
+import type { ChangesDocument, ClusterDelta } from "../../../core/wire/query-port/changes.js";
 import { Store } from "../../../viewer/client/store.js";
 
 export const NOW_MS = 1_700_000_000_000;

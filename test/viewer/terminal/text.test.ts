@@ -4,7 +4,7 @@ import { formatAge, formatTime } from "../../../cli/terminal/output.js";
 import { cut, printable, printableJson, textWidth } from "../../../cli/terminal/printable.js";
 import { paint, wantsColor } from "../../../cli/terminal/style.js";
 import { type Cell, formatTable, type TableColumn, wrap } from "../../../cli/terminal/table.js";
-import { compareHosts, foldHosts } from "../../../core/model/host-list.js";
+import { compareHosts, foldHosts } from "../../../core/model/hosts/host-list.js";
 
 test.each([
   ["node01", "node01"],

@@ -1,10 +1,10 @@
 /** The output of `grate hosts` and `grate alerts`. */
 import { describe, expect, test } from "vitest";
-import { formatAlerts } from "../../../cli/terminal/alerts.js";
-import { hostRows } from "../../../cli/terminal/host-rows.js";
-import { formatHosts } from "../../../cli/terminal/hosts.js";
+import { formatAlerts } from "../../../cli/commands/inspect/alerts-output.js";
+import { hostRows } from "../../../cli/commands/inspect/host-rows.js";
+import { formatHosts } from "../../../cli/commands/inspect/hosts-output.js";
 import type { OutputOptions } from "../../../cli/terminal/output.js";
-import type { Alert, AlertEvent } from "../../../core/model/alert.js";
+import type { Alert, AlertEvent } from "../../../core/model/alerts/alert.js";
 import { makeIncident, makeSilence, NOTHING } from "../../support/alerts.js";
 import { type HostSpec, NOW_MS, storeOf } from "./changes.js";
 

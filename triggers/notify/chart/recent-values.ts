@@ -1,7 +1,7 @@
 /** Reads recent values of a host's metric from the stored history. */
-import type { AlertLabels } from "../../../core/model/alert.js";
-import type { QueryData, SeriesData } from "../../../core/query/data.js";
-import { METRIC_NAME } from "../../../core/query/labels.js";
+import type { AlertLabels } from "../../../core/model/alerts/alert.js";
+import type { QueryData, SeriesData } from "../../../core/promql/data.js";
+import { METRIC_NAME } from "../../../core/promql/labels.js";
 
 export type RecentSamples = Pick<SeriesData, "timesMs" | "values" | "holdMs">;
 

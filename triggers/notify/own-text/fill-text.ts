@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { messageOf } from "../../../core/base/errors.js";
 import { printable, printableLines } from "../../../core/base/printable.js";
-import { parsedBy } from "../../parsed-text.js";
+import { parsedBy } from "../../definition/parsed-text.js";
 import { parseTemplate, type Template } from "../../rules/template/template.js";
 import { STRUCT, TemplateError, type TemplateFields, type TemplateValue } from "../../rules/template/value.js";
 import type { IncidentReport, Letter, Notification, NotificationItem } from "../../state/incident.js";

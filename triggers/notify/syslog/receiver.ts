@@ -6,7 +6,7 @@ import { hostname } from "node:os";
 import { z } from "zod";
 import { printable } from "../../../core/base/printable.js";
 import { parsedWith } from "../../../core/config/fields.js";
-import type { Severity } from "../../../core/model/alert.js";
+import type { Severity } from "../../../core/model/alerts/alert.js";
 import type { Address } from "../../../core/net/address.js";
 import type { IncidentReport, Notification } from "../../state/incident.js";
 import { factsOf, type Site } from "../facts.js";

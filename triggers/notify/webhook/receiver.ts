@@ -6,7 +6,7 @@ import { messageOf } from "../../../core/base/errors.js";
 import { name, secret } from "../../../core/config/fields.js";
 import { readValues, requestHeaders } from "../../../core/config/http.js";
 import { readSecret } from "../../../core/config/read-secret.js";
-import { parsedBy } from "../../parsed-text.js";
+import { parsedBy } from "../../definition/parsed-text.js";
 import { parseTemplate, type Template } from "../../rules/template/template.js";
 import { STRUCT, TemplateError } from "../../rules/template/value.js";
 import type { Notification } from "../../state/incident.js";

@@ -1,6 +1,6 @@
 /** Functions for templates: those of Go and of Prometheus. */
-import { parseNumber } from "../../../core/query/parse/literals.js";
-import { compilePattern } from "../../../core/query/parse/matcher.js";
+import { parseNumber } from "../../../core/promql/parse/literals.js";
+import { compilePattern } from "../../../core/promql/parse/matcher.js";
 import {
   exponential,
   fixed,

@@ -1,6 +1,6 @@
 /** Checks `query "..."` in templates for notifications. */
 import { messageOf } from "../../../core/base/errors.js";
-import type { Expression } from "../../../core/query/ast.js";
+import type { Expression } from "../../../core/promql/ast.js";
 import { asksForPast } from "../../series/current-series.js";
 import { parseVector } from "../rule-group.js";
 import type { Template } from "./template.js";

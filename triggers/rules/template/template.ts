@@ -1,5 +1,5 @@
 /** Templates in the labels and annotations of rules: Go's text/template, but without definitions of other templates. */
-import { parseString } from "../../../core/query/parse/literals.js";
+import { parseString } from "../../../core/promql/parse/literals.js";
 import { FUNCTIONS } from "./functions.js";
 import {
   isFields,

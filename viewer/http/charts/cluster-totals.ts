@@ -2,8 +2,8 @@
  * Totals of a cluster over time: the series that the collector records, and for earlier times, such as those in gmetad's
  * files, totals computed from the hosts.
  */
-import { CLUSTER_TOTALS, type Merge } from "../../../core/model/cluster-totals.js";
-import { METRIC_NAME } from "../../../core/query/labels.js";
+import { CLUSTER_TOTALS, type Merge } from "../../../core/model/hosts/cluster-totals.js";
+import { METRIC_NAME } from "../../../core/promql/labels.js";
 import type { ChartResult, ChartSeries, Steps } from "../../api/chart.js";
 import { mergedQuery, selector } from "../../chart/strip-query.js";
 import { type Asking, askForResults } from "./results.js";

@@ -1,16 +1,16 @@
 /** Results of PromQL expressions over time, requested from the collector a few at a time. */
 import type { FastifyReply } from "fastify";
-import { QueryError } from "../../../core/query/error.js";
-import { parseQuery as parseExpression } from "../../../core/query/parse/parse.js";
-import { unitsOf } from "../../../core/query/units.js";
-import type { QueryResult, ResultSeries } from "../../../core/wire/extension/query.js";
-import { NOW } from "../../../core/wire/extension/request.js";
+import { QueryError } from "../../../core/promql/error.js";
+import { parseQuery as parseExpression } from "../../../core/promql/parse/parse.js";
+import { unitsOf } from "../../../core/promql/units.js";
+import type { QueryResult, ResultSeries } from "../../../core/wire/query-port/query.js";
+import { NOW } from "../../../core/wire/query-port/request.js";
 import { CHART_VALUES_MAX, type ChartResult, type ChartSeries, type Steps } from "../../api/chart.js";
 import type { CollectorClient } from "../../client/client.js";
-import type { Asker } from "../asker.js";
 import type { RouteContext } from "../context.js";
 import { forScreen } from "../json.js";
 import { metricOf } from "../prometheus/result.js";
+import type { Asker } from "../request-limiter.js";
 import { declaredUnits } from "../views/overview.js";
 
 /** How long a page waits for a chart. */

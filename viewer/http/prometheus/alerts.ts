@@ -1,8 +1,8 @@
 /** Alerts and triggers in Prometheus's format. */
-import type { Alert } from "../../../core/model/alert.js";
-import { prometheusLabels } from "../../../core/model/alert-place.js";
-import { groupBy } from "../../../core/model/group-by.js";
-import type { TriggerInfo, TriggerList } from "../../../core/model/trigger-info.js";
+import type { Alert } from "../../../core/model/alerts/alert.js";
+import { prometheusLabels } from "../../../core/model/alerts/alert-place.js";
+import type { TriggerInfo, TriggerList } from "../../../core/model/alerts/trigger-info.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
 
 /** Firing and pending alerts. An alert whose data is missing is still firing, because nothing shows that it is over. */
 export function alertsOf(alerts: readonly Alert[]) {

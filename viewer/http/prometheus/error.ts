@@ -1,6 +1,6 @@
 /** Errors in Prometheus's format: a type for programs, a text for people, and a matching status. */
 import { messageOf } from "../../../core/base/errors.js";
-import { QueryError } from "../../../core/query/error.js";
+import { QueryError } from "../../../core/promql/error.js";
 import { CollectorRejected, CollectorUnreachable } from "../../client/client.js";
 import { HttpProblem, problemOf } from "../problem.js";
 

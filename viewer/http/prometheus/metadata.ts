@@ -1,7 +1,7 @@
 /** Metadata of metrics in Prometheus's format. */
-import { columnParts } from "../../../core/model/column-name.js";
-import { groupBy } from "../../../core/model/group-by.js";
-import { extraValues } from "../../../core/model/metric.js";
+import { columnParts } from "../../../core/model/hosts/column-name.js";
+import { extraValues } from "../../../core/model/hosts/metric.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
 import type { Store } from "../../client/store.js";
 import type { StoredColumn } from "../../client/stored-cluster.js";
 import { metaOfColumn } from "../views/overview.js";

@@ -1,6 +1,6 @@
 /** Parameters of Prometheus's API, from the address and from a form. */
 import type { FastifyInstance, FastifyRequest, RouteHandlerMethod } from "fastify";
-import { parsePromDuration } from "../../../core/query/parse/literals.js";
+import { parsePromDuration } from "../../../core/promql/parse/literals.js";
 import { BadData } from "./error.js";
 
 /** Clients send a form if the parameters are too long for an address. */

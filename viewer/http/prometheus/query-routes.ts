@@ -2,11 +2,11 @@
 import { Readable } from "node:stream";
 import { createGzip } from "node:zlib";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { formatQuery } from "../../../core/query/parse/format.js";
-import { NOW } from "../../../core/wire/extension/request.js";
+import { formatQuery } from "../../../core/promql/parse/format.js";
+import { NOW } from "../../../core/wire/query-port/request.js";
 import type { CollectorClient, ExpressionQuery } from "../../client/client.js";
-import type { Asker } from "../asker.js";
 import { acceptsGzip, sendJson } from "../json.js";
+import type { Asker } from "../request-limiter.js";
 import { BadData, placed } from "./error.js";
 import { getOrPost, invalid, Parameters } from "./parameters.js";
 import { success, writeResult } from "./result.js";

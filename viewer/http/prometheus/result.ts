@@ -1,6 +1,6 @@
 /** Writes query results as Prometheus's JSON, a few series at a time, because large ones have a hundred megabytes. */
-import type { QueryResult, ResultSeries, SampledSeries } from "../../../core/wire/extension/query.js";
-import type { SeriesName } from "../../../core/wire/extension/series.js";
+import type { QueryResult, ResultSeries, SampledSeries } from "../../../core/wire/query-port/query.js";
+import type { SeriesName } from "../../../core/wire/query-port/series.js";
 
 /** Each piece costs a system call. */
 const PIECE_LENGTH = 64_000;

@@ -1,10 +1,10 @@
 /** Lists series, names of labels and their values. */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { LABEL_NAMES, NOW } from "../../../core/wire/extension/request.js";
-import type { SeriesName } from "../../../core/wire/extension/series.js";
+import { LABEL_NAMES, NOW } from "../../../core/wire/query-port/request.js";
+import type { SeriesName } from "../../../core/wire/query-port/series.js";
 import type { CollectorClient, SeriesQuery } from "../../client/client.js";
-import type { Asker } from "../asker.js";
 import { sendJson } from "../json.js";
+import type { Asker } from "../request-limiter.js";
 import { placed } from "./error.js";
 import { getOrPost, Parameters } from "./parameters.js";
 import { limited, metricOf } from "./result.js";

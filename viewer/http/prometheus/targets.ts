@@ -1,5 +1,5 @@
 /** The collector's sources as Prometheus targets. */
-import type { SourceHealth, SourceState } from "../../../core/model/source.js";
+import type { SourceHealth, SourceState } from "../../../core/model/hosts/source.js";
 
 const HEALTH: Readonly<Record<SourceState, string>> = {
   ok: "up",

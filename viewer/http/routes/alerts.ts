@@ -2,7 +2,7 @@
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
 import { meaningOf, RUNBOOKS } from "../../../core/runbooks/texts.js";
-import type { AlertsAnswer, RunbooksAnswer } from "../../api/answers.js";
+import type { AlertsAnswer, RunbooksAnswer } from "../../api/responses.js";
 import { EVENTS_HELD } from "../../client/puller.js";
 import type { RouteContext } from "../context.js";
 import { sendJson } from "../json.js";

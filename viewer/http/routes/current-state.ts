@@ -1,10 +1,10 @@
 /** Current state: overview, hosts and their racks, triggers, status. */
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
-import { NAME_LENGTH_MAX, quoteName } from "../../../core/model/names.js";
-import { METRIC_NAME } from "../../../core/query/labels.js";
-import { NOW } from "../../../core/wire/extension/request.js";
-import type { PlacesAnswer, TriggersAnswer } from "../../api/answers.js";
+import { NAME_LENGTH_MAX, quoteName } from "../../../core/model/hosts/names.js";
+import { METRIC_NAME } from "../../../core/promql/labels.js";
+import { NOW } from "../../../core/wire/query-port/request.js";
+import type { PlacesAnswer, TriggersAnswer } from "../../api/responses.js";
 import { selector } from "../../chart/strip-query.js";
 import { cellOf, type StoredCluster } from "../../client/stored-cluster.js";
 import { TIMEOUT_MS } from "../charts/results.js";

@@ -1,7 +1,7 @@
 /** What was different in a time range: in a cluster, or on one host. */
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
-import { COMPARISONS } from "../../../core/model/difference.js";
+import { COMPARISONS } from "../../../core/model/history/difference.js";
 import { askDifference } from "../../client/difference.js";
 import type { RouteContext } from "../context.js";
 import { sendJson } from "../json.js";

@@ -1,8 +1,8 @@
 /** History of one metric of one host, requested from the collector each time. */
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
-import type { HistoryData } from "../../../core/wire/extension/history.js";
-import type { HistoryAnswer } from "../../api/answers.js";
+import type { HistoryData } from "../../../core/wire/query-port/history.js";
+import type { HistoryAnswer } from "../../api/responses.js";
 import type { RouteContext } from "../context.js";
 import { nullForNaN, sendJson } from "../json.js";
 import { HttpProblem, parseQuery } from "../problem.js";

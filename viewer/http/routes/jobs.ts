@@ -1,14 +1,14 @@
 /** Jobs over time, and details of one. */
 import type { FastifyInstance, FastifyReply } from "fastify";
 import { z } from "zod";
-import { idleAnswerSchema } from "../../../core/control/idle-answer.js";
-import { jobsAnswerSchema } from "../../../core/control/jobs-answer.js";
-import { schedulerAnswerSchema } from "../../../core/control/scheduler-answer.js";
-import { disagreementsOf } from "../../../core/model/disagreements.js";
-import { ERASED, JOBS_READ_MAX } from "../../../core/model/kept-job.js";
-import { isCalled, isFound, type JobRecord, parseRunName } from "../../../core/model/scheduler.js";
-import type { DisagreementsAnswer } from "../../api/answers.js";
+import { idleAnswerSchema } from "../../../core/control-port/idle-response.js";
+import { jobsAnswerSchema } from "../../../core/control-port/jobs-response.js";
+import { schedulerAnswerSchema } from "../../../core/control-port/scheduler-response.js";
+import { disagreementsOf } from "../../../core/model/jobs/disagreements.js";
+import { ERASED, JOBS_READ_MAX } from "../../../core/model/jobs/kept-job.js";
+import { isCalled, isFound, type JobRecord, parseRunName } from "../../../core/model/jobs/scheduler.js";
 import type { JobAnswer, JobsAnswer } from "../../api/jobs.js";
+import type { DisagreementsAnswer } from "../../api/responses.js";
 import { seenHosts } from "../../client/seen-hosts.js";
 import type { RouteContext } from "../context.js";
 import { sendJson } from "../json.js";

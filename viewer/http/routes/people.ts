@@ -1,12 +1,12 @@
 /** Signing in and out, and all changes by people. The viewer only forwards each request; the collector authorises it. */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { linkSchema, signedInSchema } from "../../../core/control/people-answer.js";
+import { linkSchema, signedInSchema } from "../../../core/control-port/people-response.js";
 import { CollectorUnconnected, CollectorUnreachable } from "../../client/client.js";
 import type { ControlAnswer, PassedRequest } from "../../client/control-client.js";
-import { Asker } from "../asker.js";
 import type { RouteContext } from "../context.js";
 import { sendJson, sendText } from "../json.js";
 import { HttpProblem } from "../problem.js";
+import { Asker } from "../request-limiter.js";
 import { cookieName } from "../visitors.js";
 
 export const CHANGES_AT_ONCE = 16;

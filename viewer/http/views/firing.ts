@@ -1,7 +1,7 @@
 /** Incidents that are firing now, built from the current state. Pure, like the other views. */
-import { bySeverity } from "../../../core/model/alert.js";
-import { chartSubject } from "../../../core/query/chart-subject.js";
-import { FIRING_MAX, type FiringIncident } from "../../api/answers.js";
+import { bySeverity } from "../../../core/model/alerts/alert.js";
+import { chartSubject } from "../../../core/promql/chart-subject.js";
+import { FIRING_MAX, type FiringIncident } from "../../api/responses.js";
 import type { TimelineSpan } from "../../api/timeline.js";
 import type { CurrentState } from "../../client/current-state.js";
 import { cellOf } from "../../client/stored-cluster.js";

@@ -1,11 +1,11 @@
 /** One host, built from the current state. Pure, like the other views. */
-import type { Alert } from "../../../core/model/alert.js";
-import { newHostFacts } from "../../../core/model/host.js";
-import { isJobUsage } from "../../../core/model/job-usage.js";
-import { hostState, isStale } from "../../../core/model/liveness.js";
-import { extraValues, type MetricMeta } from "../../../core/model/metric.js";
-import { chartSubject } from "../../../core/query/chart-subject.js";
-import type { HostAlert, HostAnswer, HostMetric } from "../../api/answers.js";
+import type { Alert } from "../../../core/model/alerts/alert.js";
+import { newHostFacts } from "../../../core/model/hosts/host.js";
+import { hostState, isStale } from "../../../core/model/hosts/liveness.js";
+import { extraValues, type MetricMeta } from "../../../core/model/hosts/metric.js";
+import { isJobUsage } from "../../../core/model/jobs/job-usage.js";
+import { chartSubject } from "../../../core/promql/chart-subject.js";
+import type { HostAlert, HostAnswer, HostMetric } from "../../api/responses.js";
 import type { CurrentState } from "../../client/current-state.js";
 import { cellOf, type StoredCluster, type StoredColumn } from "../../client/stored-cluster.js";
 import { choiceOf, metaOfColumn, undeclaredMeta } from "./overview.js";

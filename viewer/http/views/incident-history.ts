@@ -1,7 +1,7 @@
 /** The history of one incident, built from its events. Pure, like the other views. */
-import type { AlertEvent } from "../../../core/model/alert.js";
-import { alertKey } from "../../../core/model/alert-place.js";
-import { commonPlace } from "../../../core/model/common-place.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import { alertKey } from "../../../core/model/alerts/alert-place.js";
+import { commonPlace } from "../../../core/model/alerts/common-place.js";
 import type { HistoryEntry } from "../../api/incidents.js";
 
 /** Shown in one line if they happen together, such as forty when a rack loses power. Others get a line each. */

@@ -1,13 +1,13 @@
 /** Current incidents and those of a time range, with their charts and notifications. Pure, like the other views. */
-import { type AlertEvent, bySeverity } from "../../../core/model/alert.js";
-import { placeOf } from "../../../core/model/alert-place.js";
-import { commonPlace } from "../../../core/model/common-place.js";
-import { groupBy } from "../../../core/model/group-by.js";
-import { compareText } from "../../../core/model/host-list.js";
-import type { IncidentStatus } from "../../../core/model/incident.js";
-import type { TriggerList } from "../../../core/model/trigger-info.js";
-import { withLimitOf } from "../../../core/query/chart-subject.js";
-import { conditionChart } from "../../../core/query/condition-chart.js";
+import { type AlertEvent, bySeverity } from "../../../core/model/alerts/alert.js";
+import { placeOf } from "../../../core/model/alerts/alert-place.js";
+import { commonPlace } from "../../../core/model/alerts/common-place.js";
+import type { IncidentStatus } from "../../../core/model/alerts/incident.js";
+import type { TriggerList } from "../../../core/model/alerts/trigger-info.js";
+import { compareText } from "../../../core/model/hosts/host-list.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
+import { withLimitOf } from "../../../core/promql/chart-subject.js";
+import { conditionChart } from "../../../core/promql/condition-chart.js";
 import {
   type FiringSpan,
   HOSTS_MAX,

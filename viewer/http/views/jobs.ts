@@ -1,5 +1,5 @@
 /** Jobs as pages show them. Pure. */
-import { isEnded, type JobRecord, jobNamer, runName } from "../../../core/model/scheduler.js";
+import { isEnded, type JobRecord, jobNamer, runName } from "../../../core/model/jobs/scheduler.js";
 import type { JobsAnswer, JobUpdate, ShownJob } from "../../api/jobs.js";
 
 /** @param known contains the source of every job that will be shown */

@@ -1,6 +1,6 @@
 /** When each alert began and ended, derived from events. Pure. */
-import type { Alert, AlertEvent, AlertLabels } from "../../../core/model/alert.js";
-import { alertKey } from "../../../core/model/alert-place.js";
+import type { Alert, AlertEvent, AlertLabels } from "../../../core/model/alerts/alert.js";
+import { alertKey } from "../../../core/model/alerts/alert-place.js";
 
 export interface LastingAlert extends Pick<AlertEvent, "trigger" | "severity" | "labels" | "incident"> {
   /** As configured; "" if no longer known. */

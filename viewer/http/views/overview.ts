@@ -1,10 +1,11 @@
 /** The overview and its ticks, built from the current state. Pure, like the other views. */
-import { columnParts } from "../../../core/model/column-name.js";
-import { compareText } from "../../../core/model/host-list.js";
-import { type HostState, hostState, isStale } from "../../../core/model/liveness.js";
-import { extraValues, type MetricMeta, type ValueKind } from "../../../core/model/metric.js";
-import { isOpen } from "../../../core/model/note.js";
-import type { ChangesDocument, ClusterDelta } from "../../../core/wire/extension/changes.js";
+
+import { isOpen } from "../../../core/model/alerts/note.js";
+import { columnParts } from "../../../core/model/hosts/column-name.js";
+import { compareText } from "../../../core/model/hosts/host-list.js";
+import { type HostState, hostState, isStale } from "../../../core/model/hosts/liveness.js";
+import { extraValues, type MetricMeta, type ValueKind } from "../../../core/model/hosts/metric.js";
+import type { ChangesDocument, ClusterDelta } from "../../../core/wire/query-port/changes.js";
 import {
   type AlertsEvent,
   type ClusterColumns,
@@ -13,7 +14,7 @@ import {
   type OverviewAnswer,
   STATE,
   type TickEvent,
-} from "../../api/answers.js";
+} from "../../api/responses.js";
 import type { CurrentState } from "../../client/current-state.js";
 import type { Store } from "../../client/store.js";
 import { cellOf, type StoredCluster, type StoredColumn } from "../../client/stored-cluster.js";

@@ -1,5 +1,5 @@
 /** The state of Grate itself, built from the current state. Pure, like the other views. */
-import type { StatusAnswer } from "../../api/answers.js";
+import type { StatusAnswer } from "../../api/responses.js";
 import type { CurrentState } from "../../client/current-state.js";
 import { overviewOf } from "./overview.js";
 import { summariesOf } from "./summaries.js";

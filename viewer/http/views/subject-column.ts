@@ -1,6 +1,6 @@
 /** Finds the column of the metric that an alert is about. */
-import type { AlertLabels } from "../../../core/model/alert.js";
-import { columnParts } from "../../../core/model/column-name.js";
+import type { AlertLabels } from "../../../core/model/alerts/alert.js";
+import { columnParts } from "../../../core/model/hosts/column-name.js";
 import type { StoredCluster, StoredColumn } from "../../client/stored-cluster.js";
 
 /** @returns undefined if there is none, or several: an alert may be about the hottest of many sensors */

@@ -1,7 +1,7 @@
 /** Grids and clusters known only by summaries, built from the current state. Pure, like the other views. */
-import { UNSPECIFIED } from "../../../core/model/host.js";
-import { isSummaryLive, summaryAt } from "../../../core/model/summary.js";
-import type { SummariesAnswer } from "../../api/answers.js";
+import { UNSPECIFIED } from "../../../core/model/hosts/host.js";
+import { isSummaryLive, summaryAt } from "../../../core/model/hosts/summary.js";
+import type { SummariesAnswer } from "../../api/responses.js";
 import type { CurrentState } from "../../client/current-state.js";
 import { type StoredSummaries, totalOf } from "../../client/stored-summaries.js";
 

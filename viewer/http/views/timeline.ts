@@ -1,10 +1,10 @@
 /** Time spans with alerts, silences or maintenance, built from events. Pure, like the other views. */
 import { globTest } from "../../../core/config/glob.js";
-import type { AlertEvent } from "../../../core/model/alert.js";
-import { commonPlace } from "../../../core/model/common-place.js";
-import { groupBy } from "../../../core/model/group-by.js";
-import { type CoveredHosts, type IncidentStatus, isQuiet } from "../../../core/model/incident.js";
-import { isOpen, type Note } from "../../../core/model/note.js";
+import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import { commonPlace } from "../../../core/model/alerts/common-place.js";
+import { type CoveredHosts, type IncidentStatus, isQuiet } from "../../../core/model/alerts/incident.js";
+import { isOpen, type Note } from "../../../core/model/alerts/note.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
 import type { TimelineSpan } from "../../api/timeline.js";
 import type { AlertsResult } from "../../client/client.js";
 import {

@@ -1,7 +1,10 @@
 /** Requests to the viewer's HTTP API. */
-import type { Me } from "../../../core/control/people-answer.js";
-import type { ProcessesAnswer } from "../../../core/control/processes-answer.js";
-import type { Comparison, DifferenceAnswer } from "../../../core/model/difference.js";
+import type { Me } from "../../../core/control-port/people-response.js";
+import type { ProcessesAnswer } from "../../../core/control-port/processes-response.js";
+import type { Comparison, DifferenceAnswer } from "../../../core/model/history/difference.js";
+import type { ChartAnswer, HostHistoryAnswer } from "../../api/chart.js";
+import type { IncidentHistoryAnswer, IncidentsAnswer } from "../../api/incidents.js";
+import type { JobAnswer, JobsAnswer, ShownJob } from "../../api/jobs.js";
 import {
   type DisagreementsAnswer,
   type HostAnswer,
@@ -12,10 +15,7 @@ import {
   type StatusAnswer,
   TIME_HEADER,
   type TriggersAnswer,
-} from "../../api/answers.js";
-import type { ChartAnswer, HostHistoryAnswer } from "../../api/chart.js";
-import type { IncidentHistoryAnswer, IncidentsAnswer } from "../../api/incidents.js";
-import type { JobAnswer, JobsAnswer, ShownJob } from "../../api/jobs.js";
+} from "../../api/responses.js";
 import type { TimelineAnswer } from "../../api/timeline.js";
 import { BASE } from "../frame/address.js";
 import { say } from "../text/say.js";

@@ -1,5 +1,5 @@
 /** Applies a tick of the live stream to the overview that the page has. */
-import type { ClusterColumns, ClusterTick, OverviewAnswer, SummariesAnswer, TickEvent } from "../../api/answers.js";
+import type { ClusterColumns, ClusterTick, OverviewAnswer, SummariesAnswer, TickEvent } from "../../api/responses.js";
 
 /** @returns undefined if the tick does not fit, because hosts, metrics or summaries came or went: reload the overview then */
 export function applyTick(overview: OverviewAnswer, tick: TickEvent): OverviewAnswer | undefined {

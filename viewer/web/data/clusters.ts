@@ -2,7 +2,7 @@
 import { computed, useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { hostTest } from "../../../core/config/host-pattern.js";
-import { compareHosts } from "../../../core/model/host-list.js";
+import { compareHosts } from "../../../core/model/hosts/host-list.js";
 import { chosenCluster } from "../frame/address.js";
 import { overview } from "./live.js";
 

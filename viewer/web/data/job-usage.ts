@@ -1,12 +1,13 @@
 /** How well jobs use their allocated hosts. Pure. */
-import { isEnded } from "../../../core/model/scheduler.js";
+
+import { isEnded } from "../../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import type { JobsAnswer, ShownJob } from "../../api/jobs.js";
 import { say, sayCount } from "../text/say.js";
 import type { Span } from "../time/range.js";
 
 /** A host counts as idle below this share of its cores. */
 export const IDLE_SHARE = 0.15;
-const HOUR_MS = 3_600_000;
 
 type Used = Pick<ShownJob, "usedShares" | "gpus">;
 type Timed = Pick<ShownJob, "startMs" | "endMs">;

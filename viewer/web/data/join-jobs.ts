@@ -1,5 +1,5 @@
 /** Applies changes to the jobs that a page has, so that it does not load them all again. Pure. */
-import { isEnded } from "../../../core/model/scheduler.js";
+import { isEnded } from "../../../core/model/jobs/scheduler.js";
 import type { JobsAnswer } from "../../api/jobs.js";
 
 /**

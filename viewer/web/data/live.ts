@@ -4,7 +4,7 @@
  */
 
 import { computed, signal } from "@preact/signals";
-import type { AlertsEvent, CollectorLink, OverviewAnswer, TickEvent } from "../../api/answers.js";
+import type { AlertsEvent, CollectorLink, OverviewAnswer, TickEvent } from "../../api/responses.js";
 import { ApiError, apiUrl, getOverview } from "./api.js";
 import { applyTick } from "./apply-tick.js";
 import { syncClock } from "./clock.js";

@@ -1,7 +1,7 @@
 /** Who is using the pages. The collector checks every change itself: pages only offer what it would accept. */
 import { signal } from "@preact/signals";
-import type { Me } from "../../../core/control/people-answer.js";
-import type { Permission } from "../../../core/model/people.js";
+import type { Me } from "../../../core/control-port/people-response.js";
+import type { Permission } from "../../../core/model/people/people.js";
 import { getMe, post } from "./api.js";
 import { missed, refresh } from "./live.js";
 

@@ -1,5 +1,5 @@
 /** Finds what was going on at a point in time. Pure. */
-import { bySeverity, type Severity } from "../../../core/model/alert.js";
+import { bySeverity, type Severity } from "../../../core/model/alerts/alert.js";
 import type { FiringSpan } from "../../api/incidents.js";
 import type { TimelineSpan } from "../../api/timeline.js";
 

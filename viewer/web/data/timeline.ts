@@ -3,7 +3,7 @@ import { computed, signal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
 import type { TimelineAnswer } from "../../api/timeline.js";
 import { getTimeline } from "./api.js";
-import { type Answered, useAnswerInRange } from "./use-answer.js";
+import { type Answered, useAnswerInRange } from "./use-response.js";
 
 const NO_EVENTS: TimelineAnswer = { spans: [], notes: [], isCut: false };
 

@@ -1,7 +1,7 @@
 /** All numeric metrics of a host over time, with their current values. */
 import { useMemo } from "preact/hooks";
-import type { HostAnswer } from "../../api/answers.js";
 import type { HostHistoryAnswer } from "../../api/chart.js";
+import type { HostAnswer } from "../../api/responses.js";
 import type { MetricColumns } from "../../chart/strips.js";
 import { isLive } from "../time/time.js";
 import { hostColumns, pastColumns } from "./host-columns.js";

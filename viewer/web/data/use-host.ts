@@ -1,5 +1,5 @@
 /** The current state of one host. */
-import type { HostAnswer } from "../../api/answers.js";
+import type { HostAnswer } from "../../api/responses.js";
 import { formatRange } from "../time/range.js";
 import { range } from "../time/time.js";
 import { getHost } from "./api.js";

@@ -6,7 +6,7 @@ import { isLive, nowMs, range } from "../time/time.js";
 import { getJobs, type JobFilter } from "./api.js";
 import { joinJobs } from "./join-jobs.js";
 import { me } from "./me.js";
-import { type Answered, useAnswerInRange } from "./use-answer.js";
+import { type Answered, useAnswerInRange } from "./use-response.js";
 
 /** The previous answer is kept until the next one arrives; `asked` tells which question it belongs to. */
 export interface Jobs extends JobsAnswer {

@@ -1,6 +1,6 @@
 /** Results of queries as lines, with a chart for each unit. */
 import { useMemo } from "preact/hooks";
-import { groupBy } from "../../../core/model/group-by.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
 import type { ChartAnswer } from "../../api/chart.js";
 import { type Line, linesOf } from "../../chart/lines.js";
 import { type Loaded, useChart } from "./use-steps.js";

@@ -1,7 +1,7 @@
 /** Racks and core counts of a cluster's hosts. */
 import { computed, signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import type { PlacesAnswer } from "../../api/answers.js";
+import type { PlacesAnswer } from "../../api/responses.js";
 import { getPlaces } from "./api.js";
 import { useRequest } from "./use-request.js";
 

@@ -1,7 +1,7 @@
 /** Asks the collector what a change would do while its form is being filled in. */
 import { useEffect, useState } from "preact/hooks";
 import { post } from "./api.js";
-import { useAnswer } from "./use-answer.js";
+import { useAnswer } from "./use-response.js";
 
 /** Waits for a pause in typing. */
 const PAUSE_MS = 300;

@@ -2,7 +2,7 @@
  * Acknowledges an incident, or adds to an existing acknowledgement. Once the incident is over, the text can be saved as a note.
  */
 import { useMemo } from "preact/hooks";
-import type { AcknowledgedIncident } from "../../../core/model/incident.js";
+import type { AcknowledgedIncident } from "../../../core/model/alerts/incident.js";
 import type { Incident } from "../../api/incidents.js";
 import { useAct } from "../data/act.js";
 import { now } from "../data/clock.js";

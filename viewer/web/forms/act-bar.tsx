@@ -1,6 +1,6 @@
 /** The bottom of a form: its submit button, and the same change as a command to copy. */
 import type { ComponentChildren } from "preact";
-import type { Permission } from "../../../core/model/people.js";
+import type { Permission } from "../../../core/model/people/people.js";
 import { type Acting, failureText } from "../data/act.js";
 import { connected } from "../data/live.js";
 import { canSignIn, may } from "../data/me.js";

@@ -1,5 +1,5 @@
 /** Writes a note on a host, a cluster, an incident or a point in time. */
-import { NOTE_LENGTH_MAX, type Note, type NoteSubject } from "../../../core/model/note.js";
+import { NOTE_LENGTH_MAX, type Note, type NoteSubject } from "../../../core/model/alerts/note.js";
 import { useAct } from "../data/act.js";
 import { useDraft } from "../data/draft.js";
 import { showDone, undo } from "../frame/done.jsx";

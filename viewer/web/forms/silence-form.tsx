@@ -1,6 +1,6 @@
 /** Silences alerts or schedules maintenance, and shows beforehand what that matches. */
 import { useState } from "preact/hooks";
-import type { SilencePreview, SilenceStatus } from "../../../core/model/incident.js";
+import type { SilencePreview, SilenceStatus } from "../../../core/model/alerts/incident.js";
 import type { IncidentsAnswer } from "../../api/incidents.js";
 import { useAct } from "../data/act.js";
 import { clusters } from "../data/clusters.js";

@@ -1,7 +1,7 @@
 /** Previews what a silence would match. The collector has the final say. Pure. */
 import { hostTest, nameTest } from "../../../core/config/host-pattern.js";
-import type { ClusterColumns } from "../../api/answers.js";
 import type { Incident } from "../../api/incidents.js";
+import type { ClusterColumns } from "../../api/responses.js";
 import type { SilenceFields } from "../text/commands.js";
 
 export interface SilenceMatches {

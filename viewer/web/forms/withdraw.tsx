@@ -1,6 +1,6 @@
 /** Ends an acknowledgement, whenever it was made. Only people who may acknowledge see it. */
 import { useState } from "preact/hooks";
-import type { IncidentStatus } from "../../../core/model/incident.js";
+import type { IncidentStatus } from "../../../core/model/alerts/incident.js";
 import { act, failureText } from "../data/act.js";
 import { ApiError } from "../data/api.js";
 import { may } from "../data/me.js";

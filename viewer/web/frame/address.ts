@@ -3,7 +3,7 @@
  * served below any path, which is derived from the address of this module.
  */
 import { computed, signal } from "@preact/signals";
-import { hostPath, jobPath } from "../../../core/model/page-paths.js";
+import { hostPath, jobPath } from "../../../core/model/util/page-paths.js";
 
 /** Ends with a slash. */
 export const BASE = new URL(/* @vite-ignore */ "../", import.meta.url).pathname;

@@ -1,8 +1,8 @@
 /** What the search finds: hosts, pages, alerts, jobs, users, views, triggers and metrics. */
 import { signal } from "@preact/signals";
-import { compareHosts, foldHosts } from "../../../core/model/host-list.js";
-import { incidentPath } from "../../../core/model/page-paths.js";
-import type { TriggerInfo } from "../../../core/model/trigger-info.js";
+import type { TriggerInfo } from "../../../core/model/alerts/trigger-info.js";
+import { compareHosts, foldHosts } from "../../../core/model/hosts/host-list.js";
+import { incidentPath } from "../../../core/model/util/page-paths.js";
 import type { Incident } from "../../api/incidents.js";
 import { getIncidents, getTriggers } from "../data/api.js";
 import { serverNowMs } from "../data/clock.js";

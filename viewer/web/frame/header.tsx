@@ -1,5 +1,5 @@
 /** The bar at the top of every page: navigation, search, and how fresh the data is. */
-import { FIRING_MAX } from "../../api/answers.js";
+import { FIRING_MAX } from "../../api/responses.js";
 import { now } from "../data/clock.js";
 import { clusters, machine, newestMs, shownCluster } from "../data/clusters.js";
 import { link, liveness, overview } from "../data/live.js";

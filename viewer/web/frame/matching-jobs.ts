@@ -1,5 +1,5 @@
 /** Finds jobs by part of their name or the beginning of their number. Pure. */
-import { isEnded } from "../../../core/model/scheduler.js";
+import { isEnded } from "../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../api/jobs.js";
 
 /** @returns running jobs first, then those with the most hosts */

@@ -1,11 +1,11 @@
 /** Jobs of the last day and their users, for the search of all pages. */
 import { signal } from "@preact/signals";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { JobsAnswer, ShownJob } from "../../api/jobs.js";
 import { getJobs } from "../data/api.js";
 import { serverNowMs } from "../data/clock.js";
 import { language, say, sayCount } from "../text/say.js";
 import { formatNear } from "../time/format.js";
-import { DAY_MS } from "../time/range.js";
 import { linkTo, linkToJob } from "./address.js";
 import { matchingJobs } from "./matching-jobs.js";
 

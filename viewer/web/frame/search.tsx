@@ -2,7 +2,7 @@
 
 import { useComputed } from "@preact/signals";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { ClusterColumns } from "../../api/answers.js";
+import type { ClusterColumns } from "../../api/responses.js";
 import { clusters, machine } from "../data/clusters.js";
 import { overview } from "../data/live.js";
 import { usePlaces } from "../data/use-places.js";

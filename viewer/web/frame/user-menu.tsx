@@ -1,7 +1,7 @@
 /** Who is signed in, at the right end of the header. */
 
 import { useComputed } from "@preact/signals";
-import type { Role } from "../../../core/model/people.js";
+import type { Role } from "../../../core/model/people/people.js";
 import { connected, isClosed, overview } from "../data/live.js";
 import { canSignIn, fetchMe, may, me, signOut } from "../data/me.js";
 import { useRequest } from "../data/use-request.js";

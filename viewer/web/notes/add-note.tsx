@@ -1,6 +1,6 @@
 /** The button that opens the form for a note. Only people who may write notes see it. */
 import { useState } from "preact/hooks";
-import type { NoteSubject } from "../../../core/model/note.js";
+import type { NoteSubject } from "../../../core/model/alerts/note.js";
 import { may } from "../data/me.js";
 import { lazy } from "../parts/lazy.jsx";
 import { say } from "../text/say.js";

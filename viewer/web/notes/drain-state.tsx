@@ -1,5 +1,5 @@
 /** Says that the scheduler starts no jobs on a host, since when, and why. */
-import { isDrainReason, isOpen } from "../../../core/model/note.js";
+import { isDrainReason, isOpen } from "../../../core/model/alerts/note.js";
 import { now } from "../data/clock.js";
 import { timeline } from "../data/timeline.js";
 import { say } from "../text/say.js";

@@ -1,6 +1,6 @@
 /** Notes on the time axis: a flag for each; notes that are close together share one. */
 import { useMemo } from "preact/hooks";
-import type { Note } from "../../../core/model/note.js";
+import type { Note } from "../../../core/model/alerts/note.js";
 import { timeline } from "../data/timeline.js";
 import { say, sayCount } from "../text/say.js";
 import { shownHosts } from "../text/shown-hosts.js";

@@ -1,5 +1,5 @@
 /** A note as its subject's page shows it. People who may write notes can close it. */
-import { isDrainReason, isOpen, type Note } from "../../../core/model/note.js";
+import { isDrainReason, isOpen, type Note } from "../../../core/model/alerts/note.js";
 import { act, failureText } from "../data/act.js";
 import { ApiError } from "../data/api.js";
 import { now } from "../data/clock.js";

@@ -1,9 +1,9 @@
 /** An alert of a host, who was notified, and what to do about it. */
 import "./alert-box.css";
 import { formatValue } from "../../../core/chart/units.js";
-import type { Audience } from "../../../core/model/alert.js";
-import { acknowledgementText, isQuiet } from "../../../core/model/incident.js";
-import type { HostAlert, HostAnswer } from "../../api/answers.js";
+import type { Audience } from "../../../core/model/alerts/alert.js";
+import { acknowledgementText, isQuiet } from "../../../core/model/alerts/incident.js";
+import type { HostAlert, HostAnswer } from "../../api/responses.js";
 import { now } from "../data/clock.js";
 import { Withdraw } from "../forms/withdraw.jsx";
 import { linkTo } from "../frame/address.js";

@@ -1,6 +1,6 @@
 /** Selects the page's metric; metrics are listed by group. */
-import { groupBy } from "../../../core/model/group-by.js";
-import type { MetricChoice as Metric } from "../../api/answers.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
+import type { MetricChoice as Metric } from "../../api/responses.js";
 import { overview } from "../data/live.js";
 import { choose } from "../frame/address.js";
 import { say } from "../text/say.js";

@@ -1,5 +1,5 @@
 /** Links to logs, an inventory and other systems in the configuration, for a host and a time. */
-import { type LinkTarget, linksTo } from "../../../core/model/links.js";
+import { type LinkTarget, linksTo } from "../../../core/model/alerts/links.js";
 import { overview } from "../data/live.js";
 import { say } from "../text/say.js";
 import { shownHosts } from "../text/shown-hosts.js";

@@ -1,7 +1,7 @@
 /** Alerts that can wait, all in one line. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { groupBy } from "../../../core/model/group-by.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
 import { sayCount } from "../text/say.js";
 
 type Alerts = readonly { readonly trigger: string }[];

@@ -1,5 +1,5 @@
 /** Links to the page that explains what to do about an alert. */
-import { runbookName } from "../../../core/model/runbook.js";
+import { runbookName } from "../../../core/model/alerts/runbook.js";
 import { linkTo } from "../frame/address.js";
 import { say } from "../text/say.js";
 

@@ -1,6 +1,8 @@
 /** What a host is, in a few words. */
+
 import { formatValue } from "../../../core/chart/units.js";
-import type { HostAnswer, HostMetric } from "../../api/answers.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
+import type { HostAnswer, HostMetric } from "../../api/responses.js";
 import { now } from "../data/clock.js";
 import { isInstant } from "../data/host-columns.js";
 import { say, sayCount } from "../text/say.js";
@@ -30,8 +32,6 @@ export function shortFacts({ metrics, facts, state }: HostAnswer): string[] {
     bootS && state === "up" && uptimeText(now.value - bootS * 1_000),
   ].filter((text): text is string => typeof text === "string" && text !== "");
 }
-
-const DAY_MS = 86_400_000;
 
 function uptimeText(uptimeMs: number): string {
   const days = Math.floor(uptimeMs / DAY_MS);

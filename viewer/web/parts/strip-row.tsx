@@ -5,7 +5,7 @@ import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import { formatValue, NO_VALUE, readingOf, SPACE } from "../../../core/chart/units.js";
 import type { ValueAxis } from "../../../core/chart/value-axis.js";
-import type { Severity } from "../../../core/model/alert.js";
+import type { Severity } from "../../../core/model/alerts/alert.js";
 import type { Steps } from "../../api/chart.js";
 import { type Drawing, drawLayers } from "../../chart/draw.js";
 import { mostDifferent } from "../../chart/outliers.js";

@@ -1,7 +1,7 @@
 /** Commands to copy into a shell. Names in them come from the network: quoted, and never taken for an option or a wildcard. */
 import { splitList } from "../../../core/config/host-pattern.js";
-import { foldHosts } from "../../../core/model/host-list.js";
-import { type IncidentStatus, incidentReference, type SilenceStatus } from "../../../core/model/incident.js";
+import { type IncidentStatus, incidentReference, type SilenceStatus } from "../../../core/model/alerts/incident.js";
+import { foldHosts } from "../../../core/model/hosts/host-list.js";
 import { parseLength } from "../time/range.js";
 
 /** What a person fills in; empty texts are left out. */

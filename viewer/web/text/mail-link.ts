@@ -1,5 +1,5 @@
 /** A mail to the owner of a job, for the reader's own mail program. */
-import type { JobRecord } from "../../../core/model/scheduler.js";
+import type { JobRecord } from "../../../core/model/jobs/scheduler.js";
 import { say } from "./say.js";
 
 /** Usual names of users. Others are left out, because they could change the address. */

@@ -3,7 +3,7 @@
  * and is only loaded when needed.
  */
 import { signal } from "@preact/signals";
-import { fillBraces, type Words } from "../../../core/model/braces.js";
+import { fillBraces, type Words } from "../../../core/model/util/braces.js";
 
 export const LANGUAGES = { en: "English", ru: "Русский" } as const;
 export type Language = keyof typeof LANGUAGES;

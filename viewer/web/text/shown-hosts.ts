@@ -4,7 +4,7 @@
  */
 import { computed, signal } from "@preact/signals";
 import { domainOf } from "../../../core/config/host-pattern.js";
-import { compareHosts, foldHosts } from "../../../core/model/host-list.js";
+import { compareHosts, foldHosts } from "../../../core/model/hosts/host-list.js";
 import { abbreviations } from "./abbreviations.js";
 
 /** With more domains, full names are shown. */

@@ -1,5 +1,5 @@
 /** Words of the interface that pages show in the language of the reader. */
-import type { Severity } from "../../../core/model/alert.js";
+import type { Severity } from "../../../core/model/alerts/alert.js";
 import { later } from "./say.js";
 
 export const SEVERITY_WORDS: Readonly<Record<Severity, string>> = {

@@ -1,6 +1,8 @@
 /** Formats times and ages in the page's language and time zone. */
+
 import { clockText, type TimeNames } from "../../../core/chart/time-axis.js";
 import { zonedDate } from "../../../core/chart/time-zone.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import { language } from "../text/say.js";
 import { zone } from "./time.js";
 
@@ -48,8 +50,6 @@ export function formatTime(timeMs: number, nearMs?: number, hasSeconds = false):
   const clock = formatClock(timeMs, hasSeconds);
   return nearMs !== undefined && formatDay(nearMs) === formatDay(timeMs) ? clock : `${formatDay(timeMs)} ${clock}`;
 }
-
-const DAY_MS = 24 * 3_600_000;
 
 /** "14:03" within a day of nearMs, where the time alone is clear; otherwise with the day. */
 export function formatNear(timeMs: number, nearMs: number): string {

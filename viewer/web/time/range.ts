@@ -1,4 +1,5 @@
 /** Time ranges: read from an address, written back, moved and zoomed. */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import type { Parameters } from "../frame/address.js";
 
 /** The last `lastMs`, which moves with time; everything since `sinceMs`, which grows; or a fixed span. */
@@ -9,10 +10,6 @@ export interface Span {
   readonly fromMs: number;
   readonly toMs: number;
 }
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-export const DAY_MS = 24 * HOUR_MS;
 
 export const PRESETS = [
   { label: "15m", lastMs: 15 * MINUTE_MS },

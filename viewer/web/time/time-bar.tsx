@@ -2,7 +2,8 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { fromZoned, zonedDate } from "../../../core/chart/time-zone.js";
-import { bySeverity } from "../../../core/model/alert.js";
+import { bySeverity } from "../../../core/model/alerts/alert.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { TimelineSpan } from "../../api/timeline.js";
 import { timeline } from "../data/timeline.js";
 import { address, choose, chosenCluster, linkHere, parameter } from "../frame/address.js";
@@ -12,17 +13,7 @@ import { Select } from "../parts/select.jsx";
 import { later, say, sayReceived } from "../text/say.js";
 import { edgesOf, leftOf, past, px, staleSinceMs, ticks } from "./columns.jsx";
 import { formatAge, formatClock, formatDay, formatTime } from "./format.js";
-import {
-  DAY_MS,
-  formatLength,
-  formatRange,
-  NO_RANGE,
-  PRESETS,
-  type Range,
-  type Span,
-  shifted,
-  zoomed,
-} from "./range.js";
+import { formatLength, formatRange, NO_RANGE, PRESETS, type Range, type Span, shifted, zoomed } from "./range.js";
 import {
   browserZone,
   chooseRange,

@@ -6,8 +6,8 @@
  *   129..135 value: string printf format, then the value in the type of the id
  *   136 request for metadata: nothing more
  */
-import { type ExtraPair, isMetricType, SLOPES } from "../../../model/metric.js";
-import { DECIMALS_SHORTEST } from "../../../model/number-text.js";
+import { type ExtraPair, isMetricType, SLOPES } from "../../../model/hosts/metric.js";
+import { DECIMALS_SHORTEST } from "../../../model/hosts/number-text.js";
 import { floatFormat, UNFORMATTED, type ValueFormat } from "../printf-format.js";
 import type { XdrReader } from "../xdr.js";
 import { type GangliaPacket, NAME_BYTES_MAX, type PacketKind } from "./packet.js";

@@ -4,7 +4,7 @@
  * 3.0 has one list for all systems. In 2.5, numbers above 28 depend on the sender's operating system, which a packet does
  * not contain.
  */
-import type { MetricMeta, MetricType, Slope } from "../../../model/metric.js";
+import type { MetricMeta, MetricType, Slope } from "../../../model/hosts/metric.js";
 
 /** The type of a value in packets. */
 export type LegacyWire = "u_short" | "u_int" | "float" | "double" | "string";

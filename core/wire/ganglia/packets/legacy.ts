@@ -8,8 +8,8 @@
  *
  * 2.5 includes a NUL at the end of strings, 3.0 does not; apart from that, they are identical.
  */
-import { isMetricType, type MetricMeta } from "../../../model/metric.js";
-import { DECIMALS_SHORTEST } from "../../../model/number-text.js";
+import { isMetricType, type MetricMeta } from "../../../model/hosts/metric.js";
+import { DECIMALS_SHORTEST } from "../../../model/hosts/number-text.js";
 import { roundTo } from "../printf-format.js";
 import { XDR_STRING_BYTES_MAX, type XdrReader } from "../xdr.js";
 import { type LegacyMetric, type LegacySystem, legacyMetrics } from "./legacy-metrics.js";

@@ -1,5 +1,5 @@
 /** A decoded datagram of any Ganglia version. */
-import type { MetricMeta } from "../../../model/metric.js";
+import type { MetricMeta } from "../../../model/hosts/metric.js";
 
 export type PacketKind =
   /** `meta` is set. */

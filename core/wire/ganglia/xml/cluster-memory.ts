@@ -9,11 +9,11 @@
  * All hosts of a cluster share templates, so a few kilobytes are enough for thousands of hosts. Each host has an ordered
  * list of its templates. HOST tags are stored in the same way, one for each host, split at REPORTED and TN.
  */
-import type { ClusterIndex } from "../../../model/cluster-index.js";
-import { NONE } from "../../../model/cluster-index.js";
-import { Frame } from "../../../model/frame.js";
-import { type ClusterFacts, type HostFacts, NO_CLUSTER_FACTS } from "../../../model/host.js";
-import type { MetricMeta } from "../../../model/metric.js";
+import type { ClusterIndex } from "../../../model/hosts/cluster-index.js";
+import { NONE } from "../../../model/hosts/cluster-index.js";
+import { Frame } from "../../../model/hosts/frame.js";
+import { type ClusterFacts, type HostFacts, NO_CLUSTER_FACTS } from "../../../model/hosts/host.js";
+import type { MetricMeta } from "../../../model/hosts/metric.js";
 import { hash } from "../text.js";
 import { ByteStore, QUOTE, sameBytes, type XmlDocument } from "./characters.js";
 

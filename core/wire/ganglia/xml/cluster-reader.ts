@@ -1,8 +1,8 @@
 /** Reads the hosts of a CLUSTER, in the expected order. */
-import { quoteName } from "../../../model/names.js";
+import { quoteName } from "../../../model/hosts/names.js";
 import { CUT, EMPTY_DOCUMENT, FAULT, GREATER, isTagAt, LESS, type XmlDocument } from "./characters.js";
 import type { ClusterMemory, HostMemory } from "./cluster-memory.js";
-import { FaultList } from "./fault-list.js";
+import { FaultList } from "./error-list.js";
 import { HostReader } from "./host-reader.js";
 import type { ReaderLimits } from "./limits.js";
 import type { SourceClock } from "./source-clock.js";

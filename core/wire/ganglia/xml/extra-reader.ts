@@ -3,7 +3,7 @@
  *
  *   <EXTRA_DATA> <EXTRA_ELEMENT NAME VAL/>* </EXTRA_DATA>
  */
-import type { ExtraPair } from "../../../model/metric.js";
+import type { ExtraPair } from "../../../model/hosts/metric.js";
 import { CUT, FAULT, isTagAt, LESS, skipSpace } from "./characters.js";
 import type { ReaderLimits } from "./limits.js";
 import { TagScanner } from "./tag-scanner.js";

@@ -13,7 +13,7 @@
  *
  * Positions are collected first and read afterwards, so that included summaries are not read at all.
  */
-import type { ClusterFacts } from "../../../model/host.js";
+import type { ClusterFacts } from "../../../model/hosts/host.js";
 
 /** A GRID or CLUSTER, and the position of its summaries. */
 export interface SummariesPlace {

@@ -6,12 +6,12 @@
  * metric is only skipped (see metric-reader.ts). A malformed but known host still counts as seen, because its tag was
  * valid, and it must not look dead.
  */
-import { NONE } from "../../../model/cluster-index.js";
-import { type HostFacts, sameHostFacts, UNSPECIFIED } from "../../../model/host.js";
-import { nameFault, quoteName } from "../../../model/names.js";
+import { NONE } from "../../../model/hosts/cluster-index.js";
+import { type HostFacts, sameHostFacts, UNSPECIFIED } from "../../../model/hosts/host.js";
+import { nameFault, quoteName } from "../../../model/hosts/names.js";
 import { CUT, EMPTY_DOCUMENT, FAULT, isTagAt, LESS, sameBytes, skipSpace, type XmlDocument } from "./characters.js";
 import { type ClusterMemory, type ElementPlace, HostMemory } from "./cluster-memory.js";
-import type { FaultList } from "./fault-list.js";
+import type { FaultList } from "./error-list.js";
 import type { ReaderLimits } from "./limits.js";
 import { MetricReader } from "./metric-reader.js";
 import { NumberScan } from "./number-scan.js";

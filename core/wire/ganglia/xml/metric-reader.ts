@@ -5,9 +5,9 @@
  * A malformed metric is skipped up to the next one of its host: gmond truncates the line of any value with about 900 bytes,
  * and otherwise anyone who can run gmetric could hide a whole host with one.
  */
-import { NONE } from "../../../model/cluster-index.js";
-import { kindOf, type MetricMeta } from "../../../model/metric.js";
-import { quoteName } from "../../../model/names.js";
+import { NONE } from "../../../model/hosts/cluster-index.js";
+import { kindOf, type MetricMeta } from "../../../model/hosts/metric.js";
+import { quoteName } from "../../../model/hosts/names.js";
 import { isText } from "../text.js";
 import {
   CUT,
@@ -21,7 +21,7 @@ import {
   type XmlDocument,
 } from "./characters.js";
 import type { ClusterMemory, HostMemory, MetricTemplate } from "./cluster-memory.js";
-import type { FaultList } from "./fault-list.js";
+import type { FaultList } from "./error-list.js";
 import type { ReaderLimits } from "./limits.js";
 import { MetricScanner } from "./metric-scanner.js";
 import { NumberScan } from "./number-scan.js";

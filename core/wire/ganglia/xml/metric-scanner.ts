@@ -5,9 +5,9 @@
  *     <EXTRA_DATA> <EXTRA_ELEMENT NAME VAL/>* </EXTRA_DATA>
  *   </METRIC>
  */
-import { type ExtraPair, isMetricType, isSlope, kindOf, type MetricMeta } from "../../../model/metric.js";
-import { nameFault, quoteName } from "../../../model/names.js";
-import { decimalsOf, parseNumber } from "../../../model/number-text.js";
+import { type ExtraPair, isMetricType, isSlope, kindOf, type MetricMeta } from "../../../model/hosts/metric.js";
+import { nameFault, quoteName } from "../../../model/hosts/names.js";
+import { decimalsOf, parseNumber } from "../../../model/hosts/number-text.js";
 import { skipSpace } from "./characters.js";
 import type { ElementPlace } from "./cluster-memory.js";
 import { ExtraReader } from "./extra-reader.js";

@@ -2,7 +2,7 @@
  * Parses numbers directly from bytes. The result has exactly the double and the decimals of number-text, or the number is
  * left to the slow path.
  */
-import { decimalsOf, parseNumber } from "../../../model/number-text.js";
+import { decimalsOf, parseNumber } from "../../../model/hosts/number-text.js";
 import { POWERS_OF_TEN } from "../powers.js";
 import { decodeText } from "../text.js";
 import { endOfPlainText, MINUS, NINE, POINT, QUOTE, ZERO } from "./characters.js";

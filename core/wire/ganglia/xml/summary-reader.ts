@@ -7,13 +7,13 @@
  * gmetad always writes TYPE="double", and SUM with the decimals of the first value. A malformed METRICS is skipped up to
  * the next one.
  */
-import { type ExtraPair, isMetricType, isSlope } from "../../../model/metric.js";
-import { nameFault, quoteName } from "../../../model/names.js";
-import { decimalsOf, parseNumber } from "../../../model/number-text.js";
-import type { ClusterSummary, MetricSum } from "../../../model/summary.js";
+import { type ExtraPair, isMetricType, isSlope } from "../../../model/hosts/metric.js";
+import { nameFault, quoteName } from "../../../model/hosts/names.js";
+import { decimalsOf, parseNumber } from "../../../model/hosts/number-text.js";
+import type { ClusterSummary, MetricSum } from "../../../model/hosts/summary.js";
 import { CUT, isTagAt, LESS } from "./characters.js";
+import type { FaultList } from "./error-list.js";
 import { ExtraReader } from "./extra-reader.js";
-import type { FaultList } from "./fault-list.js";
 import type { ReaderLimits } from "./limits.js";
 import { TagScanner } from "./tag-scanner.js";
 

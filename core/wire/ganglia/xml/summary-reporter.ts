@@ -1,7 +1,7 @@
 /** Passes on the summaries of a document, after determining which are included in others. */
-import type { FrameSink } from "../../../model/frame.js";
-import { nameFault, quoteName } from "../../../model/names.js";
-import type { FaultList } from "./fault-list.js";
+import type { FrameSink } from "../../../model/hosts/frame.js";
+import { nameFault, quoteName } from "../../../model/hosts/names.js";
+import type { FaultList } from "./error-list.js";
 import type { SummariesPlace } from "./grid-stack.js";
 import type { ReaderLimits } from "./limits.js";
 import { SummariesAges } from "./summary-ages.js";

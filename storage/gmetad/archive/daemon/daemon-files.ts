@@ -10,7 +10,7 @@ import { StorageError } from "../../../errors.js";
 import type { StoreLog } from "../../../store.js";
 import type { UpdateQueue } from "../file-set.js";
 import { lastUpdateOf } from "../read-series.js";
-import { SpillFault } from "../spill-fault.js";
+import { SpillFault } from "../spill-failure.js";
 import type { DaemonAddress } from "./daemon-address.js";
 import { DaemonClient } from "./daemon-client.js";
 import { escaped, updateLines } from "./update-lines.js";

@@ -1,7 +1,7 @@
 /** Compares /status with gmetad 3.7.2: the structure is the same, and the numbers are our own. */
 import { describe, expect, test } from "vitest";
 import { GmetadStatus, type GmetadStatusOptions } from "../../../../collector/serve/ganglia/gmetad-status.js";
-import type { SourceHealth } from "../../../../core/model/source.js";
+import type { SourceHealth } from "../../../../core/model/hosts/source.js";
 import { newPortCounters } from "../../../../core/net/counters.js";
 import { makeStatus } from "../../../support/make-status.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { EVERY } from "../../../../collector/serve/ganglia/query.js";
+import { EVERY } from "../../../../collector/serve/ganglia/path.js";
 import {
   type ExactSelection,
   type Selection,
@@ -7,9 +7,9 @@ import {
   selectPath,
   servedSummaries,
 } from "../../../../collector/serve/ganglia/selection.js";
-import { NONE } from "../../../../core/model/cluster-index.js";
-import { MadeCluster, metaOf } from "../../../support/made-cluster.js";
-import { madeSummaries } from "../../../support/made-summaries.js";
+import { NONE } from "../../../../core/model/hosts/cluster-index.js";
+import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
+import { madeSummaries } from "../../../support/fake-summaries.js";
 
 const khab = new MadeCluster("khab").frame(1, 1_000_000);
 for (const host of ["n1", "n2", "left", "silent"]) khab.host(host);

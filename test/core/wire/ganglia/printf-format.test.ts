@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DECIMALS_SHORTEST } from "../../../../core/model/number-text.js";
+import { DECIMALS_SHORTEST } from "../../../../core/model/hosts/number-text.js";
 import { floatFormat, roundTo } from "../../../../core/wire/ganglia/printf-format.js";
 import { SeededRandom } from "../../../support/seeded-random.js";
 

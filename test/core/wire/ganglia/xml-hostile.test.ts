@@ -1,6 +1,6 @@
 /** Documents damaged by gmond, by gmetad or by attackers: only the invalid part is skipped, counted and reported. */
 import { describe, expect, it } from "vitest";
-import { isHostUp } from "../../../../core/model/liveness.js";
+import { isHostUp } from "../../../../core/model/hosts/liveness.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import { cluster, document, grid, host, LOCALTIME_S, metric } from "../../../support/ganglia-documents.js";
 import { RecordingSink } from "../../../support/recording-sink.js";

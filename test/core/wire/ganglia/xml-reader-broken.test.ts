@@ -1,6 +1,6 @@
 /** Documents that are truncated or damaged. */
 import { describe, expect, it } from "vitest";
-import type { Frame } from "../../../../core/model/frame.js";
+import type { Frame } from "../../../../core/model/hosts/frame.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import { cluster, document, fixture, grid, host, LOCALTIME_S, metric } from "../../../support/ganglia-documents.js";
 import { RecordingSink } from "../../../support/recording-sink.js";

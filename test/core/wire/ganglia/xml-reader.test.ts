@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { DECIMALS_SHORTEST, decimalsOf } from "../../../../core/model/number-text.js";
+import { DECIMALS_SHORTEST, decimalsOf } from "../../../../core/model/hosts/number-text.js";
 import { GangliaXmlReader, type ReaderLimits, type ReadReport } from "../../../../core/wire/ganglia/xml-reader.js";
 import {
   cluster,

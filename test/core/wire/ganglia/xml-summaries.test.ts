@@ -1,8 +1,8 @@
 /** Grids and clusters for which a document contains only summaries. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { DECIMALS_SHORTEST } from "../../../../core/model/number-text.js";
-import { isSummaryLive } from "../../../../core/model/summary.js";
+import { DECIMALS_SHORTEST } from "../../../../core/model/hosts/number-text.js";
+import { isSummaryLive } from "../../../../core/model/hosts/summary.js";
 import { GangliaXmlReader, type GangliaXmlReaderOptions } from "../../../../core/wire/ganglia/xml-reader.js";
 import {
   cluster,

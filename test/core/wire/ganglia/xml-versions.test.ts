@@ -1,6 +1,6 @@
 /** Documents of all Ganglia versions, written by hand (test/fixtures/ganglia-versions) or captured (3.7.2). */
 import { describe, expect, it } from "vitest";
-import { isHostUp } from "../../../../core/model/liveness.js";
+import { isHostUp } from "../../../../core/model/hosts/liveness.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import {
   FIXTURES,

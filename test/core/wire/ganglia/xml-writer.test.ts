@@ -1,11 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { ClusterIndex } from "../../../../core/model/cluster-index.js";
-import type { ClusterView, Column } from "../../../../core/model/columns.js";
-import { newHostFacts } from "../../../../core/model/host.js";
-import type { MetricMeta, MetricType } from "../../../../core/model/metric.js";
-import { DECIMALS_SHORTEST } from "../../../../core/model/number-text.js";
-import type { ClusterSummary } from "../../../../core/model/summary.js";
+import { ClusterIndex } from "../../../../core/model/hosts/cluster-index.js";
+import type { ClusterView, Column } from "../../../../core/model/hosts/columns.js";
+import { newHostFacts } from "../../../../core/model/hosts/host.js";
+import type { MetricMeta, MetricType } from "../../../../core/model/hosts/metric.js";
+import { DECIMALS_SHORTEST } from "../../../../core/model/hosts/number-text.js";
+import type { ClusterSummary } from "../../../../core/model/hosts/summary.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import {
   DOCUMENT_HEAD,

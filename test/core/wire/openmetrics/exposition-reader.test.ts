@@ -1,7 +1,7 @@
 /** Both text formats of exporters, valid and hostile. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { columnName } from "../../../../core/model/column-name.js";
+import { columnName } from "../../../../core/model/hosts/column-name.js";
 import { type ExposedSeries, ExpositionReader } from "../../../../core/wire/openmetrics/exposition-reader.js";
 
 const DROPPED = /^go_/;

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { IndexLimits } from "../../../../core/model/cluster-index.js";
-import type { MetricMeta } from "../../../../core/model/metric.js";
+import type { IndexLimits } from "../../../../core/model/hosts/cluster-index.js";
+import type { MetricMeta } from "../../../../core/model/hosts/metric.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import { PacketReader, type PacketReaderOptions } from "../../../../sensors/ganglia/listener/packet-reader.js";
 import {

@@ -1,9 +1,8 @@
 import { beforeEach, describe, expect, test } from "vitest";
+import { HOUR_MS, MINUTE_MS } from "../../../../core/model/util/duration.js";
 import { Accounting } from "../../../../sensors/scheduler/slurm/accounting.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const START_MS = Date.UTC(2026, 11, 22, 12);
 
 const minutes = (timeMs: number) => (timeMs - START_MS) / MINUTE_MS;

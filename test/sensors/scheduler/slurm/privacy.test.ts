@@ -1,10 +1,11 @@
 /** Whether Slurm shows jobs only to their users, and who coordinates accounts. */
+
 import { describe, expect, test } from "vitest";
+import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import { Privacy, parseCoordinators, parseSettings } from "../../../../sensors/scheduler/slurm/privacy.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
 const { signal } = new AbortController();
-const HOUR_MS = 3_600_000;
 const settingsOf = (privateData: string, storage = "accounting_storage/none") =>
   `Configuration data as of 2026-12-22T10:00:00\nAccountingStorageType   = ${storage}\nPrivateData             = ${privateData}\n`;
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { EntryReader } from "../../../../sensors/scheduler/entry-reader.js";
 import { parseJobs } from "../../../../sensors/scheduler/slurm/job-lines.js";
-import { queueQuestion } from "../../../../sensors/scheduler/slurm/job-questions.js";
+import { queueQuestion } from "../../../../sensors/scheduler/slurm/job-queries.js";
 import { type JobFacts, squeue } from "./squeue.js";
 
 const QUESTION = queueQuestion();

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { lastUpdateS, liveView, withRrdFile } from "rrd-ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { systemClock } from "../../../../core/base/clock.js";
-import type { SeriesBatch } from "../../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../../core/model/history/archive.js";
 import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
 import { parseDaemonAddress } from "../../../../storage/gmetad/archive/daemon/daemon-address.js";
 import { DaemonFiles } from "../../../../storage/gmetad/archive/daemon/daemon-files.js";

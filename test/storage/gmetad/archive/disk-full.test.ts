@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../../core/model/history/archive.js";
 import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
 import { RrdArchive } from "../../../../storage/gmetad/archive/rrd-archive.js";
 import { difference } from "../../../../storage/rrd-ts/test/support/rrd-file.js";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SELF_CLUSTER } from "../../../../core/model/alert.js";
+import { SELF_CLUSTER } from "../../../../core/model/alerts/alert.js";
 import { hasCurve } from "../../../../storage/gmetad/archive/newest-of-hosts.js";
 
 test.each([

@@ -1,4 +1,5 @@
 /** RRD files in gmetad's layout: the contract of all stores, and what is specific to this one. */
+
 import {
   chmodSync,
   existsSync,
@@ -15,7 +16,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../../core/model/history/archive.js";
+import { MINUTE_MS } from "../../../../core/model/util/duration.js";
 import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
 import { RrdArchive, type RrdArchiveOptions } from "../../../../storage/gmetad/archive/rrd-archive.js";
 import { ourPipe } from "../../../../storage/rrd-ts/test/support/our-pipe.js";
@@ -605,7 +607,6 @@ describe("gmetad's layout", () => {
   });
 
   describe("mode read: a gmetad", () => {
-    const MINUTE_MS = 60_000;
     const isoOf = (timeS: number) => new Date(timeS * 1_000).toISOString();
     const silent = (atS: number) => ({
       message: `gmetad has stopped updating the RRD files in ${directory}: the newest value is from ${isoOf(atS)}`,

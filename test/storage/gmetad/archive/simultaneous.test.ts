@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../../core/model/archive.js";
+import type { SeriesBatch } from "../../../../core/model/history/archive.js";
 import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
 import { RrdArchive } from "../../../../storage/gmetad/archive/rrd-archive.js";
 import { RRDTOOL, Rrdtool } from "../../../../storage/rrd-ts/test/support/rrdtool.js";

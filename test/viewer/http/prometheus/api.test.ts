@@ -2,7 +2,7 @@
 import type { AddressInfo } from "node:net";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { QueryError } from "../../../../core/query/error.js";
+import { QueryError } from "../../../../core/promql/error.js";
 import { CollectorRejected, CollectorUnreachable } from "../../../../viewer/client/client.js";
 import { makeAlert } from "../../../support/alerts.js";
 import { connected, until } from "../../../support/loopback.js";

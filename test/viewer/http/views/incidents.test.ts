@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { AlertEvent } from "../../../../core/model/alert.js";
+import type { AlertEvent } from "../../../../core/model/alerts/alert.js";
+import { MINUTE_MS } from "../../../../core/model/util/duration.js";
 import { incidentHistoryOf } from "../../../../viewer/http/views/incident-history.js";
 import { type IncidentsSource, incidentsOf } from "../../../../viewer/http/views/incidents.js";
 import { makeAlert, makeEvent, makeIncident } from "../../../support/alerts.js";
 
-const MINUTE_MS = 60_000;
 const at = (minutes: number) => 1_700_000_000_000 + minutes * MINUTE_MS;
 const HOUR = { fromMs: at(0), toMs: at(60) };
 const NOTHING = { alerts: [], incidents: [], silences: [], notes: [], events: [], inForce: undefined };

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { MINUTE_MS } from "../../../../core/model/util/duration.js";
 import { notesOf, timelineOf } from "../../../../viewer/http/views/timeline.js";
 import { makeAlert, makeEvent, makeIncident, makeSilence } from "../../../support/alerts.js";
 
-const MINUTE_MS = 60_000;
 const at = (minutes: number) => 1_700_000_000_000 + minutes * MINUTE_MS;
 const DAY = { fromMs: at(0), toMs: at(1_440) };
 const NOTHING = { alerts: [], incidents: [], silences: [], notes: [], events: [] };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseQuery } from "../../../../core/query/parse/parse.js";
+import { parseQuery } from "../../../../core/promql/parse/parse.js";
 import { chosenHosts, formatHosts, hostExpressions } from "../../../../viewer/web/pages/compare/chosen-hosts.js";
 import { writtenHosts } from "../../../../viewer/web/text/shown-hosts.js";
 

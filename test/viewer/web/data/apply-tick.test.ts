@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ClusterTick, OverviewAnswer, SummariesAnswer, TickEvent } from "../../../../viewer/api/answers.js";
+import type { ClusterTick, OverviewAnswer, SummariesAnswer, TickEvent } from "../../../../viewer/api/responses.js";
 import { applyTick } from "../../../../viewer/web/data/apply-tick.js";
 
 const COUNTS = { firing: 0, pending: 0, critical: 0, warning: 0, info: 0 };

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { DAY_MS } from "../../../../core/model/util/duration.js";
 import { STRIPS, type StripKind, stripOf } from "../../../../viewer/chart/strips.js";
 import { withEarlier } from "../../../../viewer/web/data/earlier.js";
 
-const DAY_MS = 86_400_000;
 const cpu = STRIPS.find(({ id }) => id === "cpu") as StripKind;
 const stripFor = (user: number[], system: number[]) => {
   const strip = stripOf(cpu, new Map(Object.entries({ cpu_user: { values: user }, cpu_system: { values: system } })));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { HostAnswer, HostMetric } from "../../../../viewer/api/answers.js";
+import type { HostAnswer, HostMetric } from "../../../../viewer/api/responses.js";
 import { hostColumns, pastColumns, shownUnits } from "../../../../viewer/web/data/host-columns.js";
 
 function metric(name: string, fields: Partial<HostMetric> = {}): HostMetric {

@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
+import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import type { ShownJob } from "../../../../viewer/api/jobs.js";
 import { STRIPS, stripOf } from "../../../../viewer/chart/strips.js";
 import { withAllocated } from "../../../../viewer/web/data/earlier.js";
 import { hostsUsed, idleHostHours, isIdle, jobsOn, usedShare } from "../../../../viewer/web/data/job-usage.js";
-
-const HOUR_MS = 3_600_000;
 
 test.each([
   ["one of four hosts is busy", [0.97, 0.01, 0.01, 0.01], 0, { share: 0.25, used: 1, idle: false, hours: 30 }],

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { DAY_MS } from "../../../../core/model/util/duration.js";
 import {
   around,
-  DAY_MS,
   formatLength,
   formatRange,
   parseRange,

@@ -1,5 +1,5 @@
 /** The head of the alerts page: counts and filters. */
-import { SEVERITIES } from "../../../../core/model/alert.js";
+import { SEVERITIES } from "../../../../core/model/alerts/alert.js";
 import type { IncidentState } from "../../../api/incidents.js";
 import { choose, linkHere, parameter } from "../../frame/address.js";
 import { chosenState, SearchField, StateChoice } from "../../parts/filters.jsx";

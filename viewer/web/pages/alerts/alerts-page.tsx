@@ -1,14 +1,14 @@
 /** Incidents: what needs attention, who was notified, and when the next notification is due. */
 
 import { useRef, useState } from "preact/hooks";
-import { isQuiet } from "../../../../core/model/incident.js";
+import { isQuiet } from "../../../../core/model/alerts/incident.js";
 import type { Incident, IncidentState, IncidentsAnswer, PendingAlert } from "../../../api/incidents.js";
 import { getIncidents } from "../../data/api.js";
 import { now } from "../../data/clock.js";
 import { clusters } from "../../data/clusters.js";
 import { connected, overview } from "../../data/live.js";
 import { useTimeline } from "../../data/timeline.js";
-import { useAnswerInRange } from "../../data/use-answer.js";
+import { useAnswerInRange } from "../../data/use-response.js";
 import { SilenceForm } from "../../forms/silence-form.jsx";
 import { choose, chosenCluster, parameter } from "../../frame/address.js";
 import { Pending } from "../../parts/pending.jsx";

@@ -1,7 +1,7 @@
 /** The text of a history entry, shown after its kind. */
 import { formatValue } from "../../../../core/chart/units.js";
-import { comparisonOf } from "../../../../core/model/comparison.js";
-import { formatDuration } from "../../../../core/model/duration.js";
+import { comparisonOf } from "../../../../core/model/alerts/comparison.js";
+import { formatDuration } from "../../../../core/model/util/duration.js";
 import type { HistoryEntry } from "../../../api/incidents.js";
 import { later, say, sayReceived } from "../../text/say.js";
 import { shownHosts } from "../../text/shown-hosts.js";

@@ -1,6 +1,6 @@
 /** Filters incidents by state, severity and text. Pure. */
 
-import type { Severity } from "../../../../core/model/alert.js";
+import type { Severity } from "../../../../core/model/alerts/alert.js";
 import type { Incident, IncidentState } from "../../../api/incidents.js";
 import { hostsMatching } from "../../text/typed-hosts.js";
 

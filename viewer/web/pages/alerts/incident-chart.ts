@@ -1,5 +1,5 @@
 /** The chart of an incident, from the answer to its queries. Pure. */
-import type { IncidentChart } from "../../../../core/model/incident.js";
+import type { IncidentChart } from "../../../../core/model/alerts/incident.js";
 import type { ChartAnswer } from "../../../api/chart.js";
 import { type Layer, plainStrip, type Strip } from "../../../chart/strips.js";
 

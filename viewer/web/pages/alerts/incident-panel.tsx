@@ -2,12 +2,12 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import { spanAround } from "../../../../core/model/links.js";
+import { spanAround } from "../../../../core/model/alerts/links.js";
 import type { HistoryEntry, Incident, IncidentsAnswer } from "../../../api/incidents.js";
 import { getIncidentHistory } from "../../data/api.js";
 import { may } from "../../data/me.js";
 import { timeline } from "../../data/timeline.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { AcknowledgeForm } from "../../forms/acknowledge-form.jsx";
 import { NoteForm } from "../../forms/note-form.jsx";
 import { SilenceForm } from "../../forms/silence-form.jsx";

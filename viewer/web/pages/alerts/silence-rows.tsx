@@ -1,5 +1,5 @@
 /** Current and upcoming silences and maintenance, on the common time axis. */
-import { CONFIGURED_ID, type SilenceStatus } from "../../../../core/model/incident.js";
+import { CONFIGURED_ID, type SilenceStatus } from "../../../../core/model/alerts/incident.js";
 import { useAct } from "../../data/act.js";
 import { now } from "../../data/clock.js";
 import { may } from "../../data/me.js";

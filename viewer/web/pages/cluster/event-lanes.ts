@@ -1,5 +1,5 @@
 /** Places events on the time axis in a fixed number of lanes, each with its name beside or within its bar. */
-import { SEVERITIES } from "../../../../core/model/alert.js";
+import { SEVERITIES } from "../../../../core/model/alerts/alert.js";
 import type { TimelineSpan } from "../../../api/timeline.js";
 
 export interface PlacedEvent {

@@ -1,6 +1,6 @@
 /** The current state of the cluster, regardless of the time range below: hosts up, and the most severe alerts. */
 import { formatValue } from "../../../../core/chart/units.js";
-import { FIRING_MAX, type FiringIncident } from "../../../api/answers.js";
+import { FIRING_MAX, type FiringIncident } from "../../../api/responses.js";
 import { now } from "../../data/clock.js";
 import { clusters } from "../../data/clusters.js";
 import { overview } from "../../data/live.js";

@@ -1,7 +1,7 @@
 /** Reads hosts from the address or the input field: names, lists, patterns, racks. Pure. */
 
 import { expandHosts, nameExpression, splitList } from "../../../../core/config/host-pattern.js";
-import { compareHosts, foldHosts } from "../../../../core/model/host-list.js";
+import { compareHosts, foldHosts } from "../../../../core/model/hosts/host-list.js";
 import { hostsMatching } from "../../text/typed-hosts.js";
 
 export interface ChosenHosts {

@@ -1,5 +1,5 @@
 /** The chosen hosts as lines, over the range of values of the others. */
-import type { ClusterColumns } from "../../../api/answers.js";
+import type { ClusterColumns } from "../../../api/responses.js";
 import { overview } from "../../data/live.js";
 import { linkToHost } from "../../frame/address.js";
 import { LinesRow } from "../../parts/lines-row.jsx";

@@ -1,7 +1,8 @@
 /** Compares hosts with each other and with an earlier day. */
 
 import { useMemo } from "preact/hooks";
-import type { ClusterColumns } from "../../../api/answers.js";
+import { DAY_MS } from "../../../../core/model/util/duration.js";
+import type { ClusterColumns } from "../../../api/responses.js";
 import { clusters, shownCluster } from "../../data/clusters.js";
 import { overview } from "../../data/live.js";
 import { useTimeline } from "../../data/timeline.js";
@@ -9,7 +10,6 @@ import { racks, usePlaces } from "../../data/use-places.js";
 import { parameter } from "../../frame/address.js";
 import { NoHosts } from "../../parts/pending.jsx";
 import { TimeFrame } from "../../time/columns.jsx";
-import { DAY_MS } from "../../time/range.js";
 import { compareMs } from "../../time/time.js";
 import { CompareChoice, TimeBar } from "../../time/time-bar.jsx";
 import { chosenHosts } from "./chosen-hosts.js";

@@ -1,6 +1,6 @@
 /** Which hosts are compared: a chip each, and a field for more. */
 import { useState } from "preact/hooks";
-import { foldHosts } from "../../../../core/model/host-list.js";
+import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import { valuesCsv } from "../../../chart/csv.js";
 import type { Colour } from "../../../chart/strips.js";
 import { racks } from "../../data/use-places.js";

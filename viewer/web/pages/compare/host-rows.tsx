@@ -1,5 +1,6 @@
 /** A row for each host: now, and a day or a week earlier. The last row is the cluster. */
 import { useMemo, useState } from "preact/hooks";
+import { DAY_MS } from "../../../../core/model/util/duration.js";
 import { type Colour, type Layer, plainStrip, type Strip } from "../../../chart/strips.js";
 import { type FigureScale, figureScale } from "../../data/figures.js";
 import { choose, linkToHost, parameter } from "../../frame/address.js";
@@ -9,7 +10,6 @@ import { later, say, sayCount } from "../../text/say.js";
 import { briefHosts } from "../../text/shown-hosts.js";
 import { Row } from "../../time/columns.jsx";
 import { formatClock, formatDay } from "../../time/format.js";
-import { DAY_MS } from "../../time/range.js";
 import { cursorMs, selection, view } from "../../time/time.js";
 import type { ComparedProps } from "./common-chart.jsx";
 import { type Compared, type Comparison, colourOf } from "./use-comparison.js";

@@ -2,9 +2,9 @@
 import { useMemo } from "preact/hooks";
 import type { Values } from "../../../../core/chart/paths.js";
 import { formatValue } from "../../../../core/chart/units.js";
-import { METRIC_NAME } from "../../../../core/query/labels.js";
-import type { ClusterColumns } from "../../../api/answers.js";
+import { METRIC_NAME } from "../../../../core/promql/labels.js";
 import type { ChartAnswer } from "../../../api/chart.js";
+import type { ClusterColumns } from "../../../api/responses.js";
 import { lineLook } from "../../../chart/lines.js";
 import { bandOf, mostDifferent } from "../../../chart/outliers.js";
 import { selector } from "../../../chart/strip-query.js";

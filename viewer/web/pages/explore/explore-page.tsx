@@ -8,7 +8,7 @@ import { type Lines, useLines } from "../../data/use-lines.js";
 import { askedQueries, BASE, choose, exploreLink, linkTo, QUERIES_MAX, queryParameters } from "../../frame/address.js";
 import { CopyLink } from "../../parts/copyable.jsx";
 import { CsvButton } from "../../parts/csv-button.jsx";
-import { hostLinkOf } from "../../parts/host-of-line.js";
+import { hostLinkOf } from "../../parts/host-link.js";
 import { LinesRow } from "../../parts/lines-row.jsx";
 import { PinButton } from "../../pins/pin-button.jsx";
 import { say } from "../../text/say.js";

@@ -1,12 +1,12 @@
 /** The series behind the lines, with their labels, current value, average and maximum. */
 import { useMemo, useState } from "preact/hooks";
-import { METRIC_NAME } from "../../../../core/query/labels.js";
+import { METRIC_NAME } from "../../../../core/promql/labels.js";
 import type { Steps } from "../../../api/chart.js";
 import type { Line } from "../../../chart/lines.js";
 import { mostDifferent } from "../../../chart/outliers.js";
 import { type FigureScale, type Figures, figureScale, figuresOf } from "../../data/figures.js";
 import type { LineChart } from "../../data/use-lines.js";
-import { hostLinkOf } from "../../parts/host-of-line.js";
+import { hostLinkOf } from "../../parts/host-link.js";
 import { Key } from "../../parts/key.jsx";
 import { valueAt } from "../../parts/strip-row.jsx";
 import { say, sayCount } from "../../text/say.js";

@@ -3,8 +3,8 @@
  */
 import { useMemo, useState } from "preact/hooks";
 import { formatValue } from "../../../../core/chart/units.js";
-import type { HostAnswer, HostMetric } from "../../../api/answers.js";
 import type { HostHistoryAnswer } from "../../../api/chart.js";
+import type { HostAnswer, HostMetric } from "../../../api/responses.js";
 import { valuesCsv } from "../../../chart/csv.js";
 import { drawLayers } from "../../../chart/draw.js";
 import { type MetricColumn, type MetricColumns, newestOf } from "../../../chart/strips.js";

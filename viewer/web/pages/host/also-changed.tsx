@@ -1,8 +1,8 @@
 /** "Also changed: 14:12 fan_speed 8,600 → 0 rpm" beside the metric that fires. */
 import { formatValue } from "../../../../core/chart/units.js";
-import type { HostAnswer } from "../../../api/answers.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { getDifference } from "../../data/api.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { linkHere } from "../../frame/address.js";
 import { say } from "../../text/say.js";
 import { formatTime } from "../../time/format.js";

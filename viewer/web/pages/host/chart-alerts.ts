@@ -1,7 +1,7 @@
 /** The alerts whose charts come first on a host's page: those that fire now, or that fired in a past time range. Pure. */
-import { bySeverity } from "../../../../core/model/alert.js";
-import type { HostAlert } from "../../../api/answers.js";
+import { bySeverity } from "../../../../core/model/alerts/alert.js";
 import type { FiringSpan, Incident } from "../../../api/incidents.js";
+import type { HostAlert } from "../../../api/responses.js";
 import type { Span } from "../../time/range.js";
 
 type FromAlert = "trigger" | "severity" | "state" | "incident" | "activeAtMs" | "forMs" | "limit" | "recovery";

@@ -1,6 +1,6 @@
 /** Facts about the host: a summary line that unfolds to the full list. */
-import { UNSPECIFIED } from "../../../../core/model/host.js";
-import type { HostAnswer } from "../../../api/answers.js";
+import { UNSPECIFIED } from "../../../../core/model/hosts/host.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { isFact } from "../../data/host-columns.js";
 import { factText, shortFacts } from "../../parts/short-facts.js";
 import { say } from "../../text/say.js";

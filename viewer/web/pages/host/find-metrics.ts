@@ -1,6 +1,6 @@
 /** Finds metrics of a host, and measures how much they change. Pure. */
 import type { Values } from "../../../../core/chart/paths.js";
-import type { HostMetric } from "../../../api/answers.js";
+import type { HostMetric } from "../../../api/responses.js";
 
 /** @returns metrics that have every word in their name, title or groups */
 export function findMetrics<T extends Pick<HostMetric, "name" | "title" | "groups">>(

@@ -1,8 +1,8 @@
 /** The charts of a host: firing metrics first, then the standard strips, then small charts of all metrics. */
 
 import { useEffect, useMemo } from "preact/hooks";
-import type { HostAnswer } from "../../../api/answers.js";
 import type { Incident } from "../../../api/incidents.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { stripQuery } from "../../../chart/strip-query.js";
 import { type MetricColumns, metricsOf, STRIPS, type StripKind, stripOf } from "../../../chart/strips.js";
 import { type Earlier, withEarlier } from "../../data/earlier.js";

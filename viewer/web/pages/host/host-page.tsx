@@ -1,13 +1,14 @@
 /** One host over time. A reader who comes from a notification should find the cause without scrolling. */
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { isSilent } from "../../../../core/model/liveness.js";
-import type { HostAnswer } from "../../../api/answers.js";
+import { isSilent } from "../../../../core/model/hosts/liveness.js";
+import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import type { Incident } from "../../../api/incidents.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { getIncidents } from "../../data/api.js";
 import { useTimeline } from "../../data/timeline.js";
-import { useAnswerInRange } from "../../data/use-answer.js";
 import { useHost } from "../../data/use-host.js";
+import { useAnswerInRange } from "../../data/use-response.js";
 import { address, parameter } from "../../frame/address.js";
 import { NotFoundPage } from "../../frame/not-found.jsx";
 import { OutsideLinks } from "../../parts/outside-links.jsx";
@@ -69,7 +70,6 @@ function useFired(cluster: string, host: string): readonly Incident[] | undefine
   return useMemo(() => answer && firedWithin(answer.incidents, host, view.peek()), [answer]);
 }
 
-const HOUR_MS = 3_600_000;
 /** Shows that no more values arrived. */
 const AFTER_MS = 5 * 60_000;
 

@@ -1,11 +1,11 @@
 /** One metric of the host as a strip, compared with other hosts: one that fires, or that the reader has chosen. */
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { formatValue, readingOf } from "../../../../core/chart/units.js";
-import { compareHosts } from "../../../../core/model/host-list.js";
-import { METRIC_NAME } from "../../../../core/query/labels.js";
-import { quoted } from "../../../../core/query/parse/literals.js";
-import type { HostAnswer } from "../../../api/answers.js";
+import { compareHosts } from "../../../../core/model/hosts/host-list.js";
+import { METRIC_NAME } from "../../../../core/promql/labels.js";
+import { quoted } from "../../../../core/promql/parse/literals.js";
 import type { HostHistoryAnswer } from "../../../api/chart.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { selector } from "../../../chart/strip-query.js";
 import { type Layer, type MetricColumns, plainStrip, type Strip } from "../../../chart/strips.js";
 import { clusters } from "../../data/clusters.js";

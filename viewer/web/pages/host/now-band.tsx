@@ -3,13 +3,13 @@
  * which may be why the page was opened.
  */
 import type { ComponentChildren } from "preact";
-import { DISK_FULL, diskFullText } from "../../../../core/model/disk-full.js";
-import { UNSPECIFIED } from "../../../../core/model/host.js";
-import { compareHosts } from "../../../../core/model/host-list.js";
-import { isSilent } from "../../../../core/model/liveness.js";
-import { isDrainReason, isOpen, type Note } from "../../../../core/model/note.js";
-import type { HostAnswer } from "../../../api/answers.js";
+import { DISK_FULL, diskFullText } from "../../../../core/model/alerts/disk-full.js";
+import { isDrainReason, isOpen, type Note } from "../../../../core/model/alerts/note.js";
+import { UNSPECIFIED } from "../../../../core/model/hosts/host.js";
+import { compareHosts } from "../../../../core/model/hosts/host-list.js";
+import { isSilent } from "../../../../core/model/hosts/liveness.js";
 import type { Incident } from "../../../api/incidents.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { selector } from "../../../chart/strip-query.js";
 import { getNow } from "../../data/api.js";
 import { now } from "../../data/clock.js";
@@ -17,8 +17,8 @@ import { clusters } from "../../data/clusters.js";
 import { connected } from "../../data/live.js";
 import { may } from "../../data/me.js";
 import { timeline } from "../../data/timeline.js";
-import { useAnswer } from "../../data/use-answer.js";
 import { useCommands } from "../../data/use-commands.js";
+import { useAnswer } from "../../data/use-response.js";
 import { linkTo, linkToHost } from "../../frame/address.js";
 import { AddNote } from "../../notes/add-note.jsx";
 import { DrainState } from "../../notes/drain-state.jsx";

@@ -1,11 +1,11 @@
 /** Processes and logins on the host: a line that unfolds to tables. Only requested while the page is open. */
 import { formatValue } from "../../../../core/chart/units.js";
-import type { ProcessesAnswer, ShownProcess } from "../../../../core/control/processes-answer.js";
-import { SENSOR_VERSION } from "../../../../core/model/host-processes.js";
-import type { HostAnswer } from "../../../api/answers.js";
+import type { ProcessesAnswer, ShownProcess } from "../../../../core/control-port/processes-response.js";
+import { SENSOR_VERSION } from "../../../../core/model/jobs/host-processes.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { getProcesses } from "../../data/api.js";
 import { now } from "../../data/clock.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { Table } from "../../parts/table.jsx";
 import { say, sayCount } from "../../text/say.js";
 import { formatNear } from "../../time/format.js";

@@ -1,6 +1,12 @@
 /** Finds the main cause of idle hosts in a job. Pure. */
-import { groupBy } from "../../../../core/model/group-by.js";
-import { type ExplainedIdleness, explainedIn, IDLE_REASONS, type IdleFinding } from "../../../../core/model/idle.js";
+
+import {
+  type ExplainedIdleness,
+  explainedIn,
+  IDLE_REASONS,
+  type IdleFinding,
+} from "../../../../core/model/jobs/idle.js";
+import { groupBy } from "../../../../core/model/util/group-by.js";
 import { say } from "../../text/say.js";
 
 export interface Cause extends ExplainedIdleness {

@@ -1,5 +1,5 @@
 /** A mail to the owner of a job, for the reader's own mail program. */
-import { foldHosts } from "../../../../core/model/host-list.js";
+import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { idleHostHours } from "../../data/job-usage.js";
 import { mailLink } from "../../text/mail-link.js";

@@ -1,17 +1,17 @@
 /** One job for the person who wrote its script: what it uses, what is wrong, and what helps. */
 import { useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { foldHosts } from "../../../../core/model/host-list.js";
-import { isEnded, parseRunName } from "../../../../core/model/scheduler.js";
-import type { FiringIncident } from "../../../api/answers.js";
+import { foldHosts } from "../../../../core/model/hosts/host-list.js";
+import { isEnded, parseRunName } from "../../../../core/model/jobs/scheduler.js";
 import type { JobAnswer, ShownJob } from "../../../api/jobs.js";
+import type { FiringIncident } from "../../../api/responses.js";
 import { valuesCsv } from "../../../chart/csv.js";
 import { getJob } from "../../data/api.js";
 import { isIdle, lifeOf } from "../../data/job-usage.js";
 import { overview } from "../../data/live.js";
 import { canSignIn, me } from "../../data/me.js";
 import { useTimeline } from "../../data/timeline.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { address, linkTo, linkToHost } from "../../frame/address.js";
 import { signInLink } from "../../frame/user-menu.jsx";
 import { Copyable, CopyLink } from "../../parts/copyable.jsx";

@@ -1,10 +1,12 @@
 /** Other runs of a job next to it: how long they took, and what they used. */
+
 import { stepFor } from "../../../../core/chart/step-for.js";
 import { formatValue, NO_VALUE } from "../../../../core/chart/units.js";
+import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import type { JobAnswer, JobList, ShownJob } from "../../../api/jobs.js";
 import { getChart } from "../../data/api.js";
 import { lengthMs, usedShare } from "../../data/job-usage.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { VALUES_EVERY_MS } from "../../data/use-steps.js";
 import { linkTo } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";
@@ -14,7 +16,6 @@ import { nowMs } from "../../time/time.js";
 import { STATE_WORDS, shareText } from "../jobs/job-text.js";
 import { meanOf, patternOf, selectorOf } from "./job-metrics.js";
 
-const HOUR_MS = 3_600_000;
 const ENERGY_STEPS = 60;
 /** Energy is only stated if the power is known for this share of the job's time. */
 const KNOWN_MIN = 0.8;

@@ -5,7 +5,7 @@ import type { ShownJob } from "../../../api/jobs.js";
 import { getChart } from "../../data/api.js";
 import { clusters } from "../../data/clusters.js";
 import { lengthMs } from "../../data/job-usage.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { type Loaded, useChart, VALUES_EVERY_MS } from "../../data/use-steps.js";
 import { isDefaultRange, nowMs, view } from "../../time/time.js";
 import { type Silences, useSilences } from "../cluster/carpet/silence.js";

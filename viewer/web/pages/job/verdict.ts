@@ -1,8 +1,8 @@
 /** What is wrong with a job, since when, and the command that helps. Causes come from the collector. Pure. */
 import type { Values } from "../../../../core/chart/paths.js";
 import { formatValue } from "../../../../core/chart/units.js";
-import { foldHosts } from "../../../../core/model/host-list.js";
-import { EXAMINED_MS, type IdleFinding, type IdleReason } from "../../../../core/model/idle.js";
+import { foldHosts } from "../../../../core/model/hosts/host-list.js";
+import { EXAMINED_MS, type IdleFinding, type IdleReason } from "../../../../core/model/jobs/idle.js";
 import type { Steps } from "../../../api/chart.js";
 import type { JobAnswer } from "../../../api/jobs.js";
 import { newestOf } from "../../../chart/strips.js";

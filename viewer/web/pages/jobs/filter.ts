@@ -1,5 +1,5 @@
 /** Filters jobs by state and text. Pure. */
-import { isEnded, isFound } from "../../../../core/model/scheduler.js";
+import { isEnded, isFound } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { isIdle } from "../../data/job-usage.js";
 

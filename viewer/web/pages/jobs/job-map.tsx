@@ -2,8 +2,8 @@
 import { computed, type ReadonlySignal, useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { formatValue } from "../../../../core/chart/units.js";
-import type { ClusterColumns } from "../../../api/answers.js";
 import type { ShownJob } from "../../../api/jobs.js";
+import type { ClusterColumns } from "../../../api/responses.js";
 import { selector } from "../../../chart/strip-query.js";
 import { clusters, useServers } from "../../data/clusters.js";
 import { IDLE_SHARE, idleHostHours, usedShare } from "../../data/job-usage.js";

@@ -1,6 +1,6 @@
 /** Descriptions of jobs. */
 import { formatValue } from "../../../../core/chart/units.js";
-import type { JobState } from "../../../../core/model/scheduler.js";
+import type { JobState } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { hostsUsed, hostsUsedText, lengthMs } from "../../data/job-usage.js";
 import { later, say } from "../../text/say.js";

@@ -1,5 +1,5 @@
 /** The state of the machine, and what kind of machine it is. */
-import type { HostAnswer, TriggersAnswer } from "../../../api/answers.js";
+import type { HostAnswer, TriggersAnswer } from "../../../api/responses.js";
 import { HostAlerts } from "../../parts/alert-box.jsx";
 import { shortFacts } from "../../parts/short-facts.js";
 import { say, sayCount } from "../../text/say.js";

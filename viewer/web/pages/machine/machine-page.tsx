@@ -1,16 +1,17 @@
 /** The start page for a single machine: it should show values within a second, and need no explanation. */
 
 import { useMemo } from "preact/hooks";
-import type { HostAnswer } from "../../../api/answers.js";
+import { HOUR_MS } from "../../../../core/model/util/duration.js";
+import type { HostAnswer } from "../../../api/responses.js";
 import { STRIPS, stripOf } from "../../../chart/strips.js";
 import { getTriggers } from "../../data/api.js";
 import { now } from "../../data/clock.js";
 import { type Machine, machine } from "../../data/clusters.js";
 import { overview } from "../../data/live.js";
 import { useTimeline } from "../../data/timeline.js";
-import { useAnswer } from "../../data/use-answer.js";
 import { useHost } from "../../data/use-host.js";
 import { useHostColumns } from "../../data/use-host-columns.js";
+import { useAnswer } from "../../data/use-response.js";
 import { HistoryStart } from "../../parts/history-start.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { stripDetail } from "../../parts/strip-detail.js";
@@ -94,8 +95,6 @@ function MachineCharts({ host }: { host: HostAnswer }) {
     </>
   );
 }
-
-const HOUR_MS = 3_600_000;
 
 /** @param startedS when the sensor started, epoch seconds; 0 if unknown */
 function useSinceStart(startedS: number): DefaultRange | undefined {

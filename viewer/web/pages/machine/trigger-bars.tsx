@@ -1,7 +1,7 @@
 /** Each trigger as a bar: what it watches, and how close that is to its limit. */
 import { formatValue } from "../../../../core/chart/units.js";
-import type { NearestToLimit, TriggerInfo } from "../../../../core/model/trigger-info.js";
-import type { HostAlert, TriggersAnswer } from "../../../api/answers.js";
+import type { NearestToLimit, TriggerInfo } from "../../../../core/model/alerts/trigger-info.js";
+import type { HostAlert, TriggersAnswer } from "../../../api/responses.js";
 import { later, say } from "../../text/say.js";
 
 interface Measure {

@@ -2,13 +2,14 @@
 
 import { useState } from "preact/hooks";
 import type { z } from "zod";
-import type { auditSchema, sessionsSchema, tokensSchema } from "../../../../core/control/people-answer.js";
-import { ROLES, type Role } from "../../../../core/model/people.js";
+import type { auditSchema, sessionsSchema, tokensSchema } from "../../../../core/control-port/people-response.js";
+import { ROLES, type Role } from "../../../../core/model/people/people.js";
+import { DAY_MS } from "../../../../core/model/util/duration.js";
 import { act, failureText, useAct } from "../../data/act.js";
 import { ApiError, answerOf } from "../../data/api.js";
 import { now } from "../../data/clock.js";
 import { may, me } from "../../data/me.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { ActBar } from "../../forms/act-bar.jsx";
 import { TextField } from "../../forms/text-field.jsx";
 import { showDone } from "../../frame/done.jsx";
@@ -19,7 +20,6 @@ import { Select } from "../../parts/select.jsx";
 import { Table } from "../../parts/table.jsx";
 import { later, say } from "../../text/say.js";
 import { formatAge, formatTime } from "../../time/format.js";
-import { DAY_MS } from "../../time/range.js";
 
 export function PeoplePage() {
   const known = me.value;

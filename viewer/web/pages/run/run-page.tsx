@@ -3,9 +3,14 @@
 import { useState } from "preact/hooks";
 import type { z } from "zod";
 import { splitList } from "../../../../core/config/host-pattern.js";
-import type { HandCommands, RunPreview, RunStatus, runRequestSchema } from "../../../../core/control/run-answer.js";
-import { groupBy } from "../../../../core/model/group-by.js";
-import { foldHosts } from "../../../../core/model/host-list.js";
+import type {
+  HandCommands,
+  RunPreview,
+  RunStatus,
+  runRequestSchema,
+} from "../../../../core/control-port/run-response.js";
+import { foldHosts } from "../../../../core/model/hosts/host-list.js";
+import { groupBy } from "../../../../core/model/util/group-by.js";
 import { useAct } from "../../data/act.js";
 import { now } from "../../data/clock.js";
 import { clusters } from "../../data/clusters.js";

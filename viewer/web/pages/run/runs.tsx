@@ -1,13 +1,13 @@
 /** Commands that people have run, with the result on each host. */
 import { useState } from "preact/hooks";
-import type { HandState, RunStatus } from "../../../../core/control/run-answer.js";
-import { groupBy } from "../../../../core/model/group-by.js";
-import { foldHosts } from "../../../../core/model/host-list.js";
+import type { HandState, RunStatus } from "../../../../core/control-port/run-response.js";
+import { foldHosts } from "../../../../core/model/hosts/host-list.js";
+import { groupBy } from "../../../../core/model/util/group-by.js";
 import { useAct } from "../../data/act.js";
 import { answerOf } from "../../data/api.js";
 import { now } from "../../data/clock.js";
 import { may } from "../../data/me.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { ActBar } from "../../forms/act-bar.jsx";
 import { linkToHost } from "../../frame/address.js";
 import { later, say, sayCount } from "../../text/say.js";

@@ -1,6 +1,6 @@
 /** What to do about a built-in trigger: `/runbooks/host-down?host=cn042`. The texts are English, like the commands in them. */
-import { aboutHost, runbookPath } from "../../../../core/model/runbook.js";
-import type { RunbooksAnswer } from "../../../api/answers.js";
+import { aboutHost, runbookPath } from "../../../../core/model/alerts/runbook.js";
+import type { RunbooksAnswer } from "../../../api/responses.js";
 import { getRunbooks } from "../../data/api.js";
 import { useRequest } from "../../data/use-request.js";
 import { address, linkTo, parameter } from "../../frame/address.js";

@@ -1,8 +1,9 @@
 /** What is wrong with Grate itself, and what to do about it. Pure. */
-import { DISAGREEMENT_TEXTS, type Disagreement } from "../../../../core/model/disagreements.js";
-import { foldHosts } from "../../../../core/model/host-list.js";
-import { isClockOff, type SourceHealth } from "../../../../core/model/source.js";
-import type { StatusAnswer } from "../../../api/answers.js";
+
+import { foldHosts } from "../../../../core/model/hosts/host-list.js";
+import { isClockOff, type SourceHealth } from "../../../../core/model/hosts/source.js";
+import { DISAGREEMENT_TEXTS, type Disagreement } from "../../../../core/model/jobs/disagreements.js";
+import type { StatusAnswer } from "../../../api/responses.js";
 import { commandLine } from "../../text/commands.js";
 import { say, sayCount } from "../../text/say.js";
 import { shownHosts } from "../../text/shown-hosts.js";

@@ -1,10 +1,10 @@
 /** The status of Grate itself. */
 
-import { clusterPath } from "../../../../core/model/page-paths.js";
-import type { StatusAnswer } from "../../../api/answers.js";
+import { clusterPath } from "../../../../core/model/util/page-paths.js";
+import type { StatusAnswer } from "../../../api/responses.js";
 import { getDisagreements, getStatus } from "../../data/api.js";
 import { now } from "../../data/clock.js";
-import { useAnswer } from "../../data/use-answer.js";
+import { useAnswer } from "../../data/use-response.js";
 import { linkTo } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";

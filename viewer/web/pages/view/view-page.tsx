@@ -6,7 +6,7 @@ import { useTimeline } from "../../data/timeline.js";
 import { useLines } from "../../data/use-lines.js";
 import { address, choose, exploreLink, linkTo } from "../../frame/address.js";
 import { CopyLink } from "../../parts/copyable.jsx";
-import { hostLinkOf } from "../../parts/host-of-line.js";
+import { hostLinkOf } from "../../parts/host-link.js";
 import { LinesRow } from "../../parts/lines-row.jsx";
 import { recentViews, remember } from "../../pins/recent-views.js";
 import { type OwnView, type PinnedChart, viewKey, viewOf, viewParameters, withMoved } from "../../pins/view.js";

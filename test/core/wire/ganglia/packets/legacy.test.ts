@@ -1,6 +1,6 @@
 /** The datagrams of Ganglia 3.0 and 2.5. */
 import { describe, expect, it } from "vitest";
-import { DECIMALS_SHORTEST } from "../../../../../core/model/number-text.js";
+import { DECIMALS_SHORTEST } from "../../../../../core/model/hosts/number-text.js";
 import { type LegacySystem, legacyMetrics } from "../../../../../core/wire/ganglia/packets/legacy-metrics.js";
 import { type GangliaPacket, PacketDecoder } from "../../../../../core/wire/ganglia/packets/packet-decoder.js";
 import { LEGACY_EXAMPLES } from "../../../../support/packet-examples.js";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { DECIMALS_SHORTEST } from "../../../../../core/model/number-text.js";
+import { DECIMALS_SHORTEST } from "../../../../../core/model/hosts/number-text.js";
 import { type GangliaPacket, PacketDecoder } from "../../../../../core/wire/ganglia/packets/packet-decoder.js";
 import {
   doublePacket,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ClusterIndex } from "../../../../../core/model/cluster-index.js";
-import type { MetricMeta } from "../../../../../core/model/metric.js";
+import { ClusterIndex } from "../../../../../core/model/hosts/cluster-index.js";
+import type { MetricMeta } from "../../../../../core/model/hosts/metric.js";
 import { openDocument } from "../../../../../core/wire/ganglia/xml/characters.js";
 import { ClusterMemory, type ElementPlace } from "../../../../../core/wire/ganglia/xml/cluster-memory.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DECIMALS_SHORTEST, decimalsOf, parseNumber } from "../../../../../core/model/number-text.js";
+import { DECIMALS_SHORTEST, decimalsOf, parseNumber } from "../../../../../core/model/hosts/number-text.js";
 import { NumberScan } from "../../../../../core/wire/ganglia/xml/number-scan.js";
 import { SeededRandom } from "../../../../support/seeded-random.js";
 

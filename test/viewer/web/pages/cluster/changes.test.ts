@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Change } from "../../../../../core/model/difference.js";
-import { parseQuery } from "../../../../../core/query/parse/parse.js";
+import type { Change } from "../../../../../core/model/history/difference.js";
+import { parseQuery } from "../../../../../core/promql/parse/parse.js";
 import { averageOf, factorText, queriesOf } from "../../../../../viewer/web/pages/cluster/why/changes.js";
 
 const queries = (change: Partial<Change>) =>

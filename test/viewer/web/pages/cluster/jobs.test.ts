@@ -1,11 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { MINUTE_MS } from "../../../../../core/model/util/duration.js";
 import type { ShownJob } from "../../../../../viewer/api/jobs.js";
 import { codesOf, IDLE, LEVELS, LOWEST } from "../../../../../viewer/web/pages/cluster/carpet/codes.js";
 import { heldTimes, piecesOf } from "../../../../../viewer/web/pages/cluster/carpet/job-pieces.js";
 import { layoutOf } from "../../../../../viewer/web/pages/cluster/carpet/layout.js";
 import { scaleOf } from "../../../../../viewer/web/pages/cluster/carpet/scale.js";
-
-const MINUTE_MS = 60_000;
 
 describe("the blocks of jobs", () => {
   const hosts = Array.from({ length: 80 }, (_, i) => `n${i + 1}`);

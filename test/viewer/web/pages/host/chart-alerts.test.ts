@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { HostAlert } from "../../../../../viewer/api/answers.js";
 import type { Incident } from "../../../../../viewer/api/incidents.js";
+import type { HostAlert } from "../../../../../viewer/api/responses.js";
 import { alertsOfNow, alertsOfThen, firedWithin } from "../../../../../viewer/web/pages/host/chart-alerts.js";
 import { makeAlert } from "../../../../support/alerts.js";
 

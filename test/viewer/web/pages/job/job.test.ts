@@ -1,7 +1,9 @@
 /** What the page of a job says about it. */
+
 import { describe, expect, test } from "vitest";
-import type { IdleFinding } from "../../../../../core/model/idle.js";
-import { parseQuery } from "../../../../../core/query/parse/parse.js";
+import type { IdleFinding } from "../../../../../core/model/jobs/idle.js";
+import { HOUR_MS, MINUTE_MS } from "../../../../../core/model/util/duration.js";
+import { parseQuery } from "../../../../../core/promql/parse/parse.js";
 import type { JobAnswer, ShownJob } from "../../../../../viewer/api/jobs.js";
 import { barsOf } from "../../../../../viewer/web/pages/job/bars.js";
 import { causeOf } from "../../../../../viewer/web/pages/job/cause.js";
@@ -18,8 +20,6 @@ import {
 import { verdictOf } from "../../../../../viewer/web/pages/job/verdict.js";
 import { makeJob } from "../../../support/fake-control.js";
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const NOW_MS = 10 * HOUR_MS;
 const HOSTS = ["cn1", "cn2", "cn3", "cn4"];
 const STEPS = { startMs: 0, stepMs: 10 * MINUTE_MS, count: 60 };

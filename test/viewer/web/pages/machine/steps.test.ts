@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { loadCollectorConfiguration } from "../../../../../cli/config/configuration.js";
-import { embeddedConfiguration } from "../../../../../cli/services/embedded.js";
+import { loadCollectorConfiguration } from "../../../../../app/config/configuration.js";
+import { embeddedConfiguration } from "../../../../../app/process/embedded.js";
 import { CLUSTER_FILE, MAIL_FILE } from "../../../../../viewer/web/pages/machine/steps.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-steps-"));

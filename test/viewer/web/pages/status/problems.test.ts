@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { StatusAnswer } from "../../../../../viewer/api/answers.js";
+import type { StatusAnswer } from "../../../../../viewer/api/responses.js";
 import { disagreementProblem, problemsOf } from "../../../../../viewer/web/pages/status/problems.js";
 
 const SOURCE: StatusAnswer["sources"][number] = {

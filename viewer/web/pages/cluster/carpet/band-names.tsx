@@ -1,7 +1,7 @@
 /** The left column of a carpet: the name of each rack, and its hosts if there is room. */
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
-import { foldHosts } from "../../../../../core/model/host-list.js";
+import { foldHosts } from "../../../../../core/model/hosts/host-list.js";
 import { abbreviations } from "../../../text/abbreviations.js";
 import { shownHosts } from "../../../text/shown-hosts.js";
 import { px } from "../../../time/columns.jsx";

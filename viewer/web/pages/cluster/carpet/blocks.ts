@@ -1,6 +1,7 @@
 /** The order and grouping of hosts in the carpet. */
-import { groupBy } from "../../../../../core/model/group-by.js";
-import { compareHosts } from "../../../../../core/model/host-list.js";
+
+import { compareHosts } from "../../../../../core/model/hosts/host-list.js";
+import { groupBy } from "../../../../../core/model/util/group-by.js";
 import type { ChartAnswer } from "../../../../api/chart.js";
 import { say } from "../../../text/say.js";
 import { DOWN, IDLE, LOWEST } from "./codes.js";

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { overview } from "../../../data/live.js";
 import { BandNames } from "./band-names.jsx";
 import { CarpetHead } from "./carpet-head.jsx";
-import { CarpetPast } from "./carpet-past.jsx";
+import { CarpetPast } from "./carpet-history.jsx";
 import { useColours } from "./colours.js";
 import { Collected, HostCard } from "./host-card.jsx";
 import { BandCountTexts, HeldCounts, HostCells, useBandCounts } from "./host-cells.jsx";

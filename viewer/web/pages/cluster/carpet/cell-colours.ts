@@ -2,7 +2,7 @@
 import { effect } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { formatValue } from "../../../../../core/chart/units.js";
-import { ALERT_LETTER } from "../../../../api/answers.js";
+import { ALERT_LETTER } from "../../../../api/responses.js";
 import { severitiesAt } from "../../../data/spans-at.js";
 import { timeline } from "../../../data/timeline.js";
 import { readingMs } from "../../../time/time.js";

@@ -1,6 +1,6 @@
 /** Details of the host under the pointer. */
 import { useEffect } from "preact/hooks";
-import { foldHosts } from "../../../../../core/model/host-list.js";
+import { foldHosts } from "../../../../../core/model/hosts/host-list.js";
 import type { ShownJob } from "../../../../api/jobs.js";
 import { hostsUsed, hostsUsedText, jobsOn } from "../../../data/job-usage.js";
 import { may } from "../../../data/me.js";

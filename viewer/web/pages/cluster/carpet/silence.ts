@@ -1,11 +1,11 @@
 /** Hosts that are silent, and whether that was planned: by maintenance, or by a scheduler that drained or powered them down. */
 import { useMemo } from "preact/hooks";
 import type { Values } from "../../../../../core/chart/paths.js";
-import { type ClusterColumns, STATE } from "../../../../api/answers.js";
 import type { ChartAnswer, Steps } from "../../../../api/chart.js";
+import { type ClusterColumns, STATE } from "../../../../api/responses.js";
 import { selector } from "../../../../chart/strip-query.js";
 import { getNow } from "../../../data/api.js";
-import { useAnswer } from "../../../data/use-answer.js";
+import { useAnswer } from "../../../data/use-response.js";
 import { type UseStepsOptions, useChart } from "../../../data/use-steps.js";
 import { sayCount } from "../../../text/say.js";
 import { AWAY, BLANK, DOWN } from "./codes.js";

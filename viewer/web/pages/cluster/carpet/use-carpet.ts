@@ -1,8 +1,8 @@
 /** Everything that the carpet of a cluster shows: its hosts in order, their past, and their current values. */
 import { computed, type ReadonlySignal, useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { type ClusterColumns, STATE } from "../../../../api/answers.js";
 import type { ShownJob } from "../../../../api/jobs.js";
+import { type ClusterColumns, STATE } from "../../../../api/responses.js";
 import { clusters, useServers } from "../../../data/clusters.js";
 import { hasAllRunning, missingJobsText } from "../../../data/job-usage.js";
 import { overview } from "../../../data/live.js";

@@ -1,5 +1,5 @@
 /** What the line of each server shows, and which servers get one. Pure. */
-import { groupBy } from "../../../../../core/model/group-by.js";
+import { groupBy } from "../../../../../core/model/util/group-by.js";
 import type { ChartSeries } from "../../../../api/chart.js";
 import { metricColumns } from "../../../../chart/strip-query.js";
 import { type Layer, type MetricColumn, type Part, stripOf } from "../../../../chart/strips.js";

@@ -3,9 +3,9 @@
 import { useComputed } from "@preact/signals";
 import { useMemo, useState } from "preact/hooks";
 import { formatValue } from "../../../../../core/chart/units.js";
-import { quoted } from "../../../../../core/query/parse/literals.js";
-import { STATE } from "../../../../api/answers.js";
+import { quoted } from "../../../../../core/promql/parse/literals.js";
 import type { Steps } from "../../../../api/chart.js";
+import { STATE } from "../../../../api/responses.js";
 import { drawLayers } from "../../../../chart/draw.js";
 import { selector } from "../../../../chart/strip-query.js";
 import { clusters } from "../../../data/clusters.js";

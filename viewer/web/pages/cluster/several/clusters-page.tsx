@@ -1,7 +1,7 @@
 /** Several clusters, one row each. */
 import { useComputed } from "@preact/signals";
 import { formatValue } from "../../../../../core/chart/units.js";
-import type { SummariesAnswer } from "../../../../api/answers.js";
+import type { SummariesAnswer } from "../../../../api/responses.js";
 import { now } from "../../../data/clock.js";
 import { clusters } from "../../../data/clusters.js";
 import { overview } from "../../../data/live.js";

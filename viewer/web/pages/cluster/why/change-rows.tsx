@@ -2,8 +2,8 @@
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { formatValue, readingOf } from "../../../../../core/chart/units.js";
-import type { Change } from "../../../../../core/model/difference.js";
-import { foldHosts } from "../../../../../core/model/host-list.js";
+import type { Change } from "../../../../../core/model/history/difference.js";
+import { foldHosts } from "../../../../../core/model/hosts/host-list.js";
 import { type Colour, plainStrip } from "../../../../chart/strips.js";
 import { clusters, useServers } from "../../../data/clusters.js";
 import { overview } from "../../../data/live.js";

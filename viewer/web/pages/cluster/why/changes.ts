@@ -1,7 +1,7 @@
 /** How a change is drawn and labelled. Pure. */
 import { formatNumber } from "../../../../../core/chart/units.js";
-import { type Change, IN_SERVICE, OUT_OF_SERVICE } from "../../../../../core/model/difference.js";
-import { quoted } from "../../../../../core/query/parse/literals.js";
+import { type Change, IN_SERVICE, OUT_OF_SERVICE } from "../../../../../core/model/history/difference.js";
+import { quoted } from "../../../../../core/promql/parse/literals.js";
 import type { ChartAnswer } from "../../../../api/chart.js";
 import { selector } from "../../../../chart/strip-query.js";
 import { later } from "../../../text/say.js";

@@ -1,6 +1,6 @@
 /** The jobs that used the most in the marked time. */
 import { formatValue } from "../../../../../core/chart/units.js";
-import type { DifferenceAnswer, JobShare, Resource } from "../../../../../core/model/difference.js";
+import type { DifferenceAnswer, JobShare, Resource } from "../../../../../core/model/history/difference.js";
 import { linkHere, linkToJob, parameter } from "../../../frame/address.js";
 import { later, say, sayCount } from "../../../text/say.js";
 import { formatNear } from "../../../time/format.js";

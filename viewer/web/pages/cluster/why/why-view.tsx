@@ -1,8 +1,10 @@
 /** What was different in the marked time: the facts in a sentence, each as a chart, then jobs, hosts, and what did not change. */
+
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { jobText, summaryOf } from "../../../../../core/difference/summary.js";
-import type { Comparison, DifferenceAnswer, NamedJob } from "../../../../../core/model/difference.js";
+import type { Comparison, DifferenceAnswer, NamedJob } from "../../../../../core/model/history/difference.js";
+import { DAY_MS, HOUR_MS } from "../../../../../core/model/util/duration.js";
 import { getDifference } from "../../../data/api.js";
 import { useRequest } from "../../../data/use-request.js";
 import { linkToJob } from "../../../frame/address.js";
@@ -11,7 +13,7 @@ import { Pending } from "../../../parts/pending.jsx";
 import { mailLink } from "../../../text/mail-link.js";
 import { later, say, sayCount } from "../../../text/say.js";
 import { formatAge, formatNear, formatTime } from "../../../time/format.js";
-import { DAY_MS, isOpen, type Span } from "../../../time/range.js";
+import { isOpen, type Span } from "../../../time/range.js";
 import { chooseRange, compareMs, isMarking, mark, marked, pinMs, range, unmark, view } from "../../../time/time.js";
 import { RangeForm } from "../../../time/time-bar.jsx";
 import { EventsRow } from "../events-row.jsx";
@@ -19,7 +21,6 @@ import { ChangeRow, HostsRow, shortList } from "./change-rows.jsx";
 import { JobRows } from "./job-rows.jsx";
 import "./why.css";
 
-const HOUR_MS = 3_600_000;
 /** The jobs should be visible without scrolling; a button shows the other charts. */
 const CHARTS_FIRST = 4;
 

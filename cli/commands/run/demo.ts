@@ -1,0 +1,88 @@
+/** `grate demo`: an emulated cluster with a day of history. */
+import { InvalidArgumentError, Option } from "commander";
+import { Demo } from "../../../app/demo/demo.js";
+import { reservePorts } from "../../../app/demo/demo-ports.js";
+import { runService } from "../../../app/process/service.js";
+import { systemClock } from "../../../core/base/clock.js";
+import { createLogger } from "../../../core/base/log.js";
+import type { LogLevel } from "../../../core/base/log-levels.js";
+import { type Address, formatAddress } from "../../../core/net/address.js";
+import { createLinks } from "../administer/sign-in.js";
+import { type CommandDefinition, levelOption, listenOption } from "../options.js";
+import { ProgressLine } from "./progress-line.js";
+import { PUBLIC_DIR } from "./viewer.js";
+
+export const command: CommandDefinition = {
+  define: (command) =>
+    command
+      .addOption(new Option("--hosts <count>", "hosts of the cluster, 8 to 2000").argParser(asHostCount).default(200))
+      .option("--short-jobs", "small jobs run for minutes: about ten jobs per host and day", false)
+      .addOption(listenOption("address of the web pages (default: 127.0.0.1:8660, or another port if it is in use)"))
+      .addOption(levelOption("warn")),
+  examples: ["grate demo", "grate demo --hosts 40 --listen 127.0.0.1:8080", "grate demo --hosts 1000 --short-jobs"],
+  run: demo,
+};
+
+export interface DemoCommandOptions {
+  readonly hosts: number;
+  readonly shortJobs: boolean;
+  readonly listen?: Address;
+  readonly logLevel: LogLevel;
+}
+
+/** mbauer has jobs in the emulated cluster. */
+const PEOPLE = [
+  ["admin", "root"],
+  ["operator", "support"],
+  ["user", "mbauer"],
+] as const;
+
+/** @returns the exit code, once it has stopped */
+export async function demo({ hosts, shortJobs, listen, logLevel }: DemoCommandOptions): Promise<number> {
+  const logger = createLogger("demo", logLevel);
+  const progress = new ProgressLine(process.stderr);
+  const print = (line: string) => progress.print(line);
+  const service = new Demo({
+    ...{ hosts, hasShortJobs: shortJobs, publicDir: PUBLIC_DIR, logger, print },
+    onProgress: (part) => progress.show(`${Math.floor(100 * part)} % of the day`),
+  });
+  process.once("exit", () => service.remove());
+  const ended = new AbortController();
+  // The terminal was closed.
+  process.once("SIGHUP", () => ended.abort());
+  const exitCode = runService(service, { clock: systemClock, logger, process, ended: ended.signal });
+
+  let failure: unknown;
+  try {
+    const reserved = await reservePorts(listen, (port, instead) =>
+      print(`Port ${port} is in use, using ${formatAddress(instead)} instead.`),
+    );
+    print(`A day passes in an emulated cluster of ${hosts} hosts. Its administrators are notified of:`);
+    await service.start(reserved);
+    progress.show("");
+    if (service.isRunning) {
+      print(`\nFull notifications:  ${service.notificationsFile}`);
+      print(`In a terminal:       grate alerts -c ${service.configurationFile} --state ${service.directory}`);
+      const { ports } = reserved;
+      const place = { state: service.directory, control: ports.control, header: true };
+      for (const [role, name] of PEOPLE) {
+        const { links } = await createLinks("demo", place, { name, role });
+        if (links[0] !== undefined) print(`Sign in as ${`${role}:`.padEnd(10)}${links[0]}`);
+      }
+      print("Ctrl-C ends the demo and deletes its files.\n");
+      process.stdout.write(`http://${formatAddress(ports.pages)}/\n`);
+    }
+  } catch (error) {
+    failure = error;
+    ended.abort();
+  }
+  const code = await exitCode;
+  if (failure !== undefined) throw failure;
+  return code;
+}
+
+function asHostCount(text: string): number {
+  const count = /^\d{1,4}$/.test(text) ? Number(text) : 0;
+  if (count < 8 || count > 2_000) throw new InvalidArgumentError("Expected a number from 8 to 2000.");
+  return count;
+}

@@ -1,0 +1,19 @@
+/** Configuration of the job history. */
+import { z } from "zod";
+import { duration } from "../../core/config/fields.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
+
+const NONE = 0;
+
+export const jobsSchema = z
+  .strictObject({
+    keep: z
+      .union(
+        [z.literal(NONE), duration({ minMs: 3_600_000, maxMs: 3_650 * DAY_MS })],
+        'expected a duration from 1h to 3650d such as "90d", or 0 to keep none',
+      )
+      .prefault("90d")
+      .describe("How long jobs that ended are remembered, with their users; 0: not at all"),
+  })
+  .prefault({})
+  .describe("Jobs of the schedulers among the sources");

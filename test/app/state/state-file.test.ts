@@ -1,0 +1,44 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { StateFile } from "../../../app/state/state-file.js";
+
+let directory: string;
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "grate-state-"));
+});
+
+afterEach(() => rmSync(directory, { recursive: true }));
+
+test("all parts are kept in one file, and each can be replaced", () => {
+  const file = new StateFile(directory);
+  const clusters = file.part("cluster-sources");
+  expect([clusters.load(), readdirSync(directory)]).toEqual(["", []]);
+  clusters.save('{"a":1}\n');
+  clusters.save('{"b":2}\n');
+  file.part("forgotten-hosts").save("{}\n");
+  const next = new StateFile(directory);
+  expect([next.part("cluster-sources").load(), next.part("forgotten-hosts").load()]).toEqual(['{"b":2}', "{}"]);
+  expect(next.part("scheduler-hosts").load()).toBe("");
+  expect(readdirSync(directory)).toEqual(["state.json"]);
+});
+
+test("the files of earlier versions are read once and removed, including damaged ones", () => {
+  writeFileSync(join(directory, "cluster-sources.json"), '{"a":1}\n');
+  writeFileSync(join(directory, "forgotten-hosts.json"), "{");
+  expect(new StateFile(directory).part("cluster-sources").load()).toBe('{"a":1}');
+  expect(readdirSync(directory)).toEqual(["state.json"]);
+  const next = new StateFile(directory);
+  expect([next.part("cluster-sources").load(), next.part("forgotten-hosts").load()]).toEqual(['{"a":1}', ""]);
+});
+
+test("a failed write is reported and changes nothing", () => {
+  const file = new StateFile(directory);
+  file.part("cluster-sources").save('{"a":1}');
+  mkdirSync(join(directory, "state.json.new"));
+  expect(() => file.part("cluster-sources").save("{}")).toThrow("EISDIR");
+  expect(file.part("cluster-sources").load()).toBe('{"a":1}');
+  expect(JSON.parse(readFileSync(join(directory, "state.json"), "utf8"))).toEqual({ "cluster-sources": { a: 1 } });
+});

@@ -1,0 +1,2 @@
+import { b } from "../serve/b.js";
+export const a = b;

@@ -1,0 +1,2 @@
+import { b } from "../log/b.js";
+export const a = b;

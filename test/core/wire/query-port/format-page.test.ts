@@ -1,0 +1,111 @@
+/** Authors of other programs rely on the page that describes the format, so its examples must be correct. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import {
+  alertsAnswer,
+  DTD,
+  parseRequest,
+  pickAnswer,
+  RejectedError,
+  readChanges,
+  readHistory,
+  readQuery,
+  readSeriesNames,
+} from "../../../../core/wire/query-port/index.js";
+import { VERBS } from "../../../../core/wire/query-port/request.js";
+import { findProgram } from "../../../setup/peers.mjs";
+import { makeExtension } from "../../../support/extension-server.js";
+import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
+
+const page = readFileSync("core/wire/query-port/FORMAT.md", "utf8");
+const blocks = [...page.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(([, kind, text]) => ({ kind, text: text ?? "" }));
+const documents = blocks.filter(({ kind }) => kind === "xml").map(({ text }) => text);
+const answers = blocks.filter(({ kind }) => kind === "json").map(({ text }) => text);
+const lines = blocks
+  .filter(({ kind }) => kind === "")
+  .flatMap(({ text }) => text.trim().split("\n"))
+  .filter((line) => line.startsWith("grate:") && !line.includes("<verb>"));
+
+const READERS: Readonly<Record<string, (text: string) => unknown>> = {
+  CHANGES: readChanges,
+  HISTORY: readHistory,
+  QUERY: readQuery,
+  NAMES: readSeriesNames,
+};
+
+test("all verbs have examples", () => {
+  expect(lines.length).toBe(18);
+  expect(documents.length).toBe(8);
+  const verbs = lines.map((line) => /^grate:2\/(\w+)/.exec(line)?.[1]);
+  expect([...new Set(verbs)].sort()).toEqual(VERBS.toSorted());
+});
+
+test.each(lines)("the line %s can be parsed", (line) => {
+  expect(parseRequest(line).verb).toBe(/^grate:2\/(\w+)/.exec(line)?.[1]);
+});
+
+describe("each document can be read", () => {
+  test.each(documents.map((text, i) => [i + 1, text] as const))("number %i", (_number, text) => {
+    const body = /<GRATE_XML[^>]*>\s*<(\w+)/.exec(text)?.[1] ?? "";
+    expect(READERS[body]?.(text)).toBeDefined();
+  });
+});
+
+test.each(answers)("%s can be read", (text) => {
+  if (text.includes('"error"')) expect(() => alertsAnswer.read(text)).toThrow(RejectedError);
+  else if (text.includes('"summary"')) expect(pickAnswer.read(text).hosts).toHaveLength(2);
+  else expect(alertsAnswer.read(text).events).toHaveLength(1);
+});
+
+const xmllint = findProgram("xmllint");
+const folder = mkdtempSync(join(tmpdir(), "grate-dtd-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const dtdFile = join(folder, "grate.dtd");
+writeFileSync(dtdFile, DTD);
+
+describe.skipIf(xmllint === undefined)("each document is valid according to the DTD (needs xmllint)", () => {
+  test.each(documents.map((text, i) => [i + 1, text] as const))("number %i", (_number, text) => {
+    const args = ["--noout", "--nonet", "--dtdvalid", dtdFile, "-"];
+    expect(spawnSync(xmllint ?? "", args, { input: text, encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
+  });
+});
+
+test("each line is answered by a collector", async () => {
+  const { answer, current, clock } = makeExtension();
+  for (const name of ["khab", "a/b"]) {
+    const cluster = new MadeCluster(name).frame(1, clock.nowMs());
+    for (const host of ["node 1", "x y"]) {
+      cluster.host(host);
+      cluster.set(host, metaOf("load_one"), 1);
+    }
+    current.clusters.push(cluster);
+  }
+  for (const line of lines) expect([line, (await answer(line)).error]).toEqual([line, undefined]);
+});
+
+test("all elements and attributes of the DTD are described", () => {
+  const names = [...DTD.matchAll(/<!ELEMENT (\w+)|\b([A-Z_]{2,}) (?:CDATA|\(yes)/g)].flatMap(([, a, b]) => [a, b]);
+  const missing = new Set(names.filter((name) => name !== undefined && !new RegExp(`\\b${name}\\b`).test(page)));
+  expect([...missing]).toEqual([]);
+  expect(names.length).toBeGreaterThan(100);
+});
+
+test("the example of changes has the described meaning", () => {
+  const changes = documents.find((text) => text.includes("<CLUSTER")) ?? "";
+  const [khab, tomsk] = readChanges(changes).clusters;
+  expect([khab?.full, tomsk?.full]).toEqual([true, false]);
+  expect(khab?.hosts.map(({ row, facts }) => [row, facts.name])).toEqual([[3, "node4"]]);
+  expect([...(tomsk?.seenMs ?? [])]).toEqual([1_795_291_097_000, 1_795_291_097_000, 1_795_291_100_250]);
+  expect([...(tomsk?.numbers[0]?.values ?? [])]).toEqual([0.5, Number.NaN, 12]);
+  expect(khab?.texts[0]?.texts).toEqual(["Linux"]);
+  expect(readChanges(changes).summaries?.[0]).toMatchObject({
+    name: "Saransk",
+    full: true,
+    hostsUp: 998,
+    hostsDown: 2,
+  });
+  expect(readChanges(changes).summaries?.[0]?.metrics[0]).toMatchObject({ sum: 312.5, num: 998, decimals: 2 });
+});

@@ -1,0 +1,190 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { nameFault } from "../../../../core/model/hosts/names.js";
+import { type ExtensionRequest, formatRequest, NOW, parseRequest } from "../../../../core/wire/query-port/request.js";
+
+describe("requests are formatted and parsed again", () => {
+  test.each<[string, ExtensionRequest]>([
+    ["grate:2/changes", { verb: "changes", since: undefined, waitMs: 0, cluster: undefined }],
+    [
+      "grate:2/changes?since=4f1c-1234&wait=15000ms&cluster=khab",
+      { verb: "changes", since: { instance: "4f1c", frame: 1234 }, waitMs: 15_000, cluster: "khab" },
+    ],
+    [
+      "grate:2/changes?cluster=a%20b%2Fc%3F%26%3D%25",
+      { verb: "changes", since: undefined, waitMs: 0, cluster: "a b/c?&=%" },
+    ],
+    [
+      "grate:2/history?cluster=c&host=h&metric=m&from=1795291102.5&to=1795294702&step=60000ms",
+      {
+        verb: "history",
+        cluster: "c",
+        host: "h",
+        metric: "m",
+        from: { atMs: 1_795_291_102_500 },
+        to: { atMs: 1_795_294_702_000 },
+        stepMs: 60_000,
+      },
+    ],
+    [
+      "grate:2/history?cluster=c&host=h&metric=m&from=-3600000ms",
+      {
+        verb: "history",
+        cluster: "c",
+        host: "h",
+        metric: "m",
+        from: { agoMs: 3_600_000 },
+        to: NOW,
+        stepMs: undefined,
+      },
+    ],
+    ["grate:2/alerts?events=10&before=77", { verb: "alerts", events: 10, before: 77 }],
+    ["grate:2/alerts?events=0", { verb: "alerts", events: 0, before: undefined }],
+    ["grate:2/triggers", { verb: "triggers", nearest: false }],
+    ["grate:2/triggers?nearest=yes", { verb: "triggers", nearest: true }],
+    ["grate:2/status", { verb: "status" }],
+    [
+      "grate:2/history?cluster=c&host=h&from=0&step=60000ms",
+      { verb: "history", cluster: "c", host: "h", metric: undefined, from: { atMs: 0 }, to: NOW, stepMs: 60_000 },
+    ],
+    ["grate:2/metadata?cluster=a%2Fb&hosts=yes", { verb: "metadata", cluster: "a/b", hosts: true }],
+    ["grate:2/metadata", { verb: "metadata", cluster: undefined, hosts: false }],
+    ["grate:2/query?expr=a%20%2F%20b", { verb: "query", expression: "a / b", end: NOW }],
+    [
+      "grate:2/query?expr=up&start=-3600000ms&end=1795291102.5&step=60000ms",
+      {
+        verb: "query",
+        expression: "up",
+        start: { agoMs: 3_600_000 },
+        end: { atMs: 1_795_291_102_500 },
+        stepMs: 60_000,
+      },
+    ],
+    ["grate:2/series?from=0", { verb: "series", match: undefined, from: { atMs: 0 }, to: NOW, label: undefined }],
+    [
+      "grate:2/series?match=%7Ba%3D%22b%22%7D%0Aor%0Ac&from=0&to=1&label=a%20b",
+      { verb: "series", match: '{a="b"}\nor\nc', from: { atMs: 0 }, to: { atMs: 1_000 }, label: "a b" },
+    ],
+    ["grate:2/ganglia?filter=summary", { verb: "ganglia", path: [], summary: true }],
+    [
+      "grate:2/ganglia?cluster=a%2Fb&host=x%20y&metric=%3F%25",
+      { verb: "ganglia", path: ["a/b", "x y", "?%"], summary: false },
+    ],
+    ["grate:2/dtd", { verb: "dtd" }],
+    ["grate:2/schema", { verb: "schema" }],
+  ])("%s", (line, request) => {
+    expect(formatRequest(request)).toBe(line);
+    expect(parseRequest(line)).toEqual(request);
+  });
+
+  test("with any names", () => {
+    const name = fc
+      .string({ unit: "binary", minLength: 1, maxLength: 40 })
+      .filter((text) => nameFault(text) === undefined);
+    fc.assert(
+      fc.property(name, name, name, (cluster, host, metric) => {
+        const request: ExtensionRequest = {
+          verb: "history",
+          cluster,
+          host,
+          metric,
+          from: { agoMs: 1 },
+          to: NOW,
+          stepMs: undefined,
+        };
+        const line = formatRequest(request);
+        expect(line).toMatch(/^[\x21-\x7e]+$/);
+        expect(parseRequest(line)).toEqual(request);
+      }),
+      { verbose: true },
+    );
+  });
+});
+
+describe("other notations", () => {
+  test.each<[string, Partial<ExtensionRequest>]>([
+    ["grate:2/changes?wait=30s", { waitMs: 30_000 }],
+    ["grate:2/changes?wait=0s", { waitMs: 0 }],
+    ["grate:2/status?", { verb: "status" }],
+    ["grate:2/history?cluster=c&host=*&from=0&step=1m", { host: "*", metric: undefined }],
+    ["grate:2/metadata?hosts=no", { hosts: false }],
+    ["grate:2/alerts", { events: 50 }],
+    ["grate:2/history?cluster=c&host=h&metric=m&from=-1h30m&to=-1h", { to: { agoMs: 3_600_000 } }],
+    ["grate:2/history?cluster=c&host=h&metric=m&from=0&step=1m", { from: { atMs: 0 }, stepMs: 60_000 }],
+    ["grate:2/history?metric=m&host=h&from=0&cluster=c+d", { cluster: "c+d" }],
+  ])("%s", (line, part) => {
+    expect(parseRequest(line)).toMatchObject(part);
+  });
+});
+
+describe("invalid lines are rejected with a reason", () => {
+  test.each<[string, RegExp]>([
+    ["grate:", /has an unknown version/],
+    ["grate:1/status", /has an unknown version/],
+    ["grate:1", /has an unknown version/],
+    ["grate:2/", /the verb "" is not known/],
+    [
+      "grate:2/nosuch",
+      /the verb "nosuch" is not known, expected changes, history, metadata, query, series, difference, pick, alerts, triggers, status, ganglia, dtd or schema/,
+    ],
+    ["grate:2/Status", /the verb "Status" is not known/],
+    ["grate:2/__proto__", /the verb "__proto__" is not known/],
+    ["grate:2/status?x=1", /"x" is not known for this verb/],
+    ["grate:2/changes?since=", /expected <instance>-<frame>/],
+    ["grate:2/changes?since=abc", /expected <instance>-<frame>/],
+    ["grate:2/changes?since=abc--1", /expected <instance>-<frame>/],
+    ["grate:2/changes?since=a%00b-1", /expected <instance>-<frame>/],
+    ["grate:2/changes?wait=31s", /wait "31s", expected at most 30s/],
+    ["grate:2/changes?wait=5", /expected a duration/],
+    ["grate:2/changes?wait=-5s", /expected a duration/],
+    ["grate:2/changes?wait", /"wait" in the request, expected key=value/],
+    ["grate:2/changes?=1", /expected key=value/],
+    ["grate:2/changes?wait=1s&wait=2s", /"wait" appears twice/],
+    ["grate:2/changes?wait=1s&", /expected key=value/],
+    ["grate:2/changes?cluster=", /not a name: it is empty/],
+    ["grate:2/changes?cluster=%0A", /not a name: it has a control character/],
+    ["grate:2/changes?cluster=%", /not percent-encoded UTF-8/],
+    ["grate:2/changes?cluster=%FF", /not percent-encoded UTF-8/],
+    [`grate:2/changes?cluster=${"x".repeat(513)}`, /at most 512 are allowed/],
+    ["grate:2/history?host=h&metric=m&from=0", /the request has no cluster/],
+    ["grate:2/history?cluster=c&metric=m&from=0", /the request has no host/],
+    ["grate:2/history?cluster=c&host=h&from=0", /has neither metric nor step, expected metric=<name> or step=/],
+    ["grate:2/history?cluster=c&host=h&from=0&step=1m&merge=hosts", /"merge" is not known for this verb/],
+    ["grate:2/query", /the request has no expr/],
+    ["grate:2/query?expr=%20", /expr is empty, expected PromQL/],
+    ["grate:2/query?expr=up&start=0", /start or step is alone, expected start=<time> and step=<duration>/],
+    ["grate:2/query?expr=up&step=1s", /start or step is alone/],
+    ["grate:2/query?expr=up&start=0&step=0s", /step "0s", expected at least 1ms/],
+    ["grate:2/series?match=", /match is empty, expected PromQL/],
+    ["grate:2/series?match=a&match=b", /"match" appears twice/],
+    ["grate:2/series?label=%0A", /not a name: it has a control character/],
+    ["grate:2/metadata?hosts=1", /hosts "1", expected yes or no/],
+    ["grate:2/metadata?metric=m", /"metric" is not known for this verb, expected keys: cluster, hosts/],
+    ["grate:2/ganglia?host=h", /expected cluster, host and metric in this order/],
+    ["grate:2/ganglia?cluster=c&metric=m", /expected cluster, host and metric in this order/],
+    ["grate:2/ganglia?filter=all", /filter "all", expected summary/],
+    ["grate:2/ganglia?dtd=yes", /"dtd" is not known for this verb/],
+    ["grate:2/dtd?x=1", /expected keys: none/],
+    ["grate:2/triggers?nearest=true", /nearest "true", expected yes or no/],
+    ["grate:2/history?cluster=c&host=h&metric=m", /the request has no from/],
+    ["grate:2/history?cluster=c&host=h&metric=m&from=yesterday", /expected epoch seconds or a duration ago/],
+    ["grate:2/history?cluster=c&host=h&metric=m&from=-5", /expected epoch seconds or a duration ago/],
+    ["grate:2/history?cluster=c&host=h&metric=m&from=0&step=0s", /step "0s", expected at least 1ms/],
+    ["grate:2/alerts?events=1001", /events "1001", expected a whole number up to 1000/],
+    ["grate:2/alerts?before=-1", /before "-1", expected a whole number$/],
+    ["grate:2/history?cluster=c&host=h&from=0&to=now", /to "now", expected epoch seconds/],
+    ["grate:2/alerts?events=-1", /expected a whole number/],
+    ["grate:2/alerts?before=x", /expected a whole number/],
+  ])("%s", (line, reason) => {
+    expect(parseRequest(line)).toEqual({ verb: "fault", message: expect.stringMatching(reason) });
+  });
+
+  test("no text causes an exception", () => {
+    fc.assert(
+      fc.property(fc.string({ unit: "binary" }), (text) => {
+        expect(parseRequest(`grate:2/${text}`)).toHaveProperty("verb");
+      }),
+      { verbose: true },
+    );
+  });
+});
