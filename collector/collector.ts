@@ -372,7 +372,8 @@ export class Collector implements FrameSink, Component {
       views: () => this.views(),
       answerOf: (view) => this.#sourcesAnswer(view),
       isReal: (cluster) => this.#claims.isReal(cluster),
-      ...{ asker, clock: this.#options.clock },
+      asker,
+      clock: this.#options.clock,
     });
   }
 

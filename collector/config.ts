@@ -2,6 +2,7 @@
  * The collector's part of the configuration: the top-level keys `window`, `window-memory`, `spill-every`, `forget-after`,
  * `sync`, `limits` and `serve`. Keys are named as in the file; values are parsed: durations in ms, sizes in bytes.
  */
+
 import { z } from "zod";
 import { address, duration, hostPatterns, ownNames, size } from "../core/config/fields.js";
 import { hostNamesSchema } from "../core/config/host-names.js";
@@ -9,6 +10,7 @@ import { requireControlTls, tlsServer } from "../core/config/tls.js";
 import { DEFAULT_INDEX_LIMITS } from "../core/model/hosts/cluster-index.js";
 import { UNSPECIFIED } from "../core/model/hosts/host.js";
 import { nameFault } from "../core/model/hosts/names.js";
+import { DAY_MS } from "../core/model/util/duration.js";
 import { DEFAULT_QUERY_LIMITS } from "../core/promql/run.js";
 import { jobsSchema } from "./jobs/config.js";
 import { peopleShape } from "./people/config.js";
@@ -109,7 +111,7 @@ const limitsSchema = z
 
 /** Spread into the schema of the whole file. */
 export const collectorShape = {
-  window: duration({ minMs: 60_000, maxMs: 30 * 86_400_000 })
+  window: duration({ minMs: 60_000, maxMs: 30 * DAY_MS })
     .optional()
     .describe("How much history is kept in memory; by default 10m, or 1h without storage"),
   "window-memory": size()
@@ -119,10 +121,10 @@ export const collectorShape = {
     )
     .prefault("256M")
     .describe("Maximum memory for history; when nearly full, history is stored early"),
-  "spill-every": duration({ minMs: 10_000, maxMs: 86_400_000 })
+  "spill-every": duration({ minMs: 10_000, maxMs: DAY_MS })
     .prefault("10m")
     .describe("How often history in memory is written to the stores"),
-  "forget-after": duration({ minMs: 86_400_000, maxMs: 3650 * 86_400_000 })
+  "forget-after": duration({ minMs: DAY_MS, maxMs: 3650 * DAY_MS })
     .prefault("7d")
     .describe("How long a host or cluster is shown after it falls silent or sources no longer list it"),
   "ask-silent-hosts": z

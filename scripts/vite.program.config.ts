@@ -8,6 +8,7 @@ import { defineConfig, parseAst, Visitor } from "vite";
 /**
  * Rewrites `{ ...a, b }` as `{ ...null, ...a, b }`, which means the same. In Node.js 20, an object that begins with a spread and then
  * gets a new property has a hidden class of its own: creating it takes 15 times as long, and reading it is slow everywhere.
+ * This rewrite can be removed, here and in vitest.config.ts, when support for Node.js 20 is dropped.
  */
 export function withoutLeadingSpreads(code: string): string {
   const starts: number[] = [];

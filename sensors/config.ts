@@ -2,12 +2,14 @@
  * The `sources:` list of the configuration. Keys are as in the file; values are parsed: durations in ms, sizes in bytes,
  * addresses as host and port.
  */
+
 import { isIP } from "node:net";
 import { z } from "zod";
 import { address, duration, name, parsedWith, shownName, size } from "../core/config/fields.js";
 import { expandHosts } from "../core/config/host-pattern.js";
 import { tlsClient, withTlsFilesIn } from "../core/config/tls.js";
 import { nameFault, quoteName } from "../core/model/hosts/names.js";
+import { HOUR_MS } from "../core/model/util/duration.js";
 import { NETWORK_EXPECTED, parseNetwork } from "../core/net/access-list.js";
 import { ADDRESS_EXPECTED, type Address, parseAddress } from "../core/net/address.js";
 import { LEGACY_SYSTEMS } from "../core/wire/ganglia/packets/legacy-metrics.js";
@@ -48,7 +50,7 @@ const renameKey = () =>
     .meta({ description: "Names of clusters and grids in the document, and what they are called here" });
 
 /** Interval between reads. Polling more than once a second costs the peer more than the data is worth. */
-const every = () => duration({ minMs: 1_000, maxMs: 3_600_000 }).prefault("15s");
+const every = () => duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("15s");
 
 /** The largest clusters known to run Ganglia have some 50,000 hosts. */
 const EXPECTED_MAX = 65_536;

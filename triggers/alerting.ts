@@ -175,7 +175,12 @@ export class Alerting implements Component {
     this.#recorder = new Recorder(groups, series, warnings);
     const allocation = options.idle?.allocation;
     this.#commands = new CommandRunner({
-      ...{ ...common, store, commands: config.commands, resources: config.resources, run: runProcess, absenceReason },
+      ...common,
+      store,
+      commands: config.commands,
+      resources: config.resources,
+      run: runProcess,
+      absenceReason,
       timezone: config.notifications.timezone,
       nodeName: (cluster, host) => allocation?.nodeOf(cluster, host)?.name ?? host,
       commandsOf: new Map([...triggers].filter(([, { run }]) => run.length > 0).map(([name, { run }]) => [name, run])),
@@ -185,7 +190,14 @@ export class Alerting implements Component {
     this.#receivers = this.#makeReceivers();
     this.#owners = ownersOf(options, (receiver) => makeReceiver(receiver, this.#receiverContext()));
     this.reporting = new Reporting({
-      ...{ ...common, config, triggers, receivers: this.#receivers, store, timing, run, absenceReason },
+      ...common,
+      config,
+      triggers,
+      receivers: this.#receivers,
+      store,
+      timing,
+      run,
+      absenceReason,
       duty: this.duty,
       isAwaited: (incident) => this.#commands.isAwaited(incident),
       hosts: () => this.#hosts().map(({ labels }) => labels.toObject()),
@@ -194,20 +206,26 @@ export class Alerting implements Component {
         series.isMeasuredElsewhere(Labels.of(labels), triggers.get(trigger)?.metrics ?? []),
     });
     this.byHand = new ByHand({
-      ...{
-        store,
-        changes: this.reporting.changes,
-        commands: config.commands,
-        runner: this.#commands,
-        nowMs: () => clock.nowMs(),
-      },
+      store,
+      changes: this.reporting.changes,
+      commands: config.commands,
+      runner: this.#commands,
+      nowMs: () => clock.nowMs(),
       hosts: () => this.#hosts().map(({ labels }) => labels.toObject()),
       jobsOf: (cluster, host) => allocation?.jobsOf(cluster, host) ?? [],
     });
     const jobOf = ({ cluster = "", host = "" }) => mainJob(allocation?.jobsOf(cluster, host) ?? [])?.id;
     this.engine = new TriggerEngine({
-      ...{ ...common, warnings, triggers, series, store, views, history: options.history },
-      ...{ recorder: this.#recorder, commands: this.#commands, context: { ...timing, run, jobOf } },
+      ...common,
+      warnings,
+      triggers,
+      series,
+      store,
+      views,
+      history: options.history,
+      recorder: this.#recorder,
+      commands: this.#commands,
+      context: { ...timing, run, jobOf },
       // Commands must not run on hosts that are out of service, and notifications must not wake people who are off duty.
       isReady: () => this.#absences.isKnown && this.duty.isKnown,
       onEvaluated: (clusters) => this.#followUp(clusters),
@@ -217,7 +235,8 @@ export class Alerting implements Component {
   #receiverContext() {
     const { config, clock, logger, history } = this.#options;
     return {
-      ...{ logger, clock },
+      logger,
+      clock,
       site: siteOf(config),
       recent: history && recentValues(history),
       runbookOf: (name: string) => this.#triggers.get(name)?.runbook || undefined,

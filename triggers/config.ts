@@ -166,7 +166,11 @@ const triggerSchema = triggerFields.transform((written, context) => {
   }
   const weight: Weight = { forMs, severity };
   return {
-    ...{ ...trigger, when, overdue, "group-by": groupBy, ...weight },
+    ...trigger,
+    when,
+    overdue,
+    "group-by": groupBy,
+    ...weight,
     ...(small && { inSmallClusters: { forMs: small.for ?? forMs, severity: small.severity ?? severity } }),
     on: on ?? EVERYWHERE,
     /** Whether it covers only the hosts named in `infra`. */

@@ -91,7 +91,8 @@ export class Viewer implements Component {
         stopping: this.#stopping.signal,
       },
       control: this.#parts.control ?? new ControlClient(control, token, clock, tlsPeer(tls)),
-      ...{ publicDir, people: this.#parts.people },
+      publicDir,
+      people: this.#parts.people,
       names: new Set([listen.host, hostname(), ...names].map((name) => name.toLowerCase())),
     });
     this.#app = app;

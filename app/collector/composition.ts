@@ -169,8 +169,19 @@ export class Composition {
       control: { ...control, port: this.#servers.ports.control },
     });
     return [
-      ...[store, this.collector, this.#own, this.triggers, claims, this.jobs, this.#queryProcess],
-      ...[this.#servers, this.sources, this.names, this.#pools, this.#watchdog, this.#backup],
+      store,
+      this.collector,
+      this.#own,
+      this.triggers,
+      claims,
+      this.jobs,
+      this.#queryProcess,
+      this.#servers,
+      this.sources,
+      this.names,
+      this.#pools,
+      this.#watchdog,
+      this.#backup,
       ...(this.#recorder === undefined ? [] : [this.#recorder]),
       listening(stateDir, addresses, logger),
     ];
@@ -231,7 +242,12 @@ export class Composition {
     const create = (wanted: TriggerHost["config"]) =>
       new Alerting({
         config: { ...wanted, triggers: triggersInForce(wanted) },
-        ...{ clock, logger, labels: this.#labels, idle, openJournal, eventSink: eventKeeper(storage.events) },
+        clock,
+        logger,
+        labels: this.#labels,
+        idle,
+        openJournal,
+        eventSink: eventKeeper(storage.events),
         views: () => collector.allViews(),
         history: collector.series,
         otherAbsenceReason: (cluster, host) => scheduler.absenceReason(cluster, host),
@@ -251,8 +267,11 @@ export class Composition {
     return new QueryProcess({
       settings: () => ({
         config: { labels, limits, "window-memory": windowMemory },
-        ...{ instance: collector.instance, lastReplayed: collector.lastReplayed },
-        ...{ stateDir: resolve(stateDir), storage: config.storage, logLevel: logger.level as LogLevel },
+        instance: collector.instance,
+        lastReplayed: collector.lastReplayed,
+        stateDir: resolve(stateDir),
+        storage: config.storage,
+        logLevel: logger.level as LogLevel,
       }),
       feed: (sink) => collector.feed(sink),
       context: () => ({
@@ -365,7 +384,11 @@ export class Composition {
     return new Pools({
       pools: () => this.pools,
       hosts: () => [...this.#hosts().values()].flat(),
-      ...{ site: this.#makePickSite(), runProcess: processRunner(clock), path: nsupdatePath(), clock, logger },
+      site: this.#makePickSite(),
+      runProcess: processRunner(clock),
+      path: nsupdatePath(),
+      clock,
+      logger,
     });
   }
 
@@ -374,7 +397,12 @@ export class Composition {
     const { collector, triggers, scheduler, jobs } = this;
     const userNames = new UserNames(systemClock);
     return new CollectorServers({
-      ...{ config: config.serve, stateDir, clock, logger, current: collector, questions: this.#queryProcess },
+      config: config.serve,
+      stateDir,
+      clock,
+      logger,
+      current: collector,
+      questions: this.#queryProcess,
       pickSite: this.#makePickSite(),
       privateSocketDirectories: privateSocketDirectories(),
       alerts: {
@@ -397,7 +425,8 @@ export class Composition {
         ...processReads({
           processesOf: (cluster, host) => this.sources.processesOf(cluster, host),
           names: (uids) => userNames.of(uids),
-          ...{ scheduler, visibility: this.#visibility },
+          scheduler,
+          visibility: this.#visibility,
         }),
         ...this.#makeIdleAnswers().reads,
         "/notes": { permission: "read", read: () => ({ notes: triggers.current.reporting.operations.notes.all() }) },
@@ -423,7 +452,10 @@ export class Composition {
     const { config, clock } = this.given;
     const { collector, triggers } = this;
     return new IdleAnswers({
-      ...{ allocation: this.scheduler, explainer: this.#explainer, queries: this.#queries, clock },
+      allocation: this.scheduler,
+      explainer: this.#explainer,
+      queries: this.#queries,
+      clock,
       names: config["host-names"],
       shownTo: (caller) => {
         const owners = this.#visibility.ownersFor(caller);
@@ -470,7 +502,12 @@ export class Composition {
   #makeBackup(): ScheduledBackup {
     const { config, file, stateDir, clock, logger } = this.given;
     return new ScheduledBackup({
-      ...{ config: config.backup, timezone: config.notifications.timezone, file, stateDir, clock, logger },
+      config: config.backup,
+      timezone: config.notifications.timezone,
+      file,
+      stateDir,
+      clock,
+      logger,
     });
   }
 

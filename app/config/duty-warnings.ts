@@ -21,7 +21,8 @@ export async function readRosters(config: Configuration): Promise<DutyRosters> {
 export async function dutyWarnings({ config, faultAt }: PlacedConfiguration): Promise<ConfigFault[]> {
   const { rosters } = (await readRosters(config)).answer();
   const named = new Set([
-    ...["default", ...triggersInForce(config).flatMap(({ notify = [] }) => notify)],
+    "default",
+    ...triggersInForce(config).flatMap(({ notify = [] }) => notify),
     ...config.routes.flatMap(({ notify = [], escalate = [] }) =>
       [notify, ...escalate.map((step) => step.notify)].flat(),
     ),

@@ -2,11 +2,13 @@
  * The whole product on an emulated cluster. The collector starts a day in the past, with a clock that runs as fast as the
  * machine allows, so that there are history, alerts and notifications. Then the pages are served.
  */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { thisMorningMs } from "../../sensors/emulated/scenario.js";
 import { openStorage } from "../../storage/open.js";
 import { siteOf } from "../../triggers/notify/facts.js";
@@ -24,9 +26,9 @@ import { terminalReceiver } from "./terminal-receiver.js";
 import { unsyncedLogFiles } from "./unsynced-files.js";
 
 /** A day, plus the hours before it, with which pages compare the newest ones. */
-const PAST_MS = 30 * 3_600_000;
+const PAST_MS = 30 * HOUR_MS;
 /** The slow hour is compared with the same hour of the day before. */
-const BEFORE_SLOW_MS = 25 * 3_600_000;
+const BEFORE_SLOW_MS = 25 * HOUR_MS;
 
 /** Interval between past values: a chart of a day has one point every five minutes, and load_one is overdue after 280 s. */
 const STEP_MS = 4 * 60_000;
@@ -123,7 +125,12 @@ export class Demo implements Service {
     const storage = await openStorage({ stateDir, config: config.storage, logger, clock: systemClock });
     const receiver = terminalReceiver({ file: this.notificationsFile, site: siteOf(config), print });
     return startCollector({
-      ...{ config, file: this.configurationFile, stateDir, storage, clock, logger },
+      config,
+      file: this.configurationFile,
+      stateDir,
+      storage,
+      clock,
+      logger,
       logFiles: unsyncedLogFiles,
       receivers: new Map([["terminal", receiver]]),
     });

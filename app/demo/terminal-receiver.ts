@@ -15,7 +15,11 @@ export interface TerminalReceiverOptions {
 
 export function terminalReceiver({ file, site, print }: TerminalReceiverOptions): Receiver {
   const time = new Intl.DateTimeFormat("en-GB", {
-    ...{ weekday: "short", hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZone: site.timezone },
+    weekday: "short",
+    hour: "2-digit",
+    minute: "2-digit",
+    hourCycle: "h23",
+    timeZone: site.timezone,
   });
   return {
     recipients: ["terminal"],

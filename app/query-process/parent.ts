@@ -130,8 +130,15 @@ export class QueryProcess implements QuestionPort, Component {
     const running: Running = {
       child,
       feed: feed({ append: (type, payload) => this.#send(running, { kind: "record", type, payload }, payload.length) }),
-      ...{ startedMs, silenceMsMax: queries.time + RESPONSE_GRACE_MS, asked: new Map(), waiting: [], unsentBytes: 0 },
-      ...{ placesVersion: -1, contextMs: Number.NEGATIVE_INFINITY, activeMs: startedMs, timer: undefined },
+      startedMs,
+      silenceMsMax: queries.time + RESPONSE_GRACE_MS,
+      asked: new Map(),
+      waiting: [],
+      unsentBytes: 0,
+      placesVersion: -1,
+      contextMs: Number.NEGATIVE_INFINITY,
+      activeMs: startedMs,
+      timer: undefined,
     };
     this.#warning = "";
     child.on("message", (message) => this.#take(running, message as AnswerPart | StoreWarning));

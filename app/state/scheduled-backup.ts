@@ -1,9 +1,11 @@
 /** Scheduled backups. Each runs `grate backup` in its own process, so polling is not delayed. */
+
 import { resolve } from "node:path";
 import { schedule as scheduleByCron } from "node-cron";
 import type { Clock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import type { Logger } from "../../core/base/log.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import {
   type ProcessResult,
   processRunner,
@@ -14,7 +16,7 @@ import type { BackupConfig } from "../config/backup.js";
 import { minuteOf } from "../config/reload-report.js";
 
 /** A history of 100 GB on a slow disk takes an hour. */
-export const TIME_LIMIT_MS = 6 * 3_600_000;
+export const TIME_LIMIT_MS = 6 * HOUR_MS;
 
 /** Part of the five seconds that the collector has to stop. */
 const STOP_GRACE_MS = 2_000;
@@ -82,7 +84,7 @@ export class ScheduledBackup implements Component {
 /** "" if it succeeded. */
 function faultOf({ exitCode, error, timedOut, signal, stderr }: ProcessResult): string {
   if (exitCode === 0) return "";
-  if (timedOut) return `it took longer than ${TIME_LIMIT_MS / 3_600_000} h`;
+  if (timedOut) return `it took longer than ${TIME_LIMIT_MS / HOUR_MS} h`;
   const [line = ""] = stderr.replace(/^grate: /, "").split("\n");
   return error || line || `it ended with ${signal ?? exitCode}`;
 }

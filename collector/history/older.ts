@@ -1,4 +1,5 @@
 /** Reads many series from an archive, one period at a time; series by series if the archive can do no better. */
+
 import { codeOf } from "../../core/base/errors.js";
 import type {
   Archive,
@@ -10,9 +11,10 @@ import type {
 } from "../../core/model/history/archive.js";
 import type { HeldAt } from "../../core/model/history/held-at.js";
 import type { SeriesKey } from "../../core/model/history/series.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 
 /** One metric of 1,000 hosts, sampled every 15 s, has 5.8 million samples a day: about 100 ms in the store's thread. */
-const PIECE_MS = 86_400_000;
+const PIECE_MS = DAY_MS;
 /** The means of long ranges mostly come from stored sums, so joining pieces would take as long as reading them. */
 const MEANS_PIECE_MS = 3 * PIECE_MS;
 /** A period with too many samples for the archive is halved, down to this. */

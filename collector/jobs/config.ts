@@ -1,7 +1,8 @@
 /** Configuration of the job history. */
+
 import { z } from "zod";
 import { duration } from "../../core/config/fields.js";
-import { DAY_MS } from "../../core/model/util/duration.js";
+import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 
 const NONE = 0;
 
@@ -9,7 +10,7 @@ export const jobsSchema = z
   .strictObject({
     keep: z
       .union(
-        [z.literal(NONE), duration({ minMs: 3_600_000, maxMs: 3_650 * DAY_MS })],
+        [z.literal(NONE), duration({ minMs: HOUR_MS, maxMs: 3_650 * DAY_MS })],
         'expected a duration from 1h to 3650d such as "90d", or 0 to keep none',
       )
       .prefault("90d")

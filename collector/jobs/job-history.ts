@@ -2,6 +2,7 @@
  * Jobs of all schedulers: running ones, with how well they use their hosts, and ended ones. Running jobs are kept in memory and
  * stored from time to time, so that a restart loses little. If the store fails, ended jobs wait in memory until it works again.
  */
+
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import { messageOf } from "../../core/base/errors.js";
@@ -10,6 +11,7 @@ import { Rejection } from "../../core/base/rejection.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
 import { ERASED, type KeptJob } from "../../core/model/jobs/kept-job.js";
 import { isEnded, type JobQuestion, type JobRecord } from "../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { followJob, isNewEnd, isSameRun, vanishedJob } from "./follow-job.js";
 import { isAskedFor } from "./job-filter.js";
 import type { JobStore } from "./job-store.js";
@@ -40,7 +42,7 @@ const POLLS_MISSED_MAX = 2;
 const STORE_EVERY_MS = 10 * 60_000;
 /** With each report, so that nobody waits for long; the rest follows with the next ones. */
 const STORED_AT_ONCE_MAX = 300;
-const TIDY_EVERY_MS = 3_600_000;
+const TIDY_EVERY_MS = HOUR_MS;
 /** While there is more to delete. */
 const TIDY_PAUSE_MS = 1_000;
 /** Further jobs are not recorded, with a warning in the log. Each takes about 1 kB. */

@@ -83,7 +83,13 @@ export class OwnCredentials {
     const groups = await callers.groupsOf(name);
     const { secret, credential } = credentials.create(
       {
-        ...{ kind: "token", method: "link", title, name, role, lastRole: role, from },
+        kind: "token",
+        method: "link",
+        title,
+        name,
+        role,
+        lastRole: role,
+        from,
         grant: grantOf(name, callers.roleOf(name, groups), role, caller),
         hasAccount: groups?.length !== 0,
         expiresMs: clock.nowMs() + forMs,

@@ -1,10 +1,12 @@
 /** Names of the cluster's accounts by their numbers, as this machine knows them. */
+
 import pLimit from "p-limit";
 import type { Clock } from "../../core/base/clock.js";
 import { keepNewest } from "../../core/base/maps.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { DEFAULT_PATH, processRunner } from "../../core/process/process-runner.js";
 
-const KEPT_MS = 3_600_000;
+const KEPT_MS = HOUR_MS;
 /** If the directory does not answer. */
 const RETRY_MS = 60_000;
 const NUMBERS_MAX = 10_000;

@@ -1,6 +1,8 @@
 /** The key `pools`: DNS names for the hosts with the most free capacity. */
+
 import { z } from "zod";
 import { duration, hostPatterns, parsedWith } from "../../core/config/fields.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { parseAddress } from "../../core/net/address.js";
 
 /** Each runs one nsupdate at a time. */
@@ -31,7 +33,7 @@ const poolSchema = z.strictObject({
   key: z
     .strictObject({ file: z.string().regex(/^\//, "expected an absolute path") }, 'expected { file: "/path" }')
     .describe("A key made by tsig-keygen, which should be allowed to change only this name"),
-  ttl: duration({ minMs: 1_000, maxMs: 3_600_000 }).prefault("30s").describe("How long clients may cache the name"),
+  ttl: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("30s").describe("How long clients may cache the name"),
 });
 
 export type PoolConfig = z.output<typeof poolSchema>;

@@ -138,7 +138,9 @@ export class CollectorServers implements Component {
       ...this.#options.people,
       controlToken: await readOrCreateToken(stateDir),
       viewerToken: await readOrCreateToken(stateDir, VIEWER_TOKEN_FILE),
-      ...{ audit, clock, logger },
+      audit,
+      clock,
+      logger,
     });
     this.#control = new ControlServer({
       address: config.control,

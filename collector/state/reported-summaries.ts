@@ -2,11 +2,13 @@
  * Grids and clusters that a source reports only as summaries: children of a gmetad, or of a collector that is asked for its
  * summary. They have no hosts, history or triggers here, but clients get them, and they count in the summary of the whole grid.
  */
+
 import { nameFault } from "../../core/model/hosts/names.js";
 import type { ReportedSummary } from "../../core/model/hosts/summary.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 
 /** As long as gmond remembers a silent host by default. */
-const KEPT_MS = 86_400_000;
+const KEPT_MS = DAY_MS;
 
 export class ReportedSummaries {
   /** Summaries rejected since the start, for a bad name or because of the limit. */

@@ -9,6 +9,7 @@
  * A cluster leaves at once when the last source that owns it is removed. If sources merely stop listing something, it is
  * forgotten after they have answered without it for `forget-after`; while a source fails, nothing expires.
  */
+
 import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
@@ -17,6 +18,7 @@ import { storedEntries, type TextStore } from "../../core/base/text-store.js";
 import { DEFAULT_HOST_TMAX_S } from "../../core/model/hosts/host.js";
 import { type ClusterAnswer, isHostUp } from "../../core/model/hosts/liveness.js";
 import { quoteName } from "../../core/model/hosts/names.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 
 export interface SourceClaim {
   /** As in the configuration and in frames. */
@@ -50,10 +52,10 @@ export function summaryOf(name: string): string {
 }
 
 /** Shorter outages do not restart the `forget-after` period, which takes days. Longer than any polling interval. */
-const OUTAGE_MS = 6 * 3_600_000;
+const OUTAGE_MS = 6 * HOUR_MS;
 
 /** How often the times of answers are saved; a crash must lose much less than OUTAGE_MS. */
-const SAVE_EVERY_MS = 3_600_000;
+const SAVE_EVERY_MS = HOUR_MS;
 
 const sourcesSchema = z.record(
   z.string(),

@@ -1,5 +1,7 @@
 /** The effective configuration, in the notation of the file: the contents of all files, with defaults and without secrets. */
+
 import { stringify } from "yaml";
+import { DAY_MS, HOUR_MS } from "../model/util/duration.js";
 import { formatAddress } from "../net/address.js";
 import { type JsonSchema, schemasAt } from "./json-schema.js";
 import { isSecretKey, MASK, maskUrls } from "./secrets.js";
@@ -71,8 +73,8 @@ function allows(schema: JsonSchema, type: string): boolean {
 /** Exact, unlike formatDuration: 90000 becomes "90s". */
 function exactDuration(valueMs: number): string {
   for (const [unit, unitMs] of [
-    ["d", 86_400_000],
-    ["h", 3_600_000],
+    ["d", DAY_MS],
+    ["h", HOUR_MS],
     ["m", 60_000],
     ["s", 1_000],
   ] as const) {

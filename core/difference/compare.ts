@@ -93,15 +93,17 @@ class Comparer {
     // Traffic through RDMA is not in bytes_in, so a flat bytes_in must not suggest that the network was quiet.
     if (!metrics.some((metric) => termOf(metric)?.[0] === "rdma")) unmeasured.add("RDMA");
     return {
-      ...{
-        cluster,
-        fromMs: range.fromMs,
-        toMs: range.toMs,
-        stepMs: range.stepMs,
-        comparison,
-        baseline: { fromMs: baseline.fromMs, toMs: baseline.toMs },
-      },
-      ...{ hosts, servers: this.#servers, changes, asUsual, slight },
+      cluster,
+      fromMs: range.fromMs,
+      toMs: range.toMs,
+      stepMs: range.stepMs,
+      comparison,
+      baseline: { fromMs: baseline.fromMs, toMs: baseline.toMs },
+      hosts,
+      servers: this.#servers,
+      changes,
+      asUsual,
+      slight,
       gapMs: this.#observed.subarray(first).filter((is) => is === 0).length * range.stepMs,
       unchanged: [...this.#compared].filter((metric) => !mentioned.has(metric)).sort(),
       unmeasured: [...unmeasured]
@@ -244,8 +246,21 @@ class Comparer {
     const { of, hosts, measured, days, sameDays } = finding;
     const { during, before, usual, since, until, uncertainty, distance } = departure;
     const change: Change = {
-      ...{ of, cluster, metric: metric.name, isRate: metric.isRate, units: metric.units, also: [], hosts, measured },
-      ...{ during, before, usual, sinceMs: timeOf(since), untilMs: timeOf(until), days, sameDays },
+      of,
+      cluster,
+      metric: metric.name,
+      isRate: metric.isRate,
+      units: metric.units,
+      also: [],
+      hosts,
+      measured,
+      during,
+      before,
+      usual,
+      sinceMs: timeOf(since),
+      untilMs: timeOf(until),
+      days,
+      sameDays,
       ...(Number.isFinite(uncertainty) && { intervalMs: uncertainty * range.stepMs }),
     };
     this.#found.push({ change, verdict, distance, metric });

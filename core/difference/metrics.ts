@@ -54,7 +54,12 @@ export function metricOf({ name, units: declared, slope, tmaxS }: KnownMetric): 
   const units = isRate ? `${declared}/s` : declared.replace(/^percent$/i, "%");
   const isTraffic = BYTES_PER_S.test(units) || OPERATIONS_PER_S.test(units);
   return {
-    ...{ name, units, isRate, isEvent, isTraffic, tmaxS },
+    name,
+    units,
+    isRate,
+    isEvent,
+    isTraffic,
+    tmaxS,
     isWorkload: isTraffic || WORKLOAD.test(name),
     // A host that fills a hundredth of its swap space is already slow.
     relativeMin: name === "swap_free" ? 0.01 : isTraffic ? 0.25 : 0.1,

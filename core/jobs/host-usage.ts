@@ -1,6 +1,8 @@
 /** Reads how hosts were used in the last half hour, as far as it is measured. */
+
 import { hostKey } from "../model/alerts/alert-place.js";
 import { EXAMINED_MS } from "../model/jobs/idle.js";
+import { HOUR_MS } from "../model/util/duration.js";
 import { quoted } from "../promql/parse/literals.js";
 import { parseQuery } from "../promql/parse/parse.js";
 import type { QueryPort } from "../promql/port.js";
@@ -84,7 +86,7 @@ export async function readUsage(
 
 /** Time between two values from a job's past. */
 const PEAK_STEP_MS = 10 * 60_000;
-const PEAK_SPAN_MS = 24 * 3_600_000;
+const PEAK_SPAN_MS = 24 * HOUR_MS;
 
 /**
  * @param sinceMs start of the time that counts, by hostKey, epoch ms

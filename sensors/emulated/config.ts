@@ -1,6 +1,8 @@
 /** Configuration of the source that emulates a cluster. */
+
 import { z } from "zod";
 import { duration, name } from "../../core/config/fields.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 
 /** Fewer hosts would not form racks, more take too long to compute. */
 export const EMULATED_HOSTS = { least: 8, most: 2_000, usual: 200 } as const;
@@ -23,7 +25,7 @@ export const emulatedSchema = z.strictObject({
     .max(EMULATED_HOSTS.most, HOSTS_EXPECTED)
     .default(EMULATED_HOSTS.usual),
   "short-jobs": z.boolean().default(false).describe("Small jobs run for minutes: about ten jobs per host and day"),
-  every: duration({ minMs: 1_000, maxMs: 3_600_000 }).prefault("5s"),
+  every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("5s"),
   seed: z.number().int().min(0).max(1e9).default(1).describe("Each number simulates a different day"),
   "slow-at": time.describe(
     "When a job begins to overload the file server for an hour; 16 hours before as-of by default",

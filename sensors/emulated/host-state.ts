@@ -142,8 +142,13 @@ function jobWorkOf(host: number, timeMs: number, job: Job | undefined): Work {
   const { userPercent, systemPercent, waitPercent = 0, memoryGb, networkBytesPerS, checkpointEveryMs } = program;
   if (checkpointEveryMs !== undefined && ageMs > checkpointEveryMs && ageMs % checkpointEveryMs < CHECKPOINT_MS) {
     return {
-      ...{ user: 0.35 * userPercent, system: 2 * systemPercent, wait: 30, memoryGb },
-      ...{ network: 0.3 * networkBytesPerS, read: 0, written: 4.5e8 },
+      user: 0.35 * userPercent,
+      system: 2 * systemPercent,
+      wait: 30,
+      memoryGb,
+      network: 0.3 * networkBytesPerS,
+      read: 0,
+      written: 4.5e8,
     };
   }
   return {

@@ -5,6 +5,7 @@ import { duration, name, secret, shownName, size } from "../../core/config/field
 import { expandHosts } from "../../core/config/host-pattern.js";
 import { basicAuth } from "../../core/config/http.js";
 import { serverName, tlsClient } from "../../core/config/tls.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { ADDRESS_EXPECTED } from "../../core/net/address.js";
 import type { AccessConfig } from "./access.js";
 import { addressOf, EXPORTERS_MAX, HOST, isEncrypted, type TargetsConfig, withHost } from "./targets.js";
@@ -46,7 +47,7 @@ export const openMetricsSchema = z
       .optional()
       .describe('An exporter for other hosts: "http://gateway:9290/ipmi?target={{ host }}-bmc"'),
     hosts: z.string().optional().describe('The hosts that it measures: "node[01-40]"'),
-    every: duration({ minMs: 1_000, maxMs: 3_600_000 }).prefault("15s"),
+    every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("15s"),
     timeout: duration({ minMs: 100, maxMs: 600_000 })
       .prefault("10s")
       .describe("For one target, including its whole response"),

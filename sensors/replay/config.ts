@@ -1,6 +1,8 @@
 /** Configuration of the source that plays documents of Ganglia's XML from files. */
+
 import { z } from "zod";
 import { duration, name, size } from "../../core/config/fields.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 
 const FILES_MAX = 10_000;
 
@@ -12,7 +14,7 @@ export const gangliaFilesSchema = z.strictObject({
     .min(1)
     .max(FILES_MAX)
     .meta({ description: "Files (.xml, .xml.gz) or directories of them, played in this order" }),
-  every: duration({ minMs: 1, maxMs: 3_600_000 }).prefault("100ms").meta({ description: "Time between two documents" }),
+  every: duration({ minMs: 1, maxMs: HOUR_MS }).prefault("100ms").meta({ description: "Time between two documents" }),
   "size-limit": size()
     .refine((bytes) => bytes >= 2 ** 16 && bytes <= 2 ** 30, "out of range, expected 64K to 1G")
     .prefault("128M")

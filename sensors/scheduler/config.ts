@@ -1,6 +1,8 @@
 /** Configuration of the source that asks a scheduler about nodes and jobs. */
+
 import { z } from "zod";
 import { duration, name, shownName } from "../../core/config/fields.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 
 /** Supported schedulers. file: nodes and jobs that the site writes to a file, see file/. */
 export const SCHEDULERS = ["slurm", "pbs", "grid-engine", "file"] as const;
@@ -19,7 +21,7 @@ export const schedulerSchema = z
       .max(CLUSTERS_MAX)
       .default([])
       .describe("Ganglia clusters that contain its nodes; by default all"),
-    every: duration({ minMs: 5_000, maxMs: 3_600_000 }).prefault("30s").describe("How often to query it"),
+    every: duration({ minMs: 5_000, maxMs: HOUR_MS }).prefault("30s").describe("How often to query it"),
     commands: z
       .string()
       .regex(ABSOLUTE, "expected an absolute path")

@@ -6,10 +6,11 @@
  * After a restart or a fault, a store has lost its memory. It then first receives the values that are still valid, because
  * some metrics are sent only every 20 minutes, and their graphs must not have a gap until then.
  */
+
 import { type Clock, sleep, withDeadline } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Archive, SummaryTable } from "../../core/model/history/archive.js";
-import { formatDuration } from "../../core/model/util/duration.js";
+import { formatDuration, HOUR_MS } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
 import type { StoreHealth } from "../health.js";
 import type { StoreLog } from "../store.js";
@@ -20,7 +21,7 @@ import type { HistoryFeed } from "./history-feed.js";
 const APPEND_MAX_MS = 60_000;
 
 /** Time range of one piece. Progress is saved after each, so a restart repeats at most one. */
-const PIECE_MS = 3_600_000;
+const PIECE_MS = HOUR_MS;
 
 const RETRY_FIRST_MS = 1_000;
 const RETRY_MAX_MS = 60_000;

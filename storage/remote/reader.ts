@@ -1,4 +1,5 @@
 /** Reads history from the remote store through the Prometheus API. */
+
 import pLimit from "p-limit";
 import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
@@ -7,6 +8,7 @@ import { requestHeaders } from "../../core/config/http.js";
 import type { ManySamplesQuery, NamedSeries } from "../../core/model/history/archive.js";
 import { joinSeries } from "../../core/model/history/join-series.js";
 import type { NumberSeries, Series } from "../../core/model/history/series.js";
+import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
 import { cutSeries } from "../series.js";
 import type { RemoteConfig } from "./config.js";
@@ -15,12 +17,12 @@ import { hostOf, metricOf, selectorOf, selectorOfAlike } from "./names.js";
 import { parseQueryAnswer } from "./query-response.js";
 
 /** Range of one request: 180,000 samples at one every 15 s, about 5 MB of JSON. Servers limit the length of a range. */
-const PIECE_MS = 31 * 86_400_000;
+const PIECE_MS = 31 * DAY_MS;
 
 /**
  * Range of a request for many series: 24 MB for 1,000 hosts with a sample every 15 s. Halved if the answer is too large.
  */
-const MANY_PIECE_MS = 4 * 3_600_000;
+const MANY_PIECE_MS = 4 * HOUR_MS;
 const MANY_PIECE_MIN_MS = 60_000;
 
 /** Limit of one answer: more than a million samples. */

@@ -2,6 +2,7 @@
  * An archive on another machine, written by Prometheus remote write and read through the Prometheus API. Text metrics are
  * skipped, because the protocol has none.
  */
+
 import type { Clock } from "../../core/base/clock.js";
 import type {
   Archive,
@@ -12,6 +13,7 @@ import type {
   SeriesQuery,
 } from "../../core/model/history/archive.js";
 import type { Series } from "../../core/model/history/series.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 import { areNames, requireBatches } from "../batch.js";
 import { StorageError } from "../errors.js";
 import type { StoreHealth } from "../health.js";
@@ -28,7 +30,7 @@ import { wholeMs } from "./whole-ms.js";
 const SAMPLES_PER_PART = 20_000;
 
 /** How far back queries go if `since` is not configured. */
-const READ_BACK_MS = 400 * 86_400_000;
+const READ_BACK_MS = 400 * DAY_MS;
 
 export interface RemoteArchiveOptions {
   readonly config: RemoteConfig;

@@ -1,9 +1,11 @@
 /** Configuration of the SQLite store. */
+
 import { z } from "zod";
 import { duration, size } from "../../core/config/fields.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 
 /** Below this, the history would hold less than the window in memory. */
-const KEEP_MS_MIN = 3_600_000;
+const KEEP_MS_MIN = HOUR_MS;
 
 /** A day of 100 hosts with 35 metrics takes about 15 MB. A limit below a few days of that is probably a mistaken unit. */
 const SIZE_BYTES_MIN = 64 * 2 ** 20;

@@ -2,10 +2,12 @@
  * A small SQLite file that only its owner can read, for records about people, so that copies of the metrics' history contain
  * none. Calls are synchronous. A damaged file is moved aside and replaced by a new one.
  */
+
 import { existsSync } from "node:fs";
 import Database from "better-sqlite3";
 import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
 import type { StoreLog } from "../store.js";
 import { quarantine } from "./damaged-file.js";
@@ -17,7 +19,7 @@ const LOCK_WAIT_MS = 100;
 const CACHE_KIB = 2_000;
 const LOG_BYTES_MAX = 8 * 2 ** 20;
 /** A disk that damages one file after another must not be filled with them. */
-const QUARANTINE_EVERY_MS = 3_600_000;
+const QUARANTINE_EVERY_MS = HOUR_MS;
 
 export interface PrivateFileOptions<T> {
   /** Created with the first record. */

@@ -2,11 +2,13 @@
  * The SQLite store: one file for samples and events. If the file is damaged, at startup or during a write, it is
  * quarantined and a new one is created: the collector must neither stop nor lose new samples.
  */
+
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Database } from "better-sqlite3";
 import { messageOf } from "../../core/base/errors.js";
 import type { Archive } from "../../core/model/history/archive.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
 import { callMethod, forward } from "../forward.js";
 import type { StoreHealth } from "../health.js";
@@ -20,7 +22,7 @@ import { SqliteArchive } from "./sqlite-archive.js";
 import { storageErrorOf } from "./sqlite-errors.js";
 
 /** A disk that damages every new file must not be filled with them. Within this time, the error is reported instead. */
-const QUARANTINE_EVERY_MS = 3_600_000;
+const QUARANTINE_EVERY_MS = HOUR_MS;
 
 /** @throws StorageError */
 export function openSqliteStore(context: StoreContext): Store {

@@ -34,8 +34,14 @@ const QUIET_STEP_MS = 30 * MINUTE_MS;
 
 const CORES = 64;
 const BUSY = {
-  ...{ cpu_idle: 3, cpu_wio: 1, load_one: CORES, load_five: CORES, load_fifteen: CORES, swap_free: 900 },
-  ...{ cpu_temp: 68, part_max_used: 60 },
+  cpu_idle: 3,
+  cpu_wio: 1,
+  load_one: CORES,
+  load_five: CORES,
+  load_fifteen: CORES,
+  swap_free: 900,
+  cpu_temp: 68,
+  part_max_used: 60,
 };
 type Values = Partial<typeof BUSY>;
 const CONSTANT = { cpu_num: CORES, swap_total: 1_000, boottime: 1 };

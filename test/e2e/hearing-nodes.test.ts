@@ -76,8 +76,12 @@ describeWithPeers("five nodes that hear each other", ["ip", "unshare"], () => {
     const names = ["\u001b[2J", "<b>", "-oProxyCommand=x", "a:b", "é", "a\0b", "x".repeat(42)];
     const numbers = ["1 8 1", "1 8 1 1 1", "-1 8 1 1", "nan 8 1 1", "1 0 1 1", "1 - 1 1", "1 8 123456789 1"];
     const malformed = [
-      ...["", "grate1", "grate2 other 1 8 1 1", `grate1 long 1 8 1 1${" ".repeat(100)}x`],
-      ...[...names.map((name) => `grate1 ${name} 1 8 1 1`), ...numbers.map((text) => `grate1 numbers ${text}`)],
+      "",
+      "grate1",
+      "grate2 other 1 8 1 1",
+      `grate1 long 1 8 1 1${" ".repeat(100)}x`,
+      ...names.map((name) => `grate1 ${name} 1 8 1 1`),
+      ...numbers.map((text) => `grate1 numbers ${text}`),
     ];
     await eventually(
       "the valid datagram that follows them",

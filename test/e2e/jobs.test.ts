@@ -129,7 +129,8 @@ describe("jobs", () => {
   test("of a user are erased on request, with a line in the audit log", async () => {
     const count = (await jobsOf("--user", SWAPPING.user)).length;
     expect(await run("--erase-user", SWAPPING.user)).toEqual({
-      ...{ code: 0, stderr: "" },
+      code: 0,
+      stderr: "",
       stdout: `erased: user, account and name of ${count} job${count === 1 ? "" : "s"}\n`,
     });
     expect(await jobsOf("--user", SWAPPING.user)).toEqual([]);

@@ -37,9 +37,27 @@ const isLong = PHASE_S >= 60;
 const STEP_S = isLong ? 15 : 6;
 /** What the graphs of ganglia-web need for every host, cluster and grid. */
 const NEEDED_BY_WEB = [
-  ...["load_one", "load_five", "load_fifteen", "proc_run", "cpu_num", "cpu_user", "cpu_nice", "cpu_system", "cpu_wio"],
-  ...["cpu_idle", "mem_total", "mem_free", "mem_cached", "mem_buffers", "mem_shared", "swap_total", "swap_free"],
-  ...["bytes_in", "bytes_out", "pkts_in", "pkts_out"],
+  "load_one",
+  "load_five",
+  "load_fifteen",
+  "proc_run",
+  "cpu_num",
+  "cpu_user",
+  "cpu_nice",
+  "cpu_system",
+  "cpu_wio",
+  "cpu_idle",
+  "mem_total",
+  "mem_free",
+  "mem_cached",
+  "mem_buffers",
+  "mem_shared",
+  "swap_total",
+  "swap_free",
+  "bytes_in",
+  "bytes_out",
+  "pkts_in",
+  "pkts_out",
 ];
 const RRAS = isLong
   ? ["RRA:AVERAGE:0.5:1:5856", "RRA:AVERAGE:0.5:4:20160", "RRA:AVERAGE:0.5:40:52704"]

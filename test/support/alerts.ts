@@ -87,9 +87,20 @@ export function makeSilence(fields: Partial<SilenceStatus> = {}): SilenceStatus 
 /** An alert as the engine keeps it. */
 export function makeFired(fields: Partial<FiredAlert> = {}): FiredAlert {
   return {
-    ...{ id: "i1-run-1", incident: "i1-run", sequence: 1, joined: 1, returns: 0, isFlapping: false },
-    ...{ trigger: "hot", labels: { cluster: "khab", host: "a" }, severity: "critical", condition: "x > 70" },
-    ...{ evidence: "x = 85", description: "", activeAtMs: 1_000, firedAtMs: 2_000 },
+    id: "i1-run-1",
+    incident: "i1-run",
+    sequence: 1,
+    joined: 1,
+    returns: 0,
+    isFlapping: false,
+    trigger: "hot",
+    labels: { cluster: "khab", host: "a" },
+    severity: "critical",
+    condition: "x > 70",
+    evidence: "x = 85",
+    description: "",
+    activeAtMs: 1_000,
+    firedAtMs: 2_000,
     ...fields,
   };
 }

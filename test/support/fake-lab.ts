@@ -10,7 +10,10 @@ export function madePickSite(current: Pick<StatePort, "views" | "answerOf">, mor
   return {
     views: () => current.views(),
     answerOf: (view) => current.answerOf(view),
-    ...{ infra: () => [], exclusions: () => [], alerts: () => [], ...more },
+    infra: () => [],
+    exclusions: () => [],
+    alerts: () => [],
+    ...more,
   };
 }
 

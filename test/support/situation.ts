@@ -85,22 +85,57 @@ const GB_IN_KB = 2 ** 20;
 
 /** A compute host with 64 cores and 256 GB that runs a job. Memory is in KB, traffic in bytes/sec, CPU in %. */
 export const BUSY_HOST = {
-  ...{ cpu_num: 64, cpu_user: 90, cpu_system: 2, cpu_wio: 0.5, cpu_idle: 7.5, load_one: 60 },
-  ...{ mem_total: 256 * GB_IN_KB, mem_free: 120 * GB_IN_KB, swap_total: 8 * GB_IN_KB, swap_free: 8 * GB_IN_KB },
-  ...{ bytes_in: 2e7, bytes_out: 2e7, io_nread: 1e5, io_nwrite: 1e6, io_busymax: 1 },
-  ...{ cpu_temp: 68, fan_speed: 8_600, power: 520, net_speed: 100 },
+  cpu_num: 64,
+  cpu_user: 90,
+  cpu_system: 2,
+  cpu_wio: 0.5,
+  cpu_idle: 7.5,
+  load_one: 60,
+  mem_total: 256 * GB_IN_KB,
+  mem_free: 120 * GB_IN_KB,
+  swap_total: 8 * GB_IN_KB,
+  swap_free: 8 * GB_IN_KB,
+  bytes_in: 2e7,
+  bytes_out: 2e7,
+  io_nread: 1e5,
+  io_nwrite: 1e6,
+  io_busymax: 1,
+  cpu_temp: 68,
+  fan_speed: 8_600,
+  power: 520,
+  net_speed: 100,
 } as const;
 
 export const IDLE_HOST = {
   ...BUSY_HOST,
-  ...{ cpu_user: 0.2, cpu_system: 0.1, cpu_wio: 0, cpu_idle: 99.7, load_one: 0.1, mem_free: 250 * GB_IN_KB },
-  ...{ bytes_in: 2e3, bytes_out: 2e3, io_nwrite: 1e4, cpu_temp: 35, fan_speed: 4_000, power: 140 },
+  cpu_user: 0.2,
+  cpu_system: 0.1,
+  cpu_wio: 0,
+  cpu_idle: 99.7,
+  load_one: 0.1,
+  mem_free: 250 * GB_IN_KB,
+  bytes_in: 2e3,
+  bytes_out: 2e3,
+  io_nwrite: 1e4,
+  cpu_temp: 35,
+  fan_speed: 4_000,
+  power: 140,
 } as const;
 
 export const FILE_SERVER = {
   ...BUSY_HOST,
-  ...{ cpu_user: 2, cpu_system: 8, cpu_wio: 4, cpu_idle: 86, load_one: 6, cpu_temp: 45, power: 300 },
-  ...{ bytes_in: 7e8, bytes_out: 4e8, io_nread: 3e8, io_nwrite: 7e8, io_busymax: 27 },
+  cpu_user: 2,
+  cpu_system: 8,
+  cpu_wio: 4,
+  cpu_idle: 86,
+  load_one: 6,
+  cpu_temp: 45,
+  power: 300,
+  bytes_in: 7e8,
+  bytes_out: 4e8,
+  io_nread: 3e8,
+  io_nwrite: 7e8,
+  io_busymax: 27,
 } as const;
 
 /** @returns `value` from minute `from` until `to`, by default the usual range of 35 minutes, and `otherwise` at other times */
@@ -156,13 +191,11 @@ export async function whatWasDifferent(situation: Situation): Promise<Outcome> {
   );
   const records = jobs?.map(({ id, name = `job${id}`, user = "eva", from = -30 * DAY, to, isHidden, hosts }) => ({
     ...(isHidden ? { id: "hidden", name: "", user: "", isHidden } : { id, name, user }),
-    ...{
-      source: "slurm",
-      state: to === undefined ? ("running" as const) : ("completed" as const),
-      hosts: namesOf(hosts),
-      startMs: timeOf(from),
-      endMs: to === undefined ? 0 : timeOf(to),
-    },
+    source: "slurm",
+    state: to === undefined ? ("running" as const) : ("completed" as const),
+    hosts: namesOf(hosts),
+    startMs: timeOf(from),
+    endMs: to === undefined ? 0 : timeOf(to),
   }));
   const answer = withJobs(measured, host === undefined ? records : undefined);
   const output = { json: false, header: true, color: false, width: Number.POSITIVE_INFINITY };

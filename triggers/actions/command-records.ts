@@ -1,9 +1,10 @@
 /** Records what happens to commands, in the journal and the history. */
+
 import { printable, printableName } from "../../core/base/printable.js";
 import type { HandState } from "../../core/control-port/run-response.js";
 import type { AlertEventKind } from "../../core/model/alerts/alert.js";
 import { hostKey } from "../../core/model/alerts/alert-place.js";
-import { formatDuration } from "../../core/model/util/duration.js";
+import { formatDuration, HOUR_MS } from "../../core/model/util/duration.js";
 import type { ProcessResult } from "../../core/process/process-runner.js";
 import type { Transaction } from "../state/alert-store.js";
 import type { CommandJob, Unhelpful } from "../state/command-states.js";
@@ -183,7 +184,7 @@ function close(transaction: Transaction, { job, step }: Task, hasWorked: boolean
 
 /** After this many runs in a row without effect, a command is suspended, before it reaches every host in vain. */
 const RUNS_MAX = 3;
-const STOPPED_MS = 24 * 3_600_000;
+const STOPPED_MS = 24 * HOUR_MS;
 
 /** @returns when it may run again, epoch ms; 0 if it may run now */
 export function stoppedUntilMs(unhelpful: Unhelpful | undefined, nowMs: number): number {

@@ -147,8 +147,15 @@ export class ByHand {
     const asked = this.#hostsOf(patterns, cluster);
     const by = caller.name;
     const jobOf = (labels: AlertLabels, at: number): CommandJob => ({
-      ...{ id: `${id}/${at}`, command, labels, hand: { run: id, at, by, why } },
-      ...{ trigger: "", alert: "", incident: "", severity: "info", evidence: "" },
+      id: `${id}/${at}`,
+      command,
+      labels,
+      hand: { run: id, at, by, why },
+      trigger: "",
+      alert: "",
+      incident: "",
+      severity: "info",
+      evidence: "",
     });
     const reasons = runner.rejections(asked.map(jobOf));
     const excluded = asked.flatMap((labels, i) => {
@@ -162,12 +169,21 @@ export class ByHand {
     const waiting = hosts.map((host) => ({ ...host, state: "waiting" as const, message: "" }));
     return {
       run: {
-        ...{ id, command, by, why, atMs, hosts: waiting },
-        ...{ untilMs: forMs === undefined ? 0 : atMs + forMs, endedBy: "" },
+        id,
+        command,
+        by,
+        why,
+        atMs,
+        hosts: waiting,
+        untilMs: forMs === undefined ? 0 : atMs + forMs,
+        endedBy: "",
       },
       jobs,
       preview: {
-        ...{ description: config.description, hosts, excluded, capacity: runner.capacity(command) },
+        description: config.description,
+        hosts,
+        excluded,
+        capacity: runner.capacity(command),
         jobs: running.slice(0, JOBS_SHOWN_MAX),
         moreJobs: Math.max(0, running.length - JOBS_SHOWN_MAX),
         mustConfirm: hosts.length >= HOSTS_CONFIRMED || running.length > 0,
@@ -258,11 +274,13 @@ function noteOf({ command, by, why, atMs, hosts }: HandRun): Omit<Note, "id"> {
   const clusters = new Set(hosts.map(({ cluster }) => cluster));
   const text = `${command} on ${foldHosts(hosts.map(({ host }) => printableName(host)))}${why === "" ? "" : `: ${why}`}`;
   return {
-    ...{
-      cluster: clusters.size === 1 ? (first?.cluster ?? "") : "",
-      host: other === undefined ? (first?.host ?? "") : "",
-    },
-    ...{ incident: "", text: printable(text, NOTE_LENGTH_MAX), by, atMs, closedMs: atMs },
+    cluster: clusters.size === 1 ? (first?.cluster ?? "") : "",
+    host: other === undefined ? (first?.host ?? "") : "",
+    incident: "",
+    text: printable(text, NOTE_LENGTH_MAX),
+    by,
+    atMs,
+    closedMs: atMs,
   };
 }
 

@@ -6,7 +6,9 @@ import { type TriggerConfig, type TriggersInForce, triggersInForce, type Weight 
 export function writtenTrigger({ name, when, recover, limits, ...trigger }: TriggerConfig): object {
   const { inSmallClusters: small, description } = trigger;
   return {
-    ...{ name, when: when.text, ...writtenWeight(trigger) },
+    name,
+    when: when.text,
+    ...writtenWeight(trigger),
     ...(recover && { recover: recover.text }),
     ...(limits && { limits }),
     ...(small && { "small-clusters": writtenWeight(small) }),

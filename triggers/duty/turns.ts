@@ -41,7 +41,12 @@ const UNKNOWN_MAX = 10;
 /** @param timezone for times in the text @returns what is wrong with a roster in that span, one sentence each */
 export function rosterFaults(shifts: readonly Shift[], team: Team, span: Span, timezone: string): string[] {
   const format = new Intl.DateTimeFormat("en-GB", {
-    ...{ weekday: "short", day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", timeZone: timezone },
+    weekday: "short",
+    day: "numeric",
+    month: "short",
+    hour: "2-digit",
+    minute: "2-digit",
+    timeZone: timezone,
   });
   const list = new Intl.ListFormat("en");
   const ahead = shifts.filter(({ fromMs, untilMs }) => fromMs < span.untilMs && untilMs > span.fromMs);

@@ -7,12 +7,14 @@
  *
  * Durations count monotonic time between evaluations at which the condition held, regardless of the wall clock.
  */
+
 import type { Clock } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { RateLimitedLog } from "../../core/base/log.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Alert, AlertLabels } from "../../core/model/alerts/alert.js";
 import { alertKey } from "../../core/model/alerts/alert-place.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { Labels } from "../../core/promql/labels.js";
 import type { Condition } from "../definition/condition-text.js";
 import type { CurrentSeries } from "../series/current-series.js";
@@ -23,7 +25,7 @@ import { EvidenceReader } from "./evidence.js";
 import { type Trigger, type Variant, variantFor } from "./trigger.js";
 
 /** Hosts and metrics that have not been reported since the start expire after this time. */
-const ABSENT_MS = 3_600_000;
+const ABSENT_MS = HOUR_MS;
 
 export interface EvaluatorOptions {
   readonly triggers: ReadonlyMap<string, Trigger>;

@@ -1,8 +1,10 @@
 /** Sends notifications about incidents when they are due, and applies what people change about them. */
+
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
 import type { Note } from "../../core/model/alerts/note.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { TriggersConfig } from "../config.js";
 import { Notifier } from "../notify/notifier.js";
 import type { QueueHealth } from "../notify/queue.js";
@@ -21,7 +23,7 @@ import type { Trigger } from "./trigger.js";
 
 /** Limits for the time between two checks for due notifications. */
 const LEAST_MS = 100;
-const MOST_MS = 3_600_000;
+const MOST_MS = HOUR_MS;
 
 export interface ReportingOptions extends Required<Omit<PolicyContext, "chats" | "openNotes">> {
   readonly config: TriggersConfig;

@@ -60,7 +60,11 @@ export function infoOf(trigger: Trigger, nearest?: NearestToLimit): TriggerInfo 
   const { name, group, condition, recover, runbook, variants } = trigger;
   const [{ severity, forMs }] = variants;
   return {
-    ...{ name, severity, condition, recover, forMs },
+    name,
+    severity,
+    condition,
+    recover,
+    forMs,
     ...(group && { group }),
     ...(runbook && { runbook }),
     ...(nearest && { nearest }),

@@ -148,7 +148,8 @@ export class IdleExplainer {
 
 function findingOf({ cluster, host, jobs, main, sinceMs }: Held, evidence: HostEvidence): IdleFinding {
   return {
-    ...{ cluster, host },
+    cluster,
+    host,
     jobs: jobs.map(({ id }) => id),
     // Idle time before the job started is not its fault.
     sinceMs: Math.max(sinceMs, main?.startMs ?? 0),

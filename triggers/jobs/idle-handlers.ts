@@ -185,7 +185,10 @@ export class IdleAnswers {
       notes: [...this.#options.notes()].filter((note) => hostKey(note) === hostKey(host)),
       finding: isIdle && finding !== undefined ? withJobs(finding, jobs) : null,
       alerts: alerts.map(({ trigger, severity, state, evidence, activeAtMs, firedAtMs }) => ({
-        ...{ trigger, severity, state, evidence },
+        trigger,
+        severity,
+        state,
+        evidence,
         sinceMs: firedAtMs || activeAtMs,
       })),
     };

@@ -412,7 +412,12 @@ function partsOf(timeMs: number, { timezone }: Site): Partial<Record<Intl.DateTi
     timezone,
     () =>
       new Intl.DateTimeFormat("en-GB", {
-        ...{ year: "numeric", month: "2-digit", day: "2-digit", hour: "2-digit", minute: "2-digit", second: "2-digit" },
+        year: "numeric",
+        month: "2-digit",
+        day: "2-digit",
+        hour: "2-digit",
+        minute: "2-digit",
+        second: "2-digit",
         hourCycle: "h23",
         timeZone: timezone,
         timeZoneName: "short",

@@ -9,6 +9,7 @@ import { printable } from "../../core/base/printable.js";
 import { secret } from "../../core/config/fields.js";
 import { httpHeaders, httpUrl, isHttpUrl } from "../../core/config/http.js";
 import { readSecret, type Secret } from "../../core/config/read-secret.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import { openRequest, readBody } from "../../core/net/outgoing.js";
 import { type Delivery, NOTHING_SENT, type ReceiverContext, type Undelivered } from "./receiver.js";
 
@@ -123,7 +124,7 @@ function reportConnection(request: ClientRequest, onStep: (step: string) => void
 const REASON_LENGTH_MAX = 300;
 
 /** If a server asks for a longer pause, the next attempt is still made after an hour. */
-const RETRY_AFTER_MAX_MS = 3_600_000;
+const RETRY_AFTER_MAX_MS = HOUR_MS;
 
 /**
  * The notification itself is invalid, so trying again is useless. Other errors, such as a wrong address or token, can be fixed,

@@ -39,7 +39,11 @@ function incidentOf(report: IncidentReport, site: Site) {
   const hosts = new Set(items.flatMap(({ labels }) => labels["host"] ?? []));
   const { problems = [], notes = [], idle = [] } = report;
   return {
-    ...{ kind, incident, trigger, severity, condition },
+    kind,
+    incident,
+    trigger,
+    severity,
+    condition,
     forSeconds: forMs / 1_000,
     cluster,
     hosts: [...hosts],

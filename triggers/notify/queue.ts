@@ -2,8 +2,10 @@
  * Sends notifications to one receiver, in order, until all recipients have them. Recipients do not wait for each other: a full
  * mailbox delays nobody else.
  */
+
 import type { Clock, Timer } from "../../core/base/clock.js";
 import { messageOf } from "../../core/base/errors.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { Notification } from "../state/incident.js";
 import { type Delivery, NOTHING_SENT, type Receiver, type Undelivered } from "./receiver.js";
 
@@ -18,7 +20,7 @@ const RETRY_LATER_MS = 2 * 60_000;
 const FAILURES_OF_AN_HOUR = 120;
 
 /** After a day, nobody needs the notification. */
-export const GIVE_UP_MS = 24 * 3_600_000;
+export const GIVE_UP_MS = 24 * HOUR_MS;
 
 /** The final results of an attempt. */
 export interface Settled {

@@ -3,6 +3,7 @@
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { alertKey } from "../../core/model/alerts/alert-place.js";
 import { acknowledgementText, NOT_ACKNOWLEDGED, type ReportKind } from "../../core/model/alerts/incident.js";
+import { HOUR_MS } from "../../core/model/util/duration.js";
 import {
   type CommandProblem,
   type FiredAlert,
@@ -29,7 +30,7 @@ export interface Timing {
 export const URGENT_EVERY_MS = 5 * 60_000;
 const SLOW_EVERY_MS = 30 * 60_000;
 /** Used after SLOW_UPDATES slow ones. */
-const SLOWER_EVERY_MS = 2 * 3_600_000;
+const SLOWER_EVERY_MS = 2 * HOUR_MS;
 const SLOW_UPDATES = 3;
 
 /** Time in which people notice a wrong click. */

@@ -125,7 +125,8 @@ export class Notes {
       else transaction.add({ k: "note", note: { ...note, closedMs: nowMs() } });
       const message = `${by} ${isRemoved ? "removed" : "closed"} the note on ${printableName(noteSubject(note))}: ${text}`;
       transaction.event("note-ended", this.#subjectOf(note), message, {
-        ...{ by, note: id },
+        by,
+        note: id,
         ...(isRemoved && { removed: "true" }),
       });
       return text;

@@ -131,7 +131,11 @@ export class Outlook {
       const acknowledgement = isRecipient ? acknowledgementReport(incident, audible.notified) : undefined;
       if (rankOf(incident.trigger) < LOST_HOST.length) this.#noteComing(receiver, audible, reports);
       return {
-        ...{ ...audible, receiver, severity, problems: own, escalated },
+        ...audible,
+        receiver,
+        severity,
+        problems: own,
+        escalated,
         reports: [...reports, command, acknowledgement].filter((report) => report !== undefined),
       };
     });

@@ -216,7 +216,9 @@ export class Policy {
   #outlook(states: AlertStates, nowMs: number, silences?: Iterable<Silence>): Outlook {
     const { timing, receivers, chats, suppression, duty } = this.#options;
     const options = {
-      ...{ timing, receivers, chats },
+      timing,
+      receivers,
+      chats,
       routesOf: (alert: FiredAlert, severity: Severity) => this.#routesOf(alert, severity, nowMs),
       peopleOf: (receiver: string) => duty?.peopleOf(receiver, nowMs) ?? [receiver],
     };
@@ -250,7 +252,16 @@ export class Policy {
       .flatMap((plan) => this.#upcoming(plan, states, nowMs))
       .sort((a, b) => a.atMs - b.atMs);
     return {
-      ...{ id, version, trigger, severity, condition, forMs, total, returns, openedMs, clearedMs },
+      id,
+      version,
+      trigger,
+      severity,
+      condition,
+      forMs,
+      total,
+      returns,
+      openedMs,
+      clearedMs,
       cluster: clusterOf(labels),
       place: printable(commonPlace(labels), COMMON_PLACE_LENGTH_MAX),
       firing: firing.length,

@@ -60,7 +60,8 @@ function acknowledgedReport(incident: Incident, reported: Reported): IncidentRep
   return {
     ...common("acknowledged", incident, known, reported),
     ...(acknowledged !== undefined && { acknowledged }),
-    ...{ items, suppressed: [] },
+    items,
+    suppressed: [],
   };
 }
 
@@ -103,7 +104,16 @@ function endOf({ ending, endedAtMs, evidence, reason }: EndedAlert): Partial<Not
 function common(kind: ReportKind, incident: Incident, alerts: readonly FiredAlert[], { severity, problems }: Reported) {
   const { id, version, trigger, condition, forMs, total, openedMs, returns } = incident;
   return {
-    ...{ kind, incident: id, version, trigger, severity, condition, forMs, total, openedMs, returns },
+    kind,
+    incident: id,
+    version,
+    trigger,
+    severity,
+    condition,
+    forMs,
+    total,
+    openedMs,
+    returns,
     cluster: clusterOf(alerts.map(({ labels }) => labels)),
     place: placeOf(alerts),
     count: alerts.length,

@@ -42,7 +42,8 @@ const BY_SEVERITY: Readonly<Record<Severity, Sending>> = { critical: "at-once", 
 export function routing(routes: PolicyConfig["routes"], receivers: readonly string[]): FindRoutes {
   const fallback = receivers.includes("default") ? ["default"] : receivers;
   const prepared = routes.map(({ escalate: steps, ...route }) => ({
-    ...{ ...route, test: alertTest(filterOf(route.match)) },
+    ...route,
+    test: alertTest(filterOf(route.match)),
     escalations: steps === undefined ? [] : [{ first: route.notify ?? fallback, steps }],
   }));
   return (alert, severity, trigger) => {

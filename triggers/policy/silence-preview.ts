@@ -53,7 +53,9 @@ export function previewSilence(silence: Silence, options: PreviewOptions): Silen
     return { cluster, count: all.length, hosts: foldHosts(all.map(({ host = "" }) => printableName(host))) };
   });
   return {
-    ...{ hosts, alerts, held: held.slice(0, HELD_MAX) },
+    hosts,
+    alerts,
+    held: held.slice(0, HELD_MAX),
     others: othersLike(silence, matching, options),
     doubt: doubtsOf(filter, known, isAboutHosts ? matching.length : undefined, options).join("; "),
   };

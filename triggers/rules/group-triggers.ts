@@ -4,10 +4,14 @@ import type { AlertRule, RuleGroup } from "./rule-group.js";
 import type { Template } from "./template/template.js";
 
 const SEVERITIES: Readonly<Record<string, Severity>> = {
-  ...{ critical: "critical", page: "critical", error: "critical", high: "critical" },
+  critical: "critical",
+  page: "critical",
+  error: "critical",
+  high: "critical",
   // A rule without a severity was written to notify people.
   "": "critical",
-  ...{ info: "info", none: "info" },
+  info: "info",
+  none: "info",
 };
 
 const NAME_LENGTH_MAX = 64;

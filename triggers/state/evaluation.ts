@@ -2,10 +2,11 @@
  * Collects the alerts that begin and end in one evaluation, and turns them into incidents, events and command jobs. Who is
  * notified of an incident is decided afterwards, in triggers/policy.
  */
+
 import { printable } from "../../core/base/printable.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { alertKey, placeOf } from "../../core/model/alerts/alert-place.js";
-import { formatDuration } from "../../core/model/util/duration.js";
+import { formatDuration, HOUR_MS } from "../../core/model/util/duration.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import type { Trigger, Variant } from "../engine/trigger.js";
 import type { Firing } from "./alert-states.js";
@@ -21,7 +22,7 @@ export interface IncidentTiming {
   readonly returnMs: number;
 }
 
-export const INCIDENT_TIMING: IncidentTiming = { joinMs: 30 * 60_000, returnMs: 24 * 3_600_000 };
+export const INCIDENT_TIMING: IncidentTiming = { joinMs: 30 * 60_000, returnMs: 24 * HOUR_MS };
 
 export interface EvaluationContext extends IncidentTiming {
   /** Makes ids unique across restarts, even if the journal is lost. */

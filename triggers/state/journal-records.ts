@@ -21,8 +21,14 @@ export const JOURNAL_VERSION = 4;
 /** Journals of this version are read without CHANGED_KINDS, so alerts that still hold fire again. */
 export const EARLIER_VERSION = 3;
 export const CHANGED_KINDS: ReadonlySet<string> = new Set([
-  ...["incident", "incident-closed", "fired", "ended", "acknowledged"],
-  ...["notification", "notification-done", "command-problem"],
+  "incident",
+  "incident-closed",
+  "fired",
+  "ended",
+  "acknowledged",
+  "notification",
+  "notification-done",
+  "command-problem",
 ]);
 
 /** A completed request by a person, so that a repetition gets the same answer. */

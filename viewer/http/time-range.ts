@@ -1,11 +1,12 @@
 /** The time range of a request, and the steps of a chart within it. */
+
 import { z } from "zod";
 import { duration } from "../../core/config/fields.js";
-import { parseDuration } from "../../core/model/util/duration.js";
+import { DAY_MS, parseDuration } from "../../core/model/util/duration.js";
 import type { Steps } from "../api/chart.js";
 import { HttpProblem } from "./problem.js";
 
-const RANGE_MS_MAX = 20 * 366 * 86_400_000;
+const RANGE_MS_MAX = 20 * 366 * DAY_MS;
 const INSTANT_EXPECTED = 'expected epoch seconds such as "1700000000" or a time back from now such as "-1h"';
 
 const instant = z.string(INSTANT_EXPECTED).max(40);
@@ -15,7 +16,7 @@ export const rangeFields = {
   from: instant.default("-1h"),
   to: instant.default("-0s"),
 };
-export const stepField = duration({ minMs: 1_000, maxMs: 366 * 86_400_000 });
+export const stepField = duration({ minMs: 1_000, maxMs: 366 * DAY_MS });
 
 /** @throws HttpProblem 400 if the range is invalid */
 export function rangeOf({ from, to }: { readonly from: string; readonly to: string }, nowMs: number) {

@@ -67,7 +67,8 @@ export class Visitors {
   /** By keyOf, the newest last. */
   readonly #known = new Map<string, Known>();
   readonly #places = new FairLimit({
-    ...{ atOnce: QUESTIONS_AT_ONCE, waitingMax: QUESTIONS_WAITING_MAX },
+    atOnce: QUESTIONS_AT_ONCE,
+    waitingMax: QUESTIONS_WAITING_MAX,
     tooMany: tooManyWaiting,
   });
 

@@ -32,13 +32,30 @@ const STEP_S = 15;
 const ADDRESSES_MAX = 16;
 
 const USED = new Set([
-  ...["data_source", "gridname", "authority", "rrd_rootdir", "rrdcached_address", "case_sensitive_hostnames"],
-  ...["xml_port", "interactive_port"],
+  "data_source",
+  "gridname",
+  "authority",
+  "rrd_rootdir",
+  "rrdcached_address",
+  "case_sensitive_hostnames",
+  "xml_port",
+  "interactive_port",
 ]);
 /** Settings about gmetad's own process, files and clients, which do not change. */
 const GMETADS_OWN = new Set([
-  ...["debug_level", "setuid", "setuid_username", "umask", "server_threads", "trusted_hosts", "all_trusted"],
-  ...["scalable", "write_rrds", "rras", "unsummarized_metrics", "unsummarized_sflow_vm_metrics", "summarized_metrics"],
+  "debug_level",
+  "setuid",
+  "setuid_username",
+  "umask",
+  "server_threads",
+  "trusted_hosts",
+  "all_trusted",
+  "scalable",
+  "write_rrds",
+  "rras",
+  "unsummarized_metrics",
+  "unsummarized_sflow_vm_metrics",
+  "summarized_metrics",
 ]);
 
 export function gmetadFacts(settings: readonly PlacedSetting[]): GmetadFacts {

@@ -64,8 +64,13 @@ const previewSchema = z.object({
   held: z.array(z.object({ trigger: z.string(), place: z.string(), receiver: z.string(), atMs: z.number() })),
   others: z.array(
     z.object({
-      ...{ id: z.string(), kind: z.enum(["silence", "maintenance"]), what: z.string(), by: z.string() },
-      ...{ why: z.string(), fromMs: z.number(), untilMs: z.number() },
+      id: z.string(),
+      kind: z.enum(["silence", "maintenance"]),
+      what: z.string(),
+      by: z.string(),
+      why: z.string(),
+      fromMs: z.number(),
+      untilMs: z.number(),
     }),
   ),
   doubt: z.string(),

@@ -13,7 +13,11 @@ export function formatDuty({ rosters }: DutyAnswer, nowMs: number, options: Outp
   if (options.json) return [printableJson(withTimes({ rosters }))];
   if (rosters.length === 0) return options.header ? ["there is no duty roster: no receiver has type: duty"] : [];
   const format = new Intl.DateTimeFormat("en-GB", {
-    ...{ weekday: "short", day: "2-digit", month: "short", hour: "2-digit", minute: "2-digit" },
+    weekday: "short",
+    day: "2-digit",
+    month: "short",
+    hour: "2-digit",
+    minute: "2-digit",
   });
   const lines = rosters.flatMap(({ name: roster, turns }) => turns.map((turn): Line => ({ ...turn, roster })));
   const columns: TableColumn<Line>[] = [

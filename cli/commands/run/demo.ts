@@ -43,7 +43,11 @@ export async function demo({ hosts, shortJobs, listen, logLevel }: DemoCommandOp
   const progress = new ProgressLine(process.stderr);
   const print = (line: string) => progress.print(line);
   const service = new Demo({
-    ...{ hosts, hasShortJobs: shortJobs, publicDir: PUBLIC_DIR, logger, print },
+    hosts,
+    hasShortJobs: shortJobs,
+    publicDir: PUBLIC_DIR,
+    logger,
+    print,
     onProgress: (part) => progress.show(`${Math.floor(100 * part)} % of the day`),
   });
   process.once("exit", () => service.remove());

@@ -1,6 +1,7 @@
 /** Output of `grate replay`: incidents and totals for each trigger, or the differences between two files. */
+
 import { alertKey, placeOf } from "../../../core/model/alerts/alert-place.js";
-import { formatDuration } from "../../../core/model/util/duration.js";
+import { DAY_MS, formatDuration } from "../../../core/model/util/duration.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
 import type { Sent } from "../../../triggers/replay/notifications.js";
 import type { ReplayedTrigger, ReplayRange } from "../../../triggers/replay/replay.js";
@@ -8,7 +9,7 @@ import { count, formatTime, type OutputOptions } from "../../terminal/output.js"
 import { printableJson } from "../../terminal/printable.js";
 import { type Cell, formatTable, type TableColumn } from "../../terminal/table.js";
 
-const WEEK_MS = 7 * 86_400_000;
+const WEEK_MS = 7 * DAY_MS;
 
 type Incident = ReplayedTrigger["incidents"][number];
 

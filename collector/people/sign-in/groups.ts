@@ -1,14 +1,16 @@
 /** Groups of the cluster's accounts, as this machine knows them. */
+
 import pLimit from "p-limit";
 import type { Clock } from "../../../core/base/clock.js";
 import { keepNewest } from "../../../core/base/maps.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import { DEFAULT_PATH, processRunner, type RunProcess } from "../../../core/process/process-runner.js";
 import type { Groups } from "../groups.js";
 
 /** A person who leaves a group loses its role within this time. */
 export const FRESH_MS = 10_000;
 /** If the directory does not answer, people keep their groups for this long. */
-export const KEPT_MS = 86_400_000;
+export const KEPT_MS = DAY_MS;
 export const TIME_LIMIT_MS = 5_000;
 export const LOOKUPS_AT_ONCE = 4;
 const NAMES_MAX = 10_000;

@@ -72,7 +72,11 @@ export class SignIn {
     const methods = { link: true, proxy, munge: munge?.isAvailable === false ? undefined : munge, password };
     const signOutUrl = via === "proxy" ? proxy?.["sign-out"] : undefined;
     return {
-      ...{ name, role, via, permissions: [...permissions], jobs },
+      name,
+      role,
+      via,
+      permissions: [...permissions],
+      jobs,
       signInMethods: SIGN_IN_METHODS.filter((method) => methods[method] !== undefined),
       ...(methods.munge !== undefined && { mungeUid: process.getuid?.() }),
       ...(signOutUrl !== undefined && { signOutUrl }),
@@ -88,7 +92,12 @@ export class SignIn {
     const role = wanted ?? (name === caller.name ? caller.role : higher(configured, "user"));
     const { secret, credential } = credentials.create(
       {
-        ...{ kind: "link", method: "link", title: "", name, lastRole: role, from: caller.from ?? "" },
+        kind: "link",
+        method: "link",
+        title: "",
+        name,
+        lastRole: role,
+        from: caller.from ?? "",
         role: wanted ?? "admin",
         grant: grantOf(name, configured, role, caller),
         hasAccount: groups?.length !== 0,

@@ -3,10 +3,12 @@
  * of its cluster, also when frames are restored from the log after a crash, and kept until a store has them. Summaries reported
  * by sources are not in the log, so a crash loses those that were not written.
  */
+
 import { getOrInsert } from "../../../core/base/maps.js";
 import type { SummaryTable } from "../../../core/model/history/archive.js";
 import type { ClusterView } from "../../../core/model/hosts/columns.js";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import { summarize } from "../../state/summary.js";
 import { SummaryLog } from "./summary-log.js";
 import { WHOLE_STEP_MS, wholeTable } from "./whole-grid.js";
@@ -18,7 +20,7 @@ const DUE_PART = 0.75;
 const NUMBERS_MAX = 2 ** 22;
 
 /** Summaries of the whole grid written at once: a day is enough. */
-const WHOLE_STEPS_MAX = 86_400_000 / WHOLE_STEP_MS;
+const WHOLE_STEPS_MAX = DAY_MS / WHOLE_STEP_MS;
 
 export class SummaryRecorder {
   /** Rows that were dropped because no store took them. */

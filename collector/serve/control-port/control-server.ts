@@ -94,7 +94,12 @@ export class ControlServer implements Component {
     this.#ofUsers = new RateLimit({ countMax: USERS_CHANGES_PER_MINUTE, windowMs: 60_000, clock });
     this.#log = rateLimited(logger, clock);
     this.#port = new TcpServer({
-      ...{ name: "control", address, tls: () => tls, clientsMax: CONNECTIONS_MAX, clock, logger },
+      name: "control",
+      address,
+      tls: () => tls,
+      clientsMax: CONNECTIONS_MAX,
+      clock,
+      logger,
       serveClient: (socket, place) => this.#serveClient(socket, place),
     });
     this.#http = createServer(

@@ -55,7 +55,9 @@ export function schedulerReads(
         });
         return {
           jobs: shown.map((job) => visibility.shown(job, owners)),
-          ...{ schedulers, more: shown.length < found.length, running: jobs.countRunning(question) },
+          schedulers,
+          more: shown.length < found.length,
+          running: jobs.countRunning(question),
         };
       },
     },

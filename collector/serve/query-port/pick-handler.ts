@@ -99,7 +99,12 @@ export class PickAnswers {
 function picked(host: Candidate, slots = freeCores(host)): PickedHost {
   const { cluster, facts, load, cores, freeMemoryMb, freeGpus } = host;
   return {
-    ...{ name: facts.name, address: ipVersion(facts.ip) === 0 ? facts.name : facts.ip, slots, cluster, load, cores },
+    name: facts.name,
+    address: ipVersion(facts.ip) === 0 ? facts.name : facts.ip,
+    slots,
+    cluster,
+    load,
+    cores,
     ...(Number.isFinite(freeMemoryMb) && { freeMemoryMb }),
     ...(Number.isFinite(freeGpus) && { freeGpus }),
   };

@@ -1,4 +1,5 @@
 /** Functions of one number, by their PromQL names. */
+import { DAY_MS } from "../../model/util/duration.js";
 
 const RADIANS = Math.PI / 180;
 
@@ -38,7 +39,7 @@ export const OF_TIME: Readonly<Record<string, (timeS: number) => number>> = {
   day_of_month: (timeS) => dateOf(timeS).getUTCDate(),
   day_of_year(timeS) {
     const date = dateOf(timeS);
-    return Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / 86_400_000) + 1;
+    return Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY_MS) + 1;
   },
   days_in_month(timeS) {
     const date = dateOf(timeS);

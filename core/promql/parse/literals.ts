@@ -1,11 +1,12 @@
 /** PromQL's notation of numbers, durations and strings. */
+import { DAY_MS, HOUR_MS } from "../../model/util/duration.js";
 import { QueryError } from "../error.js";
 
 export const UNITS_MS = {
-  y: 365 * 86_400_000,
-  w: 7 * 86_400_000,
-  d: 86_400_000,
-  h: 3_600_000,
+  y: 365 * DAY_MS,
+  w: 7 * DAY_MS,
+  d: DAY_MS,
+  h: HOUR_MS,
   m: 60_000,
   s: 1_000,
   ms: 1,

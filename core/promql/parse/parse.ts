@@ -32,10 +32,20 @@ const PLAIN_MATCHING: Matching = { by: "ignoring", labels: [], group: "none", in
 /** Precedence of operators; higher ones bind more tightly. */
 export const STRENGTH: Readonly<Record<BinaryOperator, number>> = {
   or: 1,
-  ...{ and: 2, unless: 2 },
-  ...{ "==": 3, "!=": 3, ">": 3, "<": 3, ">=": 3, "<=": 3 },
-  ...{ "+": 4, "-": 4 },
-  ...{ "*": 5, "/": 5, "%": 5, atan2: 5 },
+  and: 2,
+  unless: 2,
+  "==": 3,
+  "!=": 3,
+  ">": 3,
+  "<": 3,
+  ">=": 3,
+  "<=": 3,
+  "+": 4,
+  "-": 4,
+  "*": 5,
+  "/": 5,
+  "%": 5,
+  atan2: 5,
   "^": 6,
 };
 

@@ -2,10 +2,12 @@
  * Looks up names of addresses by reverse DNS, as gmond does, but blocks nothing: at most two lookups run at a time, and an
  * address without an answer in time has no name. Once two lookups hang, all others end at once without a name.
  */
+
 import { lookupService } from "node:dns/promises";
 import { type Clock, withDeadline } from "../../../core/base/clock.js";
 import { keepNewest } from "../../../core/base/maps.js";
 import { nameFault } from "../../../core/model/hosts/names.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 
 /** @returns the name of an address, undefined if it has none. A rejection also means that there is no name. */
 export type ReverseLookup = (ip: string) => Promise<string | undefined>;
@@ -19,7 +21,7 @@ export const reverseDns: ReverseLookup = async (ip) => (await lookupService(ip, 
 /** getnameinfo(3) occupies one of the four threads of Node's pool until it returns; file access needs the others. */
 const LOOKUPS_AT_ONCE = 2;
 const ANSWER_LIMIT_MS = 5_000;
-const KNOWN_FOR_MS = 3_600_000;
+const KNOWN_FOR_MS = HOUR_MS;
 const UNKNOWN_FOR_MS = 60_000;
 /** The highest number of hosts in a cluster. */
 const QUEUE_MAX = 65_536;

@@ -5,13 +5,14 @@
  * The packets of a second are handed on as one frame. After a minute without any packet the group is joined again, because a
  * switch or an interface that was restarted may have forgotten us.
  */
+
 import { type Clock, type Timer, withDeadline } from "../../../core/base/clock.js";
 import { GrateError, messageOf } from "../../../core/base/errors.js";
 import { type Logger, type RateLimitedLog, rateLimited } from "../../../core/base/log.js";
 import { quoteName } from "../../../core/model/hosts/names.js";
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
 import type { HostProcesses } from "../../../core/model/jobs/host-processes.js";
-import { formatDuration } from "../../../core/model/util/duration.js";
+import { formatDuration, HOUR_MS } from "../../../core/model/util/duration.js";
 import { type Address, formatAddress } from "../../../core/net/address.js";
 import type { GangliaUdpConfig } from "../../config.js";
 import { createTcpFetch, type Fetch } from "../../connections/tcp.js";
@@ -66,7 +67,7 @@ export interface ListenerCounters extends PacketCounters {
 }
 
 /** How long the health mentions a shared address: such hosts may send only every few minutes. */
-const SHARED_SHOWN_MS = 3_600_000;
+const SHARED_SHOWN_MS = HOUR_MS;
 
 export class GangliaMulticastListener implements Source {
   readonly #config: GangliaUdpConfig;

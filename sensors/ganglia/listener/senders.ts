@@ -2,8 +2,10 @@
  * Decides whose datagrams are accepted. Any user of a node can send packets about any host; `require-privileged-port` accepts
  * only those that root sends about its own host.
  */
+
 import type { Clock } from "../../../core/base/clock.js";
 import { getOrInsert, keepNewest } from "../../../core/base/maps.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { NetworkList } from "../../../core/net/access-list.js";
 import type { GangliaUdpConfig } from "../../config.js";
 import { addressKey } from "./addresses.js";
@@ -16,7 +18,7 @@ const REMEMBERED_MAX = 65_536;
 
 /** Senders of ignored packets that the source's health names, and how long it does so. */
 const SHOWN_MAX = 5;
-const SHOWN_MS = 3_600_000;
+const SHOWN_MS = HOUR_MS;
 
 type SendersConfig = Pick<GangliaUdpConfig, "allow" | "require-privileged-port" | "relays">;
 

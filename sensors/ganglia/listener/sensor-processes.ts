@@ -110,8 +110,12 @@ export function parseProcesses(text: string): HostProcesses | undefined {
     if (i > end) logins.push({ user: first, terminal: second, sinceMs: Number(third) * 1_000 });
     else {
       processes.push({
-        ...{ pid: Number(first), uid: Number(second), state: third },
-        ...{ cores: cores === "-" ? null : Number(cores), memoryMb: Number(memoryMb), name },
+        pid: Number(first),
+        uid: Number(second),
+        state: third,
+        cores: cores === "-" ? null : Number(cores),
+        memoryMb: Number(memoryMb),
+        name,
       });
     }
   }

@@ -9,7 +9,13 @@ const TEXT_BYTES_MAX = 800;
 const JOBS_MAX = 100;
 
 export const JOBS_SPEC: MetricSpec = {
-  ...{ name: JOB_USAGE, type: "string", units: "", slope: "both", tmaxS: 90, decimals: 0, group: "jobs" },
+  name: JOB_USAGE,
+  type: "string",
+  units: "",
+  slope: "both",
+  tmaxS: 90,
+  decimals: 0,
+  group: "jobs",
   title: "Use by Jobs",
   description: "For each job its number, CPU seconds so far, and MB of memory",
 };

@@ -1,5 +1,7 @@
 /** Whether all expected file systems are mounted. */
+
 import { join } from "node:path";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { isOfUser, isOnLocalDevice, isShared, type Mount, parseMount, parseMounts } from "../disk/index.js";
 import { type MetricSpec, type ProbeFactory, readOptional, readProc } from "../probe.js";
 
@@ -71,9 +73,9 @@ function findShared(mounts: readonly Mount[]): string[] {
 
 const SHARED_MAX = 16;
 /** Mounts that lasted less time were probably made by hand. */
-const SETTLED_MS = 3_600_000;
+const SETTLED_MS = HOUR_MS;
 /** File systems that have been missing for longer were probably unmounted on purpose. */
-const MISSED_MS = 24 * 3_600_000;
+const MISSED_MS = 24 * HOUR_MS;
 
 /** The shared file systems that have been mounted since the start. */
 class SharedMounts {

@@ -1,6 +1,8 @@
 /** Queries Slurm with its own commands: sinfo for nodes, squeue for jobs, and from time to time sacct for jobs that ended. */
+
 import type { Clock } from "../../../core/base/clock.js";
 import { isEnded, type Job } from "../../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { EntryReader } from "../entry-reader.js";
 import { type Ask, askerOf, type MakeReader, type SchedulerReader, schedulerEnvironment } from "../reader.js";
 import { Accounting } from "./accounting.js";
@@ -12,7 +14,7 @@ import { Privacy } from "./privacy.js";
 /** If there are more, ended jobs are left out first. */
 const JOBS_MAX = 100_000;
 /** squeue lists a job for some minutes after its end, and sacct may list it again. */
-const REMEMBERED_MS = 2 * 3_600_000;
+const REMEMBERED_MS = 2 * HOUR_MS;
 
 export const createSlurmReader: MakeReader = (config, { run, clock }) => {
   // By default, squeue truncates the list of an array's waiting jobs, so that they cannot be counted.

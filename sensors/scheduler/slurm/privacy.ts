@@ -1,11 +1,13 @@
 /** Whether Slurm shows jobs only to their users (PrivateData), and who coordinates which accounts. Both rarely change. */
+
 import type { Clock } from "../../../core/base/clock.js";
 import { messageOf } from "../../../core/base/errors.js";
 import { getOrInsert } from "../../../core/base/maps.js";
 import type { JobPrivacy } from "../../../core/model/jobs/scheduler.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import type { Ask } from "../reader.js";
 
-const EVERY_MS = 3_600_000;
+const EVERY_MS = HOUR_MS;
 const RETRY_MS = 5 * 60_000;
 /** --parsable2 leaves out the separator at the end. */
 const COORDINATORS = ["sacctmgr", "--noheader", "--parsable2", "show", "account", "withcoord", "format=account,coord"];

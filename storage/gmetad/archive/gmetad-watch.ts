@@ -2,8 +2,10 @@
  * Checks whether gmetad still updates the files that Grate reads. If it does not, ganglia-web shows old data without a
  * warning.
  */
+
 import type { Clock } from "../../../core/base/clock.js";
 import { codeOf } from "../../../core/base/errors.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { lastUpdateOf } from "./read-series.js";
 import { newestFiles } from "./survey.js";
 
@@ -11,7 +13,7 @@ const CHECK_EVERY_MS = 60_000;
 /** gmetad writes with each poll, every 15 s by default. */
 const SILENT_AFTER_MS = 5 * 60_000;
 /** rrdcached may delay updates by an hour, or more if configured. */
-const SILENT_AFTER_HELD_MS = 2 * 3_600_000;
+const SILENT_AFTER_HELD_MS = 2 * HOUR_MS;
 /** At most a hundredth of the time is spent searching for files. */
 const SEARCH_SHARE = 100;
 

@@ -41,8 +41,10 @@ describe("the last day of 80 hosts", () => {
   async function query(expression: string): Promise<number[][]> {
     const nowMs = systemClock.nowMs();
     const parameters = new URLSearchParams({
-      ...{ query: expression, step: "600" },
-      ...{ start: String((nowMs - 23.5 * HOUR_MS) / 1_000), end: String(nowMs / 1_000) },
+      query: expression,
+      step: "600",
+      start: String((nowMs - 23.5 * HOUR_MS) / 1_000),
+      end: String(nowMs / 1_000),
     });
     const answer = await fetch(`${demo.stdout().trim()}prometheus/api/v1/query_range?${parameters}`);
     const { data } = (await answer.json()) as { data: { result: { values: [number, string][] }[] } };

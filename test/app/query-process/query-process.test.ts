@@ -52,8 +52,12 @@ function setUp(records: readonly number[] = []) {
   const children: FakeChild[] = [];
   const queries = new QueryProcess({
     settings: () => ({
-      ...{ config: collectorSchema.parse({}), instance: "i1", lastReplayed: 0, stateDir: "/nowhere" },
-      ...{ storage: storageSchema.parse({}), logLevel: "silent" },
+      config: collectorSchema.parse({}),
+      instance: "i1",
+      lastReplayed: 0,
+      stateDir: "/nowhere",
+      storage: storageSchema.parse({}),
+      logLevel: "silent",
     }),
     feed: (sink: RecordSink) => {
       const waiting = [...records];
@@ -64,7 +68,10 @@ function setUp(records: readonly number[] = []) {
       };
       return { next };
     },
-    ...{ context: () => ({ alerts: [] }), placesVersion: () => 1, clock, logger: silentLogger },
+    context: () => ({ alerts: [] }),
+    placesVersion: () => 1,
+    clock,
+    logger: silentLogger,
     start: () => {
       const child = new FakeChild();
       children.push(child);

@@ -8,8 +8,15 @@ import { VirtualClock } from "../../support/virtual-clock.js";
 afterEach(() => vi.useRealTimers());
 
 const ENDED: ProcessResult = {
-  ...{ exitCode: 0, signal: undefined, error: "", timedOut: false, stopped: false },
-  ...{ durationMs: 1, stdout: "", isCut: false, stderr: "" },
+  exitCode: 0,
+  signal: undefined,
+  error: "",
+  timedOut: false,
+  stopped: false,
+  durationMs: 1,
+  stdout: "",
+  isCut: false,
+  stderr: "",
 };
 const CONFIG = { at: "0 3 * * *", to: "backups", keep: 3 };
 
@@ -24,14 +31,13 @@ function started() {
     return timer;
   });
   const backup = new ScheduledBackup({
-    ...{
-      config: CONFIG,
-      timezone: "Europe/Berlin",
-      file: "/etc/grate/grate.yaml",
-      stateDir: "/var/lib/grate",
-      schedule,
-    },
-    ...{ clock: new VirtualClock(), logger: silentLogger },
+    config: CONFIG,
+    timezone: "Europe/Berlin",
+    file: "/etc/grate/grate.yaml",
+    stateDir: "/var/lib/grate",
+    schedule,
+    clock: new VirtualClock(),
+    logger: silentLogger,
     run(job) {
       jobs.push(job);
       const result = new Promise<ProcessResult>((resolve) => ends.push((end) => resolve({ ...ENDED, ...end })));

@@ -19,7 +19,12 @@ const JOB = {
   cores: 256,
 };
 const finding = (host: string, changes: Partial<IdleAnswer["idle"][number]> = {}): IdleAnswer["idle"][number] => ({
-  ...{ cluster: "khab", host, jobs: ["48213"], sinceMs: NOW - 2 * HOUR_MS, reason: "not-started", words: {} },
+  cluster: "khab",
+  host,
+  jobs: ["48213"],
+  sinceMs: NOW - 2 * HOUR_MS,
+  reason: "not-started",
+  words: {},
   evidence: [{ measure: "cpu-unknown", words: {} }],
   ...changes,
 });
@@ -54,27 +59,30 @@ test("as JSON with times", () => {
   });
   expect(JSON.parse(text).idle).toEqual([
     {
-      ...{ cluster: "khab", host: "cn02", jobs: ["48213"], since: "2026-11-21T18:00:00Z", cause: "not-started" },
-      ...{ summary: "has done nothing since the job began", evidence: ["CPU: not measured"] },
+      cluster: "khab",
+      host: "cn02",
+      jobs: ["48213"],
+      since: "2026-11-21T18:00:00Z",
+      cause: "not-started",
+      summary: "has done nothing since the job began",
+      evidence: ["CPU: not measured"],
       advice: expect.stringMatching(/^If this is an unused session/),
     },
   ]);
 });
 
 const host = (changes: Partial<HostExplanation>): HostExplanation => ({
-  ...{
-    cluster: "khab",
-    host: "cn02",
-    silentS: 0,
-    isRunning: true,
-    diskFullS: null,
-    notes: [],
-    unanswered: null,
-    jobs: [JOB],
-    use: [{ measure: "gpu", words: { busy: "95 %" } }],
-    finding: null,
-    alerts: [],
-  },
+  cluster: "khab",
+  host: "cn02",
+  silentS: 0,
+  isRunning: true,
+  diskFullS: null,
+  notes: [],
+  unanswered: null,
+  jobs: [JOB],
+  use: [{ measure: "gpu", words: { busy: "95 %" } }],
+  finding: null,
+  alerts: [],
   node: { state: "available", reason: "", reasonSinceMs: 0, cores: 32, allocatedCores: 32 },
   ...changes,
 });
@@ -119,8 +127,12 @@ test.each<[string, Partial<HostExplanation>, string]>([
     {
       jobs: [],
       node: {
-        ...{ state: "drained", reason: "fan", reasonBy: "op1", reasonSinceMs: NOW - HOUR_MS },
-        ...{ cores: 32, allocatedCores: 0 },
+        state: "drained",
+        reason: "fan",
+        reasonBy: "op1",
+        reasonSinceMs: NOW - HOUR_MS,
+        cores: 32,
+        allocatedCores: 0,
       },
     },
     "Scheduler: drained for 1h: fan (op1); no job holds it\n",

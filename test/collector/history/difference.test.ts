@@ -20,8 +20,12 @@ beforeAll(async () => {
     { metric: "node_state", labels: { cluster: "c", host: "cn1", state: "drained" }, value: 1, everyS: 60 },
   ];
   const own = new OwnSeries({
-    ...{ sink: collector, views: () => collector.allViews(), answerOf: (view) => collector.answerOf(view) },
-    ...{ others: () => (isLate ? states() : []), end: () => {}, clock },
+    sink: collector,
+    views: () => collector.allViews(),
+    answerOf: (view) => collector.answerOf(view),
+    others: () => (isLate ? states() : []),
+    end: () => {},
+    clock,
   });
   await own.start();
   const [compute, storage] = [directoryOf(collector), directoryOf(collector, "storage")];

@@ -38,7 +38,11 @@ beforeEach(async () => {
   const clock = new VirtualClock(START_MS + HOUR_MS);
   history = new JobHistory({
     store: new SqliteJobStore({ file: join(directory, "jobs.sqlite"), clock, log: silentLogger }),
-    ...{ keepMs: 90 * 24 * HOUR_MS, views: () => [], sources: ["slurm"], clock, logger: silentLogger },
+    keepMs: 90 * 24 * HOUR_MS,
+    views: () => [],
+    sources: ["slurm"],
+    clock,
+    logger: silentLogger,
   });
   await history.start();
   history.report({ source: "slurm", timeMs: clock.nowMs() }, JOBS);
@@ -115,8 +119,17 @@ test.each([
 
 describe("nobody finds a hidden job by its names", () => {
   test.each([
-    ...["user=tom", "id=2", "id=4", "id=slurm/4", "id=4&user=tom", "user=tom&host=cn2", "user=tom&limit=1"],
-    ...["state=running&find=tom", "state=running&find=fold", "state=running&find=biol", "state=running&find=2"],
+    "user=tom",
+    "id=2",
+    "id=4",
+    "id=slurm/4",
+    "id=4&user=tom",
+    "user=tom&host=cn2",
+    "user=tom&limit=1",
+    "state=running&find=tom",
+    "state=running&find=fold",
+    "state=running&find=biol",
+    "state=running&find=2",
     ...["user=", "id=", "find="].map((start) => `${start}%27%20OR%201%3D1&state=running`),
   ])("%s", (query) => {
     const { schedulers, ...found } = jobs("eva", "own", query);

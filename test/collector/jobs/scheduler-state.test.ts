@@ -123,8 +123,14 @@ test("reasons for drained hosts are notes", () => {
   state.accept(reportOf(clock.nowMs(), { nodes }));
   expect(state.drainReasons()).toEqual([
     {
-      ...{ id: "scheduler-khab-cn1", cluster: "khab", host: "cn1", incident: "" },
-      ...{ text: "bad DIMM", by: "alice", atMs: 5_000, closedMs: 0 },
+      id: "scheduler-khab-cn1",
+      cluster: "khab",
+      host: "cn1",
+      incident: "",
+      text: "bad DIMM",
+      by: "alice",
+      atMs: 5_000,
+      closedMs: 0,
     },
     expect.objectContaining({ host: "cn2", by: "scheduler", atMs: 0 }),
     expect.objectContaining({ host: "cn4", by: "eva", text: "new fan", isDraining: true }),

@@ -5,8 +5,19 @@ import { nodeOf, reportOf, ScheduledCluster } from "./scheduled-cluster.js";
 
 const MINUTE = 60;
 const JOB: Job = {
-  ...{ id: "1", name: "wrf", user: "eva", account: "", partition: "batch", state: "running", nodes: ["cn1"] },
-  ...{ cores: 32, gpus: 0, submitMs: 0, startMs: 0, endMs: 0, limitMs: 0 },
+  id: "1",
+  name: "wrf",
+  user: "eva",
+  account: "",
+  partition: "batch",
+  state: "running",
+  nodes: ["cn1"],
+  cores: 32,
+  gpus: 0,
+  submitMs: 0,
+  startMs: 0,
+  endMs: 0,
+  limitMs: 0,
 };
 const DOWN = { name: "host-down", when: "up == 0", notify: ["ops"] };
 

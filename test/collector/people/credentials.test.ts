@@ -19,8 +19,16 @@ beforeEach(() => {
 });
 
 const wanted = (kind: Credential["kind"], name = "eva", forMs = 30 * DAY_MS): NewCredential => ({
-  ...{ kind, name, title: "", method: "link", role: "admin", lastRole: "user", grant: "anonymous" },
-  ...{ hasAccount: true, from: "", expiresMs: clock.nowMs() + forMs },
+  kind,
+  name,
+  title: "",
+  method: "link",
+  role: "admin",
+  lastRole: "user",
+  grant: "anonymous",
+  hasAccount: true,
+  from: "",
+  expiresMs: clock.nowMs() + forMs,
 });
 
 let requests = 0;

@@ -35,7 +35,9 @@ let pages: string[];
 function start(): void {
   people = new People({
     ...madePeople({ config: () => config, groups, store, methods: () => methods, pages: () => pages }),
-    ...{ controlToken: "c".repeat(43), viewerToken: "v".repeat(43), clock },
+    controlToken: "c".repeat(43),
+    viewerToken: "v".repeat(43),
+    clock,
     audit: { path: "", write: (record) => void audit.push(record) },
     logger: createLogger("test", "warn", { write: (line) => void log.push(line) }),
   });

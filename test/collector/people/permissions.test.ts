@@ -74,7 +74,9 @@ beforeAll(async () => {
   const config = configurationSchema.parse({ serve: { dump: anywhere, query: anywhere, control: anywhere } });
   const [clock, logger] = [systemClock, silentLogger];
   const storage = {
-    ...{ archive: new MemoryArchive(), health: () => [], close: async () => {} },
+    archive: new MemoryArchive(),
+    health: () => [],
+    close: async () => {},
     events: { append: async () => {}, read: async () => [] },
   };
   collector = await startCollector({ config, file: "", stateDir: directory, storage, clock, logger });

@@ -19,7 +19,10 @@ function made(serve: Record<string, unknown> = {}, state = stateDir, events: Ale
   const clock = new VirtualClock();
   const current = new MadeCurrentState();
   const servers = makeServers({
-    ...{ serve, stateDir: state, current, clock },
+    serve,
+    stateDir: state,
+    current,
+    clock,
     alerts: { ...NO_ALERTS, events: () => events },
     self: { families: () => [{ name: "more_total", type: "counter", help: "More.", samples: [{ value: 3 }] }] },
   });

@@ -77,7 +77,9 @@ describe.skipIf(findProgram("xmllint") === undefined)("xmllint --valid accepts",
     current.reported.push(...hostileSummaries());
     servers = makeServers({
       serve: { grid: NAMES[1], authority: `http://x/?a=1&b="2"'<3>\u00e9` },
-      ...{ stateDir: folder, current, clock },
+      stateDir: folder,
+      current,
+      clock,
     });
     await servers.start();
   });

@@ -5,7 +5,11 @@ import { DAY, during, type Situation, whatWasDifferent } from "../../support/sit
 const ask = (hosts: Situation["hosts"], more: Partial<Situation> = {}) =>
   whatWasDifferent({
     hosts: { "cn[001-201]": { cpu_wio: 0.5, fan_speed: 8_600 }, nfs1: { io_busymax: 27 }, ...hosts },
-    ...{ infra: ["nfs1"], at: "00:00", minutes: DAY, everyS: 600, ...more },
+    infra: ["nfs1"],
+    at: "00:00",
+    minutes: DAY,
+    everyS: 600,
+    ...more,
   });
 
 test.each([

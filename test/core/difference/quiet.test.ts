@@ -48,12 +48,13 @@ function quietPeriod(random: SeededRandom): Situation {
     io_busymax: (minute) => Math.min(95, written(minute) / (1e6 + 1e5 * hosts)),
   };
   return {
-    ...{ hosts: { [`cn[1-${hosts}]`]: compute, nfs1 }, infra: ["nfs1"], minutes, seed },
-    ...{
-      at: `${hour}:00`.padStart(5, "0"),
-      noise: random.pick([0.01, 0.03, 0.1]),
-      everyS: minutes > 120 ? 360 : minutes > 60 ? 120 : 60,
-    },
+    hosts: { [`cn[1-${hosts}]`]: compute, nfs1 },
+    infra: ["nfs1"],
+    minutes,
+    seed,
+    at: `${hour}:00`.padStart(5, "0"),
+    noise: random.pick([0.01, 0.03, 0.1]),
+    everyS: minutes > 120 ? 360 : minutes > 60 ? 120 : 60,
   };
 }
 

@@ -8,17 +8,21 @@ const GB = 2 ** 20;
 
 /** An idle host. */
 const QUIET: HostUsage = {
-  ...{
-    cpus: 32,
-    userPercent: 0.1,
-    nicePercent: 0,
-    systemPercent: 0.1,
-    waitPercent: 0,
-    load: 0.05,
-    runningProcesses: 0,
-  },
-  ...{ memoryKb: 128 * GB, freeKb: 100 * GB, buffersKb: 0, cachedKb: 20 * GB, swapKb: 8 * GB, swapFreeKb: 8 * GB },
-  ...{ networkBytesPerS: 4_000, packetsPerS: 20 },
+  cpus: 32,
+  userPercent: 0.1,
+  nicePercent: 0,
+  systemPercent: 0.1,
+  waitPercent: 0,
+  load: 0.05,
+  runningProcesses: 0,
+  memoryKb: 128 * GB,
+  freeKb: 100 * GB,
+  buffersKb: 0,
+  cachedKb: 20 * GB,
+  swapKb: 8 * GB,
+  swapFreeKb: 8 * GB,
+  networkBytesPerS: 4_000,
+  packetsPerS: 20,
 };
 const FULL: HostUsage = { freeKb: 1 * GB, cachedKb: 1 * GB, swapFreeKb: 1 * GB };
 const ONE_WAITS: HostUsage = { waitPercent: 3.1, load: 1 };
@@ -26,7 +30,11 @@ const ONE_WORKS: HostUsage = { userPercent: 3.2, load: 1, runningProcesses: 1 };
 const WORKING: HostUsage = { userPercent: 95, cpus: 32 };
 
 const evidenceOf = (usage: HostUsage, more: Partial<HostEvidence> = {}): HostEvidence => ({
-  ...{ usage: { ...QUIET, ...usage }, others: [], cores: 32, gpus: 0, peakPercent: undefined },
+  usage: { ...QUIET, ...usage },
+  others: [],
+  cores: 32,
+  gpus: 0,
+  peakPercent: undefined,
   ...more,
 });
 

@@ -48,7 +48,9 @@ describe.skipIf(findProgram("openssl") === undefined)("ports with serve.tls", ()
     servers = makeServers({
       serve: { tls, ...serve },
       ...(plain === "loopback" ? {} : { isPlain: () => false }),
-      ...{ stateDir: folder, current, clock },
+      stateDir: folder,
+      current,
+      clock,
       logger: createLogger("test", "warn", { write: (line) => void lines.push(line) }),
     });
     return { servers, clock, lines };

@@ -11,8 +11,22 @@ const RECORDED = join(ROOT, "test/fixtures/runbooks/recorded.txt");
 const ENTRY_POINT = process.env["GRATE_ENTRY_POINT"] ?? join(ROOT, "dist/cli/grate.js");
 
 const STUBS = [
-  ...["ssh", "ipmitool", "sinfo", "squeue", "sdiag", "scontrol", "systemctl", "journalctl", "dmesg", "vmstat"],
-  ...["nvidia-smi", "ibstat", "perfquery", "ethtool", "dmidecode", "lspci"],
+  "ssh",
+  "ipmitool",
+  "sinfo",
+  "squeue",
+  "sdiag",
+  "scontrol",
+  "systemctl",
+  "journalctl",
+  "dmesg",
+  "vmstat",
+  "nvidia-smi",
+  "ibstat",
+  "perfquery",
+  "ethtool",
+  "dmidecode",
+  "lspci",
 ];
 
 /** Prints the recorded output of exactly this command. */

@@ -19,11 +19,31 @@ const SILENT_RACK = 3;
 const BOOTED_S = 1_780_000_000;
 
 const WELL: Values = {
-  ...{ cpu_num: 32, load_one: 16, load_five: 16, load_fifteen: 16 },
-  ...{ cpu_user: 50, cpu_nice: 0, cpu_system: 1, cpu_wio: 0, cpu_idle: 49, cpu_temp: 61 },
-  ...{ mem_total: 131_892_736, mem_free: 6e7, mem_available: 6e7, swap_total: 8_388_604, swap_free: 8_388_604 },
-  ...{ part_max_used: 41, boottime: BOOTED_S, cpu_clock: 3100, cpu_throttled: 0 },
-  ...{ net_speed: 225, net_errors: 0, net_lost: 0, ecc_corrected: 0, ecc_uncorrected: 0, oom_kills: 0 },
+  cpu_num: 32,
+  load_one: 16,
+  load_five: 16,
+  load_fifteen: 16,
+  cpu_user: 50,
+  cpu_nice: 0,
+  cpu_system: 1,
+  cpu_wio: 0,
+  cpu_idle: 49,
+  cpu_temp: 61,
+  mem_total: 131_892_736,
+  mem_free: 6e7,
+  mem_available: 6e7,
+  swap_total: 8_388_604,
+  swap_free: 8_388_604,
+  part_max_used: 41,
+  boottime: BOOTED_S,
+  cpu_clock: 3100,
+  cpu_throttled: 0,
+  net_speed: 225,
+  net_errors: 0,
+  net_lost: 0,
+  ecc_corrected: 0,
+  ecc_uncorrected: 0,
+  oom_kills: 0,
 };
 const IDLE: Values = { cpu_user: 0.1, cpu_idle: 99.9, load_one: 0.01, load_five: 0.01, load_fifteen: 0.01 };
 const WAITING: Values = { cpu_user: 0, cpu_idle: 100, load_one: 40 };

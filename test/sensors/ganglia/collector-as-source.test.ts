@@ -48,7 +48,10 @@ class Machine {
     const parts = { clock: systemClock, logger: silentLogger, files: new MemoryLogFiles() };
     this.collector = new Collector({ ...parts, config: collectorSchema.parse({}), instance: "i" });
     this.servers = makeServers({
-      ...{ serve, stateDir: folder, current: this.collector, clock: systemClock },
+      serve,
+      stateDir: folder,
+      current: this.collector,
+      clock: systemClock,
       self: { sources: () => this.sources.map((source) => source.health()) },
       ...(isPlain === undefined ? {} : { isPlain }),
     });

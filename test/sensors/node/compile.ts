@@ -48,8 +48,18 @@ export function compile({ program, compiler, flags }: Build): string {
     writeFileSync(join(folder, "services.h"), servicesHeader());
     const sources = readdirSync(SENSOR, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".c"));
     execFileSync(compiler, [
-      ...[...FLAGS, ...flags, "-I", folder, "-I", SENSOR, join(import.meta.dirname, `${program}.c`)],
-      ...[...sources.map((name) => join(SENSOR, name)), join(folder, "specs.c"), "-lm", "-o", join(folder, program)],
+      ...FLAGS,
+      ...flags,
+      "-I",
+      folder,
+      "-I",
+      SENSOR,
+      join(import.meta.dirname, `${program}.c`),
+      ...sources.map((name) => join(SENSOR, name)),
+      join(folder, "specs.c"),
+      "-lm",
+      "-o",
+      join(folder, program),
     ]);
     // Another process may run the same program.
     renameSync(join(folder, program), path);

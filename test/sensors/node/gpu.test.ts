@@ -68,10 +68,22 @@ describeCompiled("metrics of NVIDIA's GPUs", () => {
     ];
     await follow([H100], log, (metrics) => {
       expect(Object.fromEntries(metrics)).toEqual({
-        ...{ gpu_num: "3 GPUs", gpu_free: "1 GPUs", gpu_throttled: "1 GPUs", gpu_temp: "88 Celsius" },
-        ...{ gpu0_util: "98 %", gpu0_mem_used: "72939520 KB", gpu0_mem_total: "83516416 KB", gpu0_temp: "64 Celsius" },
-        ...{ gpu1_util: "0 %", gpu1_mem_used: "4096 KB", gpu1_mem_total: "83516416 KB", gpu1_temp: "31 Celsius" },
-        ...{ gpu2_util: "41 %", gpu2_mem_used: "72939520 KB", gpu2_mem_total: "83516416 KB", gpu2_temp: "88 Celsius" },
+        gpu_num: "3 GPUs",
+        gpu_free: "1 GPUs",
+        gpu_throttled: "1 GPUs",
+        gpu_temp: "88 Celsius",
+        gpu0_util: "98 %",
+        gpu0_mem_used: "72939520 KB",
+        gpu0_mem_total: "83516416 KB",
+        gpu0_temp: "64 Celsius",
+        gpu1_util: "0 %",
+        gpu1_mem_used: "4096 KB",
+        gpu1_mem_total: "83516416 KB",
+        gpu1_temp: "31 Celsius",
+        gpu2_util: "41 %",
+        gpu2_mem_used: "72939520 KB",
+        gpu2_mem_total: "83516416 KB",
+        gpu2_temp: "88 Celsius",
         gpu_ok: "0",
         gpu_faults: "gpu2: Xid 119, 0000:5d:00: Xid 79, gpu1: 2 uncorrected memory errors",
       });

@@ -24,13 +24,36 @@ describeCompiled("the node sensor's sandbox", () => {
     const ending = (result: string) =>
       lines.filter((line) => line.endsWith(`: ${result}`)).map((line) => line.slice(0, line.lastIndexOf(":")));
     expect(ending("works")).toEqual([
-      ...["open for reading", "list a folder", "statfs", "send", "poll", "recv", "child", "end a child"],
+      "open for reading",
+      "list a folder",
+      "statfs",
+      "send",
+      "poll",
+      "recv",
+      "child",
+      "end a child",
     ]);
     expect(ending("denied")).toEqual([
-      ...["open for writing", "open for reading and writing", "openat for writing", "create", "truncate on opening"],
-      ...["truncate", "remove", "rename", "create a folder", "change the mode", "new socket", "new local socket"],
-      ...["connect elsewhere", "send elsewhere", "executable memory", "trace a process", "new namespace"],
-      ...["child in a new namespace", "become root", "start a program"],
+      "open for writing",
+      "open for reading and writing",
+      "openat for writing",
+      "create",
+      "truncate on opening",
+      "truncate",
+      "remove",
+      "rename",
+      "create a folder",
+      "change the mode",
+      "new socket",
+      "new local socket",
+      "connect elsewhere",
+      "send elsewhere",
+      "executable memory",
+      "trace a process",
+      "new namespace",
+      "child in a new namespace",
+      "become root",
+      "start a program",
     ]);
     expect(lines.length).toBe(28);
   });

@@ -8,9 +8,17 @@ describeProbe(createGpuProbe, (read) => {
   it("numbers the GPUs in the order of their cards", async () => {
     expect(await read(["gpu/normal"])).toEqual([
       {
-        ...{ gpu_num: 2, gpu_free: 1, gpu_temp: 71, gpu_ok: 1, gpu_faults: "none" },
-        ...{ gpu0_util: 99, gpu0_mem_used: 33_722_351_616 / 1_024, gpu0_mem_total: MEMORY_KB },
-        ...{ gpu1_util: 0, gpu1_mem_used: 10_596, gpu1_mem_total: MEMORY_KB },
+        gpu_num: 2,
+        gpu_free: 1,
+        gpu_temp: 71,
+        gpu_ok: 1,
+        gpu_faults: "none",
+        gpu0_util: 99,
+        gpu0_mem_used: 33_722_351_616 / 1_024,
+        gpu0_mem_total: MEMORY_KB,
+        gpu1_util: 0,
+        gpu1_mem_used: 10_596,
+        gpu1_mem_total: MEMORY_KB,
       },
     ]);
   });
@@ -19,9 +27,15 @@ describeProbe(createGpuProbe, (read) => {
     const faults = "gpu0: 3 uncorrected memory errors, gpu1: 12 uncorrected memory errors";
     expect(await read(["gpu/faulty"])).toEqual([
       {
-        ...{ gpu_num: 2, gpu_free: 1, gpu_temp: 71, gpu_ok: 0, gpu_faults: faults },
-        ...{ gpu0_mem_total: MEMORY_KB },
-        ...{ gpu1_util: 0, gpu1_mem_used: 10_596, gpu1_mem_total: MEMORY_KB },
+        gpu_num: 2,
+        gpu_free: 1,
+        gpu_temp: 71,
+        gpu_ok: 0,
+        gpu_faults: faults,
+        gpu0_mem_total: MEMORY_KB,
+        gpu1_util: 0,
+        gpu1_mem_used: 10_596,
+        gpu1_mem_total: MEMORY_KB,
       },
     ]);
   });

@@ -4,7 +4,10 @@ import { createPartitionsProbe } from "../../../sensors/probes/partitions/index.
 import { describeProbe } from "./support.js";
 
 const space = (bfree: number, inodes: Partial<Space> = {}): Space => ({
-  ...{ bsize: 4_096, blocks: 1_000, bfree, bavail: bfree - 50 },
+  bsize: 4_096,
+  blocks: 1_000,
+  bfree,
+  bavail: bfree - 50,
   ...inodes,
 });
 
@@ -18,8 +21,12 @@ describeProbe(createPartitionsProbe, (read) => {
     };
     expect(await read(["partitions/normal"], spaces)).toEqual([
       {
-        ...{ part_used_rootfs: 80, part_used_boot_efi: 10, part_used_srv_big_data: 100 },
-        ...{ inodes_used_rootfs: 25, inodes_used_srv_big_data: 99, inodes_max_used: 99 },
+        part_used_rootfs: 80,
+        part_used_boot_efi: 10,
+        part_used_srv_big_data: 100,
+        inodes_used_rootfs: 25,
+        inodes_used_srv_big_data: 99,
+        inodes_max_used: 99,
       },
     ]);
   });

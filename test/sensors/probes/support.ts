@@ -91,7 +91,8 @@ export function inTypeScript(create: MakeProbe): ReadTrees {
 export function inC(probe: string): ReadTrees {
   return async (looks, spaces = {}) => {
     const answers = Object.entries(spaces).flatMap(([path, { bsize, blocks, bfree, bavail, files = 0, ffree = 0 }]) => [
-      ...["space", path],
+      "space",
+      path,
       ...[bsize, blocks, bfree, bavail, files, ffree].map(String),
     ]);
     const readings = looks.map(withTime).flatMap(([tree, atMs]) => ["read", folderOf(tree), String(atMs)]);

@@ -31,7 +31,9 @@ export async function compile(...sources: string[]): Promise<Compiled> {
     logLevel: "error",
     build: {
       ...program.build,
-      ...{ outDir: directory.path, emptyOutDir: false, license: false },
+      outDir: directory.path,
+      emptyOutDir: false,
+      license: false,
       rolldownOptions: { input, output },
     },
   });

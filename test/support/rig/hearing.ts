@@ -15,7 +15,16 @@ export function hearingNode(namespace: string, folder: string, name: string) {
   mkdirSync(join(run, "grate/metrics"), { recursive: true });
   const script = 'hostname "$0" && mount --bind "$1" /run && input=$2 && shift 2 && exec "$@" < "$input"';
   const command = (input: string, args: readonly string[]) => [
-    ...["--uts", "--mount", "sh", "-c", script, name, run, input, sensorProgram(), ...args],
+    "--uts",
+    "--mount",
+    "sh",
+    "-c",
+    script,
+    name,
+    run,
+    input,
+    sensorProgram(),
+    ...args,
   ];
   return {
     files: join(run, "grate"),

@@ -14,7 +14,10 @@ import { DRAIN, Scheduler } from "./scheduler.js";
 const MINUTE_S = 60;
 
 const callerOf = (name: string, role: Role = "operator"): Caller => ({
-  ...{ name, role, via: "session", jobs: "all" },
+  name,
+  role,
+  via: "session",
+  jobs: "all",
   permissions: permissionsOf(role),
 });
 const op1 = callerOf("op1");
@@ -31,7 +34,10 @@ async function started(options: Partial<HarnessOptions> = {}) {
   const programs = new Scheduler();
   const h = await Harness.started({
     triggers: [{ name: "hot", when: "x > 70", severity: "critical", run: ["drain"] }],
-    ...{ commands: COMMANDS, notifications: {}, programs, table: new TestTable("khab", 2_048) },
+    commands: COMMANDS,
+    notifications: {},
+    programs,
+    table: new TestTable("khab", 2_048),
     ...options,
   });
   await h.frame(0, Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`node${i + 1}`, 20])));
@@ -64,8 +70,11 @@ describe("a command by hand", () => {
     await h.frame(1, {});
     expect(results(h)).toEqual(["node1 done done", "node2 done done"]);
     expect(programs.started.find(({ argv }) => argv[0] === "/bin/drain")?.env).toMatchObject({
-      ...{ GRATE_USER: "op1", GRATE_REASON: "new firmware", GRATE_TRIGGER: "by-op1" },
-      ...{ GRATE_HOST: "node1", GRATE_CLUSTER: "khab" },
+      GRATE_USER: "op1",
+      GRATE_REASON: "new firmware",
+      GRATE_TRIGGER: "by-op1",
+      GRATE_HOST: "node1",
+      GRATE_CLUSTER: "khab",
     });
     expect(h.event("command-started").message).toBe("drain was started for node2 (khab) by op1");
     expect([...h.alerting.store.states.closedNotes.values()]).toMatchObject([

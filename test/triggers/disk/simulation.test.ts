@@ -26,7 +26,10 @@ const EVERY_MINUTES = 3;
 
 const CONFIG: TriggersConfig = {
   ...policySchema.parse({}),
-  ...{ receivers: {}, commands: {}, resources: {}, groups: [] },
+  receivers: {},
+  commands: {},
+  resources: {},
+  groups: [],
   triggers: triggersSchema.parse([{ name: "infra-disk-filling", on: { host: "*" } }]),
 };
 

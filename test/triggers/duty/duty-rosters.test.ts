@@ -31,7 +31,9 @@ async function begun(
   const { roster = { fallback: "ops" }, config, isAnswering = true, ...others } = options;
   const duty = { type: "duty", calendar: FILE, ...roster };
   const h = await Harness.started({
-    ...{ triggers: [HOT], notifications: {}, receivers },
+    triggers: [HOT],
+    notifications: {},
+    receivers,
     readText: async () => (typeof text === "string" ? text : text()),
     config: { ...config, receivers: receiversSchema.parse({ ...configured, night: duty }) },
     ...others,
@@ -68,7 +70,11 @@ test("people who were on duty are notified of the end, and get no reminders", as
   const world = await begun(calendar("eva -60-20", "tom 20-4000"));
   await until(1_470, world);
   expect(await until(1_480, world, 20)).toEqual([
-    ...["0 eva firing", "20 tom firing", "1460 tom reminder", "1475 eva ended", "1475 tom ended"],
+    "0 eva firing",
+    "20 tom firing",
+    "1460 tom reminder",
+    "1475 eva ended",
+    "1475 tom ended",
   ]);
 });
 

@@ -15,9 +15,21 @@ const value = fc.integer({ min: -2, max: 2 });
 const frame = fc.dictionary(fc.constantFrom("n1 a", "n1 b", "n2 a", "n2 b", "n3 a", "n3 text"), value);
 
 const operand = fc.constantFrom(
-  ...["a", "b", 'a{host="n2"}', "text", "up", "nosuch", "a offset 2m", "-a", "absent(a)", "a + b"],
+  "a",
+  "b",
+  'a{host="n2"}',
+  "text",
+  "up",
+  "nosuch",
+  "a offset 2m",
+  "-a",
+  "absent(a)",
+  "a + b",
   ...["avg", "max", "min", "sum", "count", "last", "absent"].map((name) => `${name}_over_time(a[5m])`),
-  ...["increase(a[5m])", "changes(b[5m])", "max_over_time(a[5m] offset 2m)", "quantile_over_time(0.5, a[5m])"],
+  "increase(a[5m])",
+  "changes(b[5m])",
+  "max_over_time(a[5m] offset 2m)",
+  "quantile_over_time(0.5, a[5m])",
 );
 const operator = fc.constantFrom(">", ">=", "<", "<=", "==", "!=", "> bool", "== bool");
 const condition = fc.letrec<{ any: string }>((tie) => ({

@@ -5,9 +5,22 @@ import { seriesUntil } from "../../support/memory-query-port.js";
 
 export function jobOf(changes: Partial<RunningJob> = {}): RunningJob {
   return {
-    ...{ id: "48213", name: "relax.py", user: "eva", account: "", partition: "batch", state: "running" },
-    ...{ nodes: ["node1"], hosts: ["node1"], cluster: "khab", source: "slurm", cores: 32, gpus: 0 },
-    ...{ submitMs: 0, startMs: 1, endMs: 0, limitMs: 0 },
+    id: "48213",
+    name: "relax.py",
+    user: "eva",
+    account: "",
+    partition: "batch",
+    state: "running",
+    nodes: ["node1"],
+    hosts: ["node1"],
+    cluster: "khab",
+    source: "slurm",
+    cores: 32,
+    gpus: 0,
+    submitMs: 0,
+    startMs: 1,
+    endMs: 0,
+    limitMs: 0,
     ...changes,
   };
 }
@@ -19,9 +32,14 @@ export function allocationOf(jobs: () => readonly RunningJob[]): HostAllocation 
   return {
     jobsOf,
     nodeOf: (cluster, host) => ({
-      ...{ name: host, state: "available", reason: "", reasonSinceMs: 0, cores: 32 },
+      name: host,
+      state: "available",
+      reason: "",
+      reasonSinceMs: 0,
+      cores: 32,
       allocatedCores: jobsOf(cluster, host).length > 0 ? 32 : 0,
-      ...{ partitions: [], features: [] },
+      partitions: [],
+      features: [],
     }),
   };
 }

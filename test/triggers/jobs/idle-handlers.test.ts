@@ -17,8 +17,15 @@ import { allocationOf, BUSY, IDLE, jobOf, measured } from "./cluster.js";
 const EVA = caller("eva");
 
 const alertOf = (host: string, activeAtMs: number, changes: Partial<Alert> = {}): Alert => ({
-  ...{ trigger: ALLOCATED_BUT_IDLE, labels: { cluster: "khab", host }, severity: "warning", state: "firing" },
-  ...{ condition: "", evidence: "cpu_user = 0.1 %", activeAtMs, firedAtMs: activeAtMs, incident: "1" },
+  trigger: ALLOCATED_BUT_IDLE,
+  labels: { cluster: "khab", host },
+  severity: "warning",
+  state: "firing",
+  condition: "",
+  evidence: "cpu_user = 0.1 %",
+  activeAtMs,
+  firedAtMs: activeAtMs,
+  incident: "1",
   ...changes,
 });
 
@@ -47,7 +54,10 @@ function made(alerts: (nowMs: number) => Alert[], triggers = [ALLOCATED_BUT_IDLE
     alerts: () => alerts(nowMs),
     triggers: () => triggers,
     notes: () => [],
-    ...{ allocation, queries: counted, clock, names: PLAIN_HOST_NAMES },
+    allocation,
+    queries: counted,
+    clock,
+    names: PLAIN_HOST_NAMES,
     explainer: new IdleExplainer({ queries: counted, allocation, clock }),
     hosts: () => new Map([["khab", ["node1", "node2", "node3", "node4"]]]),
     answerOf: () => answer,

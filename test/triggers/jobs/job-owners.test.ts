@@ -42,9 +42,16 @@ const OPTIONS: Omit<HarnessOptions, "triggers"> = {
     explainer: {
       explain: async (hosts) =>
         hosts.map(({ cluster, host, sinceMs }) => ({
-          ...{ jobs: allocation.jobsOf(cluster, host), use: [], isLittleUsed: true },
+          jobs: allocation.jobsOf(cluster, host),
+          use: [],
+          isLittleUsed: true,
           finding: {
-            ...{ cluster, host, sinceMs, jobs: ["48213"], reason: "not-started", words: {} },
+            cluster,
+            host,
+            sinceMs,
+            jobs: ["48213"],
+            reason: "not-started",
+            words: {},
             evidence: [{ measure: "cpu-unknown", words: {} }],
           },
         })),

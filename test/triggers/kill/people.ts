@@ -55,7 +55,9 @@ export class People {
         const before = all.get(key);
         all.set(key, undefined);
         const { ok } = await fetch(`http://127.0.0.1:${port}${path}`, {
-          ...{ method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(ANSWER_LIMIT_MS) },
+          method: "POST",
+          body: JSON.stringify(body),
+          signal: AbortSignal.timeout(ANSWER_LIMIT_MS),
           headers: { ...headers, "x-grate-request": requestId },
         });
         all.set(key, ok ? wanted : before);

@@ -58,7 +58,9 @@ describe("charts of a notification", () => {
     holdMs: 3_600_000,
   });
   const contextOf = (values: RecentValues | undefined, clock = new VirtualClock(AT)) => ({
-    ...{ logger: silentLogger, clock, site: SITE },
+    logger: silentLogger,
+    clock,
+    site: SITE,
     recent: values,
   });
 

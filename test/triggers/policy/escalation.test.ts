@@ -34,7 +34,9 @@ async function played(story: string, options: Partial<HarnessOptions> = {}): Pro
   const receivers = new Map(NAMES.map((name) => [name, new TestReceiver([name])]));
   const hears = new TestReceiver().answer;
   let h = await Harness.started({
-    ...{ triggers: [HOT], notifications: {}, receivers },
+    triggers: [HOT],
+    notifications: {},
+    receivers,
     config: routes({ notify: ["first"], escalate: ESCALATE }),
     ...options,
   });
@@ -220,7 +222,10 @@ test("pages and the terminal show the next step", async () => {
 test("a mail server that is down costs only two minutes, because the next person uses another one", async () => {
   const server = await new MailServer().start();
   const mailTo = (name: string, port: number) => ({
-    ...{ type: "email", smtp: `smtp://127.0.0.1:${port}`, from: "grate@khab.example", to: [`${name}@khab.example`] },
+    type: "email",
+    smtp: `smtp://127.0.0.1:${port}`,
+    from: "grate@khab.example",
+    to: [`${name}@khab.example`],
   });
   // No server listens on the port of the discard service.
   const receivers = receiversSchema.parse({ first: mailTo("first", 9), second: mailTo("second", server.port) });

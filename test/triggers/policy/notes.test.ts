@@ -29,8 +29,14 @@ describe("a note", () => {
     const { world, notes } = await started();
     const { note } = notes.add({ host: "node1", text }, "op1");
     expect(note).toEqual({
-      ...{ id: note.id, cluster: "khab", host: "node1", incident: "" },
-      ...{ text, by: "op1", atMs: START_MS, closedMs: 0 },
+      id: note.id,
+      cluster: "khab",
+      host: "node1",
+      incident: "",
+      text,
+      by: "op1",
+      atMs: START_MS,
+      closedMs: 0,
     });
     const next = await world.killed();
     const { notes: kept } = next.alerting.reporting.operations;
@@ -117,7 +123,14 @@ describe("a note", () => {
 
 test("notes in a notification: equal ones for several hosts are combined, those for other places left out", () => {
   const note = (fields: Partial<Note>): Note => ({
-    ...{ id: "n1", cluster: "khab", host: "", incident: "", text: "new switch", by: "op1", atMs: 1, closedMs: 0 },
+    id: "n1",
+    cluster: "khab",
+    host: "",
+    incident: "",
+    text: "new switch",
+    by: "op1",
+    atMs: 1,
+    closedMs: 0,
     ...fields,
   });
   const items = ["cn1", "cn2", "cn3"].map((host) => ({ labels: { cluster: "khab", host } }));

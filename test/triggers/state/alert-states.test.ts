@@ -21,20 +21,43 @@ const alert = (host: string, incident: string, sequence = 1): FiredAlert =>
 const opened = (id: string): JournalRecord => ({
   k: "incident",
   incident: newIncident({
-    ...{ id, trigger: "hot", severity: "critical", condition: "x > 70", forMs: 0 },
+    id,
+    trigger: "hot",
+    severity: "critical",
+    condition: "x > 70",
+    forMs: 0,
     labels: { cluster: "khab" },
     openedMs: 2_000,
   }),
 });
 
 const ended = (host: string, endedAtMs = 9_000): JournalRecord => ({
-  ...{ k: "ended", trigger: "hot", labels: on(host), ending: "resolved", endedAtMs, evidence: "x = 10", reason: "" },
+  k: "ended",
+  trigger: "hot",
+  labels: on(host),
+  ending: "resolved",
+  endedAtMs,
+  evidence: "x = 10",
+  reason: "",
 });
 
 const report = (kind: ReportKind, incident: string): IncidentReport => ({
-  ...{ kind, incident, version: 1, trigger: "hot", severity: "critical", condition: "x > 70", forMs: 0 },
-  ...{ cluster: "khab", place: "a", count: 1, total: 1, openedMs: 2_000, returns: 0 },
-  ...{ items: [], alerts: [1], suppressed: [] },
+  kind,
+  incident,
+  version: 1,
+  trigger: "hot",
+  severity: "critical",
+  condition: "x > 70",
+  forMs: 0,
+  cluster: "khab",
+  place: "a",
+  count: 1,
+  total: 1,
+  openedMs: 2_000,
+  returns: 0,
+  items: [],
+  alerts: [1],
+  suppressed: [],
 });
 
 const notify = (id: string, reports: readonly IncidentReport[], receiver = "ops", createdMs = 3_000): JournalRecord => {
@@ -72,8 +95,14 @@ test("if hosts keep joining under new names, an incident keeps only the latest e
 });
 
 const note: Note = {
-  ...{ id: "n1", cluster: "khab", host: "a", incident: "" },
-  ...{ text: "fan ordered", by: "eva", atMs: 4_000, closedMs: 0 },
+  id: "n1",
+  cluster: "khab",
+  host: "a",
+  incident: "",
+  text: "fan ordered",
+  by: "eva",
+  atMs: 4_000,
+  closedMs: 0,
 };
 
 const ALL: readonly JournalRecord[] = [

@@ -76,7 +76,8 @@ describe("a change", () => {
     expect(await change(server.host)).toEqual({ n: 1 });
     expect(server.received[0]).toMatchObject({ method: "POST", path: "/forget", body: '{"hosts":["n1"]}' });
     expect(server.received[0]?.headers).toMatchObject({
-      ...{ authorization: "Bearer t0ken", "content-type": "application/json" },
+      authorization: "Bearer t0ken",
+      "content-type": "application/json",
       "x-grate-user": encodeURIComponent("Жанна"),
     });
   });

@@ -14,7 +14,14 @@ const METRICS = ["load_one", "cpu_num", `"%>`, "disk_free"];
 /** What both sides know; the rest of the metadata is missing. */
 const plain = (all: Iterable<ReportedSummary>) =>
   [...all].map(({ kind, name, source, authority, timeMs, tmaxS, summary }) => ({
-    ...{ kind, name, source, authority, timeMs, tmaxS, up: summary.hostsUp, down: summary.hostsDown },
+    kind,
+    name,
+    source,
+    authority,
+    timeMs,
+    tmaxS,
+    up: summary.hostsUp,
+    down: summary.hostsDown,
     metrics: Object.fromEntries(summary.metrics.map(({ meta, sum, num }) => [meta.name, [sum, num]])),
   }));
 

@@ -40,7 +40,10 @@ test("jobs of the requested time, without fields that no page shows", async () =
   viewer.control.jobs = [job, old];
   const { nodes: _, submitMs: __, ...shown } = job;
   expect(await ask("?from=-2h")).toEqual({
-    ...{ hasToken: true, schedulers: [SLURM], running: 1, isCut: false },
+    hasToken: true,
+    schedulers: [SLURM],
+    running: 1,
+    isCut: false,
     jobs: [{ ...shown, run: "2", usedShares: [0.12] }],
   });
   expect((await ask("?from=-2h&host=node001")).jobs).toEqual([]);
@@ -50,8 +53,13 @@ test("a job is returned whenever it ran, with the reasons why its hosts are idle
   viewer.control.schedulers = [{ ...SLURM, kind: "slurm" }];
   viewer.control.jobs = [ended("7", 90, 80, { nodes: ["n1"] })];
   const finding = (host: string, id: string): IdleFinding => ({
-    ...{ cluster: "khab", host, jobs: [id], sinceMs: 0, reason: "not-measured" as const },
-    ...{ words: {}, evidence: [] },
+    cluster: "khab",
+    host,
+    jobs: [id],
+    sinceMs: 0,
+    reason: "not-measured" as const,
+    words: {},
+    evidence: [],
   });
   viewer.control.idle = [finding("node001", "7"), finding("node003", "8")];
   const expected = { job: { id: "7" }, nodes: ["n1"], scheduler: "slurm", findings: [{ host: "node001" }] };

@@ -15,8 +15,15 @@ test("numbers for a screen have five digits, and gaps are null", () => {
     Number.NEGATIVE_INFINITY,
   ];
   expect(forScreen(Float64Array.from(values))).toEqual([
-    ...[31.414, 0.012346, 0.00012346, 123_460, -9.8765, 12_345, 0],
-    ...[null, null],
+    31.414,
+    0.012346,
+    0.00012346,
+    123_460,
+    -9.8765,
+    12_345,
+    0,
+    null,
+    null,
   ]);
   fc.assert(
     fc.property(fc.double({ noNaN: true, min: -1e300, max: 1e300 }), (value) => {

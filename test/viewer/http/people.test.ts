@@ -11,8 +11,12 @@ import { FakeControl, READER } from "../support/fake-control.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
 const OPERATOR: Me = {
-  ...{ name: "op1", role: "operator", via: "session", permissions: permissionsOf("operator") },
-  ...{ jobs: "all", signInMethods: ["link"] },
+  name: "op1",
+  role: "operator",
+  via: "session",
+  permissions: permissionsOf("operator"),
+  jobs: "all",
+  signInMethods: ["link"],
 };
 const SECRET = "s".repeat(43);
 const COOKIE = { cookie: `__Host-grate-0=${SECRET}` };
@@ -40,7 +44,10 @@ const get = (url: string, headers: Readonly<Record<string, string>> = {}) =>
 const post = (url: string, headers: Readonly<Record<string, string | undefined>> = {}, body = '{"a":1}') => {
   const given = Object.entries({ ...POST, ...headers }).filter((entry): entry is [string, string] => !!entry[1]);
   return viewer.app.inject({
-    ...{ method: "POST", url: `/api/v1${url}`, payload: body, headers: Object.fromEntries(given) },
+    method: "POST",
+    url: `/api/v1${url}`,
+    payload: body,
+    headers: Object.fromEntries(given),
   });
 };
 const questions = () => viewer.control.asked.filter((question) => question.startsWith("/me")).length;
@@ -51,9 +58,12 @@ describe("a change", () => {
     expect([response.statusCode, response.json()]).toEqual([200, { id: "s1" }]);
     expect(passed).toEqual([
       {
-        ...{ path: "/silence/end", body: '{"id": "s1"}' },
+        path: "/silence/end",
+        body: '{"id": "s1"}',
         headers: {
-          ...{ "x-grate-session": SECRET, "x-grate-request": "click-0001", "x-grate-client": "127.0.0.1" },
+          "x-grate-session": SECRET,
+          "x-grate-request": "click-0001",
+          "x-grate-client": "127.0.0.1",
           "x-grate-origin": encodeURIComponent(`https://${HOST}`),
         },
       },
@@ -72,7 +82,9 @@ describe("a change", () => {
     viewer.control.answer = () => ({ status, text: `${words}\n`, retryAfter });
     const response = await post("/do/acknowledge", COOKIE);
     expect([response.statusCode, response.headers["content-type"], response.headers["retry-after"] ?? ""]).toEqual([
-      ...[status, "application/problem+json; charset=utf-8", retryAfter],
+      status,
+      "application/problem+json; charset=utf-8",
+      retryAfter,
     ]);
     expect(response.json()).toMatchObject({ status, detail: words });
   });
@@ -82,7 +94,8 @@ describe("a change", () => {
     [
       "no answer came",
       new CollectorUnreachable("late"),
-      ...[504, "the collector has not answered yet; you can safely try again"],
+      504,
+      "the collector has not answered yet; you can safely try again",
     ],
   ])("%s", async (_what, error, status, detail) => {
     viewer.control.answer = () => {
@@ -121,7 +134,14 @@ describe("a change", () => {
   );
 
   test.each([
-    ...["sign-in/link", "sign-out", "..%2Fsign-out", "__proto__", "a/b/c", "silence?x", "Silence", "silence%00"],
+    "sign-in/link",
+    "sign-out",
+    "..%2Fsign-out",
+    "__proto__",
+    "a/b/c",
+    "silence?x",
+    "Silence",
+    "silence%00",
     "x".repeat(10_000),
   ])("there is no action %s", async (action) => {
     expect((await post(`/do/${action.replace("?", "%3F")}`, COOKIE)).statusCode).toBeGreaterThanOrEqual(400);
@@ -182,7 +202,8 @@ describe("signing in", () => {
     const payload = "MUNGE:Aw+/=:\n";
     const response = await viewer.app.inject({ method: "POST", url: "/api/v1/sign-in/munge", headers, payload });
     expect(passed.at(-1)).toMatchObject({
-      ...{ path: "/sign-in/munge", body: '{"credential":"MUNGE:Aw+/=:"}' },
+      path: "/sign-in/munge",
+      body: '{"credential":"MUNGE:Aw+/=:"}',
       headers: { "x-grate-origin": encodeURIComponent(`http://${HOST}`) },
     });
     expect(response.body).toContain(`sign in as eva:\nhttps://grate.example.org/sign-in#${SECRET}\n`);
@@ -224,7 +245,8 @@ describe("the sender of a request", () => {
       "a proxy's user",
       { "x-grate-proxy": "a b", "x-remote-user": Buffer.from("Жанна").toString("latin1"), "x-remote-groups": "a, b" },
       {
-        ...{ "x-grate-proxy": "a%20b", "x-grate-proxy-user": encodeURIComponent("Жанна") },
+        "x-grate-proxy": "a%20b",
+        "x-grate-proxy-user": encodeURIComponent("Жанна"),
         "x-grate-proxy-groups": "a%2C%20b",
       },
     ],
@@ -316,8 +338,15 @@ describe("anonymous: none", () => {
     const people = ["me", "people/sessions", "people/tokens", "people/audit", "runs", "commands", "notes", "processes"];
     expect(open.sort()).toEqual(
       [
-        ...[...pages, "/runbooks", "/runbooks/:trigger", "/run", "/people", "/sign-in", "/assets/*"],
-        ...["/job/:id", "/job/:cluster/:id"],
+        ...pages,
+        "/runbooks",
+        "/runbooks/:trigger",
+        "/run",
+        "/people",
+        "/sign-in",
+        "/assets/*",
+        "/job/:id",
+        "/job/:cluster/:id",
         ...people.map((path) => `/api/v1/${path}`),
       ].sort(),
     );

@@ -22,8 +22,12 @@ const [HOSTILE = ""] = HOSTILE_NAMES;
 const on = (host: string) => ({ cluster: "khab", host });
 
 const OPERATOR: Me = {
-  ...{ name: "op1", role: "operator", via: "session", jobs: "all" },
-  ...{ permissions: permissionsOf("operator"), signInMethods: ["link"] },
+  name: "op1",
+  role: "operator",
+  via: "session",
+  jobs: "all",
+  permissions: permissionsOf("operator"),
+  signInMethods: ["link"],
 };
 
 function somethingHappened(pages: BrowserPages): void {

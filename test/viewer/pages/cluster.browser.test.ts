@@ -218,18 +218,42 @@ describeInChromium("a cluster with servers", () => {
   function slowHour(fromMs: number): DifferenceAnswer {
     const toMs = fromMs + 60 * MINUTE_MS;
     const change: Change = {
-      ...{ of: "server", cluster: "khab", metric: "bytes_in", units: "bytes/sec", isRate: false, also: [] },
-      ...{ hosts: ["nfs001"], measured: 1, during: 36, before: 10, usual: [9, 11], days: 1, sameDays: 0 },
-      ...{ sinceMs: fromMs, untilMs: toMs, intervalMs: MINUTE_MS },
+      of: "server",
+      cluster: "khab",
+      metric: "bytes_in",
+      units: "bytes/sec",
+      isRate: false,
+      also: [],
+      hosts: ["nfs001"],
+      measured: 1,
+      during: 36,
+      before: 10,
+      usual: [9, 11],
+      days: 1,
+      sameDays: 0,
+      sinceMs: fromMs,
+      untilMs: toMs,
+      intervalMs: MINUTE_MS,
     };
     const waiting: Change = { ...change, of: "hosts", metric: "cpu_wio", hosts: ["node003", "node002"], measured: 4 };
     const job = { id: "7", run: "7", name: "blast-db", user: "tlind", startMs: fromMs };
     const share = { jobs: [job], hosts: ["node001"], during: 26, before: 1, isReceived: false, isDifferent: true };
     const hidden = { ...share, jobs: [{ ...job, run: "8", isHidden: true as const }], isDifferent: false };
     return {
-      ...{ cluster: "khab", fromMs, toMs, stepMs: MINUTE_MS, comparison: "before", hosts: 4, servers: 8, gapMs: 0 },
-      ...{ baseline: { fromMs: fromMs - 120 * MINUTE_MS, toMs: fromMs }, omitted: { changes: 0, metrics: 0 } },
-      ...{ changes: [change, waiting], asUsual: [], slight: [], unchanged: ["cpu_temp"] },
+      cluster: "khab",
+      fromMs,
+      toMs,
+      stepMs: MINUTE_MS,
+      comparison: "before",
+      hosts: 4,
+      servers: 8,
+      gapMs: 0,
+      baseline: { fromMs: fromMs - 120 * MINUTE_MS, toMs: fromMs },
+      omitted: { changes: 0, metrics: 0 },
+      changes: [change, waiting],
+      asUsual: [],
+      slight: [],
+      unchanged: ["cpu_temp"],
       unmeasured: [{ metric: "io_busymax", hosts: ["nfs001"] }],
       jobs: [{ resource: "network", units: "bytes/sec", top: [share, hidden], rest: { jobs: 0, during: 0 } }],
     };

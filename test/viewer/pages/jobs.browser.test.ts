@@ -40,7 +40,12 @@ describeInChromium("jobs", () => {
       makeJob({ id: "31", hosts: ["cn008"], startMs: nowMs - 99 * HOUR_MS, endMs: nowMs - 90 * HOUR_MS }),
     ];
     control.idle = HOSTS.slice(1, 5).map((host) => ({
-      ...{ cluster: "khab", host, jobs: ["48213"], sinceMs: 0, reason: "blocked", words: { blocked: 3 } },
+      cluster: "khab",
+      host,
+      jobs: ["48213"],
+      sinceMs: 0,
+      reason: "blocked",
+      words: { blocked: 3 },
       evidence: [{ measure: "storage", words: { operations: 2 } }],
     }));
     collector.restart();

@@ -18,7 +18,11 @@ type Headers = Readonly<Record<string, string>>;
 
 /** Not signed in. */
 export const READER: Me = {
-  ...{ name: "", role: "anonymous", via: "anonymous", permissions: ["read"], jobs: "all" },
+  name: "",
+  role: "anonymous",
+  via: "anonymous",
+  permissions: ["read"],
+  jobs: "all",
   signInMethods: ["link"],
 };
 
@@ -63,7 +67,9 @@ export class FakeControl implements ControlPort {
     if (parameters["order"] === "longest") found.sort((a, b) => b.endMs - b.startMs - (a.endMs - a.startMs));
     const answers: Readonly<Record<string, unknown>> = {
       "/jobs": {
-        ...{ jobs: found.slice(0, limit), schedulers, more: found.length > limit },
+        jobs: found.slice(0, limit),
+        schedulers,
+        more: found.length > limit,
         running: found.filter((job) => !isEnded(job)).length,
       },
       "/me": this.who(this.headers),
@@ -100,8 +106,16 @@ function matching({
 /** By default in service and without jobs. */
 export function makeNode(host: string, node: Partial<SchedulerNode> = {}): FakeControl["nodes"][number] {
   return {
-    ...{ cluster: "khab", host, name: host, state: "available", reason: "", reasonSinceMs: 0 },
-    ...{ cores: 32, allocatedCores: 0, partitions: ["batch"], features: [] },
+    cluster: "khab",
+    host,
+    name: host,
+    state: "available",
+    reason: "",
+    reasonSinceMs: 0,
+    cores: 32,
+    allocatedCores: 0,
+    partitions: ["batch"],
+    features: [],
     ...node,
   };
 }
@@ -110,9 +124,20 @@ export function makeNode(host: string, node: Partial<SchedulerNode> = {}): FakeC
 export function makeJob(job: Partial<JobRecord> & Pick<JobRecord, "id" | "hosts" | "startMs">): JobRecord {
   const { hosts, startMs, endMs = 0 } = job;
   return {
-    ...{ name: "solve", user: "lchen", account: "physics", partition: "batch", source: "slurm", cluster: "khab" },
-    ...{ state: endMs === 0 ? "running" : "completed", nodes: hosts, cores: 32 * hosts.length, gpus: 0 },
-    ...{ submitMs: startMs - 60_000, endMs, limitMs: 24 * 3_600_000, usedShares: hosts.map(() => 0.97) },
+    name: "solve",
+    user: "lchen",
+    account: "physics",
+    partition: "batch",
+    source: "slurm",
+    cluster: "khab",
+    state: endMs === 0 ? "running" : "completed",
+    nodes: hosts,
+    cores: 32 * hosts.length,
+    gpus: 0,
+    submitMs: startMs - 60_000,
+    endMs,
+    limitMs: 24 * 3_600_000,
+    usedShares: hosts.map(() => 0.97),
     ...job,
   };
 }

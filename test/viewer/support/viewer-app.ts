@@ -58,10 +58,16 @@ export async function makeViewerApp(
   subscribe("fastify.initialization", watch);
   const app = await buildApp({
     context: {
-      ...{ current, client, hub, clock, logger: silentLogger },
-      ...{ startedAtMs: 0, stopping: stopping.signal },
+      current,
+      client,
+      hub,
+      clock,
+      logger: silentLogger,
+      startedAtMs: 0,
+      stopping: stopping.signal,
     },
-    ...{ control, people },
+    control,
+    people,
     publicDir: pages.dir,
     names: new Set(["monitor.example.org"]),
   });

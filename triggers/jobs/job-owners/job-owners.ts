@@ -8,7 +8,7 @@ import { getOrInsert } from "../../../core/base/maps.js";
 import { printable, printableName } from "../../../core/base/printable.js";
 import { storedEntries, type TextStore } from "../../../core/base/text-store.js";
 import { hostOf } from "../../../core/model/alerts/alert-place.js";
-import { DAY_MS } from "../../../core/model/util/duration.js";
+import { DAY_MS, HOUR_MS } from "../../../core/model/util/duration.js";
 import { jobPath } from "../../../core/model/util/page-paths.js";
 import { foldedNames } from "../../notify/findings.js";
 import { ReceiverQueue, type Settled } from "../../notify/queue.js";
@@ -179,7 +179,7 @@ const withoutAddresses = (text: string) => printable(text.replace(/\S+@\S+/g, "(
 const keyOf = ({ source, id }: RunningJob) => `${source} ${/^\d+/.exec(id)?.[0] ?? id}`;
 
 /** A user with a hundred idle jobs gets one email about all of them. */
-const USER_PAUSE_MS = 3_600_000;
+const USER_PAUSE_MS = HOUR_MS;
 
 /** Times by job, epoch ms. There are no users' names in the file, so none have to be erased later. */
 const mailedSchema = z.record(z.string(), z.number());

@@ -1,9 +1,11 @@
 /** Draws charts for a notification, for readers who cannot open the page. */
+
 import { withDeadline } from "../../../core/base/clock.js";
 import { messageOf } from "../../../core/base/errors.js";
 import { ENGLISH_TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
 import { valueAxis } from "../../../core/chart/value-axis.js";
 import { renderPng } from "../../../core/image/render-png.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { chartSubject } from "../../../core/promql/chart-subject.js";
 import { escapeXml } from "../../../core/wire/xml/escape.js";
 import type { IncidentReport, Notification, NotificationItem } from "../../state/incident.js";
@@ -20,9 +22,9 @@ export interface Chart {
 const CHARTS_MAX = 3;
 const LINES_MAX = 8;
 
-const BEFORE_MS = 3_600_000;
+const BEFORE_MS = HOUR_MS;
 /** For an alert that has lasted for days, only the end is shown. */
-const SPAN_MAX_MS = 24 * 3_600_000;
+const SPAN_MAX_MS = 24 * HOUR_MS;
 const SPAN_MIN_MS = 5 * 60_000;
 
 /** No charts are better than a late notification. */

@@ -153,7 +153,10 @@ const named: IncidentReport = {
 };
 
 const notification = {
-  ...{ id: "1f-9a3b-firing-ops", thread: "1f-9a3b-firing-ops", receiver: "ops", createdMs: 600_000 },
+  id: "1f-9a3b-firing-ops",
+  thread: "1f-9a3b-firing-ops",
+  receiver: "ops",
+  createdMs: 600_000,
   reports: [],
   unrecorded: false,
 };

@@ -1,6 +1,8 @@
 /** History of one metric of one host, requested from the collector each time. */
+
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { HistoryData } from "../../../core/wire/query-port/history.js";
 import type { HistoryAnswer } from "../../api/responses.js";
 import type { RouteContext } from "../context.js";
@@ -13,7 +15,7 @@ import { nameField } from "./current-state.js";
 const BUCKETS_MAX = 4_000;
 /** A day with a sample per second has 86,400; a longer range needs a step. */
 const RAW_SAMPLES_MAX = 100_000;
-const RAW_RANGE_MS_MAX = 7 * 86_400_000;
+const RAW_RANGE_MS_MAX = 7 * DAY_MS;
 
 const NOTHING: HistoryData = { kind: "number", timesMs: new Float64Array(0), values: new Float64Array(0) };
 

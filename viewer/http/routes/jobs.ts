@@ -67,7 +67,9 @@ export function jobRoutes(app: FastifyInstance, context: RouteContext): void {
     const jobs = found.map(jobShower([...schedulers, ...found]));
     return sendJson(request, reply, {
       hasToken: running !== undefined || (await visitors.control(request).hasToken()),
-      ...{ schedulers, running: running?.running ?? 0, isCut: running?.more === true || ended?.more === true },
+      schedulers,
+      running: running?.running ?? 0,
+      isCut: running?.more === true || ended?.more === true,
       ...(since === undefined ? { jobs } : changesSince(jobs, since * 1_000)),
     } satisfies JobsAnswer);
   });
@@ -94,7 +96,10 @@ export function jobRoutes(app: FastifyInstance, context: RouteContext): void {
     const scheduler = all.schedulers.find((one) => one.source === source)?.kind;
     const isOther = (one: JobRecord) => one.source !== source || one.id !== job.id || one.startMs !== job.startMs;
     return sendJson(request, reply, {
-      ...{ job: shown(job), nodes, ...(scheduler && { scheduler }), ...(explained && { findings: explained.idle }) },
+      job: shown(job),
+      nodes,
+      ...(scheduler && { scheduler }),
+      ...(explained && { findings: explained.idle }),
       others: { jobs: all.jobs.filter(isOther).map(shown), isCut: all.more },
       earlier: { jobs: earlier.slice(0, EARLIER_MAX).map(shown), isCut: earlier.length > EARLIER_MAX || !!own?.more },
     } satisfies JobAnswer);

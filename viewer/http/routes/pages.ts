@@ -7,8 +7,21 @@ import { sendText } from "../json.js";
 
 /** Paths that the browser code knows; all others get the same page with status 404. */
 export const PAGES = [
-  ...["/", "/host/:cluster/:host", "/jobs", "/alerts", "/compare", "/explore", "/view", "/status"],
-  ...["/runbooks", "/runbooks/:trigger", "/run", "/people", "/sign-in", "/job/:id", "/job/:cluster/:id"],
+  "/",
+  "/host/:cluster/:host",
+  "/jobs",
+  "/alerts",
+  "/compare",
+  "/explore",
+  "/view",
+  "/status",
+  "/runbooks",
+  "/runbooks/:trigger",
+  "/run",
+  "/people",
+  "/sign-in",
+  "/job/:id",
+  "/job/:cluster/:id",
 ];
 
 export type SendPage = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>;

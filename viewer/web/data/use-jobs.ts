@@ -1,5 +1,7 @@
 /** Jobs that ran in the shown time. */
+
 import { useRef } from "preact/hooks";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import type { JobsAnswer } from "../../api/jobs.js";
 import type { Span } from "../time/range.js";
 import { isLive, nowMs, range } from "../time/time.js";
@@ -16,7 +18,7 @@ export interface Jobs extends JobsAnswer {
 /** Schedulers report starts and ends up to this late. */
 const LATE_MS = 3 * 60_000;
 /** All jobs are loaded again after this time, which also brings what was reported even later. */
-const WHOLE_EVERY_MS = 3_600_000;
+const WHOLE_EVERY_MS = HOUR_MS;
 
 /**
  * After the first answer, only changes are requested.

@@ -96,8 +96,12 @@ const WORDS = {
 };
 
 const TONES = {
-  ...{ starting: "quiet", polling: "quiet", live: "good", old: "warning" },
-  ...{ offline: "critical", stalled: "critical" },
+  starting: "quiet",
+  polling: "quiet",
+  live: "good",
+  old: "warning",
+  offline: "critical",
+  stalled: "critical",
 } as const;
 
 function freshnessNow(): keyof typeof WORDS {

@@ -2,6 +2,7 @@
  * Keyboard shortcuts for every page, except while the reader is typing or moving within a grid. Links and buttons define their
  * own with the attribute data-key.
  */
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { past, timeAt } from "../time/columns.jsx";
 import { formatRange, shifted, zoomed } from "../time/range.js";
 import { chooseRange, cursorMs, isLive, nowMs, pin, view } from "../time/time.js";
@@ -61,7 +62,7 @@ function actionOf(event: KeyboardEvent): (() => void) | undefined {
     case "]":
       return () => chooseRange(shifted(span, key === "[" ? -0.5 : 0.5, nowMs()));
     case "0":
-      return () => choose({ ...formatRange({ lastMs: 24 * 3_600_000 }), at: undefined });
+      return () => choose({ ...formatRange({ lastMs: 24 * HOUR_MS }), at: undefined });
     default: {
       const target = nearest(focused, `[data-key=${CSS.escape(key)}]`);
       return target === undefined ? undefined : () => target.click();

@@ -1,5 +1,7 @@
 /** Reloads open pages after an update of the server, at the same address. */
+
 import { effect } from "@preact/signals";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { serverNowMs } from "../data/clock.js";
 import { liveness } from "../data/live.js";
 import { BASE } from "./address.js";
@@ -10,7 +12,7 @@ const EVERY_MS = 10 * 60_000;
  * old one.
  */
 const RELOADED_FOR = "grate-reloaded-for";
-const REMEMBERED_MS = 3_600_000;
+const REMEMBERED_MS = HOUR_MS;
 /** The main script, whose name changes with its content. */
 const SCRIPT = /<script type="module"[^>]* src="[^"]*?([^"/]+)"/;
 const FIELDS = "input, textarea, [contenteditable]";

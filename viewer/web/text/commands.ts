@@ -32,11 +32,16 @@ export function silenceCommand({ kind, cluster, hosts, trigger, fromMs, lasts, w
   // A name that begins with a dash would be read as an option.
   const list = hosts.trim().replace(/^-/, "?");
   return commandLine(
-    ...["grate", kind, ...(list === "" ? [] : [list])],
+    "grate",
+    kind,
+    ...(list === "" ? [] : [list]),
     ...(cluster === "" ? [] : ["--cluster", exactly(cluster)]),
     ...(trigger === "" ? [] : ["--trigger", exactly(trigger)]),
     ...(fromMs === undefined ? [] : ["--from", new Date(fromMs).toISOString().replace(/:\d\d\.\d+/, "")]),
-    ...["--for", lasts, "--why", why.trim() || "..."],
+    "--for",
+    lasts,
+    "--why",
+    why.trim() || "...",
   );
 }
 
@@ -46,7 +51,11 @@ export function silenceRequest(
   isConfirmed: boolean,
 ) {
   return {
-    ...{ kind, fromMs, forMs: parseLength(lasts), why: why.trim(), isConfirmed },
+    kind,
+    fromMs,
+    forMs: parseLength(lasts),
+    why: why.trim(),
+    isConfirmed,
     hosts: hosts.trim() === "" ? undefined : splitList(hosts),
     clusters: cluster === "" ? undefined : [exactly(cluster)],
     triggers: trigger === "" ? undefined : [exactly(trigger)],

@@ -33,7 +33,9 @@ test("the output has the facts, the changes, the jobs, and what did not change",
       cn1: { bytes_out: during(1e9, 2e7) },
       nfs1: { ...FILE_SERVER, io_busymax: during(98, 27), bytes_in: during(1.7e9, 7e8) },
     },
-    ...{ infra: ["nfs1"], jobs: [{ id: "7", name: "blast\u001b[2J", hosts: "cn[1-2]" }], noise: 0 },
+    infra: ["nfs1"],
+    jobs: [{ id: "7", name: "blast\u001b[2J", hosts: "cn[1-2]" }],
+    noise: 0,
   });
   expect(lines.join("\n")).toMatchInlineSnapshot(`
     "khab, 14:50 to 15:25, compared with 13:40 to 14:50

@@ -34,7 +34,10 @@ test("nodes that match two clusters: the advice names the line to add, and with 
     { what: expect.stringMatching(UNKNOWN) },
   ]);
   const { clusters } = schedulerSchema.parse({
-    ...{ name: "slurm", type: "scheduler", scheduler: "slurm", clusters: ["my lab"] },
+    name: "slurm",
+    type: "scheduler",
+    scheduler: "slurm",
+    clusters: ["my lab"],
   });
   expect(nodeFindings({ ...report, clusters }, hosts, PLAIN_HOST_NAMES)).toHaveLength(1);
 });

@@ -4,8 +4,15 @@ import type { ProcessJob, ProcessResult, RunProcess } from "../../../../core/pro
 export type Outcome = Partial<ProcessResult> | "hangs";
 
 const DONE: ProcessResult = {
-  ...{ exitCode: 0, signal: undefined, error: "", timedOut: false, stopped: false, durationMs: 1 },
-  ...{ stdout: "", isCut: false, stderr: "" },
+  exitCode: 0,
+  signal: undefined,
+  error: "",
+  timedOut: false,
+  stopped: false,
+  durationMs: 1,
+  stdout: "",
+  isCut: false,
+  stderr: "",
 };
 
 /** @param outcome called for each start */

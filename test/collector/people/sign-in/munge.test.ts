@@ -35,7 +35,10 @@ function signIn(...outcomes: readonly Outcome[]) {
   const { run, jobs } = fakeProgram(() => left.shift() ?? printed());
   const method = new MungeSignIn({
     config: () => ({ socket: "/run/m", roles: false }),
-    ...{ uid: 64213, run, clock: new VirtualClock(), logger: silentLogger },
+    uid: 64213,
+    run,
+    clock: new VirtualClock(),
+    logger: silentLogger,
   });
   const verify = (body: unknown = { credential: CREDENTIAL }) =>
     method.verify({ body, from: "10.0.0.7", origin: ORIGIN });

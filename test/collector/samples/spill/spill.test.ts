@@ -29,8 +29,14 @@ test("a failing archive is reported until it accepts something, even if the reje
         yield waiting;
       },
     },
-    ...{ everyMs: 600_000, samplesPerPart: 100, clock, logger: silentLogger },
-    ...{ endSegment: () => {}, takeSummaries: () => [], onSummariesTaken: () => {}, onArchived: () => {} },
+    everyMs: 600_000,
+    samplesPerPart: 100,
+    clock,
+    logger: silentLogger,
+    endSegment: () => {},
+    takeSummaries: () => [],
+    onSummariesTaken: () => {},
+    onArchived: () => {},
   });
   const minutes = async (count: number) => {
     for (let i = 0; i < count; i++) {

@@ -55,7 +55,12 @@ describe("the answers", () => {
     features: [],
   };
   const view: SchedulerView = {
-    ...{ source: "slurm", timeMs: 9, everyMs: 30_000, nodes: [node], unmatched: ["gpu1"], running: [madeJob()] },
+    source: "slurm",
+    timeMs: 9,
+    everyMs: 30_000,
+    nodes: [node],
+    unmatched: ["gpu1"],
+    running: [madeJob()],
     waiting: { count: 3, reasons: [{ reason: "Priority", count: 2 }] },
   };
   const record = (id: number, hosts = 2): JobRecord => {

@@ -59,7 +59,10 @@ describe("slurmReader", () => {
     nodes = '{"sinfo":[]}';
     jobs = [];
     expect(await reader.read(signal)).toMatchObject({
-      ...{ nodes: [], jobs: [], waiting: { count: 0, reasons: [] }, warning: "" },
+      nodes: [],
+      jobs: [],
+      waiting: { count: 0, reasons: [] },
+      warning: "",
     });
   });
 

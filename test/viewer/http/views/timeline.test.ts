@@ -105,14 +105,21 @@ test("current silences, and past ones with their actual end", () => {
 test("notes that the collector still has, and older ones from their events", () => {
   const noted = (minutes: number, note: string, minute?: number) =>
     makeEvent({
-      ...{ kind: "noted", timeMs: at(minutes), labels: {}, incident: "" },
+      kind: "noted",
+      timeMs: at(minutes),
+      labels: {},
+      incident: "",
       details: { note, by: "op1", ...(minute !== undefined && { at: new Date(at(minute)).toISOString() }) },
     });
   const ended = (note: string, details = {}) =>
     makeEvent({ kind: "note-ended", timeMs: at(90), details: { note, ...details } });
   const events = [
-    ...[ended("removed", { removed: "true" }), ended("closed")],
-    ...[noted(60, "cut", 20), noted(50, "removed", 10), noted(40, "open"), noted(30, "closed")],
+    ended("removed", { removed: "true" }),
+    ended("closed"),
+    noted(60, "cut", 20),
+    noted(50, "removed", 10),
+    noted(40, "open"),
+    noted(30, "closed"),
   ];
   const about = { cluster: "khab", host: "cn1", incident: "", text: "", by: "op1" };
   const notes = [{ ...about, id: "open", atMs: at(40), closedMs: 0 }];

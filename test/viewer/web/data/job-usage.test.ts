@@ -43,8 +43,11 @@ test("allocated cores are a line in the CPU strip, which does not change without
   expect(withAllocated(plain, columns)).toBe(plain);
   columns.set("node_cores_allocated", { values: [32, 32, 96], now: 16 });
   expect(withAllocated(plain, columns)?.layers.at(-1)).toEqual({
-    ...{ label: "allocated", colour: 0, shape: "line" },
-    ...{ values: [50, null, 100], now: 25 },
+    label: "allocated",
+    colour: 0,
+    shape: "line",
+    values: [50, null, 100],
+    now: 25,
   });
   expect(withAllocated(stripOf(load, columns), columns)?.layers.length).toBe(2);
 });

@@ -3,8 +3,16 @@ import type { TimelineSpan } from "../../../../viewer/api/timeline.js";
 import { severitiesAt, spansAt } from "../../../../viewer/web/data/spans-at.js";
 
 const span = (id: string, fromMs: number, toMs: number, more: Partial<TimelineSpan> = {}): TimelineSpan => ({
-  ...{ kind: "alert", trigger: "t", severity: "warning", cluster: "", hosts: [], place: "", isHandled: false },
-  ...{ id, fromMs, toMs },
+  kind: "alert",
+  trigger: "t",
+  severity: "warning",
+  cluster: "",
+  hosts: [],
+  place: "",
+  isHandled: false,
+  id,
+  fromMs,
+  toMs,
   ...more,
 });
 const SPANS = [

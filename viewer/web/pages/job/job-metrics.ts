@@ -19,7 +19,10 @@ export interface JobMetric {
 }
 
 const metric = (title: string, units: string, colour: Colour, least: number, query: JobMetric["query"] | string) => ({
-  ...{ title, units, colour, least },
+  title,
+  units,
+  colour,
+  least,
   query: typeof query === "string" ? (((sum) => sum(query)) satisfies JobMetric["query"]) : query,
 });
 
@@ -90,7 +93,8 @@ export function measuredOf({ results, ...steps }: ChartAnswer, job: Timed): Meas
   const metrics = METRIC_NAMES.flatMap((name, i) => {
     const lines = (results[i]?.series ?? [])
       .map(({ labels: { host = "" }, values, now }) => ({
-        ...{ host, values: whileItRan(values, steps, job) },
+        host,
+        values: whileItRan(values, steps, job),
         now: job.endMs === 0 ? now : null,
       }))
       .filter((line) => own.has(line.host) && newestOf(line) !== undefined);

@@ -1,8 +1,10 @@
 /** What is wrong with a job, since when, and the command that helps. Causes come from the collector. Pure. */
+
 import type { Values } from "../../../../core/chart/paths.js";
 import { formatValue } from "../../../../core/chart/units.js";
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import { EXAMINED_MS, type IdleFinding, type IdleReason } from "../../../../core/model/jobs/idle.js";
+import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import type { Steps } from "../../../api/chart.js";
 import type { JobAnswer } from "../../../api/jobs.js";
 import { newestOf } from "../../../chart/strips.js";
@@ -59,14 +61,17 @@ function badEnd({ job }: JobAnswer, failed: readonly string[]): Verdict | undefi
   switch (job.state) {
     case "node-failed":
       return {
-        ...{ tone, headline: say("The job ended because a host failed"), hosts: failed },
+        tone,
+        headline: say("The job ended because a host failed"),
+        hosts: failed,
         evidence: failed.length === 0 ? [] : [`${say("Down at that time:")} ${shownHosts(foldHosts(failed))}`],
         advice: say("Submit it again. With this option, the scheduler does that by itself."),
         command: "#SBATCH --requeue",
       };
     case "out-of-memory":
       return {
-        ...{ tone, headline: say("The job ran out of memory") },
+        tone,
+        headline: say("The job ran out of memory"),
         advice: say("Ask for more memory for each process, or start fewer processes on each host."),
         command: job.memoryMb
           ? `#SBATCH --mem=${Math.ceil((2 * job.memoryMb) / job.hosts.length / 1_024)}G`
@@ -74,9 +79,10 @@ function badEnd({ job }: JobAnswer, failed: readonly string[]): Verdict | undefi
       };
     case "timed-out":
       return {
-        ...{ tone, headline: say("The job reached its time limit of {limit}", { limit: formatAge(job.limitMs) }) },
+        tone,
+        headline: say("The job reached its time limit of {limit}", { limit: formatAge(job.limitMs) }),
         advice: say("Ask for more time, or let the program save its state and continue in another job."),
-        command: `#SBATCH --time=${Math.ceil((2 * job.limitMs) / 3_600_000)}:00:00`,
+        command: `#SBATCH --time=${Math.ceil((2 * job.limitMs) / HOUR_MS)}:00:00`,
       };
     default:
       return undefined;
@@ -115,12 +121,10 @@ function idleHosts({ job, findings = [] }: JobAnswer, life: Measured | undefined
   const same =
     hosts.length > 1 ? [say("The same applies to {hosts}.", { hosts: shownHosts(foldHosts(hosts.slice(1))) })] : [];
   return {
-    ...{
-      tone: cause.cause === "unknown" && job.gpus > 0 ? "quiet" : "warning",
-      evidence: [...same, ...evidence],
-      advice,
-      hosts,
-    },
+    tone: cause.cause === "unknown" && job.gpus > 0 ? "quiet" : "warning",
+    evidence: [...same, ...evidence],
+    advice,
+    hosts,
     headline: `${shownHosts(finding.host)} ${summary}`,
     command: COMMANDS[finding.reason]?.(job, finding.words),
     sinceMs:
@@ -148,7 +152,9 @@ function slowHost({ job, nodes }: JobAnswer, life: Measured | undefined): Verdic
   const clocks = { host: shownHosts(host), own: formatValue(own, "MHz"), usual: formatValue(usual, "MHz") };
   const shares = { since: shareText(since / 100), before: shareText(before / 100) };
   return {
-    ...{ tone: "warning", sinceMs: fromMs, hosts: [host] },
+    tone: "warning",
+    sinceMs: fromMs,
+    hosts: [host],
     headline: say("{host} is slower than the other hosts: {own} instead of {usual}", clocks),
     evidence:
       since < before - SAME_PERCENT

@@ -27,7 +27,11 @@ export function coresStrip(columns: MetricColumns): Strip | undefined {
     layers: [
       { label: later("used"), colour: 1, shape: "area", values: used, now: usedNow },
       {
-        ...{ label: later("idle"), colour: 2, shape: "band", lower: used, now: most(usedNow, allocated.now) },
+        label: later("idle"),
+        colour: 2,
+        shape: "band",
+        lower: used,
+        now: most(usedNow, allocated.now),
         values: used.map((value, i) => most(value, allocated.values[i])),
       },
       { label: later("allocated"), colour: 0, shape: "line", ...allocated },

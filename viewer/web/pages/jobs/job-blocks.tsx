@@ -170,8 +170,12 @@ function Block(props: BlockProps) {
       data-pointed={isPointed ? "" : undefined}
       data-unknown={colour === "" ? "" : undefined}
       style={{
-        ...{ left: px(leftPx), top: px(topPx), backgroundColor: colour, color: ink },
-        ...{ width: px(withGap(widthPx)), height: px(withGap(heightPx)) },
+        left: px(leftPx),
+        top: px(topPx),
+        backgroundColor: colour,
+        color: ink,
+        width: px(withGap(widthPx)),
+        height: px(withGap(heightPx)),
       }}
     >
       {hasName && (

@@ -48,13 +48,17 @@ const COLUMNS: readonly Column[] = [
     ),
   },
   {
-    ...{ id: "memory", title: later("Memory per host"), isOfNow: true },
+    id: "memory",
+    title: later("Memory per host"),
+    isOfNow: true,
     // The memory of its hosts includes that of other jobs.
     of: (job, _, { memory }) => usedKb(job) ?? perHost(job, memory),
     show: (used) => formatValue(used, "KB"),
   },
   {
-    ...{ id: "network", title: later("Network per host"), isOfNow: true },
+    id: "network",
+    title: later("Network per host"),
+    isOfNow: true,
     of: (job, _, { received }) => perHost(job, received),
     show: (rate) => formatValue(rate, "bytes/sec"),
   },

@@ -84,8 +84,18 @@ const HEADS = ["id", "name", "user", "account", "partition", "state", "start", "
 function csvOfJobs(jobs: readonly ShownJob[]): string {
   const time = (timeMs: number) => (timeMs === 0 ? null : new Date(timeMs).toISOString());
   const rows = jobs.map((job) => [
-    ...[job.id, job.name, job.user, job.account, job.partition, job.state, time(job.startMs), time(job.endMs)],
-    ...[job.hosts.join(" "), job.cores, job.gpus, usedShare(job) ?? null],
+    job.id,
+    job.name,
+    job.user,
+    job.account,
+    job.partition,
+    job.state,
+    time(job.startMs),
+    time(job.endMs),
+    job.hosts.join(" "),
+    job.cores,
+    job.gpus,
+    usedShare(job) ?? null,
   ]);
   return csvOf([HEADS, ...rows]);
 }

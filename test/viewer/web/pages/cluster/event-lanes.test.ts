@@ -3,8 +3,16 @@ import type { TimelineSpan } from "../../../../../viewer/api/timeline.js";
 import { placeEvents } from "../../../../../viewer/web/pages/cluster/event-lanes.js";
 
 const span = (id: string, fromMs: number, toMs: number, more: Partial<TimelineSpan> = {}): TimelineSpan => ({
-  ...{ kind: "alert", trigger: "t", severity: "warning", cluster: "", hosts: [], place: "", isHandled: false },
-  ...{ id, fromMs, toMs },
+  kind: "alert",
+  trigger: "t",
+  severity: "warning",
+  cluster: "",
+  hosts: [],
+  place: "",
+  isHandled: false,
+  id,
+  fromMs,
+  toMs,
   ...more,
 });
 const options = { lanes: 2, widthPx: 1_000, isLive: true, leftOf: (timeMs: number) => timeMs, textPxOf: () => 100 };

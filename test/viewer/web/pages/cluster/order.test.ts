@@ -35,7 +35,7 @@ test.each([
 });
 
 test("by value: the busiest first, hosts that are down last", () => {
-  const codes = Uint8Array.from([...[5, 5], ...[9, 9], ...[DOWN, DOWN], ...[9, 8]]);
+  const codes = Uint8Array.from([5, 5, 9, 9, DOWN, DOWN, 9, 8]);
   expect(byValue(byName(hosts), codes, 2)).toEqual([1, 3, 0, 2]);
 });
 

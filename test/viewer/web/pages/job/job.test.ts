@@ -117,19 +117,24 @@ test.each<[string, Partial<ShownJob>, Lines, Measured["averages"]]>([
 });
 
 const finding = (host: string, reason: IdleFinding["reason"]): IdleFinding => ({
-  ...{ cluster: "khab", host, jobs: ["1"], sinceMs: 9 * HOUR_MS, reason, words: { working: 1, total: 3 } },
+  cluster: "khab",
+  host,
+  jobs: ["1"],
+  sinceMs: 9 * HOUR_MS,
+  reason,
+  words: { working: 1, total: 3 },
   evidence: [{ measure: "gpu", words: { busy: `${host} %` } }],
 });
 
 test("the most frequent cause is named, with the evidence of one host", () => {
   expect(causeOf([])).toBeUndefined();
   expect(causeOf([finding("a", "paging"), finding("b", "few-hosts-used"), finding("c", "host-left-out")])).toEqual({
-    ...{ hosts: ["b", "c"], cause: "unused-host", summary: "is not used: the job works on 1 of its 3 hosts" },
-    ...{
-      finding: finding("b", "few-hosts-used"),
-      evidence: ["GPU: b % busy"],
-      advice: expect.stringMatching(/^Ask only .* runs on all 3\.$/),
-    },
+    hosts: ["b", "c"],
+    cause: "unused-host",
+    summary: "is not used: the job works on 1 of its 3 hosts",
+    finding: finding("b", "few-hosts-used"),
+    evidence: ["GPU: b % busy"],
+    advice: expect.stringMatching(/^Ask only .* runs on all 3\.$/),
   });
 });
 
