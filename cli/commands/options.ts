@@ -6,8 +6,10 @@ import { DURATION_EXPECTED, parseDuration } from "../../core/model/util/duration
 import { ADDRESS_EXPECTED, type Address, parseAddress } from "../../core/net/address.js";
 import type { TimePoint } from "../../core/wire/query-port/request.js";
 
-/** Each file in this folder exports one as `command`. It is loaded only for that command, so it may import what it needs. */
+/** The definition of a command, which its module exports as `command`. It is loaded only for that command, so it may import what it needs. */
 export interface CommandDefinition {
+  /** Sentences that follow the summary in the command's own help. */
+  readonly details?: string;
   /** Adds arguments and options. */
   define(command: Command): unknown;
   /** Command lines for the end of the help. */

@@ -1,4 +1,4 @@
-/** `grate idle`: hosts that jobs hardly use; one line for hosts with the same jobs and cause. */
+/** `grate jobs --idle`: hosts that jobs hardly use; one line for hosts with the same jobs and cause. */
 import type { HoldingJob, IdleAnswer } from "../../core/control-port/idle-response.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { explainedIn, type IdleFinding } from "../../core/model/jobs/idle.js";

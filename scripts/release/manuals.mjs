@@ -12,7 +12,7 @@ function paragraphsOf(help) {
     .split(/\n\n+/)
     .map((paragraph) => {
       const [first = "", ...others] = paragraph.split("\n");
-      const [, title = "", rest = ""] = /^(usage|\w+(?=:$)):\s*(.*)$/i.exec(first) ?? [];
+      const [, title = "", rest = ""] = /^(usage|\w+(?: \w+){0,3}(?=:$)):\s*(.*)$/i.exec(first) ?? [];
       if (title === "") return { title, lines: [first, ...others] };
       return { title: title.toUpperCase(), lines: rest === "" ? others : [rest, ...others] };
     });
@@ -35,13 +35,20 @@ function section(help, title) {
   return paragraphsOf(help).flatMap((paragraph) => (paragraph.title === title ? entriesOf(paragraph.lines) : []));
 }
 
-/** @param {string} help @returns {{ name: string, summary: string }[]} */
+/** Titles of the paragraphs that do not list commands. */
+const OTHER_TITLES = ["", "USAGE", "ARGUMENTS", "OPTIONS", "EXAMPLES"];
+
+/**
+ * Lists the commands under all headings of a help text.
+ * @param {string} help
+ * @returns {{ name: string, summary: string }[]}
+ */
 export function commandsOf(help) {
-  const commands = section(help, "COMMANDS").map(({ term, text }) => ({
-    name: term.split(" ")[0] ?? "",
-    summary: text,
-  }));
-  return commands.filter(({ name }) => /^\w/.test(name) && name !== "help");
+  return paragraphsOf(help)
+    .filter(({ title }) => !OTHER_TITLES.includes(title))
+    .flatMap(({ lines }) => entriesOf(lines))
+    .map(({ term, text }) => ({ name: term.split(" ")[0] ?? "", summary: text }))
+    .filter(({ name }) => /^\w/.test(name));
 }
 
 /** @param {string} text */
@@ -83,15 +90,17 @@ export function bashCompletion(helps) {
       text,
       flags: term.match(/(?<!\w)--?\w[\w-]*/g) ?? [],
     }));
-    const values = options
-      .filter(({ term }) => term.includes("<"))
-      .map(({ flags, text }) => [flags.map((flag) => `${command}:${flag}:*`).join("|"), choicesOf(text)]);
+    // An optional value, as in --wait [service], is completed only if the word does not begin like an option.
+    const values = (/** @type {"<" | "["} */ bracket) =>
+      options
+        .filter(({ term }) => term.includes(bracket))
+        .map(({ flags, text }) => [flags.map((flag) => `${command}:${flag}:*`).join("|"), choicesOf(text)]);
     const words = [
       ...section(help, "ARGUMENTS").flatMap(({ text }) => choicesOf(text)),
       ...commandsOf(help).map(({ name }) => name),
     ];
     const flags = options.flatMap(({ flags }) => flags.filter((flag) => flag.startsWith("--")));
-    return [...values, [`${command}:*:-*`, flags], [`${command}:${command}:*`, words]];
+    return [...values("<"), [`${command}:*:-*`, flags], ...values("["), [`${command}:${command}:*`, words]];
   });
   return `# Generated from "grate --help". For zsh, first run: autoload -U bashcompinit && bashcompinit
 _grate() {

@@ -1,6 +1,6 @@
 /** Errors of the command line: wrong arguments, invalid files, unreachable collectors, closed output. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -16,53 +16,44 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const COMMANDS = [
-  "start",
-  "collector",
-  "viewer",
-  "sensor",
-  "check",
-  "notify-test",
-  "test",
-  "replay",
-  "triggers",
-  "hosts",
-  "pick",
-  "ssh",
-  "alerts",
-  "idle",
-  "explain",
-  "query",
-  "status",
-  "forget",
-  "silence",
-  "maintenance",
-  "ack",
-  "sign-in",
-  "token",
-  "audit",
-  "adopt",
-  "doctor",
-  "ready",
+/** Each heading of the help, with its folder in cli/commands and its commands. */
+const HEADINGS = [
+  ["Run", "run", "start demo collector viewer"],
+  ["Set up", "set-up", "adopt check notify-test triggers replay test sensor"],
+  ["Inspect", "inspect", "status doctor alerts hosts explain jobs why query duty runbook"],
+  ["Act", "act", "ack silence maintenance note run forget"],
+  ["Find a free host", "free-host", "pick ssh"],
+  ["Administer", "administer", "sign-in token audit backup restore rrd"],
 ] as const;
-
-test("documents, pages and messages name only commands that exist", async () => {
-  const { stdout: help } = await grate(["--help"]);
-  const folders = ["cli", "app", "collector", "core", "deploy", "docs", "storage", "triggers", "viewer", "README.md"];
-  const { stdout } = spawnSync("grep", ["-rIhoP", "(?<=`grate |<code>grate )[a-z][a-z-]+", ...folders]);
-  const named = new Set(String(stdout).trim().split("\n"));
-  expect(named).toContain("hosts");
-  expect([...named].filter((name) => !help.includes(`\n  ${name} `))).toEqual([]);
-});
+const COMMANDS = HEADINGS.flatMap(([, , names]) => names.split(" "));
 
 describe("help", () => {
-  test("lists every command and exits with 0", async () => {
-    const { code, stdout, stderr } = await grate(["--help"]);
+  test.each(["--help", "help"])("%s lists the commands under their headings, each on one line", async (word) => {
+    const { code, stdout, stderr } = await grate([word]);
     expect([code, stderr]).toEqual([0, ""]);
-    for (const command of COMMANDS) expect(stdout).toMatch(new RegExp(`^  ${command} `, "m"));
+    // The continuation of a wrapped description would appear as a further name.
+    const listed = [...stdout.matchAll(/^(.+):\n((?: .+\n)+)/gm)]
+      .filter(([, heading]) => heading !== "Options")
+      .map(([, heading, lines = ""]) => [heading, lines.match(/(?<=^ +)\S+/gm)?.join(" ")]);
+    expect(listed).toEqual(HEADINGS.map(([heading, , names]) => [heading, names]));
+    expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
   });
 
-  test.each(COMMANDS)("of %s has examples", async (command) => {
+  test.each(HEADINGS)("the commands under %j are those in the folder %s", (_, folder, names) => {
+    const path = join("cli/commands", folder);
+    const files = readdirSync(path).filter((file) =>
+      readFileSync(join(path, file), "utf8").includes("export const command:"),
+    );
+    expect(files.sort()).toEqual(
+      names
+        .split(" ")
+        .map((name) => `${name}.ts`)
+        .sort(),
+    );
+  });
+
+  // The help of rrd is written by hand, and has its own tests.
+  test.each(COMMANDS.filter((name) => name !== "rrd"))("of %s has examples", async (command) => {
     const { code, stdout, stderr } = await grate([command, "--help"]);
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(new RegExp(`^Examples:\\n  grate ${command}`, "m"));
@@ -103,6 +94,30 @@ describe("a wrong command line exits with 2 and one line", () => {
       ["alerts", "--events", "many"],
       "grate: option '--events <count>' argument 'many' is invalid. Expected a number up to 1000.",
     ],
+    [["idle"], "grate: unknown command 'idle'"],
+    [["ready"], "grate: unknown command 'ready'"],
+    [["resume", "drain"], "grate: unknown command 'resume' (Did you mean restore?)"],
+    [["jobs", "--idle", "--user", "eva"], "grate: option '--idle' cannot be used with option '--user <name>'"],
+    [["jobs", "--idle", "--limit", "5"], "grate: option '--idle' cannot be used with option '--limit <count>'"],
+    [["jobs", "--idle", "n1"], "grate: jobs: --idle cannot be used with hosts; for one host, use grate explain HOST"],
+    [["status", "--wait", "--json"], "grate: option '--wait [service]' cannot be used with option '--json'"],
+    [["status", "--wait", "--no-header"], "grate: option '--wait [service]' cannot be used with option '--no-header'"],
+    [
+      ["status", "--wait", "10s"],
+      "grate: option '--wait [service]' argument '10s' is invalid. Allowed choices are collector, viewer.",
+    ],
+    [["status", "--timeout", "10s"], "grate: status: --timeout needs --wait"],
+    [["status", "--wait", "viewer", "--ignore-sources"], "grate: status: --ignore-sources needs --wait collector"],
+    [["status", "--wait", "viewer", "--control", "h:1"], "grate: status: --control cannot be used with --wait viewer"],
+    [
+      ["run", "--resume", "drain", "--dry-run"],
+      "grate: option '--resume <command>' cannot be used with option '--dry-run'",
+    ],
+    [
+      ["run", "--resume", "drain", "n1"],
+      "grate: run: --resume takes only the name of a suspended command, and no hosts",
+    ],
+    [["run", "--undo", "r1", "--dry-run"], "grate: option '--undo <run>' cannot be used with option '--dry-run'"],
     [["query"], "grate: missing required argument 'expression'"],
     [
       ["query", "up", "--from", "yesterday"],

@@ -111,15 +111,19 @@ describe("collector", () => {
     mkdirSync(join(state(), "triggers"), { recursive: true, mode: 0o700 });
     writeFileSync(join(state(), "triggers/triggers-00000001.log"), "GRATELOG of a later version");
     const { query } = await startCollector(writeConfig(anywhere));
-    expect(await grate(["ready", "--state", state(), "--timeout", "2m"])).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await grate(["status", "--wait", "--state", state(), "--timeout", "2m"])).toEqual({
+      code: 0,
+      stdout: "",
+      stderr: "",
+    });
     expect((await grate(["status", "--state", state()])).stdout).toMatch(/triggers\.unreadable-\w+:\s+unreadable/);
     await expect.poll(() => alertsOf(query)).toContainEqual(expect.objectContaining({ trigger: "collector-history" }));
   });
 
-  test.each(["collector", "viewer"])("grate ready fails if the %s does not run", async (service) => {
+  test.each(["collector", "viewer"])("grate status --wait fails if the %s does not run", async (service) => {
     const options = ["-c", writeConfig({ ...anywhere, viewer: 1 }), "--state", state(), "--timeout", "100ms"];
     const stderr = expect.stringContaining(`grate: the ${service} is not ready after 0.1 s: `);
-    expect(await grate(["ready", service, ...options])).toMatchObject({ code: 1, stderr });
+    expect(await grate(["status", "--wait", service, ...options])).toMatchObject({ code: 1, stderr });
   });
 
   test("users can acknowledge incidents, silence alerts and forget hosts", async () => {

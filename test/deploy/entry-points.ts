@@ -497,7 +497,7 @@ export const ANSWERS: readonly Row[] = [
       "triggers/notify/syslog/receiver.ts",
       "triggers/notify/email/receiver.ts",
       "app/process/watchdog.ts",
-      "cli/commands/inspect/ready.ts",
+      "cli/commands/inspect/status-wait.ts",
       "core/net/outgoing.ts",
     ],
   },

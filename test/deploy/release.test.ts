@@ -57,7 +57,7 @@ describe("generated from --help", () => {
     manPage({ name: "grate-x", summary: "X", help, seeAlso: ["grate"] }, { version: "1", date: "2027-01-04" });
 
   test("every command has a man page with a synopsis, a description and examples", () => {
-    expect([...helps.keys()]).toEqual(expect.arrayContaining(["start", "notify-test", "rrd"]));
+    expect([...helps.keys()]).toEqual(expect.arrayContaining(["start", "notify-test", "pick", "rrd"]));
     for (const help of helps.values())
       expect(pageOf(help)).toMatch(/^\.SH SYNOPSIS$.*^\.SH DESCRIPTION$.*^\.SH EXAMPLES$/ms);
   });
@@ -74,6 +74,8 @@ describe("generated from --help", () => {
     ["grate start --log-level wa", "warn"],
     ["grate token cr", "create"],
     ["grate rrd take", "takeover"],
+    ["grate status --wait vi", "viewer"],
+    ["grate status --wait --ti", "--timeout"],
     ["grate start -c ", ""],
   ])("bash completes %j with %j", (line, completed) => {
     const words = line.split(" ");

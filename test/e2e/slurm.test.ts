@@ -163,7 +163,7 @@ describeWithPeers("Slurm", [...SLURM_PROGRAMS, "gmond", "gmetric", "ip", "chromi
       await eventually(
         "the idle host",
         async () => {
-          const { idle, jobs } = JSON.parse(await grate("idle", "--json", ...state));
+          const { idle, jobs } = JSON.parse(await grate("jobs", "--idle", "--json", ...state));
           expect(idle).toMatchObject([{ ...host(3), jobs: [job], cause: "unused-host", summary: SUMMARY }]);
           expect(jobs).toMatchObject([{ id: job, name: "relax.py", user: "root", hosts: 2 }]);
         },

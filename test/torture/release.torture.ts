@@ -43,7 +43,7 @@ const api = async (debian: Debian, path: string) =>
 
 /** Versions of the command, the running collector and the running viewer. */
 async function expectVersion(debian: Debian, version: string): Promise<void> {
-  await debian.run("grate ready; grate ready viewer");
+  await debian.run("grate status --wait; grate status --wait viewer");
   const collector = JSON.parse(await debian.run("grate status --json")).version;
   const viewer = (await api(debian, "status")).viewer.version;
   expect([await debian.run("grate --version"), collector, viewer]).toEqual([version, version, version]);
@@ -67,7 +67,7 @@ test.each(SUITES)(
     expect(await debian.run("grep -ahom1 '\"version\":.' /var/lib/grate/frames/*")).toBe('"version":2');
     const beforeUpgradeMs = systemClock.nowMs();
     await debian.run(
-      "systemctl stop grate-collector; cp -a /var/lib/private/grate /root/yesterday; systemctl restart grate-collector; grate ready",
+      "systemctl stop grate-collector; cp -a /var/lib/private/grate /root/yesterday; systemctl restart grate-collector; grate status --wait",
     );
 
     for (const [file, version] of [
@@ -101,7 +101,7 @@ test.each(SUITES)(
     await debian.run(
       "systemctl stop grate-collector; rm -r /var/lib/private/grate; mv /root/yesterday /var/lib/private/grate",
     );
-    await debian.run("systemctl restart grate-collector; grate ready");
+    await debian.run("systemctl restart grate-collector; grate status --wait");
     await expect.poll(() => mails(debian, "always", 26), SLOW).toHaveLength(2);
     expect([debian.subjects(25).length, await debian.run("ls /var/lib/grate/")]).toEqual([
       1,
@@ -187,7 +187,7 @@ test("state files of root, after a start by hand, are moved aside, and an email 
   await debian.run(
     "systemctl stop grate-collector; cd /var/lib/grate/; chown -R root frames triggers history.db *.token state.json",
   );
-  await debian.run("systemctl restart grate-collector; grate ready");
+  await debian.run("systemctl restart grate-collector; grate status --wait");
   await expect.poll(() => mails(debian, "collector-history"), SLOW).toHaveLength(1);
 });
 
@@ -222,7 +222,7 @@ test("a collector whose disk is full is not restarted, because it has data only 
   await expect.poll(() => debian.run("grate status"), SLOW).toContain("FAULT");
   expect(await debian.try(install("next.deb"))).toEqual({ code: 100, output: expect.stringContaining("has a fault") });
   expect(await pids(debian)).toBe(before);
-  await debian.run("rm /var/lib/private/full; grate ready; dpkg --configure -a");
+  await debian.run("rm /var/lib/private/full; grate status --wait; dpkg --configure -a");
   await expectVersion(debian, "9.0.0");
 });
 
@@ -274,7 +274,7 @@ test("services from another tree are not touched, not even by a purge, until the
   const debian = await Debian.start("bookworm", files);
   await debian.run(`${UNPACK}; ${CONFIGURE} useradd -r grate; useradd -r -g grate grate-viewer
     cp /opt/grate/deploy/grate-*.service /etc/systemd/system; systemctl enable grate-collector grate-viewer
-    systemctl restart grate-collector; grate ready; systemctl restart grate-viewer`);
+    systemctl restart grate-collector; grate status --wait; systemctl restart grate-viewer`);
   const before = await pids(debian);
   expect(await debian.run(install("next.deb"))).toContain("belong to another installation");
   await debian.run(
@@ -289,7 +289,7 @@ test("services from another tree are not touched, not even by a purge, until the
 
 test("a Grate that somebody has started by hand keeps its ports", async () => {
   const debian = await Debian.start("bookworm", files);
-  await debian.run(`${UNPACK}; grate start > /var/log/grate-start 2>&1 & grate ready`);
+  await debian.run(`${UNPACK}; grate start > /var/log/grate-start 2>&1 & grate status --wait`);
   expect(await debian.run(install("next.deb"))).toContain("installed, but not started");
   await expectVersion(debian, VERSION);
   expect((await debian.try("systemctl.real --root=/ is-enabled grate-collector")).output).toBe("disabled");

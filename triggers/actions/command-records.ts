@@ -195,5 +195,5 @@ export function stoppedUntilMs(unhelpful: Unhelpful | undefined, nowMs: number):
 
 /** Describes a suspended command. */
 export function stoppedText(command: string): string {
-  return `it has not helped ${RUNS_MAX} times in a row and is suspended for a day; "grate resume ${command}" ends that`;
+  return `it has not helped ${RUNS_MAX} times in a row and is suspended for a day; "grate run --resume ${command}" ends that`;
 }

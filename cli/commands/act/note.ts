@@ -13,6 +13,7 @@ import { asTime, type CommandDefinition, terminalOptions } from "../options.js";
 import { ask, printLines, printList, type TerminalOptions } from "../terminal.js";
 
 export const command: CommandDefinition = {
+  details: "Without arguments, it lists the notes.",
   define: (command) =>
     terminalOptions(command)
       .argument("[host]", "what the note is about; without a text, list its notes")

@@ -1,6 +1,7 @@
 /** `grate run`: runs a command of the configuration on hosts, after showing what it would affect. */
 import { createInterface } from "node:readline/promises";
 import { Option } from "commander";
+import { z } from "zod";
 import { sleep, systemClock } from "../../../core/base/clock.js";
 import { EXIT, GrateError, UsageError } from "../../../core/base/errors.js";
 import {
@@ -12,13 +13,14 @@ import {
   runsSchema,
 } from "../../../core/control-port/run-response.js";
 import { count, withTimes } from "../../terminal/output.js";
-import { printableJson } from "../../terminal/printable.js";
-import { askControl, type ControlAccess } from "../control-access.js";
+import { printable, printableJson } from "../../terminal/printable.js";
+import { askControl, type ControlAccess, change } from "../control-access.js";
 import { asDuration, type CommandDefinition, terminalOptions } from "../options.js";
 import { note, outputOptions, printLines, type TerminalOptions } from "../terminal.js";
 import { formatCommands, formatResults, formatRunPreview, formatRuns } from "./run-output.js";
 
 export const command: CommandDefinition = {
+  details: "Without arguments, it lists the commands and recent runs.",
   define: (command) =>
     terminalOptions(command)
       .argument("[command]", "one that has by-hand in the configuration")
@@ -28,13 +30,22 @@ export const command: CommandDefinition = {
       .addOption(new Option("--for <duration>", "undo it after this time").argParser(asDuration))
       .option("--dry-run", "only show the hosts, and the jobs that are running there")
       .option("--yes", "confirm the number of hosts")
-      .addOption(new Option("--undo <run>", "undo a run, and stop what has not started yet").conflicts(["for", "why"])),
+      .addOption(
+        new Option("--undo <run>", "undo a run, and stop what has not started yet").conflicts(["for", "why", "dryRun"]),
+      )
+      .addOption(
+        new Option(
+          "--resume <command>",
+          "resume a command that was suspended because it did not help, and release its hosts",
+        ).conflicts(["cluster", "why", "for", "dryRun", "yes", "undo"]),
+      ),
   examples: [
     "grate run                                              list commands and recent runs",
     "grate run drain 'node[01-04]' --why 'new firmware'",
     "grate run drain node07 --why 'fan is loud' --for 2d",
     "grate run reboot 'node*' --why 'new kernel' --dry-run",
     "grate run --undo r3-4f1c09a2",
+    "grate run --resume drain                               grate status lists suspended commands",
   ],
   run,
 };
@@ -48,12 +59,19 @@ interface RunOptions extends TerminalOptions {
   readonly yes?: true;
   /** Id of a run. */
   readonly undo?: string;
+  /** Name of a suspended command. */
+  readonly resume?: string;
 }
 
 const CHECK_EVERY_MS = 500;
 
 export async function run(name: string | undefined, hosts: readonly string[], options: RunOptions): Promise<number> {
-  const { undo, why, cluster, for: forMs } = options;
+  const { undo, resume, why, cluster, for: forMs } = options;
+  if (resume !== undefined) {
+    if (name !== undefined)
+      throw new UsageError("run: --resume takes only the name of a suspended command, and no hosts");
+    return resumeCommand(resume, options);
+  }
   if (undo !== undefined) {
     return askControl("run", options, async ({ client, user }) =>
       follow({ client, user }, await client.change("/run/undo", user, { id: undo }, runSchema), options),
@@ -109,6 +127,16 @@ async function follow({ client }: ControlAccess, started: RunStatus, options: Te
     if (found.canUndo) note(`to undo it: grate run --undo ${found.id}`);
   }
   return found.hosts.some(({ state }) => state === "failed" || state === "stopped") ? EXIT.runtime : EXIT.ok;
+}
+
+const resumedSchema = z.object({ command: z.string(), freed: z.string() });
+
+/** Lets a suspended command run again. It does not resume any node in the scheduler. */
+async function resumeCommand(command: string, options: TerminalOptions): Promise<number> {
+  const resumed = await change("run", options, "/command/resume", { command }, resumedSchema);
+  const freed = resumed.freed === "" ? "" : `; no longer in use: ${resumed.freed}`;
+  printLines([options.json ? printableJson(resumed) : printable(`${resumed.command} may run again${freed}`)]);
+  return EXIT.ok;
 }
 
 async function list(options: TerminalOptions): Promise<number> {

@@ -12,6 +12,7 @@ import { asCount, type CommandDefinition, configOption, stateOption } from "../o
 import { note } from "../terminal.js";
 
 export const command: CommandDefinition = {
+  details: "The collector may keep running.",
   define: (command) =>
     command
       .addOption(configOption().makeOptionMandatory())

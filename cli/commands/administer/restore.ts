@@ -11,6 +11,7 @@ import { type CommandDefinition, configOption, stateOption } from "../options.js
 import { note } from "../terminal.js";
 
 export const command: CommandDefinition = {
+  details: "Existing files are kept under another name.",
   define: (command) =>
     command
       .addOption(configOption())

@@ -9,6 +9,7 @@ import { note } from "../terminal.js";
 import { type NeedOptions, needOptions, withBestHost } from "./pick-request.js";
 
 export const command: CommandDefinition = {
+  details: "The host is the one that grate pick recommends.",
   define: (command) =>
     needOptions(command)
       .usage("[options] [hosts...] [-- [options of ssh] [command]]")

@@ -12,6 +12,7 @@ import { ask, outputOptions, printLines, type TerminalOptions } from "../termina
 import { formatDoctor, ownFindings } from "./doctor-output.js";
 
 export const command: CommandDefinition = {
+  details: "Exits with 0 if there are none.",
   define: terminalOptions,
   examples: [
     "grate doctor",

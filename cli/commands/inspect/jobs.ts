@@ -4,18 +4,21 @@ import { z } from "zod";
 import { systemClock } from "../../../core/base/clock.js";
 import { UsageError } from "../../../core/base/errors.js";
 import { expandHosts } from "../../../core/config/host-pattern.js";
+import { idleAnswerSchema } from "../../../core/control-port/idle-response.js";
 import { type JobsAnswer, jobsAnswerSchema } from "../../../core/control-port/jobs-response.js";
 import type { JobRecord } from "../../../core/model/jobs/scheduler.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { ControlClient } from "../../../viewer/client/control-client.js";
+import { formatIdle } from "../../terminal/idle.js";
 import { count } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
-import { askControl, change } from "../control-access.js";
+import { askControl, change, readControl } from "../control-access.js";
 import { asCount, asDuration, type CommandDefinition, terminalOptions } from "../options.js";
 import { outputOptions, printLines, type TerminalOptions } from "../terminal.js";
 import { formatJobs } from "./jobs-output.js";
 
 export const command: CommandDefinition = {
+  details: "By default, it lists the jobs of the last day.",
   define: (command) =>
     terminalOptions(command)
       .argument("[host...]", "only jobs on these hosts, names or lists: node07, node[01-04]")
@@ -27,6 +30,18 @@ export const command: CommandDefinition = {
       .option("--ended", "only jobs that have ended")
       .addOption(new Option("--limit <count>", "at most this many, newest first").argParser(asCount).default(50))
       .addOption(
+        new Option("--idle", "list the allocated hosts that are hardly used instead, with the likely cause").conflicts([
+          "user",
+          "id",
+          "cluster",
+          "since",
+          "running",
+          "ended",
+          "limit",
+          "eraseUser",
+        ]),
+      )
+      .addOption(
         new Option(
           "--erase-user <name>",
           "erase a user's name, accounts and names of jobs in all records; the audit log keeps the request",
@@ -37,6 +52,8 @@ export const command: CommandDefinition = {
     "grate jobs 'node[01-04]' --since 7d",
     "grate jobs --user eva --ended --limit 200",
     "grate jobs --id 48213 --json",
+    "grate jobs --idle",
+    "grate jobs --idle --json | jq '.idle[] | select(.cause == \"paging\").host'",
     "grate jobs --erase-user eva                            she has left",
   ],
   run: jobs,
@@ -51,6 +68,7 @@ export interface JobsOptions extends TerminalOptions {
   readonly ended?: true;
   readonly running?: true;
   readonly limit: number;
+  readonly idle?: true;
   readonly eraseUser?: string;
 }
 
@@ -59,6 +77,11 @@ const HOSTS_MAX = 200;
 
 export async function jobs(hosts: readonly string[], options: JobsOptions): Promise<void> {
   if (options.eraseUser !== undefined) return eraseUser(options.eraseUser, options);
+  if (options.idle) {
+    if (hosts.length > 0)
+      throw new UsageError("jobs: --idle cannot be used with hosts; for one host, use grate explain HOST");
+    return listIdleHosts(options);
+  }
   const named = expandHosts(hosts.join(","), HOSTS_MAX);
   if (named === undefined) {
     throw new UsageError(`jobs: expected names or lists of hosts such as node[01-04], at most ${HOSTS_MAX} hosts`);
@@ -100,6 +123,11 @@ function joined(answers: readonly JobsAnswer[], { limit }: JobsOptions): Omit<Jo
     schedulers: answers[0]?.schedulers ?? [],
     more: wanted.length > limit || answers.some(({ more }) => more),
   };
+}
+
+async function listIdleHosts(options: TerminalOptions): Promise<void> {
+  const response = await readControl("jobs", options, "/idle", {}, idleAnswerSchema);
+  printLines(formatIdle(response, systemClock.nowMs(), outputOptions(options)));
 }
 
 const erasedSchema = z.object({ jobs: z.number(), damagedFiles: z.array(z.string()) });

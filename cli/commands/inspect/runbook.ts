@@ -8,6 +8,7 @@ import type { CommandDefinition } from "../options.js";
 import { outputOptions, printLines } from "../terminal.js";
 
 export const command: CommandDefinition = {
+  details: "Without a name, it lists the runbooks. It needs no collector.",
   define: (command) =>
     command.argument("[trigger]", "its name").argument("[host]", "the host to insert into its commands"),
   examples: ["grate runbook", "grate runbook host-down", "grate runbook cpu-too-hot cn042            ready to paste"],

@@ -1,19 +1,55 @@
 /** `grate status`: asks the control port if its token can be read, else the query port. */
-import { GrateError, messageOf } from "../../../core/base/errors.js";
+import { Option } from "commander";
+import { GrateError, messageOf, UsageError } from "../../../core/base/errors.js";
 import { readReport } from "../../terminal/collector-report.js";
 import { printable } from "../../terminal/printable.js";
 import { controlClient, isNoAnswer } from "../control-access.js";
-import { type CommandDefinition, terminalOptions } from "../options.js";
+import { asDuration, type CommandDefinition, terminalOptions } from "../options.js";
 import { ask, outputOptions, printLines, type TerminalOptions } from "../terminal.js";
 import { formatStatus } from "./status-output.js";
+import type { WaitOptions } from "./status-wait.js";
 
 export const command: CommandDefinition = {
-  define: terminalOptions,
-  examples: ["grate status", "grate status --state /var/lib/grate --json", "grate status --query 10.0.0.1:8662"],
+  define: (command) =>
+    terminalOptions(command)
+      .addOption(
+        new Option(
+          "--wait [service]",
+          "print nothing, and wait until the service is ready; exit with 1 if it is not ready in time",
+        )
+          .choices(["collector", "viewer"])
+          .preset("collector")
+          .conflicts(["query", "json", "header"]),
+      )
+      .addOption(
+        new Option("--timeout <duration>", "with --wait: how long to wait (default: 30s)").argParser(asDuration),
+      )
+      .option("--ignore-sources", "with --wait: the collector counts as ready even if none of its sources responds"),
+  examples: [
+    "grate status",
+    "grate status --state /var/lib/grate --json",
+    "grate status --query 10.0.0.1:8662",
+    "grate status --wait                    after systemctl restart grate-collector",
+    "grate status --wait viewer -c /etc/grate/grate.yaml --timeout 10s",
+  ],
   run: status,
 };
 
-export async function status(options: TerminalOptions): Promise<void> {
+interface StatusOptions extends WaitOptions {
+  readonly wait?: "collector" | "viewer";
+}
+
+/** Prints the collector's status, or waits for a service. */
+export async function status(options: StatusOptions): Promise<void> {
+  const { wait, timeout, ignoreSources, control } = options;
+  if (timeout !== undefined && wait === undefined) throw new UsageError("status: --timeout needs --wait");
+  if (ignoreSources && wait !== "collector") throw new UsageError("status: --ignore-sources needs --wait collector");
+  if (control && wait === "viewer") throw new UsageError("status: --control cannot be used with --wait viewer");
+  if (wait !== undefined) {
+    // Imported only when needed, because it loads the HTTP client and parts of the collector.
+    const { waitUntilReady } = await import("./status-wait.js");
+    return waitUntilReady(wait, options);
+  }
   // The query port answers everybody, but omits the state directory and errors.
   const report =
     (await readReport(await controlClient(options)).catch((error) => noReport(error, options))) ??

@@ -19,6 +19,7 @@ import { ask, note, outputOptions, printLines, type TerminalOptions } from "../t
 import { formatWhy } from "./why-output.js";
 
 export const command: CommandDefinition = {
+  details: "Lists the servers, hosts and jobs that changed, and what did not change.",
   define: (command) =>
     terminalOptions(command)
       .argument("[host]", "only this host")

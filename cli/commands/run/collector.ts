@@ -20,6 +20,7 @@ import {
 } from "../options.js";
 
 export const command: CommandDefinition = {
+  details: "It also serves the XML ports of gmetad, the query port and the control port.",
   define: (command) =>
     command
       .addOption(stateOption())

@@ -13,6 +13,7 @@ import { ProgressLine } from "./progress-line.js";
 import { PUBLIC_DIR } from "./viewer.js";
 
 export const command: CommandDefinition = {
+  details: "The cluster has a day of history. The demo reads nothing from this machine and keeps nothing.",
   define: (command) =>
     command
       .addOption(new Option("--hosts <count>", "hosts of the cluster, 8 to 2000").argParser(asHostCount).default(200))

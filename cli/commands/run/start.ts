@@ -21,6 +21,7 @@ import {
 } from "../options.js";
 
 export const command: CommandDefinition = {
+  details: "Without a configuration, it monitors this machine's gmond, or else this machine itself.",
   define: (command) =>
     command
       .addOption(stateOption())

@@ -10,6 +10,7 @@ import type { CommandDefinition } from "../options.js";
 import { printLines } from "../terminal.js";
 
 export const command: CommandDefinition = {
+  details: "Ganglia itself is not changed.",
   define: (command) =>
     command
       .option("--gmetad <file>", "gmetad.conf, if it is not in a usual place")

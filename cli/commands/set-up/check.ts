@@ -23,6 +23,7 @@ import type { CommandDefinition } from "../options.js";
 import { printWarnings } from "./check-warnings.js";
 
 export const command: CommandDefinition = {
+  details: "Every error is reported with its file, line and column.",
   define: (command) =>
     command
       .argument("[file]", "the configuration file")

@@ -11,6 +11,7 @@ import { ask, outputOptions, printLines, type TerminalOptions } from "../termina
 import { formatTriggers } from "./triggers-output.js";
 
 export const command: CommandDefinition = {
+  details: "Lists their hosts, where they would fire, and the metrics that no host sends.",
   define: (command) =>
     command
       .addOption(configOption().default(undefined, "/etc/grate/grate.yaml, else the built-in triggers"))

@@ -109,7 +109,7 @@ describe("the last day of 80 hosts", () => {
 
   test("names the cause for a job that uses only one of its hosts, and for one that swaps", async () => {
     const peer = ["-c", join(directory, "grate.yaml"), "--state", directory];
-    const { idle } = JSON.parse((await grate(["idle", "--json", ...peer])).stdout) as {
+    const { idle } = JSON.parse((await grate(["jobs", "--idle", "--json", ...peer])).stdout) as {
       idle: Record<string, unknown>[];
     };
     const summaries = (wanted: string) => idle.filter(({ cause }) => cause === wanted).map(({ summary }) => summary);

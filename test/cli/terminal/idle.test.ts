@@ -1,4 +1,4 @@
-/** The output of `grate idle` and `grate explain`. */
+/** The output of `grate jobs --idle` and `grate explain`. */
 
 import { expect, test } from "vitest";
 import { formatExplanation } from "../../../cli/commands/inspect/explain-output.js";

@@ -331,7 +331,8 @@ describe("verify", () => {
     await goOn(60, "node4");
     await goOn(200, "node5");
     expect(programs.done.length).toBe(3);
-    const stopped = 'it has not helped 3 times in a row and is suspended for a day; "grate resume drain" ends that';
+    const stopped =
+      'it has not helped 3 times in a row and is suspended for a day; "grate run --resume drain" ends that';
     expect(h.event("command-rejected").details["reason"]).toBe(stopped);
     expect(h.alerting.health().notes).toEqual([`command drain: ${stopped}`]);
     const named = h.ops.attempts.filter(({ reports }) =>

@@ -1,6 +1,5 @@
-/** `grate ready`: waits for a service, for scripts and upgrades. */
+/** `grate status --wait`: waits for a service, for scripts and upgrades. */
 import { once } from "node:events";
-import { Argument, Option } from "commander";
 import { NO_SOURCE_WORKS } from "../../../collector/serve/control-port/readiness.js";
 import { sleep, systemClock, withDeadline } from "../../../core/base/clock.js";
 import { GrateError, messageOf } from "../../../core/base/errors.js";
@@ -8,36 +7,25 @@ import { formatAddress, reachable } from "../../../core/net/address.js";
 import { openRequest } from "../../../core/net/outgoing.js";
 import { readReport } from "../../terminal/collector-report.js";
 import { controlClient } from "../control-access.js";
-import { asDuration, type CommandDefinition, configOption } from "../options.js";
 import type { TerminalOptions } from "../terminal.js";
 
-export const command: CommandDefinition = {
-  define: (command) =>
-    command
-      .addArgument(new Argument("[service]", "what to wait for").choices(["collector", "viewer"]).default("collector"))
-      .addOption(configOption())
-      .option("--state <dir>", "state directory of the collector to ask")
-      .option("--ignore-sources", "the collector counts as ready even if none of its sources answers")
-      .addOption(new Option("--timeout <duration>", "how long to wait").argParser(asDuration).default(30_000, "30s")),
-  examples: [
-    "grate ready                            after systemctl restart grate-collector",
-    "grate ready viewer -c /etc/grate/grate.yaml --timeout 10s",
-  ],
-  run: ready,
-};
-
-interface ReadyOptions extends TerminalOptions {
+export interface WaitOptions extends TerminalOptions {
   /** In ms. */
-  readonly timeout: number;
+  readonly timeout?: number;
   readonly ignoreSources?: true;
 }
 
+const DEFAULT_TIMEOUT_MS = 30_000;
 const RETRY_MS = 200;
 
-/** @throws GrateError with the last reason if the service is not ready in time */
-async function ready(service: string, options: ReadyOptions): Promise<void> {
+/**
+ * Waits until a service is ready, and prints nothing.
+ * @throws GrateError with the last reason if the service is not ready in time
+ */
+export async function waitUntilReady(service: "collector" | "viewer", options: WaitOptions): Promise<void> {
+  const { timeout: timeoutMs = DEFAULT_TIMEOUT_MS } = options;
   const check = service === "viewer" ? await viewerCheck(options.config) : () => checkCollector(options);
-  const endMs = systemClock.monotonicMs() + options.timeout;
+  const endMs = systemClock.monotonicMs() + timeoutMs;
   const leftMs = () => endMs - systemClock.monotonicMs();
   let reason = "it does not answer";
   while (leftMs() > 0) {
@@ -48,10 +36,10 @@ async function ready(service: string, options: ReadyOptions): Promise<void> {
     }
     await sleep(systemClock, RETRY_MS);
   }
-  throw new GrateError(`the ${service} is not ready after ${options.timeout / 1_000} s: ${reason}`);
+  throw new GrateError(`the ${service} is not ready after ${timeoutMs / 1_000} s: ${reason}`);
 }
 
-async function checkCollector(options: ReadyOptions): Promise<void> {
+async function checkCollector(options: WaitOptions): Promise<void> {
   const { faults = ["its token cannot be read"] } = (await readReport(await controlClient(options))) ?? {};
   const relevant = faults.filter((fault) => !(options.ignoreSources && fault.startsWith(NO_SOURCE_WORKS)));
   if (relevant.length > 0) throw new Error(relevant.join("; "));

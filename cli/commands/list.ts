@@ -1,0 +1,152 @@
+/** The commands of `grate`, in the order of its help. Each heading has a folder here. */
+import type { CommandDefinition } from "./options.js";
+
+export interface ListedCommand {
+  readonly name: string;
+  /** Must fit on one line of `grate --help` at 80 columns. */
+  readonly summary: string;
+  /** Commands are loaded on demand, so that `grate hosts` does not load what only `grate collector` needs. */
+  readonly load: () => Promise<{ readonly command: CommandDefinition }>;
+}
+
+export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand[]>> = {
+  Run: [
+    { name: "start", summary: "Run a collector and a viewer together.", load: () => import("./run/start.js") },
+    { name: "demo", summary: "Show all features on an emulated cluster.", load: () => import("./run/demo.js") },
+    {
+      name: "collector",
+      summary: "Collect metrics, store history and evaluate triggers.",
+      load: () => import("./run/collector.js"),
+    },
+    { name: "viewer", summary: "Serve the web pages of a collector.", load: () => import("./run/viewer.js") },
+  ],
+  "Set up": [
+    {
+      name: "adopt",
+      summary: "Write a configuration for this machine's Ganglia.",
+      load: () => import("./set-up/adopt.js"),
+    },
+    { name: "check", summary: "Validate a configuration.", load: () => import("./set-up/check.js") },
+    {
+      name: "notify-test",
+      summary: "Send a test notification to a receiver and show each step.",
+      load: () => import("./set-up/notify-test.js"),
+    },
+    { name: "triggers", summary: "Show what each trigger matches now.", load: () => import("./set-up/triggers.js") },
+    {
+      name: "replay",
+      summary: "Show what triggers would have done over stored history.",
+      load: () => import("./set-up/replay.js"),
+    },
+    {
+      name: "test",
+      summary: "Run unit tests of Prometheus rules, written as for promtool.",
+      load: () => import("./set-up/test.js"),
+    },
+    {
+      name: "sensor",
+      summary: "Measure this machine once and print the values.",
+      load: () => import("./set-up/sensor.js"),
+    },
+  ],
+  Inspect: [
+    {
+      name: "status",
+      summary: "Show the state of the collector, or wait until it is ready.",
+      load: () => import("./inspect/status.js"),
+    },
+    {
+      name: "doctor",
+      summary: "Show problems with Grate and conflicts with the scheduler.",
+      load: () => import("./inspect/doctor.js"),
+    },
+    { name: "alerts", summary: "List active alerts and recent events.", load: () => import("./inspect/alerts.js") },
+    { name: "hosts", summary: "List hosts with their load, CPU and memory.", load: () => import("./inspect/hosts.js") },
+    {
+      name: "explain",
+      summary: "Show a host's jobs, how they use it, and its alerts.",
+      load: () => import("./inspect/explain.js"),
+    },
+    {
+      name: "jobs",
+      summary: "List jobs with their CPU usage, or hosts that they leave idle.",
+      load: () => import("./inspect/jobs.js"),
+    },
+    { name: "why", summary: "Show what was different in a time range.", load: () => import("./inspect/why.js") },
+    {
+      name: "query",
+      summary: "Evaluate a PromQL expression, now or over time.",
+      load: () => import("./inspect/query.js"),
+    },
+    { name: "duty", summary: "Show who is on duty now and next.", load: () => import("./inspect/duty.js") },
+    {
+      name: "runbook",
+      summary: "Print what to do about a built-in trigger.",
+      load: () => import("./inspect/runbook.js"),
+    },
+  ],
+  Act: [
+    { name: "ack", summary: "Acknowledge an incident, which stops its reminders.", load: () => import("./act/ack.js") },
+    {
+      name: "silence",
+      summary: "Silence alerts for a time, or list the silences.",
+      load: () => import("./act/silence.js"),
+    },
+    {
+      name: "maintenance",
+      summary: "Schedule maintenance, during which alerts are silenced.",
+      load: () => import("./act/maintenance.js"),
+    },
+    {
+      name: "note",
+      summary: "Add a note to a host, cluster, incident or point in time.",
+      load: () => import("./act/note.js"),
+    },
+    { name: "run", summary: "Run a configured command, such as drain, on hosts.", load: () => import("./act/run.js") },
+    {
+      name: "forget",
+      summary: "Remove hosts that are out of service, and their alerts.",
+      load: () => import("./act/forget.js"),
+    },
+  ],
+  "Find a free host": [
+    {
+      name: "pick",
+      summary: "Print the hosts with the most free cores, memory or GPUs.",
+      load: () => import("./free-host/pick.js"),
+    },
+    {
+      name: "ssh",
+      summary: "Log in to the best free host, or run a command there.",
+      load: () => import("./free-host/ssh.js"),
+    },
+  ],
+  Administer: [
+    {
+      name: "sign-in",
+      summary: "Print a link that signs you in to the web pages.",
+      load: () => import("./administer/sign-in.js"),
+    },
+    {
+      name: "token",
+      summary: "Create, list and revoke the tokens that scripts sign in with.",
+      load: () => import("./administer/token.js"),
+    },
+    { name: "audit", summary: "Show who changed what.", load: () => import("./administer/audit.js") },
+    {
+      name: "backup",
+      summary: "Back up history and alert state to a directory.",
+      load: () => import("./administer/backup.js"),
+    },
+    {
+      name: "restore",
+      summary: "Restore a backup into a state directory.",
+      load: () => import("./administer/restore.js"),
+    },
+    {
+      name: "rrd",
+      summary: "Create, update and read RRD files, as rrdtool does.",
+      load: () => import("./administer/rrd.js"),
+    },
+  ],
+};
