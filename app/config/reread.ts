@@ -40,8 +40,3 @@ function firstOf({ faults }: ConfigError): string {
   const more = faults.length > 1 ? ` (and ${faults.length - 1} more)` : "";
   return `${fault.file}:${fault.line}:${fault.column}: ${fault.message}${more}`;
 }
-
-/** @returns the keys whose values differ when written as JSON */
-export function changedKeys<T extends object>(before: T, after: T, keys: readonly (keyof T & string)[]): string[] {
-  return keys.filter((key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]));
-}

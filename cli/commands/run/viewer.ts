@@ -1,14 +1,14 @@
 /** `grate viewer`: serves the web pages of a collector. */
 import { fileURLToPath } from "node:url";
 import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
-import { changedKeys, rereadConfiguration } from "../../../app/config/reread.js";
+import { findChangedKeys } from "../../../app/config/reload-table.js";
+import { rereadConfiguration } from "../../../app/config/reread.js";
 import { runService } from "../../../app/process/service.js";
 import { readVersion } from "../../../app/process/version.js";
 import { viewerTokenOf } from "../../../app/state/control-token.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { stateDirPath } from "../../../core/base/state-dir.js";
-import type { ViewerConfig } from "../../../viewer/config.js";
 import { Viewer } from "../../../viewer/viewer.js";
 import {
   type CommandDefinition,
@@ -32,8 +32,6 @@ export const command: CommandDefinition = {
 
 /** The output of `vite build`, relative to dist/cli. */
 export const PUBLIC_DIR = fileURLToPath(new URL("../viewer/public/", import.meta.url));
-
-const SETTINGS: readonly (keyof ViewerConfig)[] = ["listen", "collector", "control", "tls", "names"];
 
 /** Links in notifications must work, so their host name is accepted too. */
 function namesOf({ viewer, notifications: { link } }: Configuration): string[] {
@@ -63,10 +61,7 @@ export async function viewer(options: ServiceOptions & { readonly config: string
     async reload() {
       const next = rereadConfiguration(options.config, logger)?.config;
       if (next === undefined) return;
-      const keys = [
-        ...changedKeys(config.viewer, next.viewer, SETTINGS).map((key) => `viewer.${key}`),
-        ...changedKeys(config, next, ["links", "infra", "proxy", "access"]),
-      ];
+      const keys = findChangedKeys(config, next, "viewer", "restart");
       if (keys.length === 0) logger.info("configuration reloaded, nothing changed for the viewer");
       else logger.warn({ keys }, `configuration reloaded; ${keys.join(", ")} needs a restart`);
     },

@@ -2,7 +2,6 @@
 import { describe, expect, test } from "vitest";
 import { SourceSet } from "../../../app/collector/source-set.js";
 import { TriggerHost } from "../../../app/collector/trigger-host.js";
-import { changedKeys } from "../../../app/config/reread.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { type SourceConfig, sourcesSchema } from "../../../sensors/config.js";
 import type { Source } from "../../../sensors/source.js";
@@ -198,12 +197,4 @@ describe("triggers", () => {
     await replaced;
     expect(log).not.toContain("+new");
   });
-});
-
-test.each([
-  [{ a: 1, b: [2] }, { a: 1, b: [2] }, []],
-  [{ a: 1, b: [2] }, { a: 1, b: [3] }, ["b"]],
-  [{ a: 1, b: [2] }, { a: 2, b: [] }, ["a", "b"]],
-])("from %j to %j changes %j", (before, after, expected) => {
-  expect(changedKeys(before, after, ["a", "b"])).toEqual(expected);
 });

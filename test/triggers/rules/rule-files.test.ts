@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../../app/config/configuration.js";
-import { changedKeys } from "../../../app/config/reread.js";
+import { findChangedKeys } from "../../../app/config/reload-table.js";
 import { ConfigError } from "../../../core/base/errors.js";
 import type { ConfigFiles } from "../../../core/config/config-files.js";
 import { triggersInForce } from "../../../triggers/config.js";
@@ -108,7 +108,8 @@ describe("rule files of Prometheus", () => {
     const groupsOf = (change: (text: string) => string) =>
       load({ "/etc/grate.yaml": change(MAIN), "/etc/rules/a.yml": change(RULES) });
     const changed = groupsOf((text) => text.replace(before, after));
-    expect(changedKeys(groupsOf(String), changed, ["triggers", "groups"])).toEqual(["groups"]);
+    const keys = findChangedKeys(groupsOf(String), changed, "collector", "alerting");
+    expect(keys.filter((key) => key !== "trigger-files")).toEqual(["groups"]);
   });
 
   test("an unknown receiver is reported where it is named", () => {
