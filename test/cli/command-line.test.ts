@@ -95,7 +95,7 @@ describe("a wrong command line exits with 2 and one line", () => {
       "grate: option '--events <count>' argument 'many' is invalid. Expected a number up to 1000.",
     ],
     [["idle"], "grate: unknown command 'idle'"],
-    [["ready"], "grate: unknown command 'ready'"],
+    [["ready"], "grate: unknown command 'ready' (Did you mean replay?)"],
     [["resume", "drain"], "grate: unknown command 'resume' (Did you mean restore?)"],
     [["jobs", "--idle", "--user", "eva"], "grate: option '--idle' cannot be used with option '--user <name>'"],
     [["jobs", "--idle", "--limit", "5"], "grate: option '--idle' cannot be used with option '--limit <count>'"],
