@@ -7,8 +7,8 @@ import { defineConfig, type Plugin } from "vite";
 
 const OUT_DIR = join(import.meta.dirname, "../dist/viewer/public");
 const TEXT = /\.(?:html|js|css|svg)$/;
-/** Loaded only by those who read Russian or write a query. */
-const OWN_FILE = /\/web\/(?:text\/ru|pages\/explore\/editor)\.ts$/;
+/** Loaded only by those who write a query. */
+const OWN_FILE = /\/web\/pages\/explore\/editor\.ts$/;
 /** Pages that few people open. */
 const TOOLS = /\/web\/pages\/(?:explore|view|run|people|status)\//;
 const isOurs = (id: string) => id.includes("/viewer/web/") && !OWN_FILE.test(id);

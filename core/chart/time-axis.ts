@@ -17,19 +17,19 @@ const STEPS_MS = [
 ];
 const MONTHS = [1, 2, 3, 6, 12, 24, 60, 120];
 
-/** Names of days ("Thu 17 Dec") and months ("Dec 2026"), in the language of the page. */
+/** Names of days ("Thu 17 Dec") and months ("Dec 2026"). */
 export interface TimeNames {
   day(date: Date): string;
   month(date: Date): string;
 }
 
-const inEnglish = (options: Intl.DateTimeFormatOptions) =>
+const createFormat = (options: Intl.DateTimeFormatOptions) =>
   new Intl.DateTimeFormat("en-GB", { ...options, timeZone: "UTC" });
-const DAY = inEnglish({ weekday: "short", day: "numeric", month: "short" });
-const MONTH = inEnglish({ month: "short", year: "numeric" });
+const DAY = createFormat({ weekday: "short", day: "numeric", month: "short" });
+const MONTH = createFormat({ month: "short", year: "numeric" });
 
-/** For pictures and emails. */
-export const ENGLISH_TIME_NAMES: TimeNames = {
+/** The names in full; narrow charts have shorter ones. */
+export const TIME_NAMES: TimeNames = {
   day: (day) => DAY.format(day).replaceAll(",", ""),
   month: (day) => MONTH.format(day),
 };

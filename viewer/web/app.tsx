@@ -15,7 +15,6 @@ import { PAGE_TITLES } from "./frame/page-titles.js";
 import { signInLink } from "./frame/user-menu.jsx";
 import { ClusterPage } from "./pages/cluster/cluster-page.jsx";
 import { lazy } from "./parts/lazy.jsx";
-import { say } from "./text/say.js";
 import { knownHosts, shownHosts } from "./text/shown-hosts.js";
 import { dropStrayPin } from "./time/time.js";
 
@@ -43,7 +42,7 @@ export function App() {
   return (
     <>
       <a class="skip" href="#main">
-        {say("Skip to the content")}
+        Skip to the content
       </a>
       <Header />
       <Banner />
@@ -85,11 +84,11 @@ function Page({ page }: { page: string }) {
 /** The title for tabs, history and bookmarks: "cn116 · khab · Grate". */
 function pageTitle(): string {
   const [page = "", cluster = "", host = ""] = address.value.path;
-  if (page === "status") return say("Status of Grate");
+  if (page === "status") return "Status of Grate";
   if (page === "runbooks" && cluster !== "") return `${cluster} · Grate`;
   const title = PAGE_TITLES[page];
-  if (page === "job") return `${say("Job {id}", { id: (host || cluster).replace(/@.*/, "") })} · Grate`;
+  if (page === "job") return `Job ${(host || cluster).replace(/@.*/, "")} · Grate`;
   const about = machine.value?.host ?? shownCluster.value?.name;
-  const parts = page === "host" ? [shownHosts(host), cluster] : [title && say(title), about];
+  const parts = page === "host" ? [shownHosts(host), cluster] : [title && title, about];
   return [...parts, "Grate"].filter(Boolean).join(" · ");
 }

@@ -4,7 +4,6 @@ import { formatValue, SPACE } from "../../../core/chart/units.js";
 import { jobText, summaryOf } from "../../../core/difference/summary.js";
 import type { Change, DifferenceAnswer, JobRanking, JobShare } from "../../../core/model/history/difference.js";
 import { foldHosts } from "../../../core/model/hosts/host-list.js";
-import { fillBraces } from "../../../core/model/util/braces.js";
 import { count, type OutputOptions } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { formatTable, type TableColumn, wrap } from "../../terminal/table.js";
@@ -19,7 +18,7 @@ function hostsText(names: readonly string[]): string {
 
 export function formatWhy(answer: DifferenceAnswer, nowMs: number, zone: string, options: OutputOptions): string[] {
   const time = (timeMs: number) => clockText(timeMs, nowMs, zone);
-  const summary = summaryOf(answer, { say: fillBraces, time, hosts: hostsText }).join(" ");
+  const summary = summaryOf(answer, { count: String, time, hosts: hostsText }).join(" ");
   if (options.json) return [printableJson({ summary, ...answer })];
   const { cluster, baseline, changes, asUsual, jobs, omitted } = answer;
   const text = (line: string) => wrap(printable(line), options.width);
@@ -62,7 +61,7 @@ function whereOf({ of, hosts }: Change): string {
 
 function formatJobs({ resource, units, top, rest }: JobRanking, options: OutputOptions): string[] {
   const whose = ({ jobs }: JobShare) =>
-    `${jobs.length > 1 ? "shared: " : ""}${jobs.map((job) => jobText(job, fillBraces)).join(", ") || "no job"}`;
+    `${jobs.length > 1 ? "shared: " : ""}${jobs.map(jobText).join(", ") || "no job"}`;
   const columns: TableColumn<JobShare>[] = [
     {
       title: "USED MOST",

@@ -1,7 +1,6 @@
 /** Describes when the fullest disk of a host will be full. */
 
 import type { OwnMetric } from "../hosts/own-metrics.js";
-import { fillBraces, type Say } from "../util/braces.js";
 
 /** A series written by Grate: the remaining seconds, for hosts where they can be estimated. */
 export const DISK_FULL = "disk_full_seconds" satisfies OwnMetric;
@@ -15,16 +14,10 @@ const SPREAD = 1.5;
 /** Longer times are shown in hours. */
 const MINUTES_MAX = 180;
 
-/** Messages by unit. */
-export const DISK_FULL_TEXTS = {
-  min: "At this rate the fullest disk will be full in {from} to {to} min",
-  h: "At this rate the fullest disk will be full in {from} to {to} h",
-} as const;
-
 interface TimeRange {
   readonly from: number;
   readonly to: number;
-  readonly unit: keyof typeof DISK_FULL_TEXTS;
+  readonly unit: "min" | "h";
 }
 
 /** @param seconds the estimate @returns a range in whole hours, or in tens of minutes */
@@ -34,7 +27,8 @@ export function diskFullRange(seconds: number): TimeRange {
   return { from: Math.floor(from / 10) * 10, to: Math.ceil(to / 10) * 10, unit: "min" };
 }
 
-export function diskFullText(seconds: number, say: Say = fillBraces): string {
+/** Describes the estimate in one sentence. */
+export function diskFullText(seconds: number): string {
   const { from, to, unit } = diskFullRange(seconds);
-  return say(DISK_FULL_TEXTS[unit], { from, to });
+  return `At this rate the fullest disk will be full in ${from} to ${to} ${unit}`;
 }

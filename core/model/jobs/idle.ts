@@ -1,5 +1,5 @@
 /** Hosts that jobs have allocated but hardly use, and the reasons. */
-import { fillBraces, type Say, type Words } from "../util/braces.js";
+import { fillBraces, type Words } from "../util/braces.js";
 
 /** Causes are found in averages over this time. */
 export const EXAMINED_MS = 30 * 60_000;
@@ -25,7 +25,7 @@ interface Reason {
   readonly advice: string;
 }
 
-/** Symptoms of the causes, in English. Pages use these texts as keys for translations. */
+/** Symptoms of the causes, and what helps. */
 export const IDLE_REASONS = {
   paging: {
     cause: "paging",
@@ -109,7 +109,7 @@ export const IDLE_REASONS = {
 
 export type IdleReason = keyof typeof IDLE_REASONS;
 
-/** Measurements of a host, also translated; a dash stands for an unknown value. */
+/** Measurements of a host; a dash stands for an unknown value. */
 export const MEASURES = {
   cpu: "CPU: {user} user, {system} system, {waiting} waiting for disks of {cpus} CPUs",
   "cpu-unknown": "CPU: not measured",
@@ -157,7 +157,7 @@ export interface IdleFinding extends IdleExplanation {
   readonly sinceMs: number;
 }
 
-/** An explanation in one language. */
+/** An explanation in sentences. */
 export interface ExplainedIdleness {
   readonly cause: IdleCause;
   /** One sentence: "uses 1 of its 32 cores". */
@@ -168,16 +168,21 @@ export interface ExplainedIdleness {
   readonly advice: string;
 }
 
-export function explainedIn({ reason, words, evidence }: IdleExplanation, say: Say = fillBraces): ExplainedIdleness {
+/** Puts an explanation into sentences. */
+export function explainedIn(
+  { reason, words, evidence }: IdleExplanation,
+  formatNumber: (value: number) => string = String,
+): ExplainedIdleness {
   const { cause, summary, advice } = IDLE_REASONS[reason];
   return {
     cause,
-    summary: say(summary, words),
-    evidence: measuredIn(evidence, say),
-    advice: advice === "" ? "" : say(advice, words),
+    summary: fillBraces(summary, words, formatNumber),
+    evidence: measuredIn(evidence, formatNumber),
+    advice: fillBraces(advice, words, formatNumber),
   };
 }
 
-export function measuredIn(measured: readonly Measured[], say: Say = fillBraces): string[] {
-  return measured.map(({ measure, words }) => say(MEASURES[measure], words));
+/** Formats measurements, one line for each. */
+export function measuredIn(measured: readonly Measured[], formatNumber: (value: number) => string = String): string[] {
+  return measured.map(({ measure, words }) => fillBraces(MEASURES[measure], words, formatNumber));
 }

@@ -2,14 +2,11 @@
 
 export type Words = Readonly<Record<string, string | number>>;
 
-/** Fills in the variables of a text, and translates it for the user. */
-export type Say = (text: string, words: Words) => string;
-
-/** @param shown formats a value @returns the text; unknown names in braces are kept */
-export function fillBraces(text: string, words: Words, shown: (word: string | number) => string = String): string {
+/** Fills in the variables of a text. Unknown names in braces are kept. */
+export function fillBraces(text: string, words: Words, formatNumber: (value: number) => string = String): string {
   // The replacement is a function, because "$&" in a name from the network would have a special meaning in a string.
   return text.replace(/\{(\w+)\}/g, (whole, name: string) => {
     const word = Object.hasOwn(words, name) ? words[name] : undefined;
-    return word === undefined ? whole : shown(word);
+    return typeof word === "number" ? formatNumber(word) : (word ?? whole);
   });
 }

@@ -253,14 +253,6 @@ describeInChromium("every page", () => {
     expect(path()).toBe("/alerts");
   });
 
-  test("a browser set to Russian gets Russian pages", async () => {
-    const page = await pages.newPage({ locale: "ru-RU" });
-    await page.goto(pages.base);
-    await page.getByRole("link", { name: "Тревоги" }).waitFor();
-    expect(await page.evaluate(() => document.documentElement.lang)).toBe("ru");
-    await page.context().close();
-  });
-
   test("fits on a phone", async () => {
     const page = await pages.newPage({ viewport: PHONE, hasTouch: true, isMobile: true });
     await page.goto(pages.base);

@@ -2,7 +2,7 @@
 
 import { withDeadline } from "../../../core/base/clock.js";
 import { messageOf } from "../../../core/base/errors.js";
-import { ENGLISH_TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
+import { TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
 import { valueAxis } from "../../../core/chart/value-axis.js";
 import { renderPng } from "../../../core/image/render-png.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
@@ -147,7 +147,7 @@ export function chartSvg({ lines, limits, units, fromMs, toMs, firing, timezone 
       ({ value, label }) =>
         `<path d="M${LEFT} ${y(value)}H${RIGHT}" stroke="${COLORS.grid}" stroke-opacity=".3"/><text x="${LEFT - 6}" y="${Number(y(value)) + 4.5}" text-anchor="end" fill="${COLORS.text}">${escapeXml(label)}</text>`,
     ),
-    ...timeTicks(fromMs, toMs, TIMES_MAX, timezone, ENGLISH_TIME_NAMES).map(
+    ...timeTicks(fromMs, toMs, TIMES_MAX, timezone, TIME_NAMES).map(
       ({ timeMs, label }) =>
         `<path d="M${x(timeMs)} ${BOTTOM}v4" stroke="${COLORS.grid}"/><text x="${x(timeMs)}" y="${HEIGHT - 5}" text-anchor="middle" fill="${COLORS.text}">${label}</text>`,
     ),

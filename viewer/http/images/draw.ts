@@ -1,5 +1,5 @@
 /** Draws a chart as SVG without style sheets, for pages of other sites. */
-import { ENGLISH_TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
+import { TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
 import { formatValue, SPACE } from "../../../core/chart/units.js";
 import { escapeXml } from "../../../core/wire/xml/escape.js";
 import { type Drawing, type DrawOptions, drawLayers } from "../../chart/draw.js";
@@ -43,7 +43,7 @@ export function pictureSvg(picture: Picture): string {
   const left = EDGE + 6 + Math.max(...ticks.map(({ label }) => widthOf(label)));
   const plotWidth = Math.max(20, widthPx - left - EDGE);
   const drawing = drawLayers(layers, { ...options, widthPx: plotWidth });
-  const times = timeTicks(fromMs, toMs, Math.max(1, Math.floor(plotWidth / TICK_PX)), zone, ENGLISH_TIME_NAMES);
+  const times = timeTicks(fromMs, toMs, Math.max(1, Math.floor(plotWidth / TICK_PX)), zone, TIME_NAMES);
   const text = (x: number, y: number, content: string, more = "") =>
     `<text x="${round(x)}" y="${round(y)}" fill="${colours.quiet}"${more}>${markup(content)}</text>`;
   return framed(picture, [

@@ -1,6 +1,5 @@
 /** Sends changes that people make. A request may be repeated, but its change is made only once. */
 import { useRef, useState } from "preact/hooks";
-import { say, sayReceived } from "../text/say.js";
 import { ApiError, newRequestId, post } from "./api.js";
 import { loadMe } from "./me.js";
 
@@ -25,7 +24,7 @@ export async function act<T>(action: string, body: unknown, requestId = newReque
       if (status === 401 || status === 403) void loadMe();
       if (!IS_UNCERTAIN.has(status)) throw error;
       if (tries === TRIES) {
-        throw new ApiError(status, say("No answer, so this may or may not have been done. You can safely try again."));
+        throw new ApiError(status, "No answer, so this may or may not have been done. You can safely try again.");
       }
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
@@ -65,6 +64,6 @@ export function useAct<T>(action: string): Acting & { readonly run: (body: unkno
 
 /** The message as a sentence: the collector's messages start with a lower-case letter. */
 export function failureText({ message }: ApiError): string {
-  const text = sayReceived(message);
+  const text = message;
   return text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
 }

@@ -18,7 +18,6 @@ import {
 } from "../../api/responses.js";
 import type { TimelineAnswer } from "../../api/timeline.js";
 import { BASE } from "../frame/address.js";
-import { say } from "../text/say.js";
 import type { Range, Span } from "../time/range.js";
 import { syncClock } from "./clock.js";
 
@@ -89,7 +88,7 @@ async function ask<T>(url: string, { signal, ...options }: RequestInit): Promise
     const problem = (await answer.catch(() => undefined)) as Problem | undefined;
     throw new ApiError(status, problem?.detail ?? `the viewer answers ${status}`);
   } catch (error) {
-    throw error instanceof ApiError ? error : new ApiError(0, say("the viewer does not answer"));
+    throw error instanceof ApiError ? error : new ApiError(0, "the viewer does not answer");
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", stop);
@@ -210,7 +209,7 @@ export function getJob(cluster: string | undefined, id: string, signal: AbortSig
 }
 
 /** Names of other people's jobs may be hidden; `run` still tells the jobs apart. */
-const titled = (job: ShownJob): ShownJob => (job.isHidden ? { ...job, id: "–", name: say("private") } : job);
+const titled = (job: ShownJob): ShownJob => (job.isHidden ? { ...job, id: "–", name: "private" } : job);
 
 export function getIncidents(about: AlertFilter, span: Span, signal: AbortSignal): Promise<IncidentsAnswer> {
   return get("/incidents", { ...about, ...spanValues(span) }, signal);

@@ -2,7 +2,6 @@
 import type { Values } from "../../../core/chart/paths.js";
 import type { Steps } from "../../api/chart.js";
 import type { MetricColumns, Strip } from "../../chart/strips.js";
-import { later } from "../text/say.js";
 import { onSteps } from "./join.js";
 
 export interface Earlier {
@@ -24,7 +23,7 @@ export function withEarlier(
   const before = earlier && make(earlier.columns);
   if (steps === undefined || earlier === undefined || before === undefined) return strip;
   const values = onSteps(totalOf(before), earlier.steps, steps, earlier.earlierMs);
-  return { ...strip, layers: [...strip.layers, { label: later("before"), colour: 7, shape: "most", values }] };
+  return { ...strip, layers: [...strip.layers, { label: "before", colour: 7, shape: "most", values }] };
 }
 
 /** The values behind the large number beside the strip. */
@@ -43,7 +42,7 @@ export function withAllocated(strip: Strip | undefined, columns: MetricColumns):
   const percent = (part: Sample, whole: Sample) =>
     typeof part === "number" && whole ? Math.min(100, (100 * part) / whole) : null;
   const values = allocated.values.map((value, i) => percent(value, cores.values[i]));
-  const line = { label: later("allocated"), colour: 0, shape: "line", values } as const;
+  const line = { label: "allocated", colour: 0, shape: "line", values } as const;
   return { ...strip, layers: [...strip.layers, { ...line, now: percent(allocated.now, cores.now) }] };
 }
 

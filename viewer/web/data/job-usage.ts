@@ -3,7 +3,7 @@
 import { isEnded } from "../../../core/model/jobs/scheduler.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 import type { JobsAnswer, ShownJob } from "../../api/jobs.js";
-import { say, sayCount } from "../text/say.js";
+import { formatCount, plural } from "../text/numbers.js";
 import type { Span } from "../time/range.js";
 
 /** A host counts as idle below this share of its cores. */
@@ -74,7 +74,7 @@ export function lifeOf({ startMs }: Pick<ShownJob, "startMs">, untilMs: number):
 
 /** "1 of 8 hosts in use" */
 export function hostsUsedText(used: number, { hosts }: Pick<ShownJob, "hosts">): string {
-  return sayCount(hosts.length, "{used} of {count} host in use", "{used} of {count} hosts in use", { used });
+  return `${formatCount(used)} of ${plural(hosts.length, "host")} in use`;
 }
 
 export function hasAllRunning({ jobs, running }: JobsAnswer): boolean {
@@ -85,6 +85,6 @@ export function hasAllRunning({ jobs, running }: JobsAnswer): boolean {
 export function missingJobsText(answer: JobsAnswer): string {
   if (!answer.isCut) return "";
   return hasAllRunning(answer)
-    ? say("The shortest jobs are not listed. Choose a shorter range to see them.")
-    : say("Only the newest running jobs are listed. Search finds the others.");
+    ? "The shortest jobs are not listed. Choose a shorter range to see them."
+    : "Only the newest running jobs are listed. Search finds the others.";
 }

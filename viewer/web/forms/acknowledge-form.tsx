@@ -9,7 +9,7 @@ import { now } from "../data/clock.js";
 import { useDraft } from "../data/draft.js";
 import { showDone, undo } from "../frame/done.jsx";
 import { acknowledgeCommand } from "../text/commands.js";
-import { say, sayCount } from "../text/say.js";
+import { formatCount, plural } from "../text/numbers.js";
 import { shownHosts } from "../text/shown-hosts.js";
 import { formatTime } from "../time/format.js";
 import { ActBar } from "./act-bar.jsx";
@@ -50,7 +50,7 @@ export function AcknowledgeForm({ incident, onDone }: Props) {
     if ((await noting.run({ incident: id, text: typed })) === undefined) return;
     discard();
     onDone();
-    showDone(say("Note added."));
+    showDone("Note added.");
   };
   const onSubmit = (event: SubmitEvent) => {
     event.preventDefault();
@@ -63,22 +63,18 @@ export function AcknowledgeForm({ incident, onDone }: Props) {
     <form class="fields" onSubmit={onSubmit} data-testid="acknowledge-form">
       {isOver ? (
         <p>
-          {say("It cleared at {time}, so there is nothing left to acknowledge.", {
-            time: formatTime(toMs || (status?.clearedMs ?? 0), now.value),
-          })}
+          It cleared at {formatTime(toMs || (status?.clearedMs ?? 0), now.value)}, so there is nothing left to
+          acknowledge.
         </p>
       ) : acknowledgement === undefined ? (
         <p>
           {seen.severity === "critical"
-            ? say("No reminders for a day, because someone is working on it. Hosts that join later are still reported.")
-            : say("No reminders, because someone is working on it. Hosts that join later are still reported.")}
+            ? "No reminders for a day, because someone is working on it. Hosts that join later are still reported."
+            : "No reminders, because someone is working on it. Hosts that join later are still reported."}
         </p>
       ) : (
         <p>
-          {say("Acknowledged by {name} at {time}", {
-            name: acknowledgement.by,
-            time: formatTime(acknowledgement.atMs, now.value),
-          })}
+          Acknowledged by {acknowledgement.by} at {formatTime(acknowledgement.atMs, now.value)}
           {earlier !== "" && (
             <>
               : <q>{earlier}</q>
@@ -87,23 +83,25 @@ export function AcknowledgeForm({ incident, onDone }: Props) {
           <Withdraw status={seen} />
         </p>
       )}
-      <TextField label={say("Note")} isFirst value={text} onInput={write} lengthMax={TEXT_LENGTH_MAX} />
+      <TextField label="Note" isFirst value={text} onInput={write} lengthMax={TEXT_LENGTH_MAX} />
       <ActBar
         permission={isOver ? "note" : "acknowledge"}
         acting={{ isBusy, failure: isShownAbove ? undefined : failure }}
         title={
           isOver || (acknowledgement !== undefined && more <= 0)
-            ? say("Add the note")
+            ? "Add the note"
             : acknowledgement === undefined
-              ? sayCount(seen.firing, "Acknowledge", "Acknowledge {count} alerts")
-              : sayCount(more, "Acknowledge {count} more", "Acknowledge {count} more")
+              ? seen.firing === 1
+                ? "Acknowledge"
+                : `Acknowledge ${formatCount(seen.firing)} alerts`
+              : `Acknowledge ${formatCount(more)} more`
         }
         isOff={typed === "" && (isOver || more <= 0)}
         command={isOver ? undefined : acknowledgeCommand(seen, text)}
       >
         {!isOver && earlier !== "" && typed !== "" && (
           <button type="button" class="button" disabled={isBusy} onClick={() => acknowledge(typed)}>
-            {say("Replace the note")}
+            Replace the note
           </button>
         )}
       </ActBar>
@@ -116,20 +114,16 @@ function showAcknowledged({ incident, joined }: AcknowledgedIncident, isFirst: b
   const { id, trigger, place, version, acknowledgement } = incident;
   const acknowledgedMs = acknowledgement?.atMs;
   const others = {
-    title: sayCount(
-      joined,
-      "{count} more since then: acknowledge it too",
-      "{count} more since then: acknowledge them too",
-    ),
+    title: `${plural(joined, "more since then: acknowledge it", "more since then: acknowledge them")} too`,
     action: "acknowledge",
     body: { incident: id, version, acknowledgedMs },
-    done: say("Everything is acknowledged."),
+    done: "Everything is acknowledged.",
   };
   showDone(
-    say("Acknowledged: {trigger}, {place}.", { trigger, place: shownHosts(place) }),
+    `Acknowledged: ${trigger}, ${shownHosts(place)}.`,
     ...(joined > 0 ? [others] : []),
     ...(isFirst
-      ? [undo("acknowledge/end", { incident: id, acknowledgedMs }, say("Undone: reminders are sent again."))]
+      ? [undo("acknowledge/end", { incident: id, acknowledgedMs }, "Undone: reminders are sent again.")]
       : []),
   );
 }

@@ -6,7 +6,6 @@ import { connected } from "../data/live.js";
 import { canSignIn, may } from "../data/me.js";
 import { signInLink } from "../frame/user-menu.jsx";
 import { Copyable } from "../parts/copyable.jsx";
-import { say } from "../text/say.js";
 import "./form.css";
 
 interface Props {
@@ -47,26 +46,24 @@ export function ActBar({
         </p>
       )}
       {isAllowed && !connected.value && (
-        <p data-tone="warning">
-          {say("The collector does not answer, so nothing can be changed now. Your text stays here.")}
-        </p>
+        <p data-tone="warning">The collector does not answer, so nothing can be changed now. Your text stays here.</p>
       )}
       <div class="flow">
         {isAllowed && (
           <button type="submit" class={isPlain ? "button" : "main"} disabled={isDisabled}>
-            {isBusy ? say("Please wait") : title}
+            {isBusy ? "Please wait" : title}
           </button>
         )}
         {isAllowed && children}
         {!isAllowed && canSignIn() && (
           <a class="button main" href={signInLink()}>
-            {say("Sign in to do this")}
+            Sign in to do this
           </a>
         )}
         {command !== undefined && (
           <>
             <span class="quiet">
-              {isAllowed || canSignIn() ? say("or in a terminal") : say("Run this where the collector runs:")}
+              {isAllowed || canSignIn() ? "or in a terminal" : "Run this where the collector runs:"}
             </span>
             <Copyable text={command} label={title} />
           </>

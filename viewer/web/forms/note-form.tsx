@@ -3,7 +3,6 @@ import { NOTE_LENGTH_MAX, type Note, type NoteSubject } from "../../../core/mode
 import { useAct } from "../data/act.js";
 import { useDraft } from "../data/draft.js";
 import { showDone, undo } from "../frame/done.jsx";
-import { say } from "../text/say.js";
 import { ActBar } from "./act-bar.jsx";
 import { TextField } from "./text-field.jsx";
 
@@ -26,15 +25,15 @@ export function NoteForm({ cluster = "", host = "", incident = "", atMs, onDone 
         if (added === undefined) return;
         discard();
         onDone();
-        showDone(say("Note added."), undo("note/end", { id: added.note.id }, say("Note removed.")));
+        showDone("Note added.", undo("note/end", { id: added.note.id }, "Note removed."));
       }}
     >
-      <TextField label={say("Note")} isFirst value={text} onInput={write} lengthMax={NOTE_LENGTH_MAX} />
+      <TextField label="Note" isFirst value={text} onInput={write} lengthMax={NOTE_LENGTH_MAX} />
       <ActBar
         permission="note"
         acting={acting}
-        title={say("Add the note")}
-        missing={text.trim() === "" ? say("Enter what others should know.") : ""}
+        title="Add the note"
+        missing={text.trim() === "" ? "Enter what others should know." : ""}
       />
     </form>
   );

@@ -10,7 +10,7 @@ import { usePreview } from "../data/use-preview.js";
 import { showDone, undo } from "../frame/done.jsx";
 import { Select } from "../parts/select.jsx";
 import { type SilenceFields, silenceCommand, silenceRequest } from "../text/commands.js";
-import { later, say, sayCount } from "../text/say.js";
+import { formatCount, plural } from "../text/numbers.js";
 import { writtenHosts } from "../text/shown-hosts.js";
 import { formatTime } from "../time/format.js";
 import { parseLength } from "../time/range.js";
@@ -20,11 +20,11 @@ import { type SilenceMatches, silenceMatches } from "./silence-matches.js";
 import { TEXT_LENGTH_MAX, TextField } from "./text-field.jsx";
 import { TimeField } from "./time-field.jsx";
 
-const LENGTHS = [later("1h"), later("2h"), later("8h"), later("1d"), later("7d")];
-const KINDS = { silence: later("Silence"), maintenance: later("Maintenance") } as const;
+const LENGTHS = ["1h", "2h", "8h", "1d", "7d"];
+const KINDS = { silence: "Silence", maintenance: "Maintenance" } as const;
 const USES = {
-  silence: later("for a problem that is known"),
-  maintenance: later("for planned work: hosts count as absent on purpose"),
+  silence: "for a problem that is known",
+  maintenance: "for planned work: hosts count as absent on purpose",
 } as const;
 /** Of the collector, for what it wants to be confirmed. */
 const UNCONFIRMED = 422;
@@ -65,18 +65,18 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
     onDone();
     showDone(
       kind === "silence"
-        ? say("Silenced until {time}: {what}.", { what, time: formatTime(untilMs, nowMs()) })
-        : say("Maintenance until {time}: {what}.", { what, time: formatTime(untilMs, nowMs()) }),
-      undo("silence/end", { id }, say("Undone: notifications are sent again.")),
+        ? `Silenced until ${formatTime(untilMs, nowMs())}: ${what}.`
+        : `Maintenance until ${formatTime(untilMs, nowMs())}: ${what}.`,
+      undo("silence/end", { id }, "Undone: notifications are sent again."),
     );
   };
   const isDoubted = acting.failure?.status === UNCONFIRMED && doubted === fields;
-  const count = sayCount(matches.count, "{count} host", "{count} hosts");
+  const count = plural(matches.count, "host");
   return (
     <form class="silence-form" data-testid="silence-form" onSubmit={onSubmit}>
       <div class="fields">
         <div class="field-row">
-          <span>{say("Type")}</span>
+          <span>Type</span>
           <div class="choices">
             {(["silence", "maintenance"] as const).map((one) => (
               <button
@@ -85,14 +85,14 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
                 aria-pressed={kind === one}
                 onClick={() => change({ kind: one, fromMs: undefined })}
               >
-                {say(KINDS[one])}
+                {KINDS[one]}
               </button>
             ))}
           </div>
-          <span class="quiet">{say(USES[kind])}</span>
+          <span class="quiet">{USES[kind]}</span>
         </div>
         <label>
-          {say("Trigger")}
+          Trigger
           <Select
             value={fields.trigger}
             options={optionsOf([initial.trigger, ...answer.triggers])}
@@ -101,7 +101,7 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
         </label>
         {clusters.value.length > 1 && (
           <label>
-            {say("Cluster")}
+            Cluster
             <Select
               value={fields.cluster}
               options={optionsOf(clusters.value.map(({ name }) => name))}
@@ -110,7 +110,7 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
           </label>
         )}
         <TextField
-          label={say("Hosts")}
+          label="Hosts"
           value={fields.hosts}
           onInput={(text) => change({ hosts: text })}
           placeholder={example}
@@ -118,23 +118,23 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
         />
         {kind === "maintenance" && (
           <label>
-            {say("From")}
+            From
             <TimeField timeMs={fromMs} onChange={(next) => change({ fromMs: next })} />
           </label>
         )}
         <div class="field-row">
-          <span>{say("For")}</span>
+          <span>For</span>
           <div class="choices">
             {LENGTHS.map((lasts) => (
               <button key={lasts} type="button" aria-pressed={fields.lasts === lasts} onClick={() => change({ lasts })}>
-                {say(lasts)}
+                {lasts}
               </button>
             ))}
           </div>
-          <span class="quiet">{say("until {time}", { time: formatTime(untilMs, nowMs()) })}</span>
+          <span class="quiet">until {formatTime(untilMs, nowMs())}</span>
         </div>
         <TextField
-          label={say("Reason")}
+          label="Reason"
           isFirst
           value={fields.why}
           onInput={(text) => change({ why: text })}
@@ -142,11 +142,11 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
         />
       </div>
       <div class="matches">
-        <h3>{say("What it matches")}</h3>
+        <h3>What it matches</h3>
         <Matches matches={matches} />
         {preview?.others.map(({ id, by, why, untilMs: endMs }) => (
           <p key={id}>
-            {say("Silenced by {name} until {time}", { name: by, time: formatTime(endMs, nowMs()) })}: <q>{why}</q>
+            Silenced by {by} until {formatTime(endMs, nowMs())}: <q>{why}</q>
           </p>
         ))}
         <ActBar
@@ -154,20 +154,20 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
           acting={acting}
           title={
             isDoubted
-              ? say("Do it anyway")
+              ? "Do it anyway"
               : kind === "maintenance"
-                ? say("Schedule maintenance")
+                ? "Schedule maintenance"
                 : fields.hosts.trim() === ""
-                  ? say("Silence")
+                  ? "Silence"
                   : fields.trigger === ""
-                    ? say("Silence {hosts}", { hosts: count })
-                    : say("Silence {trigger} on {hosts}", { trigger: fields.trigger, hosts: count })
+                    ? `Silence ${count}`
+                    : `Silence ${fields.trigger} on ${count}`
           }
           missing={
             isAboutAll
-              ? say("Choose a trigger or hosts: a silence needs at least one of them.")
+              ? "Choose a trigger or hosts: a silence needs at least one of them."
               : fields.why.trim() === ""
-                ? say("Enter a reason, so that others know.")
+                ? "Enter a reason, so that others know."
                 : ""
           }
           command={isAboutAll ? undefined : silenceCommand(fields)}
@@ -179,7 +179,7 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
 
 /** "any", followed by the names. */
 function optionsOf(names: readonly string[]): (readonly [value: string, text: string])[] {
-  return [["", say("any")], ...[...new Set(names)].filter(Boolean).map((name) => [name, name] as const)];
+  return [["", "any"], ...[...new Set(names)].filter(Boolean).map((name) => [name, name] as const)];
 }
 
 function Matches({ matches: { hosts, count, firing, held } }: { matches: SilenceMatches }) {
@@ -188,17 +188,17 @@ function Matches({ matches: { hosts, count, firing, held } }: { matches: Silence
     <>
       <HostDots hosts={hosts} />
       <p data-testid="silence-matches">
-        <b>{sayCount(hosts.length, "{matched} of {count} host", "{matched} of {count} hosts", { matched: count })}</b>
+        <b>
+          {formatCount(count)} of {plural(hosts.length, "host")}
+        </b>
         {firing.length > 0 && (
           <span class="tone" data-tone="critical">
-            , {sayCount(firing.length, "{count} alert firing now", "{count} alerts firing now")}
+            , {plural(firing.length, "alert")} firing now
           </span>
         )}
       </p>
-      {receivers.length > 0 && <p>{say("Held back: {notifications}", { notifications: receivers.join(", ") })}</p>}
-      <p class="quiet">
-        {say("Alerts stay visible here. If they are still firing when it ends, notifications are sent.")}
-      </p>
+      {receivers.length > 0 && <p>Held back: {receivers.join(", ")}</p>}
+      <p class="quiet">Alerts stay visible here. If they are still firing when it ends, notifications are sent.</p>
     </>
   );
 }

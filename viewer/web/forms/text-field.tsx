@@ -1,5 +1,4 @@
 /** A line of text with its label. */
-import { say } from "../text/say.js";
 
 export const TEXT_LENGTH_MAX = 500;
 
@@ -29,7 +28,7 @@ export function TextField({ label, value, onInput, placeholder, spellcheck = tru
         type="text"
         value={value}
         maxLength={lengthMax}
-        placeholder={placeholder ?? say("shown to everybody")}
+        placeholder={placeholder ?? "shown to everybody"}
         spellcheck={spellcheck}
         onInput={(event) => onInput(event.currentTarget.value)}
       />

@@ -5,7 +5,6 @@ import { act, failureText } from "../data/act.js";
 import { ApiError } from "../data/api.js";
 import { may } from "../data/me.js";
 import { showDone } from "../frame/done.jsx";
-import { say } from "../text/say.js";
 
 export function Withdraw({ status: { id, acknowledgement } }: { readonly status: IncidentStatus }) {
   // It cannot be undone, and a live update can move it under the pointer.
@@ -14,7 +13,7 @@ export function Withdraw({ status: { id, acknowledgement } }: { readonly status:
   const withdraw = async () => {
     try {
       await act("acknowledge/end", { incident: id, acknowledgedMs: acknowledgement.atMs });
-      showDone(say("Withdrawn: reminders are sent again."));
+      showDone("Withdrawn: reminders are sent again.");
     } catch (error) {
       showDone(error instanceof ApiError ? failureText(error) : String(error));
     }
@@ -26,7 +25,7 @@ export function Withdraw({ status: { id, acknowledgement } }: { readonly status:
       onClick={isAsking ? withdraw : () => setAsking(true)}
       onBlur={() => setAsking(false)}
     >
-      {isAsking ? say("Really withdraw?") : say("Withdraw")}
+      {isAsking ? "Really withdraw?" : "Withdraw"}
     </button>
   );
 }

@@ -16,8 +16,8 @@ export interface PageAddress {
   readonly query: Parameters;
 }
 
-/** Kept from page to page: parameters about the time and the reader. */
-const LASTING = ["range", "from", "to", "at", "cmp", "tz", "lang"];
+/** Kept from page to page: parameters about the time. */
+const LASTING = ["range", "from", "to", "at", "cmp", "tz"];
 
 export const address = signal<PageAddress>(current());
 

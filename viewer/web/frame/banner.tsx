@@ -5,7 +5,7 @@ import { clusters, newestMs } from "../data/clusters.js";
 import { connected, link, liveness, overview } from "../data/live.js";
 import { pageError, retryPage } from "../data/use-request.js";
 import { NoteLine } from "../notes/note-line.jsx";
-import { say, sayCount } from "../text/say.js";
+import { formatCount, plural } from "../text/numbers.js";
 import { formatAge, formatTime } from "../time/format.js";
 import { nowMs } from "../time/time.js";
 import { chosenCluster } from "./address.js";
@@ -46,9 +46,9 @@ function LoadFault() {
   if (pageError.value === "" || !connected.value) return null;
   return (
     <p class="banner tone" data-tone="warning" role="status" data-testid="load-fault">
-      <b>{say("Part of this page could not be loaded.")}</b> {pageError.value}{" "}
+      <b>Part of this page could not be loaded.</b> {pageError.value}{" "}
       <button type="button" class="link" onClick={retryPage}>
-        {say("Try again")}
+        Try again
       </button>
     </p>
   );
@@ -58,8 +58,7 @@ function DataFault() {
   if (liveness.value === "offline") {
     return (
       <p class="banner tone" data-tone="critical" role="alert" data-testid="banner">
-        <b>{say("The viewer does not answer.")}</b>{" "}
-        {overview.value !== undefined && say("Showing the last known data; retrying.")}
+        <b>The viewer does not answer.</b> {overview.value !== undefined && "Showing the last known data; retrying."}
       </p>
     );
   }
@@ -70,8 +69,8 @@ function DataFault() {
       <p class="banner tone" data-tone="critical" role="alert" data-testid="banner">
         <b>
           {takenMs > 0
-            ? say("No answer from the collector since {time}", { time: formatTime(takenMs, nowMs()) })
-            : say("No answer from the collector yet")}
+            ? `No answer from the collector since ${formatTime(takenMs, nowMs())}`
+            : "No answer from the collector yet"}
         </b>{" "}
         <span class="quiet">{collector.error}</span>
       </p>
@@ -85,10 +84,10 @@ function DataFault() {
       <b>
         {unanswered.length > 0
           ? `${unanswered.join("; ")}.`
-          : sayCount(faults.length, "{count} source is failing:", "{count} sources are failing:")}
+          : `${plural(faults.length, "source is", "sources are")} failing:`}
       </b>{" "}
       {faults.slice(0, FAULTS_MAX).join("; ")}
-      {faults.length > FAULTS_MAX && `; ${say("and {count} more", { count: faults.length - FAULTS_MAX })}`}
+      {faults.length > FAULTS_MAX && `; and ${formatCount(faults.length - FAULTS_MAX)} more`}
     </div>
   );
 }
@@ -98,10 +97,8 @@ function unansweredTexts(): string[] {
   const texts = (overview.value?.clusters ?? []).flatMap(({ unanswered }) => {
     if (unanswered === undefined) return [];
     const { sources, sinceMs } = unanswered;
-    const words = { age: formatAge(now.value - sinceMs), time: formatTime(sinceMs, now.value) };
-    return sources.length === 0
-      ? say("No answer for {age}, hosts as of {time}", words)
-      : say("No answer from {sources} for {age}, hosts as of {time}", { ...words, sources: sources.join(", ") });
+    const from = sources.length === 0 ? "" : ` from ${sources.join(", ")}`;
+    return `No answer${from} for ${formatAge(now.value - sinceMs)}, hosts as of ${formatTime(sinceMs, now.value)}`;
   });
   return [...new Set(texts)];
 }

@@ -3,7 +3,6 @@ import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { act, failureText } from "../data/act.js";
 import { ApiError } from "../data/api.js";
-import { say } from "../text/say.js";
 
 const SHOWN_MS = 10_000;
 /** Checked this often while the pointer or the focus is on it. */
@@ -28,7 +27,7 @@ export function showDone(text: string, ...followUps: readonly FollowUp[]): void 
 
 /** @param done shown afterwards */
 export function undo(action: string, body: unknown, done: string): FollowUp {
-  return { title: say("Undo"), action, body, done, key: "u" };
+  return { title: "Undo", action, body, done, key: "u" };
 }
 
 export function Done() {
@@ -44,7 +43,7 @@ export function Done() {
     return () => clearTimeout(timer);
   }, [notice]);
   const follow = async (one: FollowUp) => {
-    showDone(say("Please wait"));
+    showDone("Please wait");
     try {
       await act(one.action, one.body);
       showDone(one.done);

@@ -11,7 +11,7 @@ import { overview } from "../data/live.js";
 import { racks } from "../data/use-places.js";
 import { recentViews } from "../pins/recent-views.js";
 import { viewParameters } from "../pins/view.js";
-import { say, sayCount, sayReceived } from "../text/say.js";
+import { plural } from "../text/numbers.js";
 import { shownHosts, writtenHosts } from "../text/shown-hosts.js";
 import { hostsMatching } from "../text/typed-hosts.js";
 import { linkHere, linkTo, linkToHost } from "./address.js";
@@ -64,25 +64,25 @@ export function search(text: string): Found[] {
     incidents
       .filter(({ trigger, place, hosts }) => has(trigger, place, ...hosts))
       .map(({ id, trigger, place }) => {
-        const detail = `${shownHosts(sayReceived(place))}, ${say("alert")}`;
+        const detail = `${shownHosts(place)}, alert`;
         return { href: linkTo(incidentPath(id)), label: trigger, detail };
       }),
     PATTERN.test(wanted) || RACK.test(wanted) ? [] : searchJobs(wanted),
     recentViews.value
       .filter(({ title }) => has(title))
-      .map((view) => ({ href: linkTo("/view", viewParameters(view)), label: view.title, detail: say("view") })),
+      .map((view) => ({ href: linkTo("/view", viewParameters(view)), label: view.title, detail: "view" })),
     triggers
       .filter(({ name }) => has(name))
       .flatMap(({ name, runbook }) => [
-        { href: linkTo("/alerts", { find: name }), label: name, detail: say("trigger") },
-        ...(runbook?.startsWith("/runbooks/") ? [{ href: linkTo(runbook), label: name, detail: say("Runbook") }] : []),
+        { href: linkTo("/alerts", { find: name }), label: name, detail: "trigger" },
+        ...(runbook?.startsWith("/runbooks/") ? [{ href: linkTo(runbook), label: name, detail: "Runbook" }] : []),
       ]),
     metrics
       .filter(({ name, title }) => has(name, title))
       .map(({ name, title }) => ({
         href: metricLink(name),
         label: name,
-        detail: title === name ? say("metric") : title,
+        detail: title === name ? "metric" : title,
       })),
   ];
   const ranked = kinds.flatMap((kind) =>
@@ -94,9 +94,9 @@ export function search(text: string): Found[] {
 function pages(): Found[] {
   const page = (href: string, label: string) => ({ href, label, detail: "" });
   return [
-    page(linkTo("/"), say("Cluster")),
-    ...Object.entries(PAGE_TITLES).map(([name, title]) => page(linkTo(`/${name}`), say(title))),
-    { href: linkHere({ keys: "1" }), label: say("Keyboard shortcuts"), detail: "?" },
+    page(linkTo("/"), "Cluster"),
+    ...Object.entries(PAGE_TITLES).map(([name, title]) => page(linkTo(`/${name}`), title)),
+    { href: linkHere({ keys: "1" }), label: "Keyboard shortcuts", detail: "?" },
   ];
 }
 
@@ -120,7 +120,7 @@ function searchHosts(wanted: string): Found[] {
     const list = foldHosts(hits);
     const shown = shownHosts(list);
     const href = linkTo("/compare", { cluster, hosts: isPattern ? wanted : list });
-    const label = sayCount(hits.length, "Compare {count} host", "Compare {count} hosts");
+    const label = `Compare ${plural(hits.length, "host")}`;
     return [{ href, label, detail: shown.length > 40 ? `${shown.slice(0, 40)}…` : shown }, ...found];
   });
 }
@@ -135,6 +135,6 @@ function metricLink(metric: string): string {
 export function nothingText(text: string): string {
   const [example] = writtenHosts(clusters.value[0]?.hosts ?? []);
   return example === undefined || !PATTERN.test(text)
-    ? say("Nothing found")
-    : say("Nothing found; hosts are written like {example}", { example: shownHosts(example) });
+    ? "Nothing found"
+    : `Nothing found; hosts are written like ${shownHosts(example)}`;
 }

@@ -4,18 +4,17 @@ import { now } from "../data/clock.js";
 import { clusters, machine, newestMs, shownCluster } from "../data/clusters.js";
 import { link, liveness, overview } from "../data/live.js";
 import { Select } from "../parts/select.jsx";
-import { later, say } from "../text/say.js";
 import { formatAge, formatExact } from "../time/format.js";
 import { address, chosenCluster, go, linkTo } from "./address.js";
 import { Search } from "./search.jsx";
 import { UserMenu } from "./user-menu.jsx";
 
 const PAGES = [
-  { name: "", path: "/", title: later("Cluster") },
-  { name: "jobs", path: "/jobs", title: later("Jobs") },
-  { name: "alerts", path: "/alerts", title: later("Alerts") },
-  { name: "compare", path: "/compare", title: later("Compare") },
-  { name: "explore", path: "/explore", title: later("Explore") },
+  { name: "", path: "/", title: "Cluster" },
+  { name: "jobs", path: "/jobs", title: "Jobs" },
+  { name: "alerts", path: "/alerts", title: "Alerts" },
+  { name: "compare", path: "/compare", title: "Compare" },
+  { name: "explore", path: "/explore", title: "Explore" },
 ] as const;
 
 /** Pages without their own link, and the link that is highlighted for them. */
@@ -39,7 +38,7 @@ export function Header() {
         <span>Grate</span>
       </a>
       <ClusterChoice />
-      <nav class="pages" aria-label={say("Pages")}>
+      <nav class="pages" aria-label="Pages">
         {PAGES.filter(({ name }) => machine.value === undefined || !OF_CLUSTER.includes(name)).map(
           ({ name, path, title }) => (
             <a
@@ -47,12 +46,12 @@ export function Header() {
               href={linkTo(path, OF_CLUSTER.includes(name) ? { cluster: chosenCluster.value } : {})}
               aria-current={(PARTS[shown] ?? shown) === name ? "page" : undefined}
             >
-              {name === "" && machine.value !== undefined ? say("This machine") : say(title)}
+              {name === "" && machine.value !== undefined ? "This machine" : title}
               {name === "alerts" && firing.length > 0 && (
                 <span class="badge" data-tone={firing[0]?.severity} data-testid="firing-count">
                   {firing.length}
                   {firing.length === FIRING_MAX && "+"}
-                  <span class="hidden"> {say("firing")}</span>
+                  <span class="hidden"> firing</span>
                 </span>
               )}
             </a>
@@ -72,10 +71,10 @@ function ClusterChoice() {
   return (
     <Select
       class="cluster-choice"
-      label={say("Cluster")}
+      label="Cluster"
       value={shownCluster.value?.name ?? ""}
       options={[
-        ...(all.length > 1 ? [["", say("All clusters")] as const] : []),
+        ...(all.length > 1 ? [["", "All clusters"] as const] : []),
         ...all.map(({ name }) => [name, name] as const),
       ]}
       onChoose={(cluster) => {
@@ -87,12 +86,12 @@ function ClusterChoice() {
 }
 
 const WORDS = {
-  starting: later("Connecting"),
-  live: later("Live"),
-  polling: later("Polling"),
-  offline: later("Offline"),
-  stalled: later("No collector"),
-  old: later("Old values"),
+  starting: "Connecting",
+  live: "Live",
+  polling: "Polling",
+  offline: "Offline",
+  stalled: "No collector",
+  old: "Old values",
 };
 
 const TONES = {
@@ -117,10 +116,10 @@ function Freshness() {
   return (
     <a class="freshness" href={linkTo("/status")} data-testid="freshness" data-live={state}>
       <span class="live-dot" data-tone={TONES[state]} aria-hidden="true" />
-      <span class="word">{say(WORDS[state])}</span>
+      <span class="word">{WORDS[state]}</span>
       {takenMs > 0 && (
         <span class="age" title={formatExact(takenMs)}>
-          {say("{age} ago", { age: formatAge(now.value - takenMs) })}
+          {formatAge(now.value - takenMs)} ago
         </span>
       )}
     </a>

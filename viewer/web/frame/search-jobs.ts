@@ -4,7 +4,7 @@ import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { JobsAnswer, ShownJob } from "../../api/jobs.js";
 import { getJobs } from "../data/api.js";
 import { serverNowMs } from "../data/clock.js";
-import { language, say, sayCount } from "../text/say.js";
+import { formatCount, plural } from "../text/numbers.js";
 import { formatNear } from "../time/format.js";
 import { linkTo, linkToJob } from "./address.js";
 import { matchingJobs } from "./matching-jobs.js";
@@ -31,31 +31,25 @@ export function searchJobs(text: string): { href: string; label: string; detail:
   for (const { user } of jobs) users.set(user, (users.get(user) ?? 0) + 1);
   const ofUsers = [...users]
     .filter(([user]) => user.toLowerCase().includes(wanted))
-    .map(([user, count]) => {
-      const words = isCut ? { count: `${count.toLocaleString(language.value)}+` } : {};
-      return {
-        href: linkTo("/jobs", { find: user }),
-        label: user,
-        detail: sayCount(count, "{count} job", "{count} jobs", words),
-      };
-    });
+    .map(([user, count]) => ({
+      href: linkTo("/jobs", { find: user }),
+      label: user,
+      detail: `${formatCount(count)}${isCut ? "+" : ""} ${count === 1 ? "job" : "jobs"}`,
+    }));
   const matching = matchingJobs(jobs, text);
   const found = matching
     .slice(0, SHOWN_MAX)
     .map((job) => ({ href: linkToJob(job) ?? "", label: job.id, detail: detailOf(job) }));
-  const all = { href: linkTo("/jobs", { find: text }), label: say("All jobs with {text}", { text }), detail: "" };
+  const all = { href: linkTo("/jobs", { find: text }), label: `All jobs with ${text}`, detail: "" };
   // Older jobs are only known to the collector.
   const isOld = schedulers.length > 0 && /^\d{2,}(_\d+)?$/.test(text) && !jobs.some(({ id }) => id === text);
-  const old = isOld ? [{ href: linkToJob({ cluster: "", run: text }) ?? "", label: text, detail: say("job") }] : [];
+  const old = isOld ? [{ href: linkToJob({ cluster: "", run: text }) ?? "", label: text, detail: "job" }] : [];
   return [...ofUsers.slice(0, SHOWN_MAX), ...(matching.length > 1 ? [all] : []), ...found, ...old];
 }
 
 /** "gromacs akimura, 20 hosts, since 07:12" */
 function detailOf({ name, user, hosts, startMs, endMs }: ShownJob): string {
   const timeMs = serverNowMs();
-  const time =
-    endMs === 0
-      ? say("since {time}", { time: formatNear(startMs, timeMs) })
-      : say("until {time}", { time: formatNear(endMs, timeMs) });
-  return `${name} ${user}, ${sayCount(hosts.length, "{count} host", "{count} hosts")}, ${time}`;
+  const time = endMs === 0 ? `since ${formatNear(startMs, timeMs)}` : `until ${formatNear(endMs, timeMs)}`;
+  return `${name} ${user}, ${plural(hosts.length, "host")}, ${time}`;
 }

@@ -8,7 +8,7 @@ import { overview } from "../data/live.js";
 import { usePlaces } from "../data/use-places.js";
 import { useRequest } from "../data/use-request.js";
 import { Pending } from "../parts/pending.jsx";
-import { say } from "../text/say.js";
+import { formatCount } from "../text/numbers.js";
 import { go } from "./address.js";
 import { askForAlerts, nothingText, search } from "./find.js";
 import { askForJobs } from "./search-jobs.js";
@@ -58,7 +58,7 @@ export function Search() {
     setEntered(false);
     if (chosen !== undefined) open(chosen.href);
   });
-  const what = machine.value === undefined ? say("Find host, job, alert or page") : say("Find metric, alert or page");
+  const what = machine.value === undefined ? "Find host, job, alert or page" : "Find metric, alert or page";
   return (
     <form
       class="search"
@@ -119,9 +119,7 @@ export function Search() {
           ) : (
             found.length === 0 && <p class="quiet">{nothingText(text)}</p>
           )}
-          {all.length > found.length && (
-            <p class="quiet">{say("and {count} more", { count: all.length - found.length })}</p>
-          )}
+          {all.length > found.length && <p class="quiet">and {formatCount(all.length - found.length)} more</p>}
         </div>
       )}
     </form>

@@ -5,15 +5,14 @@ import type { Role } from "../../../core/model/people/people.js";
 import { connected, isClosed, overview } from "../data/live.js";
 import { canSignIn, fetchMe, may, me, signOut } from "../data/me.js";
 import { useRequest } from "../data/use-request.js";
-import { later, say } from "../text/say.js";
 import { address, linkHere, linkTo } from "./address.js";
 import { showDone } from "./done.jsx";
 
 export const ROLE_WORDS: Readonly<Record<Role, string>> = {
-  anonymous: later("not signed in"),
-  user: later("cluster user"),
-  operator: later("operator"),
-  admin: later("administrator"),
+  anonymous: "not signed in",
+  user: "cluster user",
+  operator: "operator",
+  admin: "administrator",
 };
 
 /** Leads back to the current page and its form after signing in. */
@@ -29,7 +28,7 @@ export function UserMenu() {
   if (canSignIn() && address.value.path[0] !== "sign-in") {
     return (
       <a class="user" href={signInLink()}>
-        {say("Sign in")}
+        Sign in
       </a>
     );
   }
@@ -43,17 +42,17 @@ export function UserMenu() {
       {/* The key closes it when the address changes. */}
       <div key={JSON.stringify(address.value)} id="user-menu" class="popup" popover="auto">
         <p>
-          <b>{name}</b> <span class="quiet">{say(ROLE_WORDS[role])}</span>
+          <b>{name}</b> <span class="quiet">{ROLE_WORDS[role]}</span>
         </p>
-        {may("run") && <a href={linkTo("/run")}>{say("Run a command")}</a>}
-        <a href={linkTo("/people")}>{may("people") ? say("Tokens, sessions, audit log") : say("Tokens")}</a>
+        {may("run") && <a href={linkTo("/run")}>Run a command</a>}
+        <a href={linkTo("/people")}>{may("people") ? "Tokens, sessions, audit log" : "Tokens"}</a>
         {(via === "session" || signOutUrl !== undefined) && (
           <button
             type="button"
             class="link"
             onClick={() => signOut().catch((error) => showDone(String(error.message)))}
           >
-            {say("Sign out")}
+            Sign out
           </button>
         )}
       </div>

@@ -3,7 +3,6 @@ import { useState } from "preact/hooks";
 import type { NoteSubject } from "../../../core/model/alerts/note.js";
 import { may } from "../data/me.js";
 import { lazy } from "../parts/lazy.jsx";
-import { say } from "../text/say.js";
 
 const NoteForm = lazy(async () => (await import("../forms/note-form.jsx")).NoteForm);
 
@@ -20,7 +19,7 @@ export function AddNote(about: Props) {
     // biome-ignore lint/a11y/noStaticElementInteractions: it closes what its button has opened
     <span class="add-note" onKeyDown={(event) => event.key === "Escape" && close()}>
       <button type="button" class="link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        {say("Add a note")}
+        Add a note
       </button>
       {isOpen && (
         <div class="popup">

@@ -2,7 +2,6 @@
 import { isDrainReason, isOpen } from "../../../core/model/alerts/note.js";
 import { now } from "../data/clock.js";
 import { timeline } from "../data/timeline.js";
-import { say } from "../text/say.js";
 import { formatTime } from "../time/format.js";
 import "./notes.css";
 
@@ -16,7 +15,7 @@ export function DrainState({ cluster, host }: { readonly cluster: string; readon
   return (
     <span class="drain" data-testid="drain">
       <span class="state tone" data-tone="warning">
-        {isDraining ? say("draining") : say("drained")}
+        {isDraining ? "draining" : "drained"}
       </span>{" "}
       {by}
       {atMs > 0 && ` ${formatTime(atMs, now.value)}`}: {text}

@@ -2,7 +2,7 @@
 import { useMemo } from "preact/hooks";
 import type { Note } from "../../../core/model/alerts/note.js";
 import { timeline } from "../data/timeline.js";
-import { say, sayCount } from "../text/say.js";
+import { formatCount, plural } from "../text/numbers.js";
 import { shownHosts } from "../text/shown-hosts.js";
 import { leftOf, past, px } from "../time/columns.jsx";
 import { view } from "../time/time.js";
@@ -28,7 +28,7 @@ export function NoteFlags() {
               .map(({ text }) => text)
               .join("\n")
               .slice(0, 500)}
-            aria-label={sayCount(some.length, "{count} note", "{count} notes")}
+            aria-label={plural(some.length, "note")}
             data-testid="note-flag"
           >
             <Flag />
@@ -37,9 +37,7 @@ export function NoteFlags() {
             {some.slice(0, SHOWN_MAX).map((note) => (
               <NoteLine key={note.id} note={note} about={shownHosts(note.host || note.cluster)} />
             ))}
-            {some.length > SHOWN_MAX && (
-              <p class="quiet">{say("and {count} more", { count: some.length - SHOWN_MAX })}</p>
-            )}
+            {some.length > SHOWN_MAX && <p class="quiet">and {formatCount(some.length - SHOWN_MAX)} more</p>}
           </div>
         </span>
       ))}

@@ -5,7 +5,6 @@ import { ApiError } from "../data/api.js";
 import { now } from "../data/clock.js";
 import { may } from "../data/me.js";
 import { showDone, undo } from "../frame/done.jsx";
-import { say } from "../text/say.js";
 import { formatTime } from "../time/format.js";
 import "./notes.css";
 
@@ -42,14 +41,14 @@ export function Flag() {
 
 /** One about a point in time is closed from the start, and can be removed. */
 const canEnd = (note: Note) => !isDrainReason(note) && (isOpen(note) || note.closedMs === note.atMs);
-const endWord = (note: Note) => (isOpen(note) ? say("Close") : say("Remove"));
+const endWord = (note: Note) => (isOpen(note) ? "Close" : "Remove");
 
 async function end(note: Note): Promise<void> {
   const { id, cluster, host, incident, text, atMs } = note;
   try {
     await act("note/end", { id });
     const again = { cluster, host, incident, text, ...(!isOpen(note) && { atMs }) };
-    showDone(say("Note closed."), undo("note", again, say("Note restored.")));
+    showDone("Note closed.", undo("note", again, "Note restored."));
   } catch (error) {
     showDone(error instanceof ApiError ? failureText(error) : String(error));
   }

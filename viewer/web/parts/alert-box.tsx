@@ -8,8 +8,6 @@ import { now } from "../data/clock.js";
 import { Withdraw } from "../forms/withdraw.jsx";
 import { linkTo } from "../frame/address.js";
 import { hostsField } from "../text/commands.js";
-import { later, say, sayReceived } from "../text/say.js";
-import { SEVERITY_WORDS } from "../text/words.js";
 import { formatAge, formatTime } from "../time/format.js";
 import { QuietAlerts } from "./quiet-alerts.jsx";
 import { RunbookLink } from "./runbook-link.jsx";
@@ -48,9 +46,8 @@ function AlertBox({ alert, host }: { alert: HostAlert; host: HostAnswer }) {
       </span>
       <div class="alert-text">
         <p>
-          <b>{trigger}</b> <span class="tone">{say(SEVERITY_WORDS[severity])}</span> ·{" "}
-          <Finding alert={alert} host={host} />,{" "}
-          {say(STATES[state], { age: formatAge(now.value - (alert.firedAtMs || alert.activeAtMs)) })}
+          <b>{trigger}</b> <span class="tone">{severity}</span> · <Finding alert={alert} host={host} />,{" "}
+          {STATES[state](formatAge(now.value - (alert.firedAtMs || alert.activeAtMs)))}
           {alert.runbook !== undefined && (
             <>
               {" "}
@@ -60,7 +57,7 @@ function AlertBox({ alert, host }: { alert: HostAlert; host: HostAnswer }) {
         </p>
         {alert.audience !== undefined && (
           <p class="quiet">
-            {host.hasReceivers ? notifiedText(alert.audience) : say("Nobody is notified: no receivers are configured")}{" "}
+            {host.hasReceivers ? notifiedText(alert.audience) : "Nobody is notified: no receivers are configured"}{" "}
             {isAcknowledged && status !== undefined && <Withdraw status={status} />}
           </p>
         )}
@@ -70,7 +67,7 @@ function AlertBox({ alert, host }: { alert: HostAlert; host: HostAnswer }) {
           {/* Alerts in the weekly report send no reminders that could be stopped. */}
           {status?.sending === "at-once" && held === undefined && (
             <a class="button main" href={linkTo("/alerts", { id: incident, do: "ack" })} data-key="a" title="a">
-              {say("Acknowledge")}
+              Acknowledge
             </a>
           )}
           <a
@@ -79,7 +76,7 @@ function AlertBox({ alert, host }: { alert: HostAlert; host: HostAnswer }) {
             data-key="s"
             title="s"
           >
-            {say("Silence")}
+            Silence
           </a>
         </div>
       )}
@@ -88,21 +85,21 @@ function AlertBox({ alert, host }: { alert: HostAlert; host: HostAnswer }) {
 }
 
 const STATES = {
-  firing: later("firing for {age}"),
-  pending: later("for {age}, not firing yet"),
-  unknown: later("fired {age} ago, its data is missing"),
+  firing: (age: string) => `firing for ${age}`,
+  pending: (age: string) => `for ${age}, not firing yet`,
+  unknown: (age: string) => `fired ${age} ago, its data is missing`,
 } as const;
 
 /** The current value, or the alert's own text if it is not about a single metric. */
 function Finding({ alert, host }: { alert: HostAlert; host: HostAnswer }) {
   const metric = host.metrics.find(({ name }) => name === alert.metric);
   if (metric === undefined || typeof metric.value !== "number" || alert.state === "unknown")
-    return <>{sayReceived(alert.evidence)}</>;
+    return <>{alert.evidence}</>;
   const { units } = metric;
   return (
     <>
-      {say("{metric} is", { metric: metric.name })} <b>{formatValue(metric.value, units)}</b>
-      {alert.limit !== undefined && `, ${say("limit {limit}", { limit: formatValue(alert.limit, units) })}`}
+      {metric.name} is <b>{formatValue(metric.value, units)}</b>
+      {alert.limit !== undefined && `, limit ${formatValue(alert.limit, units)}`}
     </>
   );
 }
@@ -113,12 +110,11 @@ function notifiedText({ notices, held }: Audience): string {
   const sent = notices.flatMap(({ receiver, state, atMs }) => (state === "sent" ? [`${receiver} ${time(atMs)}`] : []));
   const due = notices.filter(({ state }) => state === "due");
   return [
-    sent.length > 0 && say("Notified: {receivers}", { receivers: sent.join(", ") }),
-    sent.length === 0 && held !== undefined && say("Nobody was notified"),
-    // A silence and an acknowledgement.
-    held?.split("; ").map(sayReceived).join("; "),
-    ...due.map(({ receiver, atMs }) => say("{receiver} will be notified at {time}", { receiver, time: time(atMs) })),
-    notices.some(({ state }) => state === "weekly") && say("It will be in the weekly report"),
+    sent.length > 0 && `Notified: ${sent.join(", ")}`,
+    sent.length === 0 && held !== undefined && "Nobody was notified",
+    held,
+    ...due.map(({ receiver, atMs }) => `${receiver} will be notified at ${time(atMs)}`),
+    notices.some(({ state }) => state === "weekly") && "It will be in the weekly report",
   ]
     .filter(Boolean)
     .join(" · ");

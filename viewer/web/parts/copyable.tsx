@@ -1,6 +1,5 @@
 /** Buttons that copy: the address of the page, or a command beside it. */
 import { useState } from "preact/hooks";
-import { say } from "../text/say.js";
 import "./copyable.css";
 
 const SHOWN_MS = 2_000;
@@ -20,7 +19,7 @@ export function CopyLink() {
   const [state, copy] = useCopying();
   return (
     <button type="button" class="button" onClick={() => copy(location.href)}>
-      {state === "copied" ? say("Copied") : say("Copy link")}
+      {state === "copied" ? "Copied" : "Copy link"}
     </button>
   );
 }
@@ -30,12 +29,12 @@ export function Copyable({ text, label }: { text: string; label: string }) {
   return (
     <div class="copyable">
       <pre data-testid="copyable">{text}</pre>
-      <button type="button" class="link" aria-label={`${say("Copy")}: ${label}`} onClick={() => copy(text)}>
-        {say("Copy")}
+      <button type="button" class="link" aria-label={`Copy: ${label}`} onClick={() => copy(text)}>
+        Copy
       </button>
       <span class="copied tone" data-tone="good" role="status">
-        {state === "copied" && say("Copied")}
-        {state === "failed" && say("Select the text to copy it")}
+        {state === "copied" && "Copied"}
+        {state === "failed" && "Select the text to copy it"}
       </span>
     </div>
   );

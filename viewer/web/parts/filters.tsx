@@ -1,7 +1,6 @@
 /** Filters above a list. */
 import type { ComponentChildren } from "preact";
 import { linkHere, parameter } from "../frame/address.js";
-import { say } from "../text/say.js";
 
 interface SearchProps {
   readonly label: string;
@@ -31,9 +30,9 @@ interface StateChoiceProps<S extends string> {
 export function StateChoice<S extends string>({ titles, countOf }: StateChoiceProps<S>) {
   const chosen = chosenState(titles);
   return (
-    <nav class="choices" aria-label={say("State")}>
+    <nav class="choices" aria-label="State">
       <a href={linkHere({ state: undefined })} aria-current={chosen === undefined ? "true" : undefined}>
-        {say("All")}
+        All
       </a>
       {(Object.keys(titles) as S[]).map((state) => (
         <a
@@ -42,7 +41,7 @@ export function StateChoice<S extends string>({ titles, countOf }: StateChoicePr
           aria-current={chosen === state ? "true" : undefined}
           data-testid={`show-${state}`}
         >
-          {say(titles[state])} <b>{countOf(state)}</b>
+          {titles[state]} <b>{countOf(state)}</b>
         </a>
       ))}
     </nav>

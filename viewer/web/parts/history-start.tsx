@@ -2,7 +2,6 @@
 import type { Steps } from "../../api/chart.js";
 import type { Strip } from "../../chart/strips.js";
 import { linkHere } from "../frame/address.js";
-import { say } from "../text/say.js";
 import { leftOf, px } from "../time/columns.jsx";
 import { formatTime } from "../time/format.js";
 import { view } from "../time/time.js";
@@ -23,8 +22,8 @@ export function HistoryStart({ strip, steps }: { strip: Strip | undefined; steps
   const from = String(Math.floor(startMs / 1_000));
   return (
     <p class="history-start" style={{ width: px(leftPx) }} data-testid="history-start">
-      {say("No data before {time}", { time: formatTime(startMs, view.value.toMs) })}
-      <a href={linkHere({ from, to: undefined, range: undefined, at: undefined })}>{say("Show since then")}</a>
+      No data before {formatTime(startMs, view.value.toMs)}
+      <a href={linkHere({ from, to: undefined, range: undefined, at: undefined })}>Show since then</a>
     </p>
   );
 }

@@ -3,7 +3,6 @@ import type { ComponentType } from "preact";
 import { ApiError } from "../data/api.js";
 import { useRequest } from "../data/use-request.js";
 import { reloadIfUpdated } from "../frame/reload.js";
-import { say } from "../text/say.js";
 import { Pending } from "./pending.jsx";
 
 /** @param load imports the component */
@@ -13,7 +12,7 @@ export function lazy<P extends object>(load: () => Promise<ComponentType<P>>): C
     Loaded = await load().catch(() => {
       // After an upgrade of the server the files of the old page are gone.
       void reloadIfUpdated();
-      throw new ApiError(404, say("Grate may have been updated"));
+      throw new ApiError(404, "Grate may have been updated");
     });
   };
   return function Lazy(props: P) {

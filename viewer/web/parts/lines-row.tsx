@@ -6,7 +6,7 @@ import type { Drawing } from "../../chart/draw.js";
 import { DRAWN_MAX } from "../../chart/lines.js";
 import { bandOf, mostDifferent } from "../../chart/outliers.js";
 import { type Layer, plainStrip } from "../../chart/strips.js";
-import { say } from "../text/say.js";
+import { formatCount } from "../text/numbers.js";
 import { briefHosts } from "../text/shown-hosts.js";
 import { px } from "../time/columns.jsx";
 import { Key } from "./key.jsx";
@@ -44,10 +44,7 @@ export function LinesRow({ lines, bands, hrefOf, ...row }: LinesRowProps) {
           {row.detail}
           {rest.length > 0 && (
             <span class="drawn-note">
-              {say("the {drawn} most different of {count} lines, the others as a band", {
-                drawn: drawn.length,
-                count: lines.length,
-              })}
+              the {formatCount(drawn.length)} most different of {formatCount(lines.length)} lines, the others as a band
             </span>
           )}
         </>
@@ -103,7 +100,7 @@ function LineNames({ lines, count, steps, units, heightPx, drawing, tones, hrefO
       ))}
       {shown.length < count && (
         <li class="quiet" style={{ top: px(heightPx - NAME_PX) }}>
-          {say("and {count} more", { count: count - shown.length })}
+          and {formatCount(count - shown.length)} more
         </li>
       )}
     </ol>

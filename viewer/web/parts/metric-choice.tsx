@@ -3,14 +3,13 @@ import { groupBy } from "../../../core/model/util/group-by.js";
 import type { MetricChoice as Metric } from "../../api/responses.js";
 import { overview } from "../data/live.js";
 import { choose } from "../frame/address.js";
-import { say } from "../text/say.js";
 
 export function MetricChoice({ metric }: { metric: string }) {
   const metrics = overview.value?.metrics ?? [];
-  const groups = groupBy(metrics, ({ groups: [group = say("other")] }: Metric) => group);
+  const groups = groupBy(metrics, ({ groups: [group = "other"] }: Metric) => group);
   return (
     <select
-      aria-label={say("Metric")}
+      aria-label="Metric"
       data-testid="metric"
       value={metric}
       onChange={(event) => choose({ metric: event.currentTarget.value })}

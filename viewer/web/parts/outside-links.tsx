@@ -1,7 +1,6 @@
 /** Links to logs, an inventory and other systems in the configuration, for a host and a time. */
 import { type LinkTarget, linksTo } from "../../../core/model/alerts/links.js";
 import { overview } from "../data/live.js";
-import { say } from "../text/say.js";
 import { shownHosts } from "../text/shown-hosts.js";
 import "./outside-links.css";
 
@@ -15,7 +14,7 @@ export function OutsideLinks({ target, isFirst = false }: Props) {
   const links = linksTo(overview.value?.links ?? {}, target);
   if (links.length === 0) return null;
   return (
-    <nav class="flow outside-links" aria-label={say("Other systems")} data-testid="outside-links">
+    <nav class="flow outside-links" aria-label="Other systems" data-testid="outside-links">
       {isFirst && <span class="quiet">{shownHosts(target.host)}</span>}
       {links.map(({ name, url }) => (
         <a key={name} href={url} target="_blank" rel="noreferrer">

@@ -2,7 +2,6 @@
 import type { ComponentChildren } from "preact";
 import { link, liveness, overview, refresh } from "../data/live.js";
 import { pageError, retryPage } from "../data/use-request.js";
-import { say } from "../text/say.js";
 
 interface Props {
   /** "" while loading. Absent: the page waits for data that the frame loads, such as the overview. */
@@ -21,15 +20,15 @@ export function Pending({ error = pageError.value, retry = retryPage, class: loo
   if (error === "" && !isOffline) {
     return (
       <p class={look} data-waiting="">
-        <span>{children ?? say("Loading")}</span>
+        <span>{children ?? "Loading"}</span>
       </p>
     );
   }
   return (
     <p class={look} data-failed="">
-      <span>{say("Could not be loaded: {reason}", { reason: error || say("the viewer does not answer") })}</span>{" "}
+      <span>Could not be loaded: {error || "the viewer does not answer"}</span>{" "}
       <button type="button" class="link" onClick={isOffline ? refresh : retry}>
-        {say("Try again")}
+        Try again
       </button>
     </p>
   );
@@ -38,12 +37,12 @@ export function Pending({ error = pageError.value, retry = retryPage, class: loo
 /** In place of a page that needs a cluster. */
 export function NoHosts() {
   if (overview.value === undefined) return <Pending />;
-  if (link.value?.connected !== true) return <Pending error="">{say("Waiting for the collector.")}</Pending>;
+  if (link.value?.connected !== true) return <Pending error="">Waiting for the collector.</Pending>;
   return (
     <section class="empty">
-      <h1>{say("No hosts yet")}</h1>
+      <h1>No hosts yet</h1>
       <p class="quiet">
-        {say("The collector is running and has not received any data yet. Hosts appear here as soon as they report.")}
+        The collector is running and has not received any data yet. Hosts appear here as soon as they report.
       </p>
     </section>
   );

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { groupBy } from "../../../core/model/util/group-by.js";
-import { sayCount } from "../text/say.js";
+import { formatCount } from "../text/numbers.js";
 
 type Alerts = readonly { readonly trigger: string }[];
 
@@ -12,8 +12,8 @@ export function quietText(alerts: Alerts, isCut = false): string {
   const names = triggers.map(([name, { length }]) =>
     length > 1 && triggers.length > 1 ? `${name} (${length})` : name,
   );
-  const words = isCut ? { count: `${alerts.length}+` } : {};
-  return `${sayCount(alerts.length, "{count} non-urgent alert", "{count} non-urgent alerts", words)}: ${names.join(", ")}`;
+  const count = isCut ? `${alerts.length}+` : formatCount(alerts.length);
+  return `${count} non-urgent ${alerts.length === 1 ? "alert" : "alerts"}: ${names.join(", ")}`;
 }
 
 interface Props {

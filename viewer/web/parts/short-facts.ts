@@ -5,7 +5,7 @@ import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { HostAnswer, HostMetric } from "../../api/responses.js";
 import { now } from "../data/clock.js";
 import { isInstant } from "../data/host-columns.js";
-import { say, sayCount } from "../text/say.js";
+import { plural } from "../text/numbers.js";
 import { formatAge, formatExact } from "../time/format.js";
 
 /** "32 cores at 2.7 GHz", "125.8 GiB memory", "Linux 6.1.0 x86_64" ...; unknown facts are left out */
@@ -20,13 +20,13 @@ export function shortFacts({ metrics, facts, state }: HostAnswer): string[] {
     return number(name) === undefined || metric === undefined ? undefined : factText(metric);
   };
   const [cores, clock, bootS] = [number("cpu_num"), shown("cpu_speed"), number("boottime")];
-  const coresText = cores && sayCount(cores, "{count} core", "{count} cores");
+  const coresText = cores && plural(cores, "core");
   const [memory, disk] = [shown("mem_total"), shown("disk_total")];
   const system = ["os_name", "os_release", "machine_type"].map((name) => byName.get(name)?.value).filter(Boolean);
   return [
-    coresText && (clock === undefined ? coresText : say("{cores} at {clock}", { cores: coresText, clock })),
-    memory && say("{size} memory", { size: memory }),
-    disk && say("{size} disk", { size: disk }),
+    coresText && (clock === undefined ? coresText : `${coresText} at ${clock}`),
+    memory && `${memory} memory`,
+    disk && `${disk} disk`,
     system.join(" "),
     facts.ip === facts.name ? "" : facts.ip,
     bootS && state === "up" && uptimeText(now.value - bootS * 1_000),
@@ -35,9 +35,7 @@ export function shortFacts({ metrics, facts, state }: HostAnswer): string[] {
 
 function uptimeText(uptimeMs: number): string {
   const days = Math.floor(uptimeMs / DAY_MS);
-  return days < 2
-    ? say("up for {age}", { age: formatAge(uptimeMs) })
-    : sayCount(days, "up for {count} day", "up for {count} days");
+  return days < 2 ? `up for ${formatAge(uptimeMs)}` : `up for ${plural(days, "day")}`;
 }
 
 export function factText(metric: HostMetric): string {

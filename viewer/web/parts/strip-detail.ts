@@ -1,7 +1,7 @@
 /** The line below the name of a strip, such as the total that is available. */
 import { formatValue } from "../../../core/chart/units.js";
 import { type MetricColumns, newestOf, type StripKind } from "../../chart/strips.js";
-import { say, sayCount } from "../text/say.js";
+import { plural } from "../text/numbers.js";
 
 /** @returns undefined if there is nothing to add */
 export function stripDetail({ id, units, whole }: StripKind, columns: MetricColumns): string | undefined {
@@ -10,19 +10,19 @@ export function stripDetail({ id, units, whole }: StripKind, columns: MetricColu
   const full = newest("part_max_used");
   switch (id) {
     case "cpu":
-      return (cores && sayCount(cores, "{count} core", "{count} cores")) || undefined;
+      return (cores && plural(cores, "core")) || undefined;
     case "load":
-      return (cores && say("against cores")) || undefined;
+      return (cores && "against cores") || undefined;
     case "memory": {
       const total = typeof whole === "string" ? newest(whole) : undefined;
-      return (total && say("of {size}", { size: formatValue(total, units) })) || undefined;
+      return (total && `of ${formatValue(total, units)}`) || undefined;
     }
     case "network":
-      return say("in above, out below");
+      return "in above, out below";
     case "disk":
-      return full === undefined ? undefined : say("written; {share} full", { share: formatValue(full, "%") });
+      return full === undefined ? undefined : `written; ${formatValue(full, "%")} full`;
     case "temperature":
-      return say("hottest core");
+      return "hottest core";
     default:
       return undefined;
   }

@@ -13,7 +13,7 @@ import { type MetricColumn, newestOf, type Strip } from "../../chart/strips.js";
 import { now } from "../data/clock.js";
 import { figuresOf, valueNear } from "../data/figures.js";
 import { ChartTools } from "../pins/pin-button.jsx";
-import { say } from "../text/say.js";
+import { formatCount } from "../text/numbers.js";
 import { edgesOf, past, Row, tickLines, timeAt } from "../time/columns.jsx";
 import { formatAge, formatTime } from "../time/format.js";
 import type { Span } from "../time/range.js";
@@ -95,7 +95,7 @@ export function StripRow(props: StripRowProps) {
     queries,
   } = props;
   const { widthPx } = past.value;
-  const note = props.note ?? (steps !== undefined && strip === undefined ? say("no values") : undefined);
+  const note = props.note ?? (steps !== undefined && strip === undefined ? "no values" : undefined);
   const { fromMs, toMs } = view.value;
   const drawing = useMemo(() => {
     if (strip === undefined || steps === undefined || widthPx === 0) return undefined;
@@ -230,7 +230,7 @@ export function StripRow(props: StripRowProps) {
         </svg>
       ) : note === undefined ? (
         <Pending class="strip-note" error={error} retry={retry}>
-          {say("Loading {time}", { time: formatAge(toMs - fromMs) })}
+          Loading {formatAge(toMs - fromMs)}
         </Pending>
       ) : (
         <p class="strip-note quiet">{note}</p>
@@ -320,7 +320,7 @@ function Reading({ strip, steps }: ReadingProps) {
         {layers.map(({ label, colour, shape }, i) =>
           shape === "band" || isSingle ? null : (
             <span key={label}>
-              <Key colour={colour} shape={shape} /> {say(label)} <b>{shortValue(values[i], kind.units, units)}</b>
+              <Key colour={colour} shape={shape} /> {label} <b>{shortValue(values[i], kind.units, units)}</b>
             </span>
           ),
         )}
@@ -344,17 +344,12 @@ function summaryText(title: ComponentChildren, strip: Strip | undefined, units: 
   const spoken = lines.length > SPOKEN_MAX ? mostDifferent(lines, SPOKEN_MAX)[0] : lines;
   const parts = spoken.map(({ label, values }) => {
     const known = values.filter((value) => value !== null);
-    if (known.length === 0) return `${say(label)}: ${say("no values")}`;
+    if (known.length === 0) return `${label}: no values`;
     const show = (value: number) => formatValue(value, units);
     const average = known.reduce((sum, value) => sum + value, 0) / known.length;
-    return say("{name} from {min} to {max}, average {avg}", {
-      name: say(label),
-      min: show(Math.min(...known)),
-      max: show(Math.max(...known)),
-      avg: show(average),
-    });
+    return `${label} from ${show(Math.min(...known))} to ${show(Math.max(...known))}, average ${show(average)}`;
   });
-  if (lines.length > SPOKEN_MAX) parts.push(say("and {count} more", { count: lines.length - SPOKEN_MAX }));
+  if (lines.length > SPOKEN_MAX) parts.push(`and ${formatCount(lines.length - SPOKEN_MAX)} more`);
   const { fromMs, toMs } = view.peek();
   return `${typeof title === "string" ? title : ""}, ${formatTime(fromMs)} – ${formatTime(toMs)}: ${parts.join("; ")}`;
 }

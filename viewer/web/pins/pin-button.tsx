@@ -1,7 +1,7 @@
 /** Pins a chart to a custom view: a new one, or a recent one. */
 import { useState } from "preact/hooks";
 import { exploreLink, go, linkTo } from "../frame/address.js";
-import { say, sayCount } from "../text/say.js";
+import { plural } from "../text/numbers.js";
 import { recentViews, remember } from "./recent-views.js";
 import { type OwnView, type PinnedChart, viewKey, viewParameters, withChart } from "./view.js";
 import "./pins.css";
@@ -26,9 +26,7 @@ export function PinButton({ title, queries, look = "button" }: PinnedChart & { l
       >
         {label}
       </button>{" "}
-      {view.charts.length > 0 && (
-        <span class="quiet">{sayCount(view.charts.length, "{count} chart", "{count} charts")}</span>
-      )}
+      {view.charts.length > 0 && <span class="quiet">{plural(view.charts.length, "chart")}</span>}
     </li>
   );
   const close = (event: FocusEvent) => {
@@ -39,12 +37,12 @@ export function PinButton({ title, queries, look = "button" }: PinnedChart & { l
     // biome-ignore lint/a11y/noStaticElementInteractions: it closes what its button has opened
     <span class="pin" onFocusOut={close} onKeyDown={(event) => event.key === "Escape" && setOpen(false)}>
       <button type="button" class={look} aria-expanded={isOpen} data-testid="pin" onClick={() => setOpen(!isOpen)}>
-        {say("Pin")}
+        Pin
       </button>
       {isOpen && (
         <ul class="popup" data-testid="pin-choices">
-          {choice(NEW, say("New view"))}
-          {recentViews.value.map((view) => choice(view, view.title || say("View without a title")))}
+          {choice(NEW, "New view")}
+          {recentViews.value.map((view) => choice(view, view.title || "View without a title"))}
         </ul>
       )}
     </span>
@@ -56,7 +54,7 @@ export function ChartTools({ title, queries }: { title: string; queries: readonl
   return (
     <span class="chart-tools">
       <a href={exploreLink(queries)} data-testid="explore">
-        {say("Explore")}
+        Explore
       </a>
       <PinButton title={title} queries={queries} look="link" />
     </span>

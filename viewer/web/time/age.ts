@@ -1,16 +1,15 @@
-/** Formats ages in the language of the page. */
+/** Formats ages. */
 import { SPACE } from "../../../core/chart/units.js";
-import { say } from "../text/say.js";
 
 /** "4 s", "64 min", "2 h 5 min", "3 d 4 h" */
 export function formatAge(ageMs: number): string {
   const seconds = Math.max(0, Math.round(ageMs / 1_000));
-  if (seconds < 100) return withUnit(seconds, say("s"));
+  if (seconds < 100) return withUnit(seconds, "s");
   const minutes = Math.round(seconds / 60);
-  if (minutes < 100) return withUnit(minutes, say("min"));
+  if (minutes < 100) return withUnit(minutes, "min");
   const hours = Math.floor(minutes / 60);
-  if (hours < 48) return joined(hours, say("h"), minutes % 60, say("min"));
-  return joined(Math.floor(hours / 24), say("d"), hours % 24, say("h"));
+  if (hours < 48) return joined(hours, "h", minutes % 60, "min");
+  return joined(Math.floor(hours / 24), "d", hours % 24, "h");
 }
 
 function joined(large: number, largeUnit: string, small: number, smallUnit: string): string {

@@ -5,11 +5,11 @@
 import { computed, signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { timeTicks } from "../../../core/chart/time-axis.js";
+import { TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
 import { newestMs } from "../data/clusters.js";
 import { connected } from "../data/live.js";
 import { choose } from "../frame/address.js";
-import { shortTimeNames, timeNames } from "./format.js";
+import { shortTimeNames } from "./format.js";
 import { formatRange, type Span, spanOf, zoomed } from "./range.js";
 import {
   chooseRange,
@@ -74,7 +74,7 @@ export const ticks = computed(() => {
   if (widthPx === 0 || toMs === 0) return [];
   const isNarrow = widthPx < NARROW.belowPx;
   const count = Math.floor(widthPx / (isNarrow ? NARROW.tickPx : TICK_PX));
-  return timeTicks(fromMs, toMs, count, zone.value, isNarrow ? shortTimeNames : timeNames);
+  return timeTicks(fromMs, toMs, count, zone.value, isNarrow ? shortTimeNames : TIME_NAMES);
 });
 
 /** Lines at the ticks as a path of SVG, longer than any chart is high. */

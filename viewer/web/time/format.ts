@@ -1,38 +1,18 @@
-/** Formats times and ages in the page's language and time zone. */
+/** Formats times and ages in the page's time zone. */
 
-import { clockText, type TimeNames } from "../../../core/chart/time-axis.js";
+import { clockText, TIME_NAMES, type TimeNames } from "../../../core/chart/time-axis.js";
 import { zonedDate } from "../../../core/chart/time-zone.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
-import { language } from "../text/say.js";
 import { zone } from "./time.js";
 
 export { formatAge } from "./age.js";
 
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-/** @param date whose UTC fields are shown */
-function dateText(date: Date, name: string, options: Intl.DateTimeFormatOptions): string {
-  const locale = language.value === "en" ? "en-GB" : language.value;
-  const key = `${locale} ${name}`;
-  let format = formats.get(key);
-  if (format === undefined) {
-    format = new Intl.DateTimeFormat(locale, { ...options, timeZone: "UTC" });
-    formats.set(key, format);
-  }
-  return format.format(date).replaceAll(",", "");
-}
-
-export const timeNames: TimeNames = {
-  /** "Thu 17 Dec" */
-  day: (date) => dateText(date, "day", { weekday: "short", day: "numeric", month: "short" }),
-  /** "Dec 2026" */
-  month: (date) => dateText(date, "month", { month: "short", year: "numeric" }),
-};
+const SHORT_DAY = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", timeZone: "UTC" });
 
 export const shortTimeNames: TimeNames = {
   /** "Thu 17" */
-  day: (date) => dateText(date, "short day", { weekday: "short", day: "numeric" }),
-  month: timeNames.month,
+  day: (date) => SHORT_DAY.format(date).replaceAll(",", ""),
+  month: TIME_NAMES.month,
 };
 
 /** "14:03", or "14:03:09" */
@@ -42,7 +22,7 @@ export function formatClock(timeMs: number, hasSeconds = false): string {
 
 /** "Thu 17 Dec" */
 export function formatDay(timeMs: number): string {
-  return timeNames.day(zonedDate(timeMs, zone.value));
+  return TIME_NAMES.day(zonedDate(timeMs, zone.value));
 }
 
 /** "Thu 17 Dec 14:03"; without the day if that is the same as for nearMs. */

@@ -10,7 +10,6 @@ import { address, choose, chosenCluster, linkHere, parameter } from "../frame/ad
 import { AddNote } from "../notes/add-note.jsx";
 import { NoteFlags } from "../notes/note-flags.jsx";
 import { Select } from "../parts/select.jsx";
-import { later, say, sayReceived } from "../text/say.js";
 import { edgesOf, leftOf, past, px, staleSinceMs, ticks } from "./columns.jsx";
 import { formatAge, formatClock, formatDay, formatTime } from "./format.js";
 import { formatLength, formatRange, NO_RANGE, PRESETS, type Range, type Span, shifted, zoomed } from "./range.js";
@@ -35,21 +34,6 @@ const SHORT_MS = 10 * 60_000;
 /** A phone has room for these; the others are in the form for custom ranges. */
 const COMMON = new Set<string>(["1h", "6h", "24h", "7d"]);
 
-/** By unit of formatLength(). */
-const LENGTH_TEXTS: Readonly<Record<string, string>> = {
-  s: later("{count}s"),
-  m: later("{count}m"),
-  h: later("{count}h"),
-  d: later("{count}d"),
-  y: later("{count}y"),
-};
-
-/** "12h": a length that is not one of the presets. */
-function lengthText(lengthMs: number): string {
-  const length = formatLength(lengthMs);
-  return say(LENGTH_TEXTS[length.slice(-1)] ?? length, { count: length.slice(0, -1) });
-}
-
 interface TimeBarProps {
   /** For the right end, for example what the chosen time is compared with. */
   readonly children?: ComponentChildren;
@@ -68,8 +52,7 @@ export function TimeBar({ children, hint }: TimeBarProps) {
         <Moves />
         {toMs > 0 && (
           <p class="shown-time" data-testid="shown-time">
-            <b>{formatTime(fromMs, undefined, isShort)}</b> {say("to")} <b>{formatTime(toMs, fromMs, isShort)}</b>{" "}
-            <ZoneChoice />
+            <b>{formatTime(fromMs, undefined, isShort)}</b> to <b>{formatTime(toMs, fromMs, isShort)}</b> <ZoneChoice />
           </p>
         )}
         {children}
@@ -87,7 +70,7 @@ function Presets() {
   const isOther = lastMs !== undefined && !isDefault && !PRESETS.some((preset) => preset.lastMs === lastMs);
   const [isOpen, setOpen] = useState(false);
   return (
-    <nav class="choices" aria-label={say("Time range")}>
+    <nav class="choices" aria-label="Time range">
       {label !== "" && (
         <a
           href={linkHere({ ...NO_RANGE, at: undefined })}
@@ -105,12 +88,12 @@ function Presets() {
           data-common={COMMON.has(preset.label) ? "" : undefined}
           data-testid={`range-${preset.label}`}
         >
-          {say(preset.label)}
+          {preset.label}
         </a>
       ))}
       {isOther && (
         <a href={linkHere({})} aria-current="true">
-          {lengthText(lastMs)}
+          {formatLength(lastMs)}
         </a>
       )}
       <button
@@ -119,7 +102,7 @@ function Presets() {
         aria-current={lastMs === undefined && !isDefault ? "true" : undefined}
         onClick={() => setOpen(!isOpen)}
       >
-        {say("Custom")}
+        Custom
       </button>
       {isOpen && <CustomRange onDone={() => setOpen(false)} />}
     </nav>
@@ -132,7 +115,7 @@ function CustomRange({ onDone }: { onDone: () => void }) {
       <p class="on-phone choices">
         {PRESETS.map((preset) => (
           <a key={preset.label} href={linkHere({ ...formatRange(preset), at: undefined })}>
-            {say(preset.label)}
+            {preset.label}
           </a>
         ))}
       </p>
@@ -161,7 +144,7 @@ export function RangeForm({ class: look, span, onChoose, onDone, children }: Ran
     const fields = new FormData(event.currentTarget as HTMLFormElement);
     const [from, to] = ["from", "to"].map((name) => fromZoned(Date.parse(`${fields.get(name)}Z`), zone.peek()));
     if (from === undefined || to === undefined || !(from < to)) {
-      setError(say("The start must be before the end."));
+      setError("The start must be before the end.");
       return;
     }
     onChoose({ fromMs: from, toMs: to });
@@ -172,10 +155,10 @@ export function RangeForm({ class: look, span, onChoose, onDone, children }: Ran
     <form class={look} onSubmit={onSubmit} onKeyDown={(event) => event.key === "Escape" && onDone()}>
       {children}
       <label>
-        {say("From")} <input type="datetime-local" name="from" required defaultValue={shown(fromMs)} />
+        From <input type="datetime-local" name="from" required defaultValue={shown(fromMs)} />
       </label>
       <label>
-        {say("To")} <input type="datetime-local" name="to" required defaultValue={shown(toMs)} />
+        To <input type="datetime-local" name="to" required defaultValue={shown(toMs)} />
       </label>
       {error !== "" && (
         <p role="alert" data-tone="critical">
@@ -183,7 +166,7 @@ export function RangeForm({ class: look, span, onChoose, onDone, children }: Ran
         </p>
       )}
       <button type="submit" class="main">
-        {say("Show")}
+        Show
       </button>
     </form>
   );
@@ -206,10 +189,10 @@ function Moves() {
   );
   return (
     <div class="choices">
-      {move("‹", say("Earlier"), shifted(view.value, -0.5, nowMs()))}
-      {move("−", say("More time"), zoomed(view.value, 2, isLive.value ? toMs : middleMs, nowMs()))}
-      {move("+", say("Less time"), zoomed(view.value, 0.5, isLive.value ? toMs : middleMs, nowMs()))}
-      {move("›", say("Later"), shifted(view.value, 0.5, nowMs()), isLive.value)}
+      {move("‹", "Earlier", shifted(view.value, -0.5, nowMs()))}
+      {move("−", "More time", zoomed(view.value, 2, isLive.value ? toMs : middleMs, nowMs()))}
+      {move("+", "Less time", zoomed(view.value, 0.5, isLive.value ? toMs : middleMs, nowMs()))}
+      {move("›", "Later", shifted(view.value, 0.5, nowMs()), isLive.value)}
     </div>
   );
 }
@@ -220,9 +203,9 @@ function ZoneChoice() {
   return (
     <Select
       class="plain"
-      label={say("Time zone")}
+      label="Time zone"
       value={zones.includes(shown) ? shown : "site"}
-      options={zones.map((name) => [name, name === "site" ? say("Site time") : name])}
+      options={zones.map((name) => [name, name === "site" ? "Site time" : name])}
       onChoose={(wanted) => choose({ tz: wanted === browserZone() ? undefined : wanted }, false)}
     />
   );
@@ -234,14 +217,14 @@ function ZoneChoice() {
  */
 export function CompareChoice({ usual = "none" }: { usual?: "none" | "1d" }) {
   const choices = [
-    ["none", marked.value === undefined ? say("nothing") : say("time before")],
-    ["1d", say("day before")],
-    ["7d", say("week before")],
+    ["none", marked.value === undefined ? "nothing" : "time before"],
+    ["1d", "day before"],
+    ["7d", "week before"],
   ] as const;
   const chosen: string = parameter("cmp") ?? usual;
   return (
     <label class="field compare" data-idle={chosen === "none" && usual === "none" ? "" : undefined}>
-      {say("Compare with")}{" "}
+      Compare with{" "}
       <Select
         value={chosen}
         options={choices}
@@ -257,7 +240,7 @@ export function Axis({ hint }: Pick<TimeBarProps, "hint">) {
   const spans = markedSpans();
   return (
     <div class="row axis" data-testid="axis">
-      <div class="row-name">{hint ?? (spans.length > 0 && <p class="marks-name on-desk">{say("Events")}</p>)}</div>
+      <div class="row-name">{hint ?? (spans.length > 0 && <p class="marks-name on-desk">Events</p>)}</div>
       <div class="past" data-past="">
         <Marks spans={spans} />
         {ticks.value.map(({ timeMs, label, isDay }) => {
@@ -312,7 +295,9 @@ function Marks({ spans }: { spans: readonly TimelineSpan[] }) {
             height={height}
             rx={1}
           >
-            <title>{`${span.kind === "maintenance" ? say("Maintenance") : span.trigger} ${sayReceived(span.place)}`}</title>
+            <title>
+              {span.kind === "maintenance" ? "Maintenance" : span.trigger} {span.place}
+            </title>
           </rect>
         );
       })}
@@ -347,7 +332,7 @@ function CursorTime() {
       <>
         <b>{formatAge(toMs - fromMs)}</b>{" "}
         <span class="quiet">
-          {formatClock(fromMs)} {say("to")} {formatClock(toMs)}
+          {formatClock(fromMs)} to {formatClock(toMs)}
         </span>
       </>
     );
@@ -355,23 +340,17 @@ function CursorTime() {
   const timeMs = cursorMs.value;
   const staleMs = staleSinceMs.value;
   if (timeMs === undefined && staleMs !== undefined) {
-    return (
-      <b>
-        {say("At")} {formatTime(staleMs, nowMs())}
-      </b>
-    );
+    return <b>At {formatTime(staleMs, nowMs())}</b>;
   }
-  if (timeMs === undefined) return <b>{isLive.value ? say("Now") : say("At the end")}</b>;
+  if (timeMs === undefined) return <b>{isLive.value ? "Now" : "At the end"}</b>;
   const ageMs = nowMs() - timeMs;
   return (
     <>
-      <b>
-        {say("At")} {formatClock(timeMs)}
-      </b>{" "}
-      <span class="quiet">{ageMs < DAY_MS ? say("{age} ago", { age: formatAge(ageMs) }) : formatDay(timeMs)}</span>{" "}
+      <b>At {formatClock(timeMs)}</b>{" "}
+      <span class="quiet">{ageMs < DAY_MS ? `${formatAge(ageMs)} ago` : formatDay(timeMs)}</span>{" "}
       {pinMs.value !== undefined && <NoteThen atMs={pinMs.value} />}{" "}
       <button type="button" class="link now" onClick={() => pin(undefined)}>
-        {say("Now")}
+        Now
       </button>
     </>
   );

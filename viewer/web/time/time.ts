@@ -6,7 +6,6 @@ import { isTimeZone } from "../../../core/chart/time-zone.js";
 import { now, serverNowMs } from "../data/clock.js";
 import { overview } from "../data/live.js";
 import { address, choose, parameter } from "../frame/address.js";
-import { say } from "../text/say.js";
 import {
   around,
   DEFAULT_RANGE,
@@ -43,7 +42,7 @@ const youngSinceMs = computed(() => {
 
 export const defaultRange = computed((): DefaultRange => {
   const sinceMs = youngSinceMs.value;
-  return sinceMs === 0 ? pageRange.value : { range: { sinceMs }, label: say("Since start") };
+  return sinceMs === 0 ? pageRange.value : { range: { sinceMs }, label: "Since start" };
 });
 
 /**

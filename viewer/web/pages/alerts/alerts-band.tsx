@@ -4,11 +4,10 @@ import type { IncidentState } from "../../../api/incidents.js";
 import { choose, linkHere, parameter } from "../../frame/address.js";
 import { chosenState, SearchField, StateChoice } from "../../parts/filters.jsx";
 import { Select } from "../../parts/select.jsx";
-import { later, say, sayCount } from "../../text/say.js";
-import { SEVERITY_WORDS } from "../../text/words.js";
+import { plural } from "../../text/numbers.js";
 import type { Filter } from "./filter.js";
 
-const TITLES = { firing: later("Firing"), handled: later("Handled"), over: later("Resolved") } as const;
+const TITLES = { firing: "Firing", handled: "Handled", over: "Resolved" } as const;
 
 /** @returns the filter in the address */
 export function chosenFilter(): Filter {
@@ -30,24 +29,21 @@ export function AlertsBand({ filter, counts, triggers }: Props) {
   return (
     <header class="now-band wide-middle">
       <div>
-        <h1>{say("Alerts")}</h1>
-        <p class="quiet">{triggers !== undefined && sayCount(triggers, "{count} trigger", "{count} triggers")}</p>
+        <h1>Alerts</h1>
+        <p class="quiet">{triggers !== undefined && plural(triggers, "trigger")}</p>
       </div>
       <div class="flow filters">
         <StateChoice titles={TITLES} countOf={(state) => counts?.[state]} />
         <SearchField
-          label={say("Filter by trigger or host")}
+          label="Filter by trigger or host"
           value={filter.text}
           onInput={(find) => choose({ find: find || undefined }, false)}
         />
         <label class="field">
-          {say("Severity")}{" "}
+          Severity{" "}
           <Select
             value={filter.severity ?? ""}
-            options={[
-              ["", say("any")],
-              ...SEVERITIES.toReversed().map((one) => [one, say(SEVERITY_WORDS[one])] as const),
-            ]}
+            options={[["", "any"], ...SEVERITIES.toReversed().map((one) => [one, one] as const)]}
             onChoose={(severity) => choose({ severity: severity || undefined }, false)}
           />
         </label>
@@ -58,7 +54,7 @@ export function AlertsBand({ filter, counts, triggers }: Props) {
           href={linkHere({ do: parameter("do") === "new" ? undefined : "new", id: undefined })}
           aria-expanded={parameter("do") === "new"}
         >
-          {say("New silence")}
+          New silence
         </a>
       </p>
     </header>

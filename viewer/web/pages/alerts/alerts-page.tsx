@@ -13,7 +13,7 @@ import { SilenceForm } from "../../forms/silence-form.jsx";
 import { choose, chosenCluster, parameter } from "../../frame/address.js";
 import { Pending } from "../../parts/pending.jsx";
 import { QuietAlerts } from "../../parts/quiet-alerts.jsx";
-import { say, sayCount, sayReceived } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { formatAge, formatTime } from "../../time/format.js";
@@ -38,7 +38,7 @@ export function AlertsPage() {
     <article class="alerts-page" data-testid="alerts-page">
       <AlertsBand filter={filter} counts={answer && counts} triggers={answer?.triggers.length} />
       {answer !== undefined && parameter("do") === "new" && (
-        <Panel label={say("New silence")}>
+        <Panel label="New silence">
           <SilenceForm
             initial={{ cluster: cluster ?? "", hosts: parameter("hosts") ?? "", trigger: "" }}
             answer={answer}
@@ -78,32 +78,25 @@ function Sections({ answer, shown, isFiltered }: SectionsProps) {
       <Missing answer={answer} />
       {answer.hasNoReceivers && (
         <p class="section" data-tone="warning" role="status" data-testid="unheard">
-          {say("Nobody is notified: no receivers are configured.")}
+          Nobody is notified: no receivers are configured.
         </p>
       )}
       {firing.length + handled.length === 0 && !isFiltered && <AllQuiet answer={answer} />}
-      <Section title={say("Firing")} incidents={firing.filter((one) => !canWait(one))} answer={answer} />
+      <Section title="Firing" incidents={firing.filter((one) => !canWait(one))} answer={answer} />
       <QuietAlerts alerts={quiet} isWanted={isWanted}>
         <Section incidents={quiet} answer={answer} />
       </QuietAlerts>
       {!isFiltered && <PendingAlerts pending={answer.pending} />}
-      <Section title={say("Acknowledged and silenced")} incidents={handled} answer={answer} />
+      <Section title="Acknowledged and silenced" incidents={handled} answer={answer} />
       {answer.silences.length > 0 && !isFiltered && (
         <>
-          <h2 class="section">{say("Silences and maintenance")}</h2>
+          <h2 class="section">Silences and maintenance</h2>
           <SilenceRows silences={answer.silences} />
         </>
       )}
-      <Section
-        title={say("Resolved")}
-        detail={say("within {age}", { age: formatAge(toMs - fromMs) })}
-        incidents={over}
-        answer={answer}
-      />
-      {answer.isCut && (
-        <p class="section quiet">{say("Older alerts in this range are not shown. Choose a shorter range.")}</p>
-      )}
-      {shown.length === 0 && isFiltered && <p class="empty quiet">{say("Nothing matches the filter")}</p>}
+      <Section title="Resolved" detail={`within ${formatAge(toMs - fromMs)}`} incidents={over} answer={answer} />
+      {answer.isCut && <p class="section quiet">Older alerts in this range are not shown. Choose a shorter range.</p>}
+      {shown.length === 0 && isFiltered && <p class="empty quiet">Nothing matches the filter</p>}
     </div>
   );
 }
@@ -155,7 +148,7 @@ function Section({ title, detail, incidents, answer }: SectionProps) {
       {more > 0 && (
         <p class="section">
           <button type="button" class="button" data-testid="more" onClick={() => setCount(count * 4)}>
-            {sayCount(more, "{count} more", "{count} more")}
+            {formatCount(more)} more
           </button>
         </p>
       )}
@@ -169,7 +162,7 @@ function Missing({ answer }: { answer: IncidentsAnswer }) {
   if (open === undefined || answer.incidents.some(({ id }) => id === open)) return null;
   return (
     <p class="section" role="status" data-testid="missing-incident">
-      {say("The linked alert is outside the shown range. Choose a longer one.")}
+      The linked alert is outside the shown range. Choose a longer one.
     </p>
   );
 }
@@ -186,17 +179,15 @@ function AllQuiet({ answer: { last, triggers } }: { answer: IncidentsAnswer }) {
       </span>
       <h2>
         {isBlind
-          ? say("No known alerts")
+          ? "No known alerts"
           : last === undefined
-            ? say("No alerts")
-            : say("No alerts for {age}", { age: formatAge(now.value - last.toMs) })}
+            ? "No alerts"
+            : `No alerts for ${formatAge(now.value - last.toMs)}`}
       </h2>
       <p class="quiet">
-        {sayCount(triggers.length, "{count} trigger watches {hosts}", "{count} triggers watch {hosts}", {
-          hosts: sayCount(hosts, "{count} host", "{count} hosts"),
-        })}
+        {plural(triggers.length, "trigger watches", "triggers watch")} {plural(hosts, "host")}
         {last !== undefined &&
-          ` · ${say("last: {trigger} on {place}, until {time}", { ...last, place: shownHosts(last.place), time: formatTime(last.toMs, now.value) })}`}
+          ` · last: ${last.trigger} on ${shownHosts(last.place)}, until ${formatTime(last.toMs, now.value)}`}
       </p>
     </section>
   );
@@ -208,13 +199,12 @@ function PendingAlerts({ pending }: { pending: readonly PendingAlert[] }) {
   return (
     <details class="pending" data-testid="pending">
       <summary>
-        {say("May fire soon")} <b>{pending.length}</b>
+        May fire soon <b>{pending.length}</b>
       </summary>
       <ul>
         {pending.map(({ trigger, place, evidence, activeAtMs }) => (
           <li key={`${trigger} ${place}`}>
-            <b>{trigger}</b> {shownHosts(place)}: {sayReceived(evidence)},{" "}
-            {say("for {age}", { age: formatAge(now.value - activeAtMs) })}
+            <b>{trigger}</b> {shownHosts(place)}: {evidence}, for {formatAge(now.value - activeAtMs)}
           </li>
         ))}
       </ul>

@@ -3,19 +3,18 @@ import { formatValue } from "../../../../core/chart/units.js";
 import { comparisonOf } from "../../../../core/model/alerts/comparison.js";
 import { formatDuration } from "../../../../core/model/util/duration.js";
 import type { HistoryEntry } from "../../../api/incidents.js";
-import { later, say, sayReceived } from "../../text/say.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 
 export function entryText({ kind, count, place, message, details }: HistoryEntry): string {
-  if (count > 1) return shownHosts(sayReceived(place));
+  if (count > 1) return shownHosts(place);
   const { evidence = "", lasted = "", description = "", receiver = "", recipients = "" } = details;
   const { error = "", command = "", reason = "", by = "", note = "", exitCode, timedOut, durationMs } = details;
   switch (kind) {
     case "fired":
-      return [evidence || message, description].filter(Boolean).map(sayReceived).join(": ");
+      return [evidence || message, description].filter(Boolean).join(": ");
     case "resolved":
     case "expired":
-      return [lasted && say("after {age}", { age: lasted }), evidence || reason].filter(Boolean).join(": ");
+      return [lasted && `after ${lasted}`, evidence || reason].filter(Boolean).join(": ");
     case "notification-sent":
       return recipients === "" || recipients === receiver ? receiver : `${receiver} (${recipients})`;
     case "notification-failed":
@@ -23,13 +22,8 @@ export function entryText({ kind, count, place, message, details }: HistoryEntry
     case "command-started":
       return command;
     case "command-finished": {
-      const outcome =
-        timedOut === "true"
-          ? say("timed out")
-          : exitCode === undefined
-            ? error
-            : say("exit code {code}", { code: exitCode });
-      return `${command}, ${outcome}, ${say("after {age}", { age: formatDuration(Number(durationMs) || 0) })}`;
+      const outcome = timedOut === "true" ? "timed out" : exitCode === undefined ? error : `exit code ${exitCode}`;
+      return `${command}, ${outcome}, after ${formatDuration(Number(durationMs) || 0)}`;
     }
     case "command-rejected":
       return `${command}: ${reason}`;
@@ -43,12 +37,6 @@ export function entryText({ kind, count, place, message, details }: HistoryEntry
   }
 }
 
-const WORDS = {
-  over: later("{metric} over {limit}"),
-  below: later("{metric} below {limit}"),
-  at: later("{metric} at {limit}"),
-} as const;
-
 /**
  * @param units of its metric
  * @returns "cpu_temp over 90 °C", with " …" if that is only part of the condition; PromQL if it is not a comparison
@@ -57,7 +45,7 @@ export function conditionText(condition: string, units: string): string {
   const comparison = comparisonOf(condition);
   if (comparison === undefined) return condition;
   const { metric, direction, limit, isPart } = comparison;
-  if (metric === "up" && direction === "at" && limit === 0) return say("down");
-  const text = say(WORDS[direction], { metric, limit: formatValue(limit, units) });
+  if (metric === "up" && direction === "at" && limit === 0) return "down";
+  const text = `${metric} ${direction} ${formatValue(limit, units)}`;
   return isPart ? `${text} …` : text;
 }

@@ -17,17 +17,16 @@ import { OutsideLinks } from "../../parts/outside-links.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { RunbookLink } from "../../parts/runbook-link.jsx";
 import { hostsField } from "../../text/commands.js";
-import { later, say } from "../../text/say.js";
 import { formatExact, formatTime } from "../../time/format.js";
 import { entryText } from "./entry-text.js";
 
 const CLOSED = { id: undefined, do: undefined, hosts: undefined };
 
 const TABS = [
-  { does: undefined, title: later("History") },
-  { does: "ack", title: later("Acknowledge") },
-  { does: "silence", title: later("Silence") },
-  { does: "note", title: later("Note") },
+  { does: undefined, title: "History" },
+  { does: "ack", title: "Acknowledge" },
+  { does: "silence", title: "Silence" },
+  { does: "note", title: "Note" },
 ] as const;
 
 interface Props {
@@ -45,14 +44,14 @@ export function IncidentPanel({ incident, answer, onHistory }: Props) {
   const close = () => choose(CLOSED);
   return (
     <Panel label={trigger}>
-      <nav class="choices" aria-label={say("What to see")}>
+      <nav class="choices" aria-label="What to see">
         {TABS.map(({ does, title }) => (
           <a key={title} href={linkHere({ do: does })} aria-current={does === chosen ? "true" : undefined}>
-            {say(title)}
+            {title}
           </a>
         ))}
         {may("run") && hosts.length > 0 && (
-          <a href={linkTo("/run", { cluster, hosts: hostsField(hosts) })}>{say("Run a command")}</a>
+          <a href={linkTo("/run", { cluster, hosts: hostsField(hosts) })}>Run a command</a>
         )}
       </nav>
       {notes.map((note) => (
@@ -94,7 +93,7 @@ export function Panel({ label, children }: { label: string; children: ComponentC
       aria-label={label}
       onKeyDown={(event) => event.key === "Escape" && go(closed)}
     >
-      <a class="close" href={closed} aria-label={say("Close")}>
+      <a class="close" href={closed} aria-label="Close">
         ×
       </a>
       {children}
@@ -117,7 +116,7 @@ function IncidentHistory({ incident: { id, fromMs }, onKnown }: HistoryProps) {
   if (answer === undefined) return <Pending class="" error={error} retry={retry} />;
   return (
     <>
-      {answer.isCut && <p class="quiet">{say("Its beginning is too old to be shown.")}</p>}
+      {answer.isCut && <p class="quiet">Its beginning is too old to be shown.</p>}
       <ol class="history" data-testid="history">
         {answer.entries.map((entry, i) => (
           <Entry key={i} entry={entry} nearMs={answer.entries[i - 1]?.timeMs} />
@@ -129,23 +128,23 @@ function IncidentHistory({ incident: { id, fromMs }, onKnown }: HistoryProps) {
 
 /** Kinds that are missing here come from a later version. */
 const KINDS: Readonly<Record<string, { readonly word: string; readonly tone?: "critical" | "good" }>> = {
-  fired: { word: later("fired"), tone: "critical" },
-  resolved: { word: later("cleared"), tone: "good" },
-  expired: { word: later("expired") },
-  "notification-sent": { word: later("notified") },
-  "notification-failed": { word: later("not notified"), tone: "critical" },
-  "command-started": { word: later("command started") },
-  "command-finished": { word: later("command ended") },
-  "command-rejected": { word: later("command not run"), tone: "critical" },
-  "command-unknown": { word: later("command interrupted"), tone: "critical" },
-  "command-verified": { word: later("command worked"), tone: "good" },
-  "command-unverified": { word: later("command did not help"), tone: "critical" },
-  "command-resumed": { word: later("command allowed again") },
-  acknowledged: { word: later("acknowledged") },
-  silenced: { word: later("silenced") },
-  "silence-ended": { word: later("silence ended") },
-  noted: { word: later("note added") },
-  "note-ended": { word: later("note closed") },
+  fired: { word: "fired", tone: "critical" },
+  resolved: { word: "cleared", tone: "good" },
+  expired: { word: "expired" },
+  "notification-sent": { word: "notified" },
+  "notification-failed": { word: "not notified", tone: "critical" },
+  "command-started": { word: "command started" },
+  "command-finished": { word: "command ended" },
+  "command-rejected": { word: "command not run", tone: "critical" },
+  "command-unknown": { word: "command interrupted", tone: "critical" },
+  "command-verified": { word: "command worked", tone: "good" },
+  "command-unverified": { word: "command did not help", tone: "critical" },
+  "command-resumed": { word: "command allowed again" },
+  acknowledged: { word: "acknowledged" },
+  silenced: { word: "silenced" },
+  "silence-ended": { word: "silence ended" },
+  noted: { word: "note added" },
+  "note-ended": { word: "note closed" },
 };
 
 function Entry({ entry, nearMs }: { entry: HistoryEntry; nearMs: number | undefined }) {
@@ -159,7 +158,7 @@ function Entry({ entry, nearMs }: { entry: HistoryEntry; nearMs: number | undefi
         {formatTime(timeMs, nearMs, true)}
       </time>
       <span class="entry-kind tone" data-tone={isFailed ? "critical" : tone}>
-        {ended === undefined ? say(word) : say("no longer acknowledged")}
+        {ended === undefined ? word : "no longer acknowledged"}
       </span>
       <div>{entryText(entry)}</div>
     </li>

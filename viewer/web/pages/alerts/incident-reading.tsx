@@ -10,7 +10,7 @@ import { Withdraw } from "../../forms/withdraw.jsx";
 import { linkHere } from "../../frame/address.js";
 import { valueAt } from "../../parts/strip-row.jsx";
 import { useFires } from "../../parts/use-fires.js";
-import { say, sayCount, sayReceived } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { formatAge, formatNear, formatTime } from "../../time/format.js";
 import { cursorMs, isPast, readingMs, selection } from "../../time/time.js";
 import { valueIn } from "./incident-chart.js";
@@ -42,9 +42,7 @@ export function IncidentReading(props: Props) {
         <Value {...props} />
         {isLasting && (isPast.value ? <ReadingTime /> : <span class="quiet">{formatAge(now.value - begunMs)}</span>)}
       </p>
-      {isLasting && isPast.value && (
-        <p class="quiet">{say("firing since {time}", { time: formatNear(begunMs, minute.value) })}</p>
-      )}
+      {isLasting && isPast.value && <p class="quiet">firing since {formatNear(begunMs, minute.value)}</p>}
       {isLasting && <Held incident={incident} />}
       {notified.map((one) => (
         <Receiver key={one.receiver} notified={one} />
@@ -54,11 +52,11 @@ export function IncidentReading(props: Props) {
         <p class="incident-actions">
           {state === "firing" && status?.sending === "at-once" && (
             <a class="button main" href={linkHere({ id, do: "ack" })} data-key="a" title="a">
-              {say("Acknowledge")}
+              Acknowledge
             </a>
           )}
           <a class="button" href={linkHere({ id, do: "silence" })} data-key="s" title="s">
-            {say("Silence")}
+            Silence
           </a>
         </p>
       )}
@@ -73,9 +71,7 @@ export function lastBegunMs({ fromMs, spans }: Incident): number {
 
 /** The time of a past value, which would otherwise look current. A component of its own, since it follows the cursor. */
 function ReadingTime() {
-  return (
-    <span class="quiet">{say("at {time}", { time: formatNear(readingMs.value ?? minute.value, minute.value) })}</span>
-  );
+  return <span class="quiet">at {formatNear(readingMs.value ?? minute.value, minute.value)}</span>;
 }
 
 /** A component of its own, since it follows the cursor. */
@@ -90,7 +86,7 @@ function Value({ incident, strip, steps, units }: Props) {
   if (!hasCursor && state === "over") {
     return (
       <span>
-        <b>{formatAge(toMs - lastBegunMs(incident))}</b> {say("until {time}", { time: formatNear(toMs, minute.value) })}
+        <b>{formatAge(toMs - lastBegunMs(incident))}</b> until {formatNear(toMs, minute.value)}
       </span>
     );
   }
@@ -98,14 +94,14 @@ function Value({ incident, strip, steps, units }: Props) {
   if (isNow && chart?.shows === "load")
     return (
       <b class="reading-value" data-fires={fires}>
-        {say("down")}
+        down
       </b>
     );
   const down = isNow ? count : atCursor;
   if (chart?.shows === "down" && down !== undefined) {
     return (
       <b class="reading-value" data-fires={fires}>
-        {sayCount(Math.round(down), "{count} down", "{count} down")}
+        {formatCount(Math.round(down))} down
       </b>
     );
   }
@@ -133,7 +129,7 @@ function Receiver({ notified: { receiver, timesMs, error } }: { notified: Notifi
       )}
       {error !== "" && (
         <span class="delivery-failed" data-testid="delivery-failed">
-          <span aria-hidden="true">✕</span> {say("{receiver} was not notified: {reason}", { receiver, reason: error })}
+          <span aria-hidden="true">✕</span> {receiver} was not notified: {error}
         </span>
       )}
     </p>
@@ -144,24 +140,23 @@ function Receiver({ notified: { receiver, timesMs, error } }: { notified: Notifi
 function Held({ incident: { state, status } }: Pick<Props, "incident">) {
   const { acknowledgement, suppressed = [], firing = 0 } = status ?? {};
   if (status === undefined || acknowledgement === undefined) {
-    return state === "handled" ? <p>{suppressed.map(({ reason }) => sayReceived(reason)).join("; ")}</p> : null;
+    return state === "handled" ? <p>{suppressed.map(({ reason }) => reason).join("; ")}</p> : null;
   }
   const { by, note, atMs, untilMs, covered, silenced } = acknowledgement;
   const since = firing - covered;
   const time = (timeMs: number) => formatNear(timeMs, minute.value);
   return (
     <>
-      {silenced !== undefined && <p>{sayReceived(silenced)}</p>}
+      {silenced !== undefined && <p>{silenced}</p>}
       <p>
-        {say("Acknowledged by {name} at {time}", { name: by, time: time(atMs) })}
-        {untilMs > 0 && `, ${say("until {time}", { time: formatTime(untilMs, minute.value) })}`}
+        Acknowledged by {by} at {time(atMs)}
+        {untilMs > 0 && `, until ${formatTime(untilMs, minute.value)}`}
         {note !== "" && (
           <>
             : <q>{note}</q>
           </>
         )}
-        {since > 0 && <b>{`, ${sayCount(since, "{count} alert since", "{count} alerts since")}`}</b>}{" "}
-        <Withdraw status={status} />
+        {since > 0 && <b>, {plural(since, "alert")} since</b>} <Withdraw status={status} />
       </p>
     </>
   );
@@ -172,18 +167,18 @@ function nextText({ state, status, notified }: Incident, hasNoReceivers: boolean
   if (status === undefined) return "";
   const { next, sending, acknowledgement } = status;
   if (next !== undefined) {
-    const words = { time: formatTime(next.atMs, now.value), age: formatAge(next.atMs - now.value) };
-    if (next.atMs <= now.value) return say("notifying now");
-    if (next.kind !== "escalated") return say("next at {time}, in {age}", words);
-    return say("next: {receiver} at {time} (escalation)", { ...words, receiver: next.receiver });
+    const time = formatTime(next.atMs, now.value);
+    if (next.atMs <= now.value) return "notifying now";
+    if (next.kind !== "escalated") return `next at ${time}, in ${formatAge(next.atMs - now.value)}`;
+    return `next: ${next.receiver} at ${time} (escalation)`;
   }
   if (acknowledgement !== undefined) {
     const { untilMs } = acknowledgement;
-    if (untilMs > 0) return say("no reminders until {time}", { time: formatTime(untilMs, now.value) });
-    return say("no reminders until it has cleared");
+    if (untilMs > 0) return `no reminders until ${formatTime(untilMs, now.value)}`;
+    return "no reminders until it has cleared";
   }
   if (state === "handled") return "";
-  if (sending === "weekly") return hasNoReceivers ? "" : say("part of the weekly report");
-  if (sending === "never") return say("no notifications");
-  return notified.length === 0 && state === "firing" ? say("nobody notified yet") : "";
+  if (sending === "weekly") return hasNoReceivers ? "" : "part of the weekly report";
+  if (sending === "never") return "no notifications";
+  return notified.length === 0 && state === "firing" ? "nobody notified yet" : "";
 }

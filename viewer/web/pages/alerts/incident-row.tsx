@@ -6,9 +6,7 @@ import { overview } from "../../data/live.js";
 import { useChart } from "../../data/use-steps.js";
 import { linkHere, linkTo, linkToHost } from "../../frame/address.js";
 import { StripRow, toneOf } from "../../parts/strip-row.jsx";
-import { say, sayReceived } from "../../text/say.js";
 import { shownHosts } from "../../text/shown-hosts.js";
-import { SEVERITY_WORDS } from "../../text/words.js";
 import { type Edges, edgesOf, past, px } from "../../time/columns.jsx";
 import { formatAge, formatNear } from "../../time/format.js";
 import { view } from "../../time/time.js";
@@ -69,7 +67,7 @@ export function IncidentRow({ incident, answer, isOpen }: Props) {
         heightPx={CHART_PX[state]}
         strip={strip}
         steps={data}
-        note={chart === undefined ? say("No chart for this condition") : undefined}
+        note={chart === undefined ? "No chart for this condition" : undefined}
         error={error}
         retry={retry}
         limits={limits}
@@ -109,7 +107,7 @@ function Title({ incident: { id, state, trigger, severity, chart }, isOpen }: { 
       <a href={linkHere({ id: isOpen ? undefined : id, do: undefined })} aria-expanded={isOpen}>
         {trigger}
       </a>
-      <span class="hidden">, {state === "over" ? say("over") : say(SEVERITY_WORDS[severity])}</span>
+      <span class="hidden">, {state === "over" ? "over" : severity}</span>
     </>
   );
 }
@@ -117,7 +115,7 @@ function Title({ incident: { id, state, trigger, severity, chart }, isOpen }: { 
 /** Links to the host: as it is now, or at the time of an incident that is over. */
 function Where({ incident, units }: { incident: Incident; units: string }) {
   const { state, cluster, hosts, place, condition, forMs, chart } = incident;
-  const where = shownHosts(sayReceived(place));
+  const where = shownHosts(place);
   const [host] = hosts;
   const at = state === "over" ? String(Math.round(lastBegunMs(incident) / 1_000)) : undefined;
   const href =
@@ -131,10 +129,10 @@ function Where({ incident, units }: { incident: Incident; units: string }) {
       {href === undefined ? <b>{where}</b> : <a href={href}>{where}</a>}
       <span class="condition" title={condition}>
         {conditionText(condition, units)}
-        {forMs > 0 && ` ${say("for {age}", { age: formatAge(forMs) })}`}
+        {forMs > 0 && ` for ${formatAge(forMs)}`}
       </span>
-      {chart?.shows === "load" && <span class="quiet">{say("chart: its load")}</span>}
-      {chart?.shows === "down" && <span class="quiet">{say("chart: hosts that are down")}</span>}
+      {chart?.shows === "load" && <span class="quiet">chart: its load</span>}
+      {chart?.shows === "down" && <span class="quiet">chart: hosts that are down</span>}
     </>
   );
 }

@@ -6,7 +6,7 @@ import { may } from "../../data/me.js";
 import { ActBar } from "../../forms/act-bar.jsx";
 import { showDone, undo } from "../../frame/done.jsx";
 import { endSilenceCommand } from "../../text/commands.js";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { edgesOf, px, Row } from "../../time/columns.jsx";
 import { formatAge, formatNear } from "../../time/format.js";
 
@@ -30,29 +30,19 @@ function SilenceRow({ silence }: { silence: SilenceStatus }) {
       kind="silence"
       testId="silence"
       title={what}
-      detail={kind === "maintenance" ? say("maintenance") : say("silence")}
+      detail={kind === "maintenance" ? "maintenance" : "silence"}
       heightPx={34}
       reading={
         <>
           <p class="incident-head">
-            <b>
-              {isToCome
-                ? say("from {from} to {to}", { from: time(fromMs), to: formatNear(untilMs, fromMs) })
-                : say("until {time}", { time: time(untilMs) })}
-            </b>{" "}
-            <span class="quiet">{say("in {age}", { age: formatAge((isToCome ? fromMs : untilMs) - now.value) })}</span>
+            <b>{isToCome ? `from ${time(fromMs)} to ${formatNear(untilMs, fromMs)}` : `until ${time(untilMs)}`}</b>{" "}
+            <span class="quiet">in {formatAge((isToCome ? fromMs : untilMs) - now.value)}</span>
           </p>
           <p>
             {by}: <q>{why}</q>
           </p>
           <p class="quiet">
-            {firing > 0
-              ? sayCount(
-                  firing,
-                  "{count} alert firing, notifications held back",
-                  "{count} alerts firing, notifications held back",
-                )
-              : say("no matching alerts")}
+            {firing > 0 ? `${plural(firing, "alert")} firing, notifications held back` : "no matching alerts"}
           </p>
           {!id.startsWith(CONFIGURED_ID) && <EndSilence silence={silence} />}
         </>
@@ -69,8 +59,8 @@ function EndSilence({ silence: { id, kind, what } }: { silence: SilenceStatus })
     event.preventDefault();
     const ended = await run({ id });
     if (ended === undefined) return;
-    const restore = ended.again && undo("silence", ended.again, say("Restored."));
-    showDone(say("Ended: {what}.", { what }), ...(restore === undefined ? [] : [restore]));
+    const restore = ended.again && undo("silence", ended.again, "Restored.");
+    showDone(`Ended: ${what}.`, ...(restore === undefined ? [] : [restore]));
   };
   const isAllowed = may("silence");
   const form = (
@@ -79,7 +69,7 @@ function EndSilence({ silence: { id, kind, what } }: { silence: SilenceStatus })
         permission="silence"
         acting={acting}
         isPlain={true}
-        title={kind === "silence" ? say("End the silence") : say("End the maintenance")}
+        title={kind === "silence" ? "End the silence" : "End the maintenance"}
         command={isAllowed ? undefined : endSilenceCommand(kind, id)}
       />
     </form>
@@ -87,7 +77,7 @@ function EndSilence({ silence: { id, kind, what } }: { silence: SilenceStatus })
   if (isAllowed) return form;
   return (
     <details>
-      <summary>{say("End it")}</summary>
+      <summary>End it</summary>
       {form}
     </details>
   );

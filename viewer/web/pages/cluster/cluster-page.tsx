@@ -13,7 +13,7 @@ import { HistoryStart } from "../../parts/history-start.jsx";
 import { lazy } from "../../parts/lazy.jsx";
 import { NoHosts } from "../../parts/pending.jsx";
 import { StripRow } from "../../parts/strip-row.jsx";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { isMarking, mark, marked } from "../../time/time.js";
 import { CompareChoice, TimeBar } from "../../time/time-bar.jsx";
@@ -51,8 +51,8 @@ function OneCluster({ cluster }: { cluster: string }) {
     <StripRow
       key={kind.id}
       kind={kind.id}
-      title={say(kind.title)}
-      name={`${cluster} ${say(kind.title)}`}
+      title={kind.title}
+      name={`${cluster} ${kind.title}`}
       detail={detailOf(kind.merge, strip, hosts)}
       units={kind.units}
       queries={[stripQuery([kind], { cluster })]}
@@ -94,17 +94,16 @@ function WhyButton() {
   };
   return (
     <button type="button" class="button why-button" data-key="w" aria-expanded={isMarking.value} onClick={toggle}>
-      <b>{marked.value ? say("Another period") : say("What was different?")}</b>{" "}
-      <small>{say("Drag across a slow period")}</small>
+      <b>{marked.value ? "Another period" : "What was different?"}</b> <small>Drag across a slow period</small>
     </button>
   );
 }
 
 /** What the strip summarizes: "average of 200 hosts". */
 function detailOf(merge: "avg" | "sum" | "max", strip: Strip | undefined, hosts: number): string {
-  if (merge === "avg") return sayCount(hosts, "average of {count} host", "average of {count} hosts");
-  if (merge === "max") return say("hottest host");
+  if (merge === "avg") return `average of ${plural(hosts, "host")}`;
+  if (merge === "max") return "hottest host";
   const whole = typeof strip?.kind.whole === "string" ? strip.whole : undefined;
-  if (whole !== undefined) return say("of {whole}", { whole: formatValue(whole, strip?.kind.units ?? "") });
-  return sayCount(hosts, "{count} host", "all {count} hosts");
+  if (whole !== undefined) return `of ${formatValue(whole, strip?.kind.units ?? "")}`;
+  return hosts === 1 ? "1 host" : `all ${formatCount(hosts)} hosts`;
 }

@@ -7,7 +7,7 @@ import { timeline, timelineRequest } from "../../data/timeline.js";
 import { linkTo } from "../../frame/address.js";
 import { Pending } from "../../parts/pending.jsx";
 import { useTextWidth } from "../../parts/use-text-width.js";
-import { say, sayCount, sayReceived } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { briefHosts } from "../../text/shown-hosts.js";
 import { leftOf, past, px, Row } from "../../time/columns.jsx";
 import { formatTime } from "../../time/format.js";
@@ -41,12 +41,12 @@ export function EventsRow() {
     [spans, widthPx, fromMs, toMs, isLive.value],
   );
   const left = [
-    ...(hidden > 0 ? [sayCount(hidden, "{count} more", "{count} more")] : []),
-    ...(handled > 0 ? [sayCount(handled, "{count} handled", "{count} handled")] : []),
+    ...(hidden > 0 ? [`${formatCount(hidden)} more`] : []),
+    ...(handled > 0 ? [`${formatCount(handled)} handled`] : []),
   ];
   return (
     <Row
-      title={say("Events")}
+      title="Events"
       detail={left.length === 0 ? undefined : <a href={linkTo("/alerts")}>{left.join(", ")}</a>}
       heightPx={LANES * LANE_PX}
       testId="events"
@@ -57,7 +57,7 @@ export function EventsRow() {
       ))}
       {shown.length + handled === 0 &&
         (isKnown ? (
-          <p class="strip-note quiet">{say("No events in this range")}</p>
+          <p class="strip-note quiet">No events in this range</p>
         ) : (
           <Pending class="strip-note" error={error} retry={retry} />
         ))}
@@ -69,10 +69,7 @@ function EventBar({ span, lane, leftPx, widthPx, side }: PlacedEvent) {
   const { kind, id, severity, toMs, fromMs } = span;
   const [what, place] = textOf(span);
   const look = kind === "maintenance" ? "maintenance" : toMs === 0 && !span.isQuiet ? severity : "over";
-  const time =
-    toMs === 0
-      ? say("since {time}", { time: formatTime(fromMs) })
-      : `${formatTime(fromMs)} – ${formatTime(toMs, fromMs)}`;
+  const time = toMs === 0 ? `since ${formatTime(fromMs)}` : `${formatTime(fromMs)} – ${formatTime(toMs, fromMs)}`;
   return (
     <a
       class="event"
@@ -80,7 +77,7 @@ function EventBar({ span, lane, leftPx, widthPx, side }: PlacedEvent) {
       data-side={side}
       data-testid="event"
       href={linkTo("/alerts", { id })}
-      title={`${what} ${sayReceived(span.place)}, ${time}`}
+      title={`${what} ${span.place}, ${time}`}
       style={{ left: px(leftPx), width: px(widthPx), top: px(lane * LANE_PX) }}
     >
       <span>
@@ -92,15 +89,15 @@ function EventBar({ span, lane, leftPx, widthPx, side }: PlacedEvent) {
 
 /** Name and place, short enough to fit beside the bar. */
 function textOf({ kind, trigger, place }: TimelineSpan): [string, string] {
-  const what = kind === "maintenance" ? say("Maintenance") : trigger;
-  const where = briefHosts(sayReceived(place));
+  const what = kind === "maintenance" ? "Maintenance" : trigger;
+  const where = briefHosts(place);
   return [what, where.length > PLACE_LENGTH_MAX ? `${where.slice(0, PLACE_LENGTH_MAX)}…` : where];
 }
 
 function EventsAtCursor({ spans, isKnown }: { spans: readonly TimelineSpan[]; isKnown: boolean }) {
   const timeMs = readingMs.value ?? nowMs();
   const [first, ...others] = spansAt(spans, timeMs);
-  if (first === undefined) return <p class="quiet">{isKnown && say("No alerts")}</p>;
+  if (first === undefined) return <p class="quiet">{isKnown && "No alerts"}</p>;
   const [what, place] = textOf(first);
   return (
     // One line each, so that the row keeps its height.
@@ -109,8 +106,8 @@ function EventsAtCursor({ spans, isKnown }: { spans: readonly TimelineSpan[]; is
         <b>{what}</b> {place}
       </p>
       <p class="quiet cut">
-        {say("since {time}", { time: formatTime(first.fromMs, timeMs) })}
-        {others.length > 0 && `, ${say("and {count} more", { count: others.length })}`}
+        since {formatTime(first.fromMs, timeMs)}
+        {others.length > 0 && `, and ${formatCount(others.length)} more`}
       </p>
     </>
   );

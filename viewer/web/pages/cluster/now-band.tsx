@@ -7,9 +7,8 @@ import { overview } from "../../data/live.js";
 import { linkTo, linkToHost } from "../../frame/address.js";
 import { AddNote } from "../../notes/add-note.jsx";
 import { quietText } from "../../parts/quiet-alerts.jsx";
-import { say, sayCount, sayReceived } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { briefHosts } from "../../text/shown-hosts.js";
-import { SEVERITY_WORDS } from "../../text/words.js";
 import { past } from "../../time/columns.jsx";
 import { formatAge, formatTime } from "../../time/format.js";
 
@@ -34,11 +33,8 @@ export function HostsUp({ cluster }: { cluster: string }) {
   return (
     <p class="quiet" data-testid="hosts-up">
       {unanswered === undefined
-        ? sayCount(up + down, "{up} of {count} host up", "{up} of {count} hosts up", { up })
-        : sayCount(unanswered.up + down, "{up} of {count} host up at {time}", "{up} of {count} hosts up at {time}", {
-            up: unanswered.up,
-            time: formatTime(unanswered.sinceMs, now.value),
-          })}
+        ? `${formatCount(up)} of ${plural(up + down, "host")} up`
+        : `${formatCount(unanswered.up)} of ${plural(unanswered.up + down, "host")} up at ${formatTime(unanswered.sinceMs, now.value)}`}
     </p>
   );
 }
@@ -61,7 +57,7 @@ export function FiringLinks({ firing, most }: { firing: readonly FiringIncident[
       ))}
       {rest > 0 && (
         <a class="firing-rest" href={linkTo("/alerts")} data-testid="firing-rest">
-          {loud.length === FIRING_MAX ? say("and more") : `+${rest}`}
+          {loud.length === FIRING_MAX ? "and more" : `+${rest}`}
         </a>
       )}
       {quiet.length > 0 && (
@@ -76,14 +72,14 @@ export function FiringLinks({ firing, most }: { firing: readonly FiringIncident[
 function FiringLink({ one }: { one: FiringIncident }) {
   const { id, trigger, severity, cluster, host, place, fromMs, reading } = one;
   const isDown = trigger === "host-down";
-  const where = briefHosts(sayReceived(place));
+  const where = briefHosts(place);
   // The end may be cut off, and a list of hosts is longer than a trigger's name.
   const [first, second] = host === "" ? [trigger, where] : [where, trigger];
   const href =
     host === "" ? linkTo("/alerts", { id }) : linkToHost(cluster, host, { at: undefined, metric: reading?.metric });
   return (
     <a class="firing-link" data-tone={severity} data-testid="alert-line" href={href}>
-      <svg viewBox="0 0 12 12" width="12" height="12" role="img" aria-label={say(SEVERITY_WORDS[severity])}>
+      <svg viewBox="0 0 12 12" width="12" height="12" role="img" aria-label={severity}>
         <path d={isDown ? "M2 2l8 8M10 2l-8 8" : "M6 1.5 11 10.5H1z"} data-shape={isDown ? "cross" : "triangle"} />
       </svg>
       <span class="firing-text cut">
@@ -102,9 +98,7 @@ function Reading({ reading }: FiringIncident) {
     <span class="quiet">
       {formatValue(value, units)}
       {/* A limit that equals the value says nothing, such as 0 for a fan that has stopped. */}
-      {limit !== null && limit !== value && (
-        <span class="on-desk">, {say("limit {limit}", { limit: formatValue(limit, units) })}</span>
-      )}
+      {limit !== null && limit !== value && <span class="on-desk">, limit {formatValue(limit, units)}</span>}
     </span>
   );
 }

@@ -4,7 +4,7 @@ import { overview } from "../../data/live.js";
 import { linkToHost } from "../../frame/address.js";
 import { LinesRow } from "../../parts/lines-row.jsx";
 import { MetricChoice } from "../../parts/metric-choice.jsx";
-import { later, say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { type Comparison, type Firing, LINES_MAX } from "./use-comparison.js";
 
 export interface ComparedProps {
@@ -20,16 +20,15 @@ const HEIGHT_PX = 256;
 const ALONE_PX = 120;
 
 const BANDS = [
-  { label: later("{who}: middle half"), look: "half" },
-  { label: later("{who}: lowest to highest"), look: "all" },
+  { label: "middle half", look: "half" },
+  { label: "lowest to highest", look: "all" },
 ] as const;
 
 export function CommonChart({ cluster, metric, units, hosts, comparison, firing: { limits, tones } }: ComparedProps) {
   const { steps, lines, bands, queries, error, retry } = comparison;
-  const around = comparison.others < cluster.hosts.length ? say("others") : say("all hosts");
+  const around = comparison.others < cluster.hosts.length ? "others" : "all hosts";
   const rest = comparison.hosts.size - lines.length;
-  const who =
-    hosts.length <= LINES_MAX || rest === 0 ? around : sayCount(rest, "{count} more host", "{count} more hosts");
+  const who = hosts.length <= LINES_MAX || rest === 0 ? around : plural(rest, "more host");
   const title = overview.value?.metrics.find(({ name }) => name === metric)?.title;
   return (
     <LinesRow
@@ -41,7 +40,7 @@ export function CommonChart({ cluster, metric, units, hosts, comparison, firing:
           {title !== metric && title}
           {BANDS.map(({ label, look }) => (
             <span key={look} class="band-key">
-              <i class="key" data-look={look} /> {say(label, { who })}
+              <i class="key" data-look={look} /> {who}: {label}
             </span>
           ))}
         </>

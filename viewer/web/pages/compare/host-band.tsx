@@ -8,7 +8,7 @@ import { choose, linkHere } from "../../frame/address.js";
 import { CopyLink } from "../../parts/copyable.jsx";
 import { CsvButton } from "../../parts/csv-button.jsx";
 import { Key } from "../../parts/key.jsx";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { briefHosts, FEW, shownHosts, writtenHosts } from "../../text/shown-hosts.js";
 import { view } from "../../time/time.js";
 import { chosenHosts, formatHosts } from "./chosen-hosts.js";
@@ -36,9 +36,9 @@ export function HostBand({
   return (
     <header class="now-band high wide-middle compare-band">
       <div>
-        <h1>{say("Compare")}</h1>
+        <h1>Compare</h1>
         <p class="quiet">
-          {sayCount(hosts.length, "{count} host of {cluster}", "{count} hosts of {cluster}", { cluster: cluster.name })}
+          {plural(hosts.length, "host")} of {cluster.name}
         </p>
       </div>
       <div class="flow chips">
@@ -53,16 +53,14 @@ export function HostBand({
               href={without(host)}
             />
           ))}
-        {hosts.length > CHIPS_MAX && (
-          <span class="quiet">{say("and {count} more", { count: hosts.length - first.size })}</span>
-        )}
+        {hosts.length > CHIPS_MAX && <span class="quiet">and {formatCount(hosts.length - first.size)} more</span>}
         {unknown.map((host) => (
           <Chip key={host} host={host} isUnknown href={without(host)} />
         ))}
         <AddHosts cluster={cluster.name} known={cluster.hosts} chosen={all} />
         {hosts.length === 0 && (
           <p class="flow examples">
-            {say("For example")}{" "}
+            For example{" "}
             {examples(cluster).map((text) => (
               <a key={text} href={linkHere({ hosts: text })} data-testid="example">
                 {shownHosts(text)}
@@ -98,11 +96,11 @@ function Chip({ host, href, colour, tone, isUnknown = false }: ChipProps) {
       data-testid="chip"
       data-tone={tone}
       data-unknown={isUnknown ? "" : undefined}
-      title={isUnknown ? say("Host not found") : host}
+      title={isUnknown ? "Host not found" : host}
     >
       {colour !== undefined && <Key colour={colour} />}
       <b class="cut">{briefHosts(host)}</b>
-      <a href={href} aria-label={say("Remove {host}", { host })}>
+      <a href={href} aria-label={`Remove ${host}`}>
         ×
       </a>
     </span>
@@ -130,10 +128,8 @@ function AddHosts({ cluster, known, chosen }: AddProps) {
       <input
         type="text"
         data-testid="add-hosts"
-        aria-label={say("Add hosts")}
-        placeholder={say("Add hosts: {examples}", {
-          examples: [...writtenHosts(known), ...rack].map(shownHosts).join(", "),
-        })}
+        aria-label="Add hosts"
+        placeholder={`Add hosts: ${[...writtenHosts(known), ...rack].map(shownHosts).join(", ")}`}
         autocomplete="off"
         spellcheck={false}
         value={text}

@@ -6,7 +6,7 @@ import { type FigureScale, figureScale } from "../../data/figures.js";
 import { choose, linkToHost, parameter } from "../../frame/address.js";
 import { Key } from "../../parts/key.jsx";
 import { type Mark, StripRow, valueAt } from "../../parts/strip-row.jsx";
-import { later, say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { briefHosts } from "../../text/shown-hosts.js";
 import { Row } from "../../time/columns.jsx";
 import { formatClock, formatDay } from "../../time/format.js";
@@ -19,10 +19,10 @@ const ROW_PX = 34;
 const ROWS_FIRST = 50;
 
 const COLUMNS = [
-  { id: "value", title: later("now"), of: ({ now, values }: Compared) => now ?? values.at(-1) },
-  { id: "average", title: later("avg"), of: ({ average }: Compared) => average },
-  { id: "highest", title: later("max"), of: ({ highest }: Compared) => highest },
-  { id: "change", title: later("change"), of: ({ change }: Compared) => change },
+  { id: "value", title: "now", of: ({ now, values }: Compared) => now ?? values.at(-1) },
+  { id: "average", title: "avg", of: ({ average }: Compared) => average },
+  { id: "highest", title: "max", of: ({ highest }: Compared) => highest },
+  { id: "change", title: "change", of: ({ change }: Compared) => change },
 ] as const;
 
 type Props = ComparedProps & { readonly earlierMs: number };
@@ -55,7 +55,7 @@ export function HostRows({ cluster, metric, units, comparison, firing: { tones }
       {shown.length < sorted.length && (
         <Row title="">
           <button type="button" class="button" onClick={() => setAll(true)}>
-            {sayCount(sorted.length - shown.length, "Show {count} more host", "Show {count} more hosts")}
+            Show {plural(sorted.length - shown.length, "more host")}
           </button>
         </Row>
       )}
@@ -64,8 +64,12 @@ export function HostRows({ cluster, metric, units, comparison, firing: { tones }
         name={cluster.name}
         detail={
           comparison.others < cluster.hosts.length
-            ? sayCount(comparison.others, "the other host", "median of {count} others")
-            : sayCount(comparison.others, "its only host", "median of {count} hosts")
+            ? comparison.others === 1
+              ? "the other host"
+              : `median of ${formatCount(comparison.others)} others`
+            : comparison.others === 1
+              ? "its only host"
+              : `median of ${formatCount(comparison.others)} hosts`
         }
         compared={comparison.cluster}
         colour={0}
@@ -112,14 +116,8 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
   return (
     <Row
       kind="head"
-      detail={[units, sort === undefined && say("most different first")].filter(Boolean).join(", ")}
-      title={
-        earlierMs === DAY_MS
-          ? say("Today and yesterday")
-          : hasEarlier
-            ? say("Now and a week earlier")
-            : say("Each host")
-      }
+      detail={[units, sort === undefined && "most different first"].filter(Boolean).join(", ")}
+      title={earlierMs === DAY_MS ? "Today and yesterday" : hasEarlier ? "Now and a week earlier" : "Each host"}
       reading={
         <span class="figures">
           {COLUMNS.map(({ id, title }) =>
@@ -134,7 +132,7 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
                 data-testid={`sort-${id}`}
                 onClick={() => choose({ sort: sort === id ? undefined : id }, false)}
               >
-                {id === "value" ? <CursorTime /> : id === "change" ? changeTitle(earlierMs) : say(title)}
+                {id === "value" ? <CursorTime /> : id === "change" ? changeTitle(earlierMs) : title}
               </button>
             ),
           )}
@@ -147,8 +145,7 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
             <Key colour={1} shape="line" /> {days(0)}
           </span>
           <span>
-            <Key colour={7} shape="line" /> {say("{days}, same hours", { days: days(earlierMs) })}
-            {!isKnown && `: ${say("too few values")}`}
+            <Key colour={7} shape="line" /> {days(earlierMs)}, same hours{!isKnown && ": too few values"}
           </span>
         </p>
       )}
@@ -159,12 +156,12 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
 /** "vs Wed" */
 function changeTitle(earlierMs: number): string {
   const [weekday = ""] = formatDay(view.value.toMs - earlierMs).split(" ");
-  return say("vs {weekday}", { weekday });
+  return `vs ${weekday}`;
 }
 
 function CursorTime() {
   const timeMs = cursorMs.value;
-  return <>{selection.value !== undefined ? say("avg") : timeMs === undefined ? say("now") : formatClock(timeMs)}</>;
+  return <>{selection.value !== undefined ? "avg" : timeMs === undefined ? "now" : formatClock(timeMs)}</>;
 }
 
 interface ComparedRowProps extends Pick<ComparedProps, "units"> {
@@ -184,7 +181,7 @@ function ComparedRow({ steps, reach, scale, tones, units, name, href, detail, co
     if (steps === undefined) return undefined;
     const { values = [], now, earlier } = compared ?? {};
     const layers: Layer[] = [{ label: name, colour, shape: "line", values, now }];
-    if (earlier !== undefined) layers.unshift({ label: say("earlier"), colour: 7, shape: "line", values: earlier });
+    if (earlier !== undefined) layers.unshift({ label: "earlier", colour: 7, shape: "line", values: earlier });
     return plainStrip(name, units, layers);
   }, [steps, compared, colour, units]);
   return (
@@ -221,7 +218,7 @@ interface FiguresProps {
 
 /** A component of its own, since it follows the cursor. */
 function FiguresOf({ compared, steps, scale, tone }: FiguresProps) {
-  if (compared === undefined) return <span class="quiet">{say("no values")}</span>;
+  if (compared === undefined) return <span class="quiet">no values</span>;
   const { average, highest, change } = compared;
   return (
     <span class="figures" data-testid="figures" data-tone={tone}>

@@ -14,7 +14,6 @@ import { onSteps } from "../../data/join.js";
 import { overview } from "../../data/live.js";
 import { type Loaded, useChart } from "../../data/use-steps.js";
 import { type Mark, type StripRowProps, toneOf } from "../../parts/strip-row.jsx";
-import { say } from "../../text/say.js";
 import type { Span } from "../../time/range.js";
 import { view } from "../../time/time.js";
 import { hostExpressions } from "./chosen-hosts.js";
@@ -156,7 +155,7 @@ export function useFiring(cluster: string, metric: string, units: string): Firin
     const limits = [...byLimit.values()].flatMap((one) => {
       const limit = one.reading?.limit ?? null;
       if (limit === null) return [];
-      const label = say("{trigger}, limit {limit}", { trigger: one.trigger, limit: formatValue(limit, units) });
+      const label = `${one.trigger}, limit ${formatValue(limit, units)}`;
       return [{ value: limit, tone: toneOf(one), label }];
     });
     return { limits, tones: new Map(gravestLast.map((one) => [one.host, toneOf(one)])) };

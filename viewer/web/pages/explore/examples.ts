@@ -1,5 +1,4 @@
 /** Example queries for the metrics that exist. Pure. */
-import { later } from "../../text/say.js";
 
 interface Example {
   readonly query: string;
@@ -9,26 +8,26 @@ interface Example {
 
 const EXAMPLES: readonly Example[] = [
   {
-    title: later("The five busiest hosts right now, by load per core"),
+    title: "The five busiest hosts right now, by load per core",
     query: "load_one / cpu_num and topk(5, load_one @ end() / cpu_num @ end())",
     metrics: ["load_one", "cpu_num"],
   },
   {
-    title: later("CPU use by rack"),
+    title: "CPU use by rack",
     query: "avg by (rack) (cpu_user + cpu_system)",
     metrics: ["cpu_user", "cpu_system"],
   },
   {
-    title: later("Free memory by rack"),
+    title: "Free memory by rack",
     query: "100 * sum by (rack) (mem_free) / sum by (rack) (mem_total)",
     metrics: ["mem_free", "mem_total"],
   },
   {
-    title: later("Highest temperature within an hour"),
+    title: "Highest temperature within an hour",
     query: "max(max_over_time(cpu_temp[1h]))",
     metrics: ["cpu_temp"],
   },
-  { title: later("Hosts up"), query: "sum by (cluster) (up)", metrics: [] },
+  { title: "Hosts up", query: "sum by (cluster) (up)", metrics: [] },
 ];
 
 export function examplesOf(metrics: readonly string[]): readonly Example[] {

@@ -11,7 +11,7 @@ import { CsvButton } from "../../parts/csv-button.jsx";
 import { hostLinkOf } from "../../parts/host-link.js";
 import { LinesRow } from "../../parts/lines-row.jsx";
 import { PinButton } from "../../pins/pin-button.jsx";
-import { say } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { isOpen } from "../../time/range.js";
 import { range, view } from "../../time/time.js";
@@ -35,9 +35,9 @@ export function ExplorePage() {
     <>
       <header class="now-band high explore-band">
         <div>
-          <h1>{say("Explore")}</h1>
+          <h1>Explore</h1>
           <p>
-            <a href={linkTo("/view")}>{say("Views")}</a>
+            <a href={linkTo("/view")}>Views</a>
           </p>
         </div>
         <Queries queries={queries} lines={lines} />
@@ -75,7 +75,7 @@ function Queries({ queries, lines }: { queries: readonly string[]; lines: Lines 
           <QueryField
             text={text}
             asked={queries[i] ?? ""}
-            label={say("Query {number}, in PromQL", { number: i + 1 })}
+            label={`Query ${formatCount(i + 1)}, in PromQL`}
             fault={text === queries[i] ? (lines.faults[i]?.message ?? "") : ""}
             faultAt={lines.faults[i]?.at}
             onChange={(changed) => setTexts((before) => before.with(i, changed))}
@@ -85,7 +85,7 @@ function Queries({ queries, lines }: { queries: readonly string[]; lines: Lines 
             <button
               type="button"
               class="link remove"
-              aria-label={say("Remove query {number}", { number: i + 1 })}
+              aria-label={`Remove query ${formatCount(i + 1)}`}
               onClick={() => remove(i)}
             >
               ×
@@ -95,14 +95,14 @@ function Queries({ queries, lines }: { queries: readonly string[]; lines: Lines 
       ))}
       <p class="flow">
         <button type="button" class="main" data-testid="run" disabled={!isChanged} onClick={() => run(texts)}>
-          {say("Run")}
+          Run
         </button>
         {texts.length < QUERIES_MAX && (
           <button type="button" class="link" data-testid="add-query" onClick={() => setTexts([...texts, ""])}>
-            {say("Add a query")}
+            Add a query
           </button>
         )}
-        <span class="quiet">{say("Enter runs the query, Shift + Enter starts a new line")}</span>
+        <span class="quiet">Enter runs the query, Shift + Enter starts a new line</span>
       </p>
     </div>
   );
@@ -125,9 +125,9 @@ function Actions({ queries, lines }: { queries: readonly string[]; lines: Lines 
         href={pictureLink(queries)}
         target="_blank"
         rel="noreferrer"
-        title={say("This chart as a PNG, for other pages")}
+        title="This chart as a PNG, for other pages"
       >
-        {say("Image")}
+        Image
       </a>
       <CsvButton name="grate-explore" isDisabled={all.length === 0} csv={csv} />
     </div>
@@ -141,7 +141,7 @@ function Charts({ lines: { charts, steps, error, retry, faults } }: { lines: Lin
     if (faults.some(({ message }) => message !== "")) return null;
     return (
       <p class="empty quiet" data-testid="no-values">
-        {say("No values in this range")}
+        No values in this range
       </p>
     );
   }
@@ -154,8 +154,8 @@ function Charts({ lines: { charts, steps, error, retry, faults } }: { lines: Lin
         <LinesRow
           key={units}
           kind="explored"
-          name={say("Values")}
-          title={say("Values")}
+          name="Values"
+          title="Values"
           detail={scaleFor(1, units).units}
           {...{ lines, units, steps, heightPx, error, retry }}
           hrefOf={(label) => hostLinkOf(lines.find((line) => line.label === label))}
@@ -173,12 +173,12 @@ function Examples() {
   const metrics = overview.value.metrics.map(({ name }) => name);
   return (
     <section class="examples-list">
-      <h2>{say("For example")}</h2>
+      <h2>For example</h2>
       <ul>
         {examplesOf(metrics).map(({ title, query }) => (
           <li key={query}>
             <a href={exploreLink([query])} data-testid="example">
-              {say(title)}
+              {title}
             </a>
             <code>{query}</code>
           </li>

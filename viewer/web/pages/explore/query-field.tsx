@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { overview } from "../../data/live.js";
 import { BASE } from "../../frame/address.js";
-import { say } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import type { Editor } from "./editor.js";
 
 interface Props {
@@ -36,7 +36,7 @@ export function QueryField({ text, asked, label, fault, faultAt, onChange, onRun
         editor.current = createEditor(host.current, {
           text: latest.current.text,
           label,
-          placeholder: say("A metric, or a query in PromQL"),
+          placeholder: "A metric, or a query in PromQL",
           apiPrefix: `${BASE}prometheus/api/v1`,
           metrics: overview.peek()?.metrics.map(({ name }) => name) ?? [],
           onChange: (changed) => latest.current.onChange(changed),
@@ -65,7 +65,7 @@ export function QueryField({ text, asked, label, fault, faultAt, onChange, onRun
           ref={plain}
           rows={1}
           aria-label={label}
-          placeholder={say("A metric, or a query in PromQL")}
+          placeholder="A metric, or a query in PromQL"
           spellcheck={false}
           value={text}
           onInput={(event) => onChange(event.currentTarget.value)}
@@ -78,7 +78,7 @@ export function QueryField({ text, asked, label, fault, faultAt, onChange, onRun
       )}
       {fault !== "" && (
         <p class="query-fault" data-tone="critical" role="alert" data-testid="query-fault">
-          {faultAt === undefined ? fault : say("At character {at}: {fault}", { at: faultAt + 1, fault })}
+          {faultAt === undefined ? fault : `At character ${formatCount(faultAt + 1)}: ${fault}`}
         </p>
       )}
     </div>

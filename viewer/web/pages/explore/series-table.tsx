@@ -9,7 +9,7 @@ import type { LineChart } from "../../data/use-lines.js";
 import { hostLinkOf } from "../../parts/host-link.js";
 import { Key } from "../../parts/key.jsx";
 import { valueAt } from "../../parts/strip-row.jsx";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { view } from "../../time/time.js";
 
 const ROWS_FIRST = 100;
@@ -33,17 +33,17 @@ export function SeriesTable({ charts, steps }: { charts: readonly LineChart[]; s
   const shown = isAll || rows.length <= ROWS_FIRST ? rows : rows.filter(({ line }) => first.has(line));
   return (
     <section class="series-table sideways">
-      <h2>{sayCount(rows.length, "{count} series", "{count} series")}</h2>
+      <h2>{formatCount(rows.length)} series</h2>
       <table data-testid="series-table">
         <thead>
           <tr>
             <th />
             {labels.map((label) => (
-              <th key={label}>{label === METRIC_NAME ? say("metric") : label}</th>
+              <th key={label}>{label === METRIC_NAME ? "metric" : label}</th>
             ))}
-            <th class="number">{say("value")}</th>
-            <th class="number">{say("avg")}</th>
-            <th class="number">{say("max")}</th>
+            <th class="number">value</th>
+            <th class="number">avg</th>
+            <th class="number">max</th>
           </tr>
         </thead>
         <tbody>
@@ -54,7 +54,7 @@ export function SeriesTable({ charts, steps }: { charts: readonly LineChart[]; s
       </table>
       {shown.length < rows.length && (
         <button type="button" class="button" onClick={() => setAll(true)}>
-          {say("These differ most. Show all")}
+          These differ most. Show all
         </button>
       )}
     </section>

@@ -15,7 +15,7 @@ import { SearchField } from "../../parts/filters.jsx";
 import { seriesStyle } from "../../parts/key.jsx";
 import { Select } from "../../parts/select.jsx";
 import type { MarkedSpan } from "../../parts/strip-row.jsx";
-import { later, say, sayCount } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { formatAge } from "../../time/format.js";
 import { view } from "../../time/time.js";
 import { findMetrics, movementOf } from "./find-metrics.js";
@@ -31,9 +31,9 @@ interface Props {
 
 type Order = "moved" | "name" | "group";
 const ORDER_TITLES: readonly (readonly [order: Order, title: string])[] = [
-  ["moved", later("changed most")],
-  ["name", later("name")],
-  ["group", later("group")],
+  ["moved", "changed most"],
+  ["name", "name"],
+  ["group", "group"],
 ];
 
 /** More charts would take seconds to draw. */
@@ -71,46 +71,41 @@ export function AllMetrics({ host, columns, steps, spans, subject }: Props) {
   return (
     <section class="all-metrics off-axis" data-testid="all-metrics">
       <header class="flow">
-        <h2>{say("All metrics")}</h2>
+        <h2>All metrics</h2>
         <p class="quiet">
-          {steps !== undefined &&
-            sayCount(moving.length, "{count} that changed within {time}", "{count} that changed within {time}", {
-              time: formatAge(toMs - fromMs),
-            })}
+          {steps !== undefined && `${formatCount(moving.length)} that changed within ${formatAge(toMs - fromMs)}`}
         </p>
         {moving.length + constant.length > CHARTS_MAX && (
-          <SearchField label={say("Find a metric")} value={wanted} onInput={setWanted} />
+          <SearchField label="Find a metric" value={wanted} onInput={setWanted} />
         )}
         <label class="field">
-          {say("Sort")}{" "}
-          <Select value={order} options={ORDER_TITLES.map(([name, title]) => [name, say(title)])} onChoose={setOrder} />
+          Sort <Select value={order} options={ORDER_TITLES.map(([name, title]) => [name, title])} onChoose={setOrder} />
         </label>
         <CsvButton name={host.facts.name} isDisabled={steps === undefined} csv={csv} />
         <button type="button" class="link fold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-          {isOpen ? say("Hide") : say("Show")}
+          {isOpen ? "Hide" : "Show"}
         </button>
       </header>
       {isOpen && cells(ordered.slice(0, chartsMax))}
       {isOpen && ordered.length > chartsMax && (
         <button type="button" class="link" data-testid="more-metrics" onClick={() => setChartsMax(chartsMax * 4)}>
-          {sayCount(ordered.length - chartsMax, "{count} more", "{count} more")}
+          {formatCount(ordered.length - chartsMax)} more
         </button>
       )}
       {isOpen && own.length > 0 && (
         <details class="own-metrics">
-          <summary>{sayCount(own.length, "{count} about Grate itself", "{count} about Grate itself")}</summary>
+          <summary>{formatCount(own.length)} about Grate itself</summary>
           {cells(own)}
         </details>
       )}
       {constants.length > 0 && (
         <p class="constants" data-testid="constants">
-          <b>{say("Constant")}</b>{" "}
+          <b>Constant</b>{" "}
           {constants
             .slice(0, CONSTANTS_MAX)
             .map((metric) => `${metric.name} ${constantText(metric, columns)}`)
             .join(" · ")}
-          {constants.length > CONSTANTS_MAX &&
-            ` · ${sayCount(constants.length - CONSTANTS_MAX, "{count} more", "{count} more")}`}
+          {constants.length > CONSTANTS_MAX && ` · ${formatCount(constants.length - CONSTANTS_MAX)} more`}
         </p>
       )}
     </section>

@@ -4,7 +4,6 @@ import type { HostAnswer } from "../../../api/responses.js";
 import { getDifference } from "../../data/api.js";
 import { useAnswer } from "../../data/use-response.js";
 import { linkHere } from "../../frame/address.js";
-import { say } from "../../text/say.js";
 import { formatTime } from "../../time/format.js";
 import { view } from "../../time/time.js";
 import type { ChartAlert } from "./chart-alerts.js";
@@ -21,7 +20,7 @@ export function AlsoChanged({ host, alert }: { readonly host: HostAnswer; readon
   if (changes === undefined || changes.length === 0) return null;
   return (
     <section class="also-changed" data-testid="also-changed">
-      <h3>{say("Also changed")}</h3>
+      <h3>Also changed</h3>
       <ul>
         {changes.slice(0, SHOWN_MAX).map(({ metric, sinceMs, before, during, units }) => (
           <li key={`${metric} ${sinceMs}`}>

@@ -3,14 +3,13 @@ import { UNSPECIFIED } from "../../../../core/model/hosts/host.js";
 import type { HostAnswer } from "../../../api/responses.js";
 import { isFact } from "../../data/host-columns.js";
 import { factText, shortFacts } from "../../parts/short-facts.js";
-import { say } from "../../text/say.js";
 import { formatExact } from "../../time/format.js";
 
 export function Facts({ host }: { host: HostAnswer | undefined }) {
   return (
     <details class="facts" data-testid="facts">
       <summary>
-        <span class="facts-title">{say("Facts")}</span>
+        <span class="facts-title">Facts</span>
         <span class="facts-line">{host === undefined ? "" : shortFacts(host).join(" · ")}</span>
       </summary>
       {host !== undefined && <AllFacts host={host} />}
@@ -20,11 +19,11 @@ export function Facts({ host }: { host: HostAnswer | undefined }) {
 
 function AllFacts({ host: { facts, metrics } }: { host: HostAnswer }) {
   const listed = [
-    [say("Full name"), facts.name],
-    [say("Address"), facts.ip],
-    [say("Location"), facts.location],
-    [say("Tags"), facts.tags],
-    [say("Agent started"), facts.startedS > 0 ? formatExact(facts.startedS * 1_000) : ""],
+    ["Full name", facts.name],
+    ["Address", facts.ip],
+    ["Location", facts.location],
+    ["Tags", facts.tags],
+    ["Agent started", facts.startedS > 0 ? formatExact(facts.startedS * 1_000) : ""],
   ] as const;
   const known = metrics.filter(isFact).sort((a, b) => a.title.localeCompare(b.title, "en"));
   return (

@@ -1,6 +1,6 @@
 /** When an alert fired, in words. */
 import type { FiringSpan } from "../../../api/incidents.js";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { formatTime } from "../../time/format.js";
 
 /**
@@ -11,7 +11,7 @@ import { formatTime } from "../../time/format.js";
 export function firedText(spans: readonly FiringSpan[], nearMs: number): string {
   const [fromMs, toMs] = [spans[0]?.fromMs ?? 0, spans.at(-1)?.toMs ?? 0];
   const from = formatTime(fromMs, nearMs);
-  if (toMs === 0) return say("firing since {time}", { time: from });
-  const words = { from, to: formatTime(toMs, fromMs) };
-  return sayCount(spans.length, "fired {from} – {to}", "fired {count} times, {from} – {to}", words);
+  if (toMs === 0) return `firing since ${from}`;
+  const to = formatTime(toMs, fromMs);
+  return spans.length === 1 ? `fired ${from} – ${to}` : `fired ${formatCount(spans.length)} times, ${from} – ${to}`;
 }

@@ -14,7 +14,6 @@ import { parameter } from "../../frame/address.js";
 import { HistoryStart } from "../../parts/history-start.jsx";
 import { stripDetail } from "../../parts/strip-detail.js";
 import { STRIP_PX, StripRow, toneOf } from "../../parts/strip-row.jsx";
-import { say } from "../../text/say.js";
 import { compareMs, view } from "../../time/time.js";
 import { AllMetrics } from "./all-metrics.jsx";
 import { alertsOfNow, alertsOfThen } from "./chart-alerts.js";
@@ -76,8 +75,8 @@ export function HostCharts({ host, fired, onSettled }: Props) {
           <StripRow
             key={kind.id}
             kind={kind.id}
-            title={say(kind.title)}
-            name={`${facts.name} ${say(kind.title)}`}
+            title={kind.title}
+            name={`${facts.name} ${kind.title}`}
             detail={stripDetail(kind, columns)}
             units={kind.units}
             queries={[stripQuery([kind], { cluster, host: facts.name })]}

@@ -13,7 +13,6 @@ import { address, parameter } from "../../frame/address.js";
 import { NotFoundPage } from "../../frame/not-found.jsx";
 import { OutsideLinks } from "../../parts/outside-links.jsx";
 import { Pending } from "../../parts/pending.jsx";
-import { say } from "../../text/say.js";
 import { px, TimeFrame } from "../../time/columns.jsx";
 import { epochMs, rangeForAge } from "../../time/range.js";
 import { type DefaultRange, isLive, nowMs, useDefaultRange, view } from "../../time/time.js";
@@ -83,7 +82,7 @@ function useOwnRange(host: HostAnswer | undefined): DefaultRange | undefined {
     const atMs = epochMs(parameter("at"));
     if (silentMs > 0) {
       const range = { fromMs: silentMs - HOUR_MS, toMs: silentMs + AFTER_MS };
-      return atMs < range.fromMs || atMs > range.toMs ? undefined : { range, label: say("Last hour") };
+      return atMs < range.fromMs || atMs > range.toMs ? undefined : { range, label: "Last hour" };
     }
     const alert = host?.alerts.find(({ state }) => state !== "pending");
     const range = alert && rangeForAge(nowMs() - Math.min(alert.activeAtMs, atMs || alert.activeAtMs));

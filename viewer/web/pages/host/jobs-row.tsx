@@ -4,7 +4,7 @@ import type { ShownJob } from "../../../api/jobs.js";
 import { jobsOn, lengthMs, timeOf } from "../../data/job-usage.js";
 import { linkTo } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { edgesOf, past, px, Row } from "../../time/columns.jsx";
 import { formatAge, formatTime } from "../../time/format.js";
 import { nowMs, readingMs } from "../../time/time.js";
@@ -25,11 +25,9 @@ export function JobsRow({ cluster, host, jobs }: Props) {
   const hidden = lanes.slice(LANES_MAX).reduce((sum, lane) => sum + lane.length, 0);
   return (
     <Row
-      title={say("Jobs")}
+      title="Jobs"
       detail={
-        hidden === 0 ? undefined : (
-          <a href={linkTo("/jobs", { cluster, find: host })}>{sayCount(hidden, "{count} more", "{count} more")}</a>
-        )
+        hidden === 0 ? undefined : <a href={linkTo("/jobs", { cluster, find: host })}>{formatCount(hidden)} more</a>
       }
       kind="jobs"
       testId="host-jobs"
@@ -51,7 +49,7 @@ function JobBar({ job, topPx }: { job: ShownJob; topPx: number }) {
   // Reads the signal here, so that the bar is drawn again when the width changes.
   const { leftPx, widthPx } = past.value.widthPx > 0 ? edgesOf(timeOf(job)) : { leftPx: 0, widthPx: 0 };
   if (widthPx <= 0) return null;
-  const details = [id, user, sayCount(hosts.length, "{count} host", "{count} hosts")].join(" · ");
+  const details = [id, user, plural(hosts.length, "host")].join(" · ");
   return (
     <JobLink
       class="host-job cut"
@@ -73,12 +71,12 @@ function JobBar({ job, topPx }: { job: ShownJob; topPx: number }) {
 function JobsAtCursor({ host, jobs }: Pick<Props, "host" | "jobs">) {
   const timeMs = readingMs.value ?? nowMs();
   const [first, ...others] = jobsOn(jobs, host, timeMs);
-  if (first === undefined) return <p class="quiet">{say("No job")}</p>;
+  if (first === undefined) return <p class="quiet">No job</p>;
   return (
     <p class="quiet">
-      <JobLink job={first}>{first.id}</JobLink> {say("since {time}", { time: formatTime(first.startMs, timeMs) })},{" "}
+      <JobLink job={first}>{first.id}</JobLink> since {formatTime(first.startMs, timeMs)},{" "}
       {formatAge(lengthMs({ ...first, endMs: 0 }, timeMs))}
-      {others.length > 0 && `, ${say("and {count} more", { count: others.length })}`}
+      {others.length > 0 && `, and ${formatCount(others.length)} more`}
     </p>
   );
 }

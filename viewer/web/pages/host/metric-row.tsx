@@ -17,7 +17,7 @@ import { linkHere, linkTo } from "../../frame/address.js";
 import { HistoryStart } from "../../parts/history-start.jsx";
 import { type MarkedSpan, StripRow, type StripRowProps, toneOf, valueAt } from "../../parts/strip-row.jsx";
 import { useFires } from "../../parts/use-fires.js";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { formatAge } from "../../time/format.js";
 import { view } from "../../time/time.js";
@@ -83,14 +83,12 @@ export function MetricRow({ host, columns, steps, error, retry, mates, metric, a
               <i class="key own-key" /> {shownHosts(host.facts.name)}
             </span>
             {others !== undefined && (
-              <span class="keys" title={say("Nine out of ten of them are within the band")}>
+              <span class="keys" title="Nine out of ten of them are within the band">
                 <i class="key others-key" />{" "}
-                {isOfJob(mates)
-                  ? sayCount(mates.length, "{count} host of the same job", "{count} hosts of the same job")
-                  : say("most other hosts")}
+                {isOfJob(mates) ? `${plural(mates.length, "host")} of the same job` : "most other hosts"}
               </span>
             )}
-            {alert === undefined && <a href={linkHere({ metric: undefined })}>{say("Close")}</a>}
+            {alert === undefined && <a href={linkHere({ metric: undefined })}>Close</a>}
           </>
         }
         units={units}
@@ -119,12 +117,11 @@ export function MetricRow({ host, columns, steps, error, retry, mates, metric, a
 function limitsOf(alert: ChartAlert | undefined, units: string): NonNullable<StripRowProps["limits"]> {
   if (alert?.limit === undefined) return [];
   const { limit: value, recovery, forMs } = alert;
-  const words = { limit: formatValue(value, units), time: formatAge(forMs) };
-  const label = forMs > 0 ? say("limit {limit} for {time}", words) : say("limit {limit}", words);
+  const limitText = `limit ${formatValue(value, units)}`;
+  const label = forMs > 0 ? `${limitText} for ${formatAge(forMs)}` : limitText;
   const limit = { value, tone: toneOf(alert), label };
   if (recovery === undefined) return [limit];
-  const end = { limit: formatValue(recovery, units) };
-  const endLabel = recovery < value ? say("recovers below {limit}", end) : say("recovers above {limit}", end);
+  const endLabel = `recovers ${recovery < value ? "below" : "above"} ${formatValue(recovery, units)}`;
   return [limit, { value: recovery, tone: "quiet", label: endLabel }];
 }
 
@@ -194,10 +191,8 @@ function Others({ host, metric, units, others, steps, mates }: OthersProps) {
   const lowText = from.units === to.units ? from.number : formatValue(low, units);
   return (
     <p class="quiet">
-      {low !== undefined &&
-        high !== undefined &&
-        `${say("others {low} to {high}", { low: lowText, high: formatValue(high, units) })} · `}
-      <a href={linkTo("/compare", { cluster: host.cluster, hosts, metric })}>{say("compare")}</a>
+      {low !== undefined && high !== undefined && `others ${lowText} to ${formatValue(high, units)} · `}
+      <a href={linkTo("/compare", { cluster: host.cluster, hosts, metric })}>compare</a>
     </p>
   );
 }

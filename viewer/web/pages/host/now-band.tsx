@@ -25,7 +25,7 @@ import { DrainState } from "../../notes/drain-state.jsx";
 import { NoteLine } from "../../notes/note-line.jsx";
 import { HostAlerts } from "../../parts/alert-box.jsx";
 import { hostsField } from "../../text/commands.js";
-import { later, say, sayCount } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { formatAge, formatExact, formatTime } from "../../time/format.js";
 import { firedText } from "./fired-text.js";
@@ -55,7 +55,7 @@ export function NowBand({ cluster, name, host, fired = [] }: Props) {
       <div class="flow host-title">
         <p>
           <a href={linkTo("/", { cluster })}>{cluster}</a>
-          {rack !== "" && rack !== UNSPECIFIED && <span class="quiet"> / {say("rack {rack}", { rack })}</span>}
+          {rack !== "" && rack !== UNSPECIFIED && <span class="quiet"> / rack {rack}</span>}
         </p>
         <h1 data-long={shown.length > LONG_NAME || undefined} title={name}>
           {shown}
@@ -65,7 +65,7 @@ export function NowBand({ cluster, name, host, fired = [] }: Props) {
       <div class="host-alerts">
         {host !== undefined && <HostAlerts host={host} />}
         {host?.alerts.length === 0 && (
-          <p class="quiet">{over.length === 0 ? say("No alerts on this host") : say("No current alerts")}</p>
+          <p class="quiet">{over.length === 0 ? "No alerts on this host" : "No current alerts"}</p>
         )}
         {over.length > 0 && <Over incidents={over} />}
         <DiskFull key={`${cluster}\0${name}`} cluster={cluster} host={name} />
@@ -94,7 +94,7 @@ function Over({ incidents }: { incidents: readonly Incident[] }) {
       ))}
       {more > 0 && (
         <p>
-          <a href={linkTo("/alerts")}>{sayCount(more, "{count} more", "{count} more")}</a>
+          <a href={linkTo("/alerts")}>{formatCount(more)} more</a>
         </p>
       )}
     </div>
@@ -119,9 +119,7 @@ function HostNotes({ cluster, host, notes }: HostName & { readonly notes: readon
         <div class="flow">
           <AddNote cluster={cluster} host={host} />
           {may("silence") && (
-            <a href={linkTo("/alerts", { cluster, do: "new", hosts: hostsField([host]) })}>
-              {say("Silence this host")}
-            </a>
+            <a href={linkTo("/alerts", { cluster, do: "new", hosts: hostsField([host]) })}>Silence this host</a>
           )}
           <Commands cluster={cluster} host={host} />
         </div>
@@ -144,7 +142,7 @@ function Commands({ cluster, host }: HostName) {
           {name.charAt(0).toUpperCase() + name.slice(1)}
         </a>
       ))}
-      {commands.length > COMMANDS_SHOWN && <a href={linkFor()}>{say("Run a command")}</a>}
+      {commands.length > COMMANDS_SHOWN && <a href={linkFor()}>Run a command</a>}
     </>
   );
 }
@@ -178,22 +176,22 @@ function Neighbours({ cluster, name }: Pick<Props, "cluster" | "name">) {
     );
   };
   return (
-    <nav class="choices" aria-label={say("Other hosts")}>
-      {step(-1, "‹", say("Previous host"))}
-      {step(1, "›", say("Next host"))}
+    <nav class="choices" aria-label="Other hosts">
+      {step(-1, "‹", "Previous host")}
+      {step(1, "›", "Next host")}
     </nav>
   );
 }
 
 const NOW_WORDS = {
-  up: later("up"),
-  unmeasured: later("up, but not measuring"),
-  down: later("down"),
-  unknown: later("unknown"),
+  up: "up",
+  unmeasured: "up, but not measuring",
+  down: "down",
+  unknown: "unknown",
 } as const;
 const STATE_TONES = { up: "good", unmeasured: "warning", down: "critical", unknown: "quiet" } as const;
 /** While there is no connection to the collector. */
-const PAST_WORDS = { ...NOW_WORDS, up: later("was up"), down: later("was down") } as const;
+const PAST_WORDS = { ...NOW_WORDS, up: "was up", down: "was down" } as const;
 
 interface LastSeenProps extends Pick<HostAnswer, "state" | "reportedMs"> {
   readonly children: ComponentChildren;
@@ -204,9 +202,9 @@ function LastSeen({ state, reportedMs, children }: LastSeenProps) {
     return (
       <p class="last-seen" data-testid="host-state">
         <span class="state tone" data-tone="quiet">
-          {say("left")}
+          left
         </span>{" "}
-        <span class="quiet">{say("no longer in this cluster")}</span>
+        <span class="quiet">no longer in this cluster</span>
       </p>
     );
   }
@@ -214,14 +212,14 @@ function LastSeen({ state, reportedMs, children }: LastSeenProps) {
   return (
     <p class="last-seen" data-testid="host-state" title={reportedMs > 0 ? formatExact(reportedMs) : undefined}>
       <span class="state tone" data-tone={STATE_TONES[state]}>
-        {say((connected.value ? NOW_WORDS : PAST_WORDS)[state])}
+        {(connected.value ? NOW_WORDS : PAST_WORDS)[state]}
       </span>{" "}
       <span class="quiet">
         {reportedMs === 0
-          ? say("never seen")
+          ? "never seen"
           : isSilent(state)
-            ? say("silent since {time}, {age}", { time: formatTime(reportedMs, now.value), age: formatAge(ageMs) })
-            : say("seen {age} ago", { age: formatAge(ageMs) })}
+            ? `silent since ${formatTime(reportedMs, now.value)}, ${formatAge(ageMs)}`
+            : `seen ${formatAge(ageMs)} ago`}
       </span>
       {children}
     </p>
@@ -233,5 +231,5 @@ function DiskFull({ cluster, host }: HostName) {
   const query = selector({ __name__: DISK_FULL, cluster, host });
   const { answer } = useAnswer(query, (signal) => getNow([query], signal));
   const seconds = answer?.results[0]?.series[0]?.now ?? undefined;
-  return seconds === undefined ? null : <p data-testid="disk-full">{diskFullText(seconds, say)}</p>;
+  return seconds === undefined ? null : <p data-testid="disk-full">{diskFullText(seconds)}</p>;
 }

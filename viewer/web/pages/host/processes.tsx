@@ -7,7 +7,7 @@ import { getProcesses } from "../../data/api.js";
 import { now } from "../../data/clock.js";
 import { useAnswer } from "../../data/use-response.js";
 import { Table } from "../../parts/table.jsx";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { formatNear } from "../../time/format.js";
 
 const EVERY_MS = 3_000;
@@ -22,12 +22,12 @@ export function Processes({ host }: { host: HostAnswer }) {
   return (
     <details class="facts" data-testid="processes">
       <summary>
-        <span class="facts-title">{say("Processes")}</span>
+        <span class="facts-title">Processes</span>
         <span class="facts-line">{shortText(answer)}</span>
       </summary>
       <div class="tables">
-        <Table title={say("Largest processes")} columns={columns()} rows={answer.processes} none={say("None")} />
-        <Table title={say("Logged in")} columns={loginColumns()} rows={answer.logins} none={say("Nobody")} />
+        <Table title="Largest processes" columns={columns()} rows={answer.processes} none="None" />
+        <Table title="Logged in" columns={loginColumns()} rows={answer.logins} none="Nobody" />
       </div>
     </details>
   );
@@ -45,26 +45,26 @@ function shortText({ processes, logins }: ProcessesAnswer): string {
     working.map((process) => (isHidden(process) ? nameOf(process) : `${process.name} (${process.user})`)),
   );
   return [
-    ...(programs.size === 0 ? [say("no program is working")] : [...programs].slice(0, PROGRAMS_MAX)),
-    ...(logins.length === 0 ? [] : [sayCount(logins.length, "{count} logged in", "{count} logged in")]),
+    ...(programs.size === 0 ? ["no program is working"] : [...programs].slice(0, PROGRAMS_MAX)),
+    ...(logins.length === 0 ? [] : [`${formatCount(logins.length)} logged in`]),
   ].join(" · ");
 }
 
 const isHidden = ({ pid }: ShownProcess) => pid === 0;
-const nameOf = (process: ShownProcess) => (isHidden(process) ? say("private") : process.name);
+const nameOf = (process: ShownProcess) => (isHidden(process) ? "private" : process.name);
 
 type Columns<R> = Parameters<typeof Table<R>>[0]["columns"];
 
 const columns = (): Columns<ShownProcess> => [
-  [say("Program"), nameOf],
-  [say("User"), ({ user }) => user],
-  [say("Cores"), ({ cores }) => formatValue(cores === null ? undefined : Number(cores.toFixed(1)), "")],
-  [say("Memory"), ({ memoryMb }) => formatValue(memoryMb, "MB")],
+  ["Program", nameOf],
+  ["User", ({ user }) => user],
+  ["Cores", ({ cores }) => formatValue(cores === null ? undefined : Number(cores.toFixed(1)), "")],
+  ["Memory", ({ memoryMb }) => formatValue(memoryMb, "MB")],
   ["PID", (process) => (isHidden(process) ? "" : process.pid)],
 ];
 
 const loginColumns = (): Columns<ProcessesAnswer["logins"][number]> => [
-  [say("User"), ({ user }) => user],
-  [say("Terminal"), ({ terminal }) => (terminal === "-" ? "" : terminal)],
-  [say("Since"), ({ sinceMs }) => formatNear(sinceMs, now.value)],
+  ["User", ({ user }) => user],
+  ["Terminal", ({ terminal }) => (terminal === "-" ? "" : terminal)],
+  ["Since", ({ sinceMs }) => formatNear(sinceMs, now.value)],
 ];

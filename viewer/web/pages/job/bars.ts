@@ -3,7 +3,7 @@ import { formatValue, NO_VALUE } from "../../../../core/chart/units.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import type { Colour } from "../../../chart/strips.js";
 import { lengthMs, mostMemoryMb, usedShare } from "../../data/job-usage.js";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { formatAge } from "../../time/age.js";
 import { shareText } from "../jobs/job-text.js";
 import { type Measured, meanOf, type Spread } from "./job-metrics.js";
@@ -25,7 +25,7 @@ export function barsOf(job: ShownJob, life: Measured | undefined, nowMs: number)
   const bar = (title: string, colour: Colour, share: number | undefined, note: string, used?: string): Bar => {
     const isKnown = share !== undefined || used !== undefined;
     const value = share === undefined ? (used ?? NO_VALUE) : shareText(share);
-    return { title, colour, share, value, note: isKnown ? note : life === undefined ? "" : say("not measured") };
+    return { title, colour, share, value, note: isKnown ? note : life === undefined ? "" : "not measured" };
   };
   const part = (used: number | undefined, whole: number | undefined) =>
     used === undefined || !whole ? undefined : used / whole;
@@ -35,35 +35,27 @@ export function barsOf(job: ShownJob, life: Measured | undefined, nowMs: number)
 
   const usedKb = peakMemoryKb(job, life);
   const wholeKb = job.memoryMb === undefined ? averages.mem_total : (1_024 * job.memoryMb) / job.hosts.length;
-  const memory = { used: formatValue(usedKb, "KB"), whole: formatValue(wholeKb, "KB") };
-  const memoryNote = wholeKb ? say("at most {used} of {whole} per host", memory) : say("at most, per host");
+  const memoryNote = wholeKb
+    ? `at most ${formatValue(usedKb, "KB")} of ${formatValue(wholeKb, "KB")} per host`
+    : "at most, per host";
 
   const sent = meanOfHosts(metrics.network);
   const rate = shown(sent, "bytes/sec");
-  const networkNote = averages.net_speed
-    ? say("{rate} sent per host", { rate: rate ?? "" })
-    : say("sent per host; link speed unknown");
+  const networkNote = averages.net_speed ? `${rate ?? ""} sent per host` : "sent per host; link speed unknown";
 
   const written = shown(meanOfHosts(metrics.disk), "bytes/sec");
   const everyMs = life && metrics.disk && burstIntervalMs(metrics.disk, life.stepMs);
-  const diskNote = everyMs
-    ? say("writes every {time}", { time: formatAge(everyMs) })
-    : say("{rate} written per host", { rate: written ?? NO_VALUE });
+  const diskNote = everyMs ? `writes every ${formatAge(everyMs)}` : `${written ?? NO_VALUE} written per host`;
 
   const length = formatAge(lengthMs(job, nowMs));
   const limit = formatAge(job.limitMs);
-  const timeNote = job.limitMs ? say("{time} of {limit} requested", { time: length, limit }) : say("no time limit");
+  const timeNote = job.limitMs ? `${length} of ${limit} requested` : "no time limit";
   return [
-    bar(
-      say("CPU"),
-      1,
-      usedShare(job),
-      sayCount(job.cores, "of {count} core, on average", "of {count} cores, on average"),
-    ),
-    bar(say("Memory"), 2, part(usedKb, wholeKb), memoryNote, shown(usedKb, "KB")),
-    bar(say("Network"), 3, part(sent, (averages.net_speed ?? 0) * BYTES_PER_GBIT), networkNote, rate),
-    bar(say("Disk"), 5, part(averages.io_busymax, 100), diskNote, written),
-    bar(say("Time"), 7, part(lengthMs(job, nowMs), job.limitMs), timeNote, length),
+    bar("CPU", 1, usedShare(job), `of ${plural(job.cores, "core")}, on average`),
+    bar("Memory", 2, part(usedKb, wholeKb), memoryNote, shown(usedKb, "KB")),
+    bar("Network", 3, part(sent, (averages.net_speed ?? 0) * BYTES_PER_GBIT), networkNote, rate),
+    bar("Disk", 5, part(averages.io_busymax, 100), diskNote, written),
+    bar("Time", 7, part(lengthMs(job, nowMs), job.limitMs), timeNote, length),
   ];
 }
 

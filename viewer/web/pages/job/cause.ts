@@ -1,5 +1,3 @@
-/** Finds the main cause of idle hosts in a job. Pure. */
-
 import {
   type ExplainedIdleness,
   explainedIn,
@@ -7,7 +5,7 @@ import {
   type IdleFinding,
 } from "../../../../core/model/jobs/idle.js";
 import { groupBy } from "../../../../core/model/util/group-by.js";
-import { say } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 
 export interface Cause extends ExplainedIdleness {
   readonly hosts: readonly string[];
@@ -21,5 +19,5 @@ export function causeOf(findings: readonly IdleFinding[]): Cause | undefined {
   const [most] = [...byCause.values()].sort((a, b) => b.length - a.length);
   const [first] = most ?? [];
   if (most === undefined || first === undefined) return undefined;
-  return { hosts: most.map(({ host }) => host), finding: first, ...explainedIn(first, say) };
+  return { hosts: most.map(({ host }) => host), finding: first, ...explainedIn(first, formatCount) };
 }

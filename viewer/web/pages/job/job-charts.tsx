@@ -9,7 +9,7 @@ import { type Layer, type MetricColumn, plainStrip } from "../../../chart/strips
 import { onSteps } from "../../data/join.js";
 import { linkTo, linkToHost } from "../../frame/address.js";
 import { type MarkedSpan, StripRow, valueAt } from "../../parts/strip-row.jsx";
-import { later, say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { Row } from "../../time/columns.jsx";
 import { formatRange } from "../../time/range.js";
@@ -27,12 +27,12 @@ import type { LoadedCharts } from "./use-measured.js";
 import type { Verdict } from "./verdict.js";
 
 const DETAILS: Readonly<Record<MetricName, string>> = {
-  clock: later("of the CPUs"),
-  cpu: later("of each host"),
-  network: later("sent by each host"),
-  memory: later("used on each host"),
-  disk: later("written by each host"),
-  temperature: later("of the CPUs"),
+  clock: "of the CPUs",
+  cpu: "of each host",
+  network: "sent by each host",
+  memory: "used on each host",
+  disk: "written by each host",
+  temperature: "of the CPUs",
 };
 
 /** Memory that is recommended, relative to the peak: it may have been between two measurements. */
@@ -47,7 +47,7 @@ interface Props {
 export function JobCharts({ answer: { job, scheduler }, verdict, charts }: Props) {
   const { shown, life, silences, error, retry } = charts;
   if (shown === undefined) {
-    return <StripRow title={say("CPU")} units="%" strip={undefined} steps={undefined} error={error} retry={retry} />;
+    return <StripRow title="CPU" units="%" strip={undefined} steps={undefined} error={error} retry={retry} />;
   }
   // Users cannot do anything about temperatures, but a hot host explains a slow one.
   const names = METRIC_NAMES.filter((name) => name !== "temperature" || shown.metrics[name]?.outlier !== undefined);
@@ -60,16 +60,16 @@ export function JobCharts({ answer: { job, scheduler }, verdict, charts }: Props
   const askedKb = job.memoryMb === undefined ? life?.averages.mem_total : (1_024 * job.memoryMb) / job.hosts.length;
   const hint = scheduler === "slurm" && enoughKb < (askedKb ?? 0) / 2 && (
     <p class="legend">
-      <code>--mem={Math.ceil(enoughKb / 2 ** 20)}G</code> {say("is probably enough")}
+      <code>--mem={Math.ceil(enoughKb / 2 ** 20)}G</code> is probably enough
     </p>
   );
   return (
     <>
       <p class="job-key quiet">
         {Object.keys(shown.metrics).length === 0
-          ? say("No values for the job's hosts in this time.")
-          : job.hosts.length > 1 && say("Band: lowest to highest host. Line: their median. Red: a host that differs.")}
-        {isShared(job, life) && ` ${say("The charts show whole hosts, including other jobs on them.")}`}
+          ? "No values for the job's hosts in this time."
+          : job.hosts.length > 1 && "Band: lowest to highest host. Line: their median. Red: a host that differs."}
+        {isShared(job, life) && " The charts show whole hosts, including other jobs on them."}
       </p>
       {names.map((name) => {
         const spread = shown.metrics[name];
@@ -99,7 +99,7 @@ function Band({ name, spread, shown, spans, job, below }: BandProps) {
   const strip = useMemo(() => {
     const layers: Layer[] = [
       { ...bandOf("band", others), colour },
-      { label: say("median"), colour, shape: "line", ...median },
+      { label: "median", colour, shape: "line", ...median },
       ...(outlier === undefined ? [] : [{ label: outlier.host, colour, shape: "line", ...outlier } as const]),
     ];
     const whole = name === "cpu" ? 100 : name === "memory" ? shown.averages.mem_total : undefined;
@@ -109,8 +109,8 @@ function Band({ name, spread, shown, spans, job, below }: BandProps) {
     <StripRow
       {...{ strip, units, spans, below }}
       kind={name}
-      title={say(title)}
-      detail={say(DETAILS[name])}
+      title={title}
+      detail={DETAILS[name]}
       steps={shown}
       tones={outlier && new Map([[outlier.host, "critical"]])}
       reading={<Reading {...{ job, spread, shown, units }} />}
@@ -133,9 +133,7 @@ function Reading({ job, spread: { median, others, outlier }, shown, units }: Spr
         {reading.number} <small>{reading.units}</small>
       </p>
       <p class="flow legend">
-        {others.length > 1 && (
-          <span>{sayCount(others.length, "median of {count} host", "median of {count} hosts")}</span>
-        )}
+        {others.length > 1 && <span>median of {plural(others.length, "host")}</span>}
         {outlier !== undefined && (
           <span data-tone="critical" data-testid="outlier">
             <a class="tone" href={hostLink(job, outlier.host)}>
@@ -201,8 +199,8 @@ function HostLines({ job, name, spread: { lines }, shown, silences }: HostLinesP
   return (
     <Row
       kind="job-hosts"
-      title={say("Hosts")}
-      detail={say("{metric}, the most different first", { metric: say(title) })}
+      title="Hosts"
+      detail={`${title}, the most different first`}
       heightPx={painted.layout.heightPx}
       reading={
         <ol>
@@ -216,9 +214,7 @@ function HostLines({ job, name, spread: { lines }, shown, silences }: HostLinesP
           ))}
           {rest > 0 && (
             <li>
-              <a href={linkTo("/compare", { ...compared, ...formatRange(range.value) })}>
-                {sayCount(rest, "{count} more", "{count} more")}
-              </a>
+              <a href={linkTo("/compare", { ...compared, ...formatRange(range.value) })}>{formatCount(rest)} more</a>
             </li>
           )}
         </ol>

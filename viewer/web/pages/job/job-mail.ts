@@ -3,7 +3,7 @@ import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { idleHostHours } from "../../data/job-usage.js";
 import { mailLink } from "../../text/mail-link.js";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import type { Verdict } from "./verdict.js";
 
 export interface MailParts {
@@ -19,8 +19,8 @@ export function mailTo({ job, verdict, link, nowMs }: MailParts): string {
   const { id, name, hosts } = job;
   const { headline, evidence = [], advice, command } = verdict;
   const body = [
-    say("Job {id} ({name}) runs on {hosts}.", { id, name, hosts: foldHosts(hosts) }),
-    sayCount(Math.round(idleHostHours(job, nowMs)), "{count} host-hour idle", "{count} host-hours idle"),
+    `Job ${id} (${name}) runs on ${foldHosts(hosts)}.`,
+    `${plural(Math.round(idleHostHours(job, nowMs)), "host-hour")} idle`,
     "",
     ...[headline, ...evidence, advice, command].flatMap((line) => line || []),
     "",

@@ -5,7 +5,6 @@ import type { ShownJob } from "../../../api/jobs.js";
 import { bandOf, byDifference } from "../../../chart/outliers.js";
 import { selector } from "../../../chart/strip-query.js";
 import { type Colour, type MetricColumn, newestOf } from "../../../chart/strips.js";
-import { later } from "../../text/say.js";
 import { hostExpressions } from "../compare/chosen-hosts.js";
 
 export interface JobMetric {
@@ -28,12 +27,12 @@ const metric = (title: string, units: string, colour: Colour, least: number, que
 
 /** In the order of the charts. */
 export const METRICS = {
-  clock: metric(later("Clock"), "MHz", 1, 100, "cpu_clock"),
-  cpu: metric(later("CPU"), "%", 1, 5, (sum) => `clamp_min(100 - ${sum("cpu_idle|cpu_wio")}, 0)`),
-  network: metric(later("Network"), "bytes/sec", 3, 5e6, "bytes_out"),
-  memory: metric(later("Memory"), "KB", 2, 2e6, (sum) => `${sum("mem_total")} - ${sum("mem_(free|cached|buffers)")}`),
-  disk: metric(later("Disk"), "bytes/sec", 5, 1e7, "io_nwrite"),
-  temperature: metric(later("Temperature"), "Celsius", 6, 5, "cpu_temp"),
+  clock: metric("Clock", "MHz", 1, 100, "cpu_clock"),
+  cpu: metric("CPU", "%", 1, 5, (sum) => `clamp_min(100 - ${sum("cpu_idle|cpu_wio")}, 0)`),
+  network: metric("Network", "bytes/sec", 3, 5e6, "bytes_out"),
+  memory: metric("Memory", "KB", 2, 2e6, (sum) => `${sum("mem_total")} - ${sum("mem_(free|cached|buffers)")}`),
+  disk: metric("Disk", "bytes/sec", 5, 1e7, "io_nwrite"),
+  temperature: metric("Temperature", "Celsius", 6, 5, "cpu_temp"),
 } satisfies Readonly<Record<string, JobMetric>>;
 export type MetricName = keyof typeof METRICS;
 export const METRIC_NAMES = Object.keys(METRICS) as MetricName[];

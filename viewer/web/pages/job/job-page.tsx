@@ -18,7 +18,7 @@ import { Copyable, CopyLink } from "../../parts/copyable.jsx";
 import { CsvButton } from "../../parts/csv-button.jsx";
 import { seriesStyle } from "../../parts/key.jsx";
 import { Pending } from "../../parts/pending.jsx";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { formatTime } from "../../time/format.js";
@@ -47,7 +47,7 @@ export function JobPage() {
   const { startMs = 0, endMs = 0 } = answer?.job ?? {};
   const life = useMemo(() => {
     const whole = endMs === 0 ? { sinceMs: startMs } : lifeOf({ startMs }, endMs);
-    return startMs === 0 ? undefined : { range: whole, label: say("Whole job") };
+    return startMs === 0 ? undefined : { range: whole, label: "Whole job" };
   }, [startMs, endMs]);
   const isReady = useDefaultRange(life);
   if (status === 404 || status === 400) return <NoJob id={parseRunName(id).name} />;
@@ -59,15 +59,15 @@ export function JobPage() {
 function NoJob({ id }: { id: string }) {
   return (
     <section class="empty" data-testid="not-found">
-      <h1>{say("Job {id} not found", { id })}</h1>
-      <p class="quiet">{say("It has not started yet, ended too long ago, or you may not see it.")}</p>
+      <h1>Job {id} not found</h1>
+      <p class="quiet">It has not started yet, ended too long ago, or you may not see it.</p>
       <p>
         {canSignIn() && (
           <>
-            <a href={signInLink()}>{say("Sign in")}</a> ·{" "}
+            <a href={signInLink()}>Sign in</a> ·{" "}
           </>
         )}
-        <a href={linkTo("/jobs")}>{say("Jobs")}</a>
+        <a href={linkTo("/jobs")}>Jobs</a>
       </p>
     </section>
   );
@@ -115,17 +115,17 @@ function csvOf(shown: Measured): string {
 function Head({ job, life, hasEnergy }: { job: ShownJob; life: Measured | undefined; hasEnergy: boolean }) {
   const { id, name, user, hosts, cluster, state, startMs, endMs, limitMs } = job;
   const timeMs = nowMs();
-  const time = (atMs: number) => ({ time: formatTime(atMs, timeMs) });
+  const time = (atMs: number) => formatTime(atMs, timeMs);
   const energy = useEnergy(job, hasEnergy);
   return (
     <header class="now-band high job-head">
       <div>
         <p class="quiet">
-          <a href={linkTo("/jobs", { cluster })}>{say("Jobs")}</a> / {id}
+          <a href={linkTo("/jobs", { cluster })}>Jobs</a> / {id}
         </p>
         <h1>{name}</h1>
         <p class="quiet">
-          {user}, {sayCount(hosts.length, "{count} host", "{count} hosts")}
+          {user}, {plural(hosts.length, "host")}
         </p>
         <p class="quiet cut" title={foldHosts(hosts)}>
           {shownHosts(foldHosts(hosts))}
@@ -146,12 +146,12 @@ function Head({ job, life, hasEnergy }: { job: ShownJob; life: Measured | undefi
       </ul>
       <div class="reading quiet">
         <p>
-          <b class="job-state">{say(STATE_WORDS[state])}</b> {isEnded(job) && time(endMs).time}
+          <b class="job-state">{STATE_WORDS[state]}</b> {isEnded(job) && time(endMs)}
         </p>
-        {startMs > 0 && <p>{say("Started {time}", time(startMs))}</p>}
-        {!isEnded(job) && startMs > 0 && limitMs > 0 && <p>{say("Ends by {time}", time(startMs + limitMs))}</p>}
+        {startMs > 0 && <p>Started {time(startMs)}</p>}
+        {!isEnded(job) && startMs > 0 && limitMs > 0 && <p>Ends by {time(startMs + limitMs)}</p>}
         <p>
-          {sayCount(coreHoursOf(job), "{count} core-hour", "{count} core-hours")}
+          {plural(coreHoursOf(job), "core-hour")}
           {energy && ` · ${energy}`}
         </p>
       </div>
@@ -168,12 +168,10 @@ function Finding({ job, verdict, alerts }: { job: ShownJob; verdict: Verdict; al
   return (
     <section class="now-band high job-finding" data-tone={tone} data-testid="job-findings">
       <p>
-        <b>{tone === "good" ? say("Use of its hosts") : tone === "quiet" ? say("Not known") : say("What is wrong")}</b>
+        <b>{tone === "good" ? "Use of its hosts" : tone === "quiet" ? "Not known" : "What is wrong"}</b>
         <br />
         {sinceMs !== undefined &&
-          (sinceMs < job.startMs + STARTING_MS
-            ? say("from the start")
-            : say("since {time}", { time: formatTime(sinceMs, timeMs) }))}
+          (sinceMs < job.startMs + STARTING_MS ? "from the start" : `since ${formatTime(sinceMs, timeMs)}`)}
       </p>
       <div>
         <h2>{headline}</h2>
@@ -182,23 +180,23 @@ function Finding({ job, verdict, alerts }: { job: ShownJob; verdict: Verdict; al
         ))}
         {alerts.slice(0, ALERTS_MAX).map(({ id, host, trigger, fromMs }) => (
           <p key={id}>
-            {say("Alert on")} <a href={linkToHost(cluster, host, formatRange(range.value))}>{shownHosts(host)}</a>:{" "}
-            {trigger} {say("since {time}", { time: formatTime(fromMs, timeMs) })}
+            Alert on <a href={linkToHost(cluster, host, formatRange(range.value))}>{shownHosts(host)}</a>: {trigger}{" "}
+            since {formatTime(fromMs, timeMs)}
           </p>
         ))}
-        {alerts.length > ALERTS_MAX && <p>{say("and {count} more", { count: alerts.length - ALERTS_MAX })}</p>}
+        {alerts.length > ALERTS_MAX && <p>and {formatCount(alerts.length - ALERTS_MAX)} more</p>}
         {advice && <p class="job-advice">{advice}</p>}
         {command && (
           <div class="flow">
-            {command.startsWith("scancel") ? say("To cancel the job:") : say("For the job script:")}
-            <Copyable text={command} label={say("Command")} />
+            {command.startsWith("scancel") ? "To cancel the job:" : "For the job script:"}
+            <Copyable text={command} label="Command" />
           </div>
         )}
       </div>
       <p class="flow reading">
         {user !== me.value?.name && (
           <a class="button" href={mailTo({ job, verdict, link: location.href, nowMs: timeMs })} data-testid="write-to">
-            {say("Email {user}", { user })}
+            Email {user}
           </a>
         )}
         {job.hosts.length > 1 && (
@@ -206,7 +204,7 @@ function Finding({ job, verdict, alerts }: { job: ShownJob; verdict: Verdict; al
             class="button"
             href={linkTo("/compare", { cluster, hosts: formatHosts(job.hosts), ...formatRange(range.value) })}
           >
-            {say("Compare its hosts")}
+            Compare its hosts
           </a>
         )}
       </p>

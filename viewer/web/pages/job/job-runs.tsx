@@ -10,7 +10,7 @@ import { useAnswer } from "../../data/use-response.js";
 import { VALUES_EVERY_MS } from "../../data/use-steps.js";
 import { linkTo } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";
-import { language, say } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { formatAge, formatTime } from "../../time/format.js";
 import { nowMs } from "../../time/time.js";
 import { STATE_WORDS, shareText } from "../jobs/job-text.js";
@@ -39,7 +39,7 @@ export function useEnergy(job: ShownJob, isWanted: boolean): string | undefined 
   const watts = meanOf(values);
   if (watts === undefined || values.filter((value) => value !== null).length < KNOWN_MIN * values.length)
     return undefined;
-  return formatValue(Number(((watts * lengthMs(job, nowMs())) / HOUR_MS / 1_000).toPrecision(2)), say("kWh"));
+  return formatValue(Number(((watts * lengthMs(job, nowMs())) / HOUR_MS / 1_000).toPrecision(2)), "kWh");
 }
 
 export function JobRuns({ answer: { job, others, earlier }, hasEnergy }: { answer: JobAnswer; hasEnergy: boolean }) {
@@ -49,23 +49,23 @@ export function JobRuns({ answer: { job, others, earlier }, hasEnergy }: { answe
     return known[known.length >> 1];
   };
   const usual = { time: formatAge(median((one) => lengthMs(one, 0)) ?? 0), share: shareText(median(usedShare)) };
-  const none = earlier.isCut ? say("None among the user's recent jobs.") : say("No earlier runs are known.");
+  const none = earlier.isCut ? "None among the user's recent jobs." : "No earlier runs are known.";
   return (
     <>
       {others.jobs.length > 0 && (
         <Runs
           {...{ job, hasEnergy: false, list: others, testId: "other-runs", find: job.id.replace(/_.*/, "") }}
-          title={say("Other runs")}
-          detail={say("with the same number")}
+          title="Other runs"
+          detail="with the same number"
           note=""
         />
       )}
       <Runs
         {...{ job, hasEnergy, list: earlier, testId: "earlier-runs", find: job.name }}
-        title={say("Earlier runs")}
-        detail={say("the same name and number of hosts")}
+        title="Earlier runs"
+        detail="the same name and number of hosts"
         note={
-          earlier.jobs.length === 0 ? none : completed.length > 1 ? say("Usually {time} and {share} CPU.", usual) : ""
+          earlier.jobs.length === 0 ? none : completed.length > 1 ? `Usually ${usual.time} and ${usual.share} CPU.` : ""
         }
       />
     </>
@@ -87,7 +87,7 @@ interface RunsProps {
 function Runs({ job, list, hasEnergy, title, detail, note, find, testId }: RunsProps) {
   const all = [job, ...list.jobs].sort((a, b) => b.startMs - a.startMs);
   const longestMs = Math.max(1, ...all.map((one) => lengthMs(one, nowMs())));
-  const heads = [say("Job"), say("Started"), say("Duration"), "", say("CPU"), say("Core-hours"), say("Energy")];
+  const heads = ["Job", "Started", "Duration", "", "CPU", "Core-hours", "Energy"];
   return (
     <section class="row job-runs" data-testid={testId} data-energy={hasEnergy ? "" : undefined}>
       <div class="row-name">
@@ -124,7 +124,7 @@ function Runs({ job, list, hasEnergy, title, detail, note, find, testId }: RunsP
         {all.length > 1 && <p>{note}</p>}
         {list.isCut && (
           <a href={linkTo("/jobs", { cluster: job.cluster, find, range: "30d", from: undefined, to: undefined })}>
-            {say("Older runs")}
+            Older runs
           </a>
         )}
       </div>
@@ -150,7 +150,7 @@ function Run({
       <td>{formatTime(job.startMs)}</td>
       <td>
         {formatAge(tookMs)}
-        {job.state !== "completed" && `, ${say(STATE_WORDS[job.state])}`}
+        {job.state !== "completed" && `, ${STATE_WORDS[job.state]}`}
       </td>
       <td>
         <span class="bar">
@@ -158,7 +158,7 @@ function Run({
         </span>
       </td>
       <td>{shareText(usedShare(job))}</td>
-      <td>{coreHoursOf(job).toLocaleString(language.value)}</td>
+      <td>{formatCount(coreHoursOf(job))}</td>
       <td>{useEnergy(job, hasEnergy) ?? NO_VALUE}</td>
     </tr>
   );

@@ -9,7 +9,7 @@ import type { Steps } from "../../../api/chart.js";
 import type { JobAnswer } from "../../../api/jobs.js";
 import { newestOf } from "../../../chart/strips.js";
 import { lengthMs, usedShare } from "../../data/job-usage.js";
-import { say } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { formatAge } from "../../time/age.js";
 import { isWasteful, shareText, usageText } from "../jobs/job-text.js";
@@ -62,17 +62,17 @@ function badEnd({ job }: JobAnswer, failed: readonly string[]): Verdict | undefi
     case "node-failed":
       return {
         tone,
-        headline: say("The job ended because a host failed"),
+        headline: "The job ended because a host failed",
         hosts: failed,
-        evidence: failed.length === 0 ? [] : [`${say("Down at that time:")} ${shownHosts(foldHosts(failed))}`],
-        advice: say("Submit it again. With this option, the scheduler does that by itself."),
+        evidence: failed.length === 0 ? [] : [`Down at that time: ${shownHosts(foldHosts(failed))}`],
+        advice: "Submit it again. With this option, the scheduler does that by itself.",
         command: "#SBATCH --requeue",
       };
     case "out-of-memory":
       return {
         tone,
-        headline: say("The job ran out of memory"),
-        advice: say("Ask for more memory for each process, or start fewer processes on each host."),
+        headline: "The job ran out of memory",
+        advice: "Ask for more memory for each process, or start fewer processes on each host.",
         command: job.memoryMb
           ? `#SBATCH --mem=${Math.ceil((2 * job.memoryMb) / job.hosts.length / 1_024)}G`
           : undefined,
@@ -80,8 +80,8 @@ function badEnd({ job }: JobAnswer, failed: readonly string[]): Verdict | undefi
     case "timed-out":
       return {
         tone,
-        headline: say("The job reached its time limit of {limit}", { limit: formatAge(job.limitMs) }),
-        advice: say("Ask for more time, or let the program save its state and continue in another job."),
+        headline: `The job reached its time limit of ${formatAge(job.limitMs)}`,
+        advice: "Ask for more time, or let the program save its state and continue in another job.",
         command: `#SBATCH --time=${Math.ceil((2 * job.limitMs) / HOUR_MS)}:00:00`,
       };
     default:
@@ -118,8 +118,7 @@ function idleHosts({ job, findings = [] }: JobAnswer, life: Measured | undefined
   const { hosts, summary, evidence, advice, finding } = cause;
   const values = life?.metrics.cpu?.lines.find(({ host }) => host === finding.host)?.values;
   const level = life && meanOf(values?.slice(stepAt(life, finding.sinceMs)) ?? []);
-  const same =
-    hosts.length > 1 ? [say("The same applies to {hosts}.", { hosts: shownHosts(foldHosts(hosts.slice(1))) })] : [];
+  const same = hosts.length > 1 ? [`The same applies to ${shownHosts(foldHosts(hosts.slice(1)))}.`] : [];
   return {
     tone: cause.cause === "unknown" && job.gpus > 0 ? "quiet" : "warning",
     evidence: [...same, ...evidence],
@@ -155,14 +154,13 @@ function slowHost({ job, nodes }: JobAnswer, life: Measured | undefined): Verdic
     tone: "warning",
     sinceMs: fromMs,
     hosts: [host],
-    headline: say("{host} is slower than the other hosts: {own} instead of {usual}", clocks),
+    headline: `${clocks.host} is slower than the other hosts: ${clocks.own} instead of ${clocks.usual}`,
     evidence:
       since < before - SAME_PERCENT
-        ? [say("The others have used {since} of their CPUs since, and {before} before.", shares)]
+        ? [`The others have used ${shares.since} of their CPUs since, and ${shares.before} before.`]
         : [],
-    advice: say(
+    advice:
       "A parallel job is only as fast as its slowest host. Tell the administrators, and leave it out of your next run.",
-    ),
     command: `#SBATCH --exclude=${nodes[job.hosts.indexOf(host)]}`,
   };
 }
@@ -171,13 +169,13 @@ function slowHost({ job, nodes }: JobAnswer, life: Measured | undefined): Verdic
 function usage({ job, findings }: JobAnswer, isLoaded: boolean, hasAlerts: boolean, nowMs: number): Verdict {
   const share = usedShare(job);
   if (job.state === "failed") {
-    const headline = `${say("The job failed")}${job.exitCode ? `: ${say("exit code {code}", { code: job.exitCode })}` : ""}`;
-    return { tone: "critical", headline, advice: say("The end of the job's output may show why.") };
+    const headline = `The job failed${job.exitCode ? `: exit code ${formatCount(job.exitCode)}` : ""}`;
+    return { tone: "critical", headline, advice: "The end of the job's output may show why." };
   }
   if (share === undefined || (job.gpus > 0 && share < LOW_SHARE)) {
     return {
       tone: "quiet",
-      headline: share === undefined ? usageText(job) : say("The CPUs are mostly idle; GPU usage is unknown."),
+      headline: share === undefined ? usageText(job) : "The CPUs are mostly idle; GPU usage is unknown.",
     };
   }
   const isShort = lengthMs(job, nowMs) < EXAMINED_MS;
@@ -186,15 +184,14 @@ function usage({ job, findings }: JobAnswer, isLoaded: boolean, hasAlerts: boole
   const tone = isLow || hasAlerts ? "warning" : isExamined && isLoaded ? "good" : "quiet";
   const evidence = [
     job.hosts.length > 1 && !job.usedShares.includes(null) && usageText(job),
-    isShort && say("Causes are only looked for after half an hour."),
-    !isShort && !isExamined && say("Its hosts could not be examined."),
-    isExamined && isLow && say("The measurements of its last half hour do not show why."),
-    tone === "good" &&
-      say("Its hosts show no problem. Its effect on file servers and other jobs is not examined here."),
+    isShort && "Causes are only looked for after half an hour.",
+    !isShort && !isExamined && "Its hosts could not be examined.",
+    isExamined && isLow && "The measurements of its last half hour do not show why.",
+    tone === "good" && "Its hosts show no problem. Its effect on file servers and other jobs is not examined here.",
   ].filter((line) => line !== false);
   const words = { share: shareText(share) };
   const headline =
-    job.endMs === 0 ? say("The job uses {share} of its cores", words) : say("The job used {share} of its cores", words);
+    job.endMs === 0 ? `The job uses ${words.share} of its cores` : `The job used ${words.share} of its cores`;
   return { tone, evidence, headline };
 }
 

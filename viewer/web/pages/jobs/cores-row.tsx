@@ -9,7 +9,6 @@ import { useEarlierTotals } from "../../data/use-cluster-strips.js";
 import { useClusterTotals } from "../../data/use-steps.js";
 import { Key } from "../../parts/key.jsx";
 import { StripRow, valueAt } from "../../parts/strip-row.jsx";
-import { say } from "../../text/say.js";
 import { coresStrip } from "./cores-strip.js";
 import { shareText } from "./job-text.js";
 
@@ -26,9 +25,9 @@ export function CoresRow({ cluster }: { cluster: string }) {
   return (
     <StripRow
       kind="cores"
-      title={say("Cores")}
-      name={`${cluster} ${say("Cores")}`}
-      detail={strip?.whole === undefined ? "" : say("of {whole}", { whole: formatValue(strip.whole, "") })}
+      title="Cores"
+      name={`${cluster} Cores`}
+      detail={strip?.whole === undefined ? "" : `of ${formatValue(strip.whole, "")}`}
       units=""
       heightPx={HEIGHT_PX}
       strip={strip}
@@ -47,19 +46,19 @@ function Reading({ strip, steps }: { strip: Strip; steps: Steps | undefined }) {
   return (
     <>
       <p class="reading-value" data-testid="reading">
-        {shareText(part(used))} <small>{say("used")}</small>
+        {shareText(part(used))} <small>used</small>
       </p>
       <p class="flow legend">
         <span>
-          <Key colour={0} shape="line" /> {say("allocated")} <b>{shareText(part(allocated))}</b>
+          <Key colour={0} shape="line" /> allocated <b>{shareText(part(allocated))}</b>
         </span>
         <span>
-          <Key colour={2} /> {say("idle")}{" "}
+          <Key colour={2} /> idle{" "}
           <b>{formatValue(idle === undefined || used === undefined ? undefined : Math.round(idle - used), "")}</b>
         </span>
         {before !== undefined && (
           <span>
-            <Key colour={7} shape="most" /> {say("before")} <b>{shareText(part(before))}</b>
+            <Key colour={7} shape="most" /> before <b>{shareText(part(before))}</b>
           </span>
         )}
       </p>

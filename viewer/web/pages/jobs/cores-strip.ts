@@ -1,7 +1,6 @@
 /** Allocated and used cores of a cluster as a strip. Pure. */
 import type { MetricColumn, MetricColumns, Strip } from "../../../chart/strips.js";
 import { newestOf } from "../../../chart/strips.js";
-import { later } from "../../text/say.js";
 
 /** Waiting for disks does not count as work. */
 const BUSY = ["cpu_user", "cpu_nice", "cpu_system", "cpu_intr", "cpu_sintr"];
@@ -25,16 +24,16 @@ export function coresStrip(columns: MetricColumns): Strip | undefined {
   return {
     kind: KIND,
     layers: [
-      { label: later("used"), colour: 1, shape: "area", values: used, now: usedNow },
+      { label: "used", colour: 1, shape: "area", values: used, now: usedNow },
       {
-        label: later("idle"),
+        label: "idle",
         colour: 2,
         shape: "band",
         lower: used,
         now: most(usedNow, allocated.now),
         values: used.map((value, i) => most(value, allocated.values[i])),
       },
-      { label: later("allocated"), colour: 0, shape: "line", ...allocated },
+      { label: "allocated", colour: 0, shape: "line", ...allocated },
     ],
     whole: newestOf(cores),
   };

@@ -5,7 +5,7 @@ import type { ShownJob } from "../../../api/jobs.js";
 import { isIdle, timeOf, usedShare } from "../../data/job-usage.js";
 import { JobLink } from "../../parts/job-link.jsx";
 import { useTextWidth } from "../../parts/use-text-width.js";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { type Edges, edgesOf, past, px } from "../../time/columns.jsx";
 import { view } from "../../time/time.js";
 import { BLANK, IDLE, LEVELS, LOWEST } from "../cluster/carpet/codes.js";
@@ -102,7 +102,7 @@ export function JobBlocks({ jobs, hosts, layout, unlisted, silent, children }: P
       data-past=""
       data-testid="job-blocks"
       role="group"
-      aria-label={[say("Jobs on their hosts"), ...silenceTexts(silent)].join("; ")}
+      aria-label={["Jobs on their hosts", ...silenceTexts(silent)].join("; ")}
       style={{ height: px(layout.heightPx) }}
       onKeyDown={onKeyDown}
       onPointerMove={onPointerMove}
@@ -156,12 +156,12 @@ function Block(props: BlockProps) {
   const { id, name, user, hosts } = job;
   const roomPx = heightPx < TEXT_PX ? 0 : widthPx - AROUND_PX;
   const hasName = roomPx >= textPxOf(name);
-  const count = sayCount(hosts.length, "{count} host", "{count} hosts");
+  const count = plural(hosts.length, "host");
   return (
     <JobLink
       class="job-block"
       job={job}
-      title={`${id} ${name} ${user}, ${count}, ${say("{share} used", { share: shareText(usedShare(job)) })}`}
+      title={`${id} ${name} ${user}, ${count}, ${shareText(usedShare(job))} used`}
       aria-label={hasName ? undefined : `${name} ${user}`}
       tabIndex={isStop ? 0 : -1}
       draggable={false}

@@ -10,7 +10,7 @@ import { IDLE_SHARE, idleHostHours, usedShare } from "../../data/job-usage.js";
 import { usePlaces } from "../../data/use-places.js";
 import { useChart } from "../../data/use-steps.js";
 import { JobLink } from "../../parts/job-link.jsx";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { nowMs, view } from "../../time/time.js";
 import { BandNames } from "../cluster/carpet/band-names.jsx";
 import { byRack, without } from "../cluster/carpet/blocks.js";
@@ -112,47 +112,45 @@ function WasteList({ jobs, isCut, silent }: WasteProps) {
     .slice(0, SHOWN_MAX);
   return (
     <div class="reading waste">
-      <h2>{say("Idle host-hours")}</h2>
-      <p class="quiet">
-        {worst.length === 0 ? say("Every job uses its hosts") : say("jobs that use little of their hosts")}
-      </p>
+      <h2>Idle host-hours</h2>
+      <p class="quiet">{worst.length === 0 ? "Every job uses its hosts" : "jobs that use little of their hosts"}</p>
       <ol>
         {worst.map(({ job, hours }) => (
           <li key={job.run}>
             <JobLink job={job} data-testid="waste">
-              <b>{job.name}</b> <b>{formatValue(Math.round(hours), say("h"))}</b>
+              <b>{job.name}</b> <b>{formatValue(Math.round(hours), "h")}</b>
               <span class="quiet">
                 {job.user && `${job.user}, `}
-                {sayCount(job.hosts.length, "{count} host", "{count} hosts")}
-                {job.endMs > 0 && `, ${say(STATE_WORDS[job.state])}`}
+                {plural(job.hosts.length, "host")}
+                {job.endMs > 0 && `, ${STATE_WORDS[job.state]}`}
               </span>{" "}
-              <span class="quiet">{say("{share} used", { share: shareText(usedShare(job)) })}</span>
+              <span class="quiet">{shareText(usedShare(job))} used</span>
             </JobLink>
           </li>
         ))}
       </ol>
       <p class="job-legend">
-        {say("CPU use of a job")}
+        CPU use of a job
         <br />
         {shareText(IDLE_SHARE)} <i class="ramp" /> {shareText(1)}
         <br />
-        <i class="key" data-look="idle" /> {say("below {share}", { share: shareText(IDLE_SHARE) })}
+        <i class="key" data-look="idle" /> below {shareText(IDLE_SHARE)}
         {isCut && (
           <>
             <br />
-            <i class="key" data-look="unlisted" /> {say("jobs that are not listed")}
+            <i class="key" data-look="unlisted" /> jobs that are not listed
           </>
         )}
         {down > 0 && (
           <>
             <br />
-            <i class="key" data-look="down" /> {say("down")}
+            <i class="key" data-look="down" /> down
           </>
         )}
         {planned > 0 && (
           <>
             <br />
-            <i class="key" data-look="away" /> {say("planned downtime")}
+            <i class="key" data-look="away" /> planned downtime
           </>
         )}
       </p>

@@ -10,7 +10,7 @@ import { idleHostHours, isIdle, lengthMs, mostMemoryMb, usedShare } from "../../
 import { useAnswer } from "../../data/use-response.js";
 import { choose, go, linkHere, linkToJob, parameter } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";
-import { language, later, say, sayCount } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { formatNear } from "../../time/format.js";
 import { nowMs } from "../../time/time.js";
 import { STATE_WORDS, shareText, timeText } from "./job-text.js";
@@ -26,10 +26,10 @@ interface Column {
 }
 
 const COLUMNS: readonly Column[] = [
-  { id: "hosts", title: later("Hosts"), of: (job) => job.hosts.length, show: (count) => count },
+  { id: "hosts", title: "Hosts", of: (job) => job.hosts.length, show: (count) => count },
   {
     id: "time",
-    title: later("Run time / limit"),
+    title: "Run time / limit",
     of: lengthMs,
     show: (length = 0, job, nowMs) => (
       <>
@@ -39,7 +39,7 @@ const COLUMNS: readonly Column[] = [
   },
   {
     id: "cpu",
-    title: later("CPU"),
+    title: "CPU",
     of: usedShare,
     show: (share, job) => (
       <>
@@ -49,7 +49,7 @@ const COLUMNS: readonly Column[] = [
   },
   {
     id: "memory",
-    title: later("Memory per host"),
+    title: "Memory per host",
     isOfNow: true,
     // The memory of its hosts includes that of other jobs.
     of: (job, _, { memory }) => usedKb(job) ?? perHost(job, memory),
@@ -57,12 +57,12 @@ const COLUMNS: readonly Column[] = [
   },
   {
     id: "network",
-    title: later("Network per host"),
+    title: "Network per host",
     isOfNow: true,
     of: (job, _, { received }) => perHost(job, received),
     show: (rate) => formatValue(rate, "bytes/sec"),
   },
-  { id: "idle", title: later("Idle host-hours"), of: idleHostHours, show: (hours = 0) => Math.round(hours) },
+  { id: "idle", title: "Idle host-hours", of: idleHostHours, show: (hours = 0) => Math.round(hours) },
 ];
 
 const SHOWN_FIRST = 30;
@@ -78,9 +78,9 @@ export function JobTable({ cluster, jobs, isCut = false }: Props) {
   const figures = useHostFigures(cluster);
   return (
     <div class="job-tables off-axis">
-      <Part figures={figures} title={say("Running")} jobs={jobs.filter((job) => !isEnded(job))} isOfNow />
-      <Part figures={figures} title={say("Ended")} jobs={jobs.filter(isEnded)} isCut={isCut} />
-      {jobs.length === 0 && <p class="empty quiet">{say("No matching jobs in this range")}</p>}
+      <Part figures={figures} title="Running" jobs={jobs.filter((job) => !isEnded(job))} isOfNow />
+      <Part figures={figures} title="Ended" jobs={jobs.filter(isEnded)} isCut={isCut} />
+      {jobs.length === 0 && <p class="empty quiet">No matching jobs in this range</p>}
     </div>
   );
 }
@@ -107,25 +107,21 @@ function Part({ title, jobs, figures, isCut, isOfNow = false }: PartProps) {
       <h2>
         {title}{" "}
         <span class="quiet">
-          {sayCount(
-            jobs.length,
-            "{count} job",
-            "{count} jobs",
-            isCut ? { count: `${jobs.length.toLocaleString(language.value)}+` } : {},
-          )}
+          {formatCount(jobs.length)}
+          {isCut && "+"} {jobs.length === 1 ? "job" : "jobs"}
         </span>
       </h2>
       <div class="job-table sideways">
         <table>
           <thead>
             <tr>
-              <th scope="col">{say("Job")}</th>
-              <th scope="col">{say("Name")}</th>
-              <th scope="col">{say("User")}</th>
+              <th scope="col">Job</th>
+              <th scope="col">Name</th>
+              <th scope="col">User</th>
               {columns.map(({ id, title: head }) => (
                 <th key={id} scope="col" data-column={id} aria-sort={id === column?.id ? "descending" : undefined}>
                   <button type="button" class="link sort" onClick={() => choose({ sort: id }, false)}>
-                    {say(head)}
+                    {head}
                   </button>
                 </th>
               ))}
@@ -140,7 +136,7 @@ function Part({ title, jobs, figures, isCut, isOfNow = false }: PartProps) {
       </div>
       {more > 0 && (
         <button type="button" class="button" onClick={() => setCount(count * 4)}>
-          {sayCount(more, "{count} more", "{count} more")}
+          {formatCount(more)} more
         </button>
       )}
     </section>
@@ -166,7 +162,7 @@ function JobRow({ job, columns, figures }: RowProps) {
         <b title={name}>{name}</b>{" "}
         {endMs > 0 && (
           <span class="quiet">
-            {say(STATE_WORDS[state])} {formatNear(endMs, timeMs)}
+            {STATE_WORDS[state]} {formatNear(endMs, timeMs)}
           </span>
         )}
       </td>

@@ -3,19 +3,18 @@ import { formatValue } from "../../../../core/chart/units.js";
 import type { JobState } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { hostsUsed, hostsUsedText, lengthMs } from "../../data/job-usage.js";
-import { later, say } from "../../text/say.js";
 import { formatAge } from "../../time/age.js";
 
 export const STATE_WORDS: Readonly<Record<JobState, string>> = {
-  running: later("running"),
-  suspended: later("suspended"),
-  completed: later("completed"),
-  failed: later("failed"),
-  cancelled: later("cancelled"),
-  "timed-out": later("timed out"),
-  "out-of-memory": later("out of memory"),
-  "node-failed": later("a host failed"),
-  ended: later("ended"),
+  running: "running",
+  suspended: "suspended",
+  completed: "completed",
+  failed: "failed",
+  cancelled: "cancelled",
+  "timed-out": "timed out",
+  "out-of-memory": "out of memory",
+  "node-failed": "a host failed",
+  ended: "ended",
 };
 
 /** "13 %"; a dash if unknown */
@@ -26,9 +25,9 @@ export function shareText(share: number | null | undefined): string {
 /** "1 of 8 hosts in use" */
 export function usageText(job: ShownJob): string {
   const used = hostsUsed(job);
-  if (used === undefined) return say("No usage data for this job.");
+  if (used === undefined) return "No usage data for this job.";
   return used < job.hosts.length && job.gpus > 0
-    ? say("The CPUs are mostly idle; GPU usage is unknown.")
+    ? "The CPUs are mostly idle; GPU usage is unknown."
     : hostsUsedText(used, job);
 }
 
@@ -40,5 +39,5 @@ export function isWasteful(job: ShownJob): boolean {
 /** "14 h 15 min of 24 h" */
 export function timeText(job: ShownJob, nowMs: number): string {
   const length = formatAge(lengthMs(job, nowMs));
-  return job.limitMs === 0 ? length : say("{time} of {limit}", { time: length, limit: formatAge(job.limitMs) });
+  return job.limitMs === 0 ? length : `${length} of ${formatAge(job.limitMs)}`;
 }

@@ -5,15 +5,15 @@ import { usedShare } from "../../data/job-usage.js";
 import { choose, parameter } from "../../frame/address.js";
 import { CsvButton } from "../../parts/csv-button.jsx";
 import { chosenState, SearchField, StateChoice } from "../../parts/filters.jsx";
-import { language, later, say, sayCount } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { formatTime } from "../../time/format.js";
 import { nowMs } from "../../time/time.js";
 import type { Filtered, FilterName } from "./filter.js";
 
 const TITLES: Readonly<Record<FilterName, string>> = {
-  running: later("Running"),
-  idle: later("Mostly idle"),
-  ended: later("Ended"),
+  running: "Running",
+  idle: "Mostly idle",
+  ended: "Ended",
 };
 /** Schedulers are asked twice a minute. */
 const SILENT_MS = 5 * 60_000;
@@ -30,22 +30,20 @@ interface Props extends Filtered, Pick<JobsAnswer, "schedulers" | "isCut"> {
 
 export function JobsBand({ cluster, shown, counts, isCut, schedulers }: Props) {
   // The server counts all running jobs, but there may be more ended ones than it has sent.
-  const countOf = (name: FilterName) =>
-    `${counts[name].toLocaleString(language.value)}${isCut && name !== "running" ? "+" : ""}`;
+  const countOf = (name: FilterName) => `${formatCount(counts[name])}${isCut && name !== "running" ? "+" : ""}`;
   const silent = schedulers.filter(({ timeMs }) => nowMs() - timeMs > SILENT_MS);
   return (
     <header class="now-band wide-middle">
       <div>
-        <h1>{say("Jobs")}</h1>
+        <h1>Jobs</h1>
         <p class="quiet" data-testid="job-counts">
-          {sayCount(counts.running, "{count} running", "{count} running")},{" "}
-          {sayCount(counts.ended, "{count} ended", "{count} ended", { count: countOf("ended") })}
+          {formatCount(counts.running)} running, {countOf("ended")} ended
         </p>
       </div>
       <div class="flow filters">
         <StateChoice titles={TITLES} countOf={countOf} />
         <SearchField
-          label={say("User, job name or number")}
+          label="User, job name or number"
           value={chosenFilter().text}
           onInput={(find) => choose({ find: find || undefined }, false)}
         />
@@ -54,7 +52,7 @@ export function JobsBand({ cluster, shown, counts, isCut, schedulers }: Props) {
         )}
         {silent.map(({ source, timeMs }) => (
           <p key={source} data-tone="warning" role="status">
-            {say("{source} has not answered since {time}", { source, time: formatTime(timeMs, nowMs()) })}
+            {source} has not answered since {formatTime(timeMs, nowMs())}
           </p>
         ))}
       </div>
@@ -68,13 +66,10 @@ export function JobsBand({ cluster, shown, counts, isCut, schedulers }: Props) {
 /** The number of waiting jobs, and the most frequent reasons in the scheduler's words. */
 function Waiting({ waiting }: JobsAnswer["schedulers"][number]) {
   if (waiting === undefined) return null;
-  const reasons = waiting.reasons
-    .slice(0, REASONS_MAX)
-    .map(({ reason, count }) => `${reason} ${count.toLocaleString(language.value)}`);
+  const reasons = waiting.reasons.slice(0, REASONS_MAX).map(({ reason, count }) => `${reason} ${formatCount(count)}`);
   return (
     <p class="quiet" data-testid="jobs-waiting">
-      {sayCount(waiting.count, "{count} waiting", "{count} waiting")}
-      {reasons.length > 0 && `: ${reasons.join(", ")}`}
+      {formatCount(waiting.count)} waiting{reasons.length > 0 && `: ${reasons.join(", ")}`}
     </p>
   );
 }

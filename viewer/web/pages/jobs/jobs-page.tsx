@@ -8,7 +8,6 @@ import { type Jobs, useJobs } from "../../data/use-jobs.js";
 import { go, linkToJob, parameter } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
 import { NoHosts, Pending } from "../../parts/pending.jsx";
-import { say } from "../../text/say.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { CompareChoice, TimeBar } from "../../time/time-bar.jsx";
 import { CoresRow } from "./cores-row.jsx";
@@ -75,15 +74,13 @@ const COMMAND = "grate viewer -c grate.yaml --state /var/lib/grate";
 function NoScheduler({ hasToken }: { hasToken: boolean }) {
   return (
     <section class="empty no-scheduler" data-testid="no-scheduler">
-      <h1>{hasToken ? say("No scheduler") : say("No access to jobs")}</h1>
+      <h1>{hasToken ? "No scheduler" : "No access to jobs"}</h1>
       <p class="quiet">
         {hasToken
-          ? say(
-              "With these lines in its configuration the collector asks Slurm what runs where. PBS, Grid Engine and a file of your own work too.",
-            )
-          : say("Job data is not public: start the viewer as the collector's user, with its state directory.")}
+          ? "With these lines in its configuration the collector asks Slurm what runs where. PBS, Grid Engine and a file of your own work too."
+          : "Job data is not public: start the viewer as the collector's user, with its state directory."}
       </p>
-      <Copyable text={hasToken ? LINES : COMMAND} label={hasToken ? say("Configuration") : say("Command")} />
+      <Copyable text={hasToken ? LINES : COMMAND} label={hasToken ? "Configuration" : "Command"} />
     </section>
   );
 }

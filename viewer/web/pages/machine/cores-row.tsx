@@ -5,7 +5,7 @@ import { formatValue } from "../../../../core/chart/units.js";
 import type { Steps } from "../../../api/chart.js";
 import { type MetricColumn, type MetricColumns, newestOf } from "../../../chart/strips.js";
 import { valueAt } from "../../parts/strip-row.jsx";
-import { say } from "../../text/say.js";
+import { formatCount } from "../../text/numbers.js";
 import { past, Row } from "../../time/columns.jsx";
 import { isLive, view } from "../../time/time.js";
 import { coreCells } from "./core-cells.js";
@@ -48,8 +48,8 @@ export function CoresRow({ columns, steps, isAwaited }: Props) {
   const hasText = rowPx >= TEXT_PX;
   return (
     <Row
-      title={say("Each core")}
-      detail={say("colour: 0 to 100 %")}
+      title="Each core"
+      detail="colour: 0 to 100 %"
       heightPx={heightPx}
       testId="cores"
       scale={
@@ -64,7 +64,7 @@ export function CoresRow({ columns, steps, isAwaited }: Props) {
       }
       reading={<CoreBars cores={cores} steps={steps} rowPx={rowPx} hasText={hasText} />}
     >
-      <svg class="cores" width={widthPx} height={heightPx} role="img" aria-label={say("Use of each core over time")}>
+      <svg class="cores" width={widthPx} height={heightPx} role="img" aria-label="Use of each core over time">
         {paths.map((path, level) => (
           <path key={level} style={{ fill: `var(--carpet-${level})` }} d={path} />
         ))}
@@ -98,7 +98,7 @@ function CoreBars({ cores, steps, rowPx, hasText }: BarsProps) {
     <ul class="core-bars on-desk">
       {uses.map((use, i) => (
         <li key={cores[i]?.number} style={{ height: `${rowPx}px` }}>
-          <span class="hidden">{say("Core {number}", { number: cores[i]?.number ?? i })}</span>
+          <span class="hidden">Core {formatCount(cores[i]?.number ?? i)}</span>
           <span class="bar" aria-hidden="true">
             <i style={{ width: `${Math.round(use ?? 0)}%` }} />
           </span>

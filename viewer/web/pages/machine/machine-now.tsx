@@ -2,7 +2,7 @@
 import type { HostAnswer, TriggersAnswer } from "../../../api/responses.js";
 import { HostAlerts } from "../../parts/alert-box.jsx";
 import { shortFacts } from "../../parts/short-facts.js";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 
 interface Props {
   readonly name: string;
@@ -21,7 +21,7 @@ export function MachineNow({ name, host, triggers }: Props) {
     <header class="now-band">
       <div>
         <h1>{name}</h1>
-        <p class="quiet">{isHere ? say("this machine") : say("monitors itself")}</p>
+        <p class="quiet">{isHere ? "this machine" : "monitors itself"}</p>
       </div>
       <div class="machine-state" data-testid="machine-state" data-well={isWell ? "" : undefined}>
         {isWell && (
@@ -31,13 +31,13 @@ export function MachineNow({ name, host, triggers }: Props) {
               <path d="M10 16.5l4 4 8-8.5" />
             </svg>
             <div>
-              <h2>{say("All is well")}</h2>
+              <h2>All is well</h2>
               <p class="quiet">
                 {triggers !== undefined &&
-                  sayCount(
+                  plural(
                     count,
-                    "{count} trigger watches this machine, and does not fire",
-                    "{count} triggers watch this machine, none is firing",
+                    "trigger watches this machine, and does not fire",
+                    "triggers watch this machine, none is firing",
                   )}
               </p>
             </div>

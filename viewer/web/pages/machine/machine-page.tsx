@@ -16,7 +16,6 @@ import { HistoryStart } from "../../parts/history-start.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { stripDetail } from "../../parts/strip-detail.js";
 import { STRIP_PX, StripRow } from "../../parts/strip-row.jsx";
-import { say } from "../../text/say.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { type DefaultRange, isDefaultRange, useDefaultRange } from "../../time/time.js";
 import { TimeBar } from "../../time/time-bar.jsx";
@@ -44,9 +43,7 @@ function OneMachine({ cluster, host: name }: Machine) {
       <TriggerBars triggers={triggers} alerts={host.alerts} />
       <TimeFrame>
         <TimeBar>
-          {isDefaultRange.value && (
-            <p class="quiet on-desk">{say("A value every 2 s. The axis grows with the data.")}</p>
-          )}
+          {isDefaultRange.value && <p class="quiet on-desk">A value every 2 s. The axis grows with the data.</p>}
         </TimeBar>
         {hasRange && <MachineCharts host={host} />}
       </TimeFrame>
@@ -74,14 +71,14 @@ function MachineCharts({ host }: { host: HostAnswer }) {
       <StripRow
         key={kind.id}
         kind={kind.id}
-        title={say(kind.title)}
+        title={kind.title}
         detail={stripDetail(kind, columns)}
         units={kind.units}
         heightPx={kind.id === "cpu" ? FIRST_PX : STRIP_PX}
         foot={kind.id === "cpu" && <HistoryStart strip={strip} steps={data} />}
         strip={strip}
         steps={data}
-        note={isAwaited ? say("First values in 2 s") : undefined}
+        note={isAwaited ? "First values in 2 s" : undefined}
         error={error}
         retry={retry}
       />,
@@ -103,7 +100,7 @@ function useSinceStart(startedS: number): DefaultRange | undefined {
   return useMemo(() => {
     if (startedMs === 0) return undefined;
     return isYoung
-      ? { range: { sinceMs: startedMs }, label: say("Since start") }
+      ? { range: { sinceMs: startedMs }, label: "Since start" }
       : { range: { lastMs: HOUR_MS }, label: "" };
   }, [startedMs, isYoung]);
 }

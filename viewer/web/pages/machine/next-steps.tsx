@@ -1,7 +1,6 @@
 /** What to do next, with texts to copy. Each step can be closed, and it disappears once it is done. */
 import { useState } from "preact/hooks";
 import { Copyable } from "../../parts/copyable.jsx";
-import { say } from "../../text/say.js";
 import { isHere } from "./machine-now.jsx";
 import { CLUSTER_FILE, MAIL_FILE, START_FOR_ALL, START_WITH_FILE } from "./steps.js";
 
@@ -13,28 +12,28 @@ export function NextSteps({ receivers }: { receivers: number }) {
     setClosed(next);
     writeClosed(next);
   };
-  const asFile = say("Save it as grate.yaml, then run {command}.", { command: START_WITH_FILE });
+  const asFile = `Save it as grate.yaml, then run ${START_WITH_FILE}.`;
   const steps = [
     {
       id: "cluster",
-      title: say("Watch a whole cluster"),
-      text: say("Enter one host that runs Ganglia's gmond; the others appear automatically."),
+      title: "Watch a whole cluster",
+      text: "Enter one host that runs Ganglia's gmond; the others appear automatically.",
       note: asFile,
       code: CLUSTER_FILE,
       isDone: false,
     },
     {
       id: "mail",
-      title: say("Get an email when an alert fires"),
-      text: say("Enter a mail server and the recipients."),
+      title: "Get an email when an alert fires",
+      text: "Enter a mail server and the recipients.",
       note: asFile,
       code: MAIL_FILE,
       isDone: receivers > 0,
     },
     {
       id: "listen",
-      title: say("Open it from other machines"),
-      text: say("So far only this machine can. There are no accounts: anyone who can open the page sees everything."),
+      title: "Open it from other machines",
+      text: "So far only this machine can. There are no accounts: anyone who can open the page sees everything.",
       note: "",
       code: START_FOR_ALL,
       isDone: !isHere,
@@ -43,12 +42,12 @@ export function NextSteps({ receivers }: { receivers: number }) {
   if (steps.length === 0) return null;
   return (
     <section class="next-steps" data-testid="next-steps">
-      <h2>{say("Next")}</h2>
+      <h2>Next</h2>
       <div>
         {steps.map(({ id, title, text, note, code }) => (
           <section key={id} class="next-step" data-testid="next-step">
             <h3>{title}</h3>
-            <button type="button" class="link" aria-label={`${say("Close")}: ${title}`} onClick={() => close(id)}>
+            <button type="button" class="link" aria-label={`Close: ${title}`} onClick={() => close(id)}>
               ×
             </button>
             <p class="quiet">{text}</p>

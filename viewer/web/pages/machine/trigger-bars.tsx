@@ -2,7 +2,6 @@
 import { formatValue } from "../../../../core/chart/units.js";
 import type { NearestToLimit, TriggerInfo } from "../../../../core/model/alerts/trigger-info.js";
 import type { HostAlert, TriggersAnswer } from "../../../api/responses.js";
-import { later, say } from "../../text/say.js";
 
 interface Measure {
   readonly text: string;
@@ -12,11 +11,11 @@ interface Measure {
 
 /** What the built-in triggers watch, in words. */
 const MEASURES: Readonly<Record<string, Measure>> = {
-  "load-too-high": { text: later("load over 5 minutes") },
-  "memory-almost-used-up": { text: later("memory in use"), units: "%" },
-  swapping: { text: later("swap space in use"), units: "%" },
-  "disk-almost-full": { text: later("fullest disk") },
-  "cpu-too-hot": { text: later("hottest core") },
+  "load-too-high": { text: "load over 5 minutes" },
+  "memory-almost-used-up": { text: "memory in use", units: "%" },
+  swapping: { text: "swap space in use", units: "%" },
+  "disk-almost-full": { text: "fullest disk" },
+  "cpu-too-hot": { text: "hottest core" },
 };
 
 interface Props {
@@ -33,7 +32,7 @@ export function TriggerBars({ triggers, alerts }: Props) {
   const rank = ({ isFiring, nearest }: (typeof bars)[number]) => (isFiring ? 2 : Number(nearest.share >= 1));
   bars.sort((a, b) => rank(b) - rank(a));
   return (
-    <ul class="trigger-bars" aria-label={say("Triggers")} data-testid="trigger-bars">
+    <ul class="trigger-bars" aria-label="Triggers" data-testid="trigger-bars">
       {bars.map((bar) => (
         <TriggerBar key={bar.trigger.name} {...bar} />
       ))}
@@ -62,8 +61,8 @@ function TriggerBar({ trigger: { name }, nearest, isFiring }: BarProps) {
       <span class="bar" aria-hidden="true">
         <i style={{ width: `${Math.round(Math.min(1, share) * 1_000) / 10}%` }} />
       </span>
-      <span class="quiet">{known === undefined ? measure : say(known.text)}</span>
-      <span class="quiet">{say("limit {limit}", { limit: formatValue(limit, units) })}</span>
+      <span class="quiet">{known === undefined ? measure : known.text}</span>
+      <span class="quiet">limit {formatValue(limit, units)}</span>
     </li>
   );
 }

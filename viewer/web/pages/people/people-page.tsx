@@ -18,7 +18,6 @@ import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { Select } from "../../parts/select.jsx";
 import { Table } from "../../parts/table.jsx";
-import { later, say } from "../../text/say.js";
 import { formatAge, formatTime } from "../../time/format.js";
 
 export function PeoplePage() {
@@ -27,14 +26,10 @@ export function PeoplePage() {
   return (
     <article data-testid="people-page">
       <header class="now-band">
-        <h1>{may("people") ? say("People") : say("Tokens")}</h1>
+        <h1>{may("people") ? "People" : "Tokens"}</h1>
       </header>
       <div class="tables">
-        {known.name === "" ? (
-          <a href={signInLink()}>{say("Sign in to see your tokens.")}</a>
-        ) : (
-          <Tokens role={known.role} />
-        )}
+        {known.name === "" ? <a href={signInLink()}>Sign in to see your tokens.</a> : <Tokens role={known.role} />}
         {may("people") && <Sessions />}
       </div>
       {may("people") && (
@@ -47,22 +42,22 @@ export function PeoplePage() {
 }
 
 type TokensAnswer = z.output<typeof tokensSchema>;
-const LASTS = { 7: later("7d"), 30: later("30d"), 90: later("90d"), 365: later("1y") } as const;
+const LASTS = { 7: "7d", 30: "30d", 90: "90d", 365: "1y" } as const;
 
 function Tokens({ role }: { role: Role }) {
   const { answer, ...request } = useAnswer("tokens", answerOf<TokensAnswer>("/people/tokens"));
   const change = request.retry;
   return (
     <Table
-      title={say("Tokens for scripts")}
-      none={say("There are none.")}
+      title="Tokens for scripts"
+      none="There are none."
       rows={answer?.tokens ?? request}
       columns={[
-        [say("For"), ({ title }) => title],
-        [say("Owner"), ({ owner }) => owner],
-        [say("Role"), (token) => say(ROLE_WORDS[token.role])],
-        [say("Used"), ({ usedMs }) => (usedMs === 0 ? say("never") : ago(usedMs))],
-        [say("Expires"), ({ expiresMs }) => formatTime(expiresMs, now.value)],
+        ["For", ({ title }) => title],
+        ["Owner", ({ owner }) => owner],
+        ["Role", (token) => ROLE_WORDS[token.role]],
+        ["Used", ({ usedMs }) => (usedMs === 0 ? "never" : ago(usedMs))],
+        ["Expires", ({ expiresMs }) => formatTime(expiresMs, now.value)],
         ["", ({ id, title }) => <End action="token/end" id={id} what={title} onDone={change} />],
       ]}
     >
@@ -80,14 +75,14 @@ function NewToken({ roles, onDone }: { roles: readonly Role[]; onDone: () => voi
   if (made !== "") {
     return (
       <div class="fields" role="status">
-        <p>{say("Copy the token now: it is not shown again.")}</p>
-        <Copyable text={made} label={say("Token")} />
+        <p>Copy the token now: it is not shown again.</p>
+        <Copyable text={made} label="Token" />
         <p>
-          {say("Scripts send it as a header:")} <code>authorization: Bearer grate_...</code>
+          Scripts send it as a header: <code>authorization: Bearer grate_...</code>
         </p>
         <p>
           <button type="button" class="button" onClick={() => setMade("")}>
-            {say("Done")}
+            Done
           </button>
         </p>
       </div>
@@ -105,31 +100,21 @@ function NewToken({ roles, onDone }: { roles: readonly Role[]; onDone: () => voi
         onDone();
       }}
     >
-      <h3>{say("New token")}</h3>
-      <TextField
-        label={say("For")}
-        value={title}
-        onInput={setTitle}
-        lengthMax={100}
-        placeholder={say("which script uses it")}
-      />
+      <h3>New token</h3>
+      <TextField label="For" value={title} onInput={setTitle} lengthMax={100} placeholder="which script uses it" />
       <label>
-        {say("Role")}
-        <Select value={role} options={roles.map((one) => [one, say(ROLE_WORDS[one])])} onChoose={setRole} />
+        Role
+        <Select value={role} options={roles.map((one) => [one, ROLE_WORDS[one]])} onChoose={setRole} />
       </label>
       <label>
-        {say("Lasts")}
-        <Select
-          value={days}
-          options={Object.entries(LASTS).map(([count, text]) => [count, say(text)])}
-          onChoose={setDays}
-        />
+        Lasts
+        <Select value={days} options={Object.entries(LASTS).map(([count, text]) => [count, text])} onChoose={setDays} />
       </label>
       <ActBar
         permission="read"
         acting={acting}
-        title={say("Create token")}
-        missing={title.trim() === "" ? say("Enter what it is for, so that you can tell later.") : ""}
+        title="Create token"
+        missing={title.trim() === "" ? "Enter what it is for, so that you can tell later." : ""}
       />
     </form>
   );
@@ -139,18 +124,18 @@ function Sessions() {
   const { answer, ...request } = useAnswer("sessions", answerOf<z.output<typeof sessionsSchema>>("/people/sessions"));
   return (
     <Table
-      title={say("Signed in")}
-      none={say("Nobody")}
+      title="Signed in"
+      none="Nobody"
       rows={answer?.sessions ?? request}
       columns={[
-        [say("Name"), ({ name }) => name],
-        [say("Role"), ({ role }) => say(ROLE_WORDS[role])],
-        [say("From"), ({ from, method }) => `${from} (${method})`],
-        [say("Used"), ({ usedMs }) => ago(usedMs)],
+        ["Name", ({ name }) => name],
+        ["Role", ({ role }) => ROLE_WORDS[role]],
+        ["From", ({ from, method }) => `${from} (${method})`],
+        ["Used", ({ usedMs }) => ago(usedMs)],
         [
           "",
           ({ id, name, isOwn }) =>
-            isOwn ? say("this browser") : <End action="session/end" id={id} what={name} onDone={request.retry} />,
+            isOwn ? "this browser" : <End action="session/end" id={id} what={name} onDone={request.retry} />,
         ],
       ]}
     />
@@ -170,7 +155,7 @@ function End({ action, id, what, onDone }: EndProps) {
   const end = async () => {
     try {
       await act(action, { id });
-      showDone(say("Ended: {what}.", { what }));
+      showDone(`Ended: ${what}.`);
       onDone();
     } catch (error) {
       showDone(error instanceof ApiError ? failureText(error) : String(error));
@@ -180,11 +165,11 @@ function End({ action, id, what, onDone }: EndProps) {
     <button
       type="button"
       class="link"
-      aria-label={`${say("End")}: ${what}`}
+      aria-label={`End: ${what}`}
       onBlur={() => setAsked(false)}
       onClick={() => (isAsked ? end() : setAsked(true))}
     >
-      {isAsked ? say("Really end it?") : say("End")}
+      {isAsked ? "Really end it?" : "End"}
     </button>
   );
 }
@@ -200,25 +185,25 @@ function Audit() {
   );
   return (
     <Table
-      title={say("Audit log")}
-      none={say("There is nothing yet.")}
+      title="Audit log"
+      none="There is nothing yet."
       rows={answer?.records ?? request}
       columns={[
-        [say("Time"), ({ time }) => formatTime(Date.parse(time), now.value, true)],
-        [say("Name"), ({ by, via }) => by || say(ROLE_WORDS.anonymous) + (via === "shell" ? ` (${via})` : "")],
-        [say("From"), ({ from }) => from],
-        [say("Action"), (record) => <What record={record} />],
+        ["Time", ({ time }) => formatTime(Date.parse(time), now.value, true)],
+        ["Name", ({ by, via }) => by || ROLE_WORDS.anonymous + (via === "shell" ? ` (${via})` : "")],
+        ["From", ({ from }) => from],
+        ["Action", (record) => <What record={record} />],
       ]}
     >
       <p class="flow">
         {before !== 0 && (
           <button type="button" class="button" onClick={() => setBefore(0)}>
-            {say("Newest")}
+            Newest
           </button>
         )}
         {answer !== undefined && answer.before !== 0 && (
           <button type="button" class="button" onClick={() => setBefore(answer.before)}>
-            {say("Older")}
+            Older
           </button>
         )}
       </p>
@@ -233,9 +218,9 @@ function What({ record: { action, asked, rejected } }: { record: AuditRecord }) 
   return (
     <>
       <b>{action.slice(1)}</b> {texts.join(", ")}
-      {rejected !== undefined && <p data-tone="critical">{say("rejected: {reason}", { reason: rejected })}</p>}
+      {rejected !== undefined && <p data-tone="critical">rejected: {rejected}</p>}
     </>
   );
 }
 
-const ago = (timeMs: number) => say("{age} ago", { age: formatAge(now.value - timeMs) });
+const ago = (timeMs: number) => `${formatAge(now.value - timeMs)} ago`;

@@ -27,7 +27,7 @@ import { DrainState } from "../../notes/drain-state.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { Select } from "../../parts/select.jsx";
 import { commandLine } from "../../text/commands.js";
-import { later, say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { shownHosts, writtenHosts } from "../../text/shown-hosts.js";
 import { formatTime } from "../../time/format.js";
 import { parseLength } from "../../time/range.js";
@@ -45,14 +45,12 @@ export function RunPage() {
   return (
     <article data-testid="run-page">
       <header class="now-band">
-        <h1>{say("Run a command")}</h1>
+        <h1>Run a command</h1>
       </header>
       {commands.length > 0 || canSignIn() ? (
         <RunForm commands={commands} runs={runs} />
       ) : isKnown ? (
-        <p class="empty">
-          {say("There is no command that you may run. Those with by-hand in the configuration appear here.")}
-        </p>
+        <p class="empty">There is no command that you may run. Those with by-hand in the configuration appear here.</p>
       ) : (
         <Pending {...(me.value && { error, retry })} />
       )}
@@ -61,7 +59,7 @@ export function RunPage() {
   );
 }
 
-const LASTS = ["", later("2h"), later("8h"), later("1d"), later("7d")];
+const LASTS = ["", "2h", "8h", "1d", "7d"];
 
 interface FormProps extends Pick<HandCommands, "commands"> {
   readonly runs: readonly RunStatus[];
@@ -99,10 +97,10 @@ function RunForm({ commands, runs }: FormProps) {
     setWhy("");
     discard();
     setTyped("");
-    const on = sayCount(started.hosts.length, "{count} host", "{count} hosts");
+    const on = plural(started.hosts.length, "host");
     showDone(
-      say("{command} runs on {hosts}.", { command: started.command, hosts: on }),
-      ...(command?.canUndo ? [undo("run/undo", { id: started.id }, say("Undoing it now."))] : []),
+      `${started.command} runs on ${on}.`,
+      ...(command?.canUndo ? [undo("run/undo", { id: started.id }, "Undoing it now.")] : []),
     );
   };
   // Until something else is filled in, the result replaces what would be done next.
@@ -112,7 +110,7 @@ function RunForm({ commands, runs }: FormProps) {
     <form class="run-form" onSubmit={onSubmit}>
       <div class="fields">
         <div class="field-row">
-          <span>{say("Command")}</span>
+          <span>Command</span>
           <div class="choices">
             {commands.map(({ name }) => (
               <button
@@ -128,28 +126,28 @@ function RunForm({ commands, runs }: FormProps) {
         </div>
         {clusters.value.length > 1 && (
           <label>
-            {say("Cluster")}
+            Cluster
             <Select
               value={cluster ?? ""}
-              options={[["", say("any")], ...clusters.value.map(({ name }) => [name, name] as const)]}
+              options={[["", "any"], ...clusters.value.map(({ name }) => [name, name] as const)]}
               onChoose={(next) => choose({ cluster: next || undefined }, false)}
             />
           </label>
         )}
         <TextField
-          label={say("Hosts")}
+          label="Hosts"
           value={hosts}
           onInput={(text) => choose({ hosts: text || undefined }, false)}
           placeholder={example}
           spellcheck={false}
         />
-        <TextField label={say("Reason")} value={why} onInput={setWhy} lengthMax={TEXT_LENGTH_MAX} />
+        <TextField label="Reason" value={why} onInput={setWhy} lengthMax={TEXT_LENGTH_MAX} />
         {command?.canUndo && (
           <label>
-            {say("Lasts")}
+            Lasts
             <Select
               value={lasts}
-              options={LASTS.map((text) => [text, text === "" ? say("until someone undoes it") : say(text)])}
+              options={LASTS.map((text) => [text, text === "" ? "until someone undoes it" : text])}
               onChoose={setLasts}
             />
           </label>
@@ -164,7 +162,7 @@ function RunForm({ commands, runs }: FormProps) {
           {preview !== undefined && <Preview preview={preview} />}
           {mustType && (
             <label class="confirm">
-              {say("Type {count} to confirm", { count })}
+              Type {formatCount(count)} to confirm
               <input
                 type="text"
                 inputMode="numeric"
@@ -177,14 +175,7 @@ function RunForm({ commands, runs }: FormProps) {
           <ActBar
             permission="run"
             acting={acting}
-            title={
-              command === undefined || count === 0
-                ? say("Run")
-                : say("Run {command} on {hosts}", {
-                    command: command.name,
-                    hosts: sayCount(count, "{count} host", "{count} hosts"),
-                  })
-            }
+            title={command === undefined || count === 0 ? "Run" : `Run ${command.name} on ${plural(count, "host")}`}
             missing={missingText({ ...request, preview, isUnconfirmed })}
             isOff={preview === undefined}
             command={
@@ -206,7 +197,7 @@ function Result({ run: { command, hosts } }: { run: RunStatus }) {
   return (
     <div class="fields" aria-live="polite" data-testid="run-result">
       <h2>
-        {command} {sayCount(hosts.length, "on {count} host", "on {count} hosts")}
+        {command} on {plural(hosts.length, "host")}
       </h2>
       <Outcomes hosts={hosts} />
       {only !== undefined && <DrainState cluster={only.cluster} host={only.host} />}
@@ -222,11 +213,11 @@ interface Filled extends RunRequest {
 
 /** @returns what to fill in next; "" if nothing is missing */
 function missingText({ command, hosts, why, preview, isUnconfirmed }: Filled): string {
-  if (command === "") return say("Choose a command.");
-  if (hosts.length === 0) return say("Choose hosts.");
-  if (why === "") return say("Enter a reason, so that others know.");
-  if (preview?.hosts.length === 0) return say("No hosts are left to run it on.");
-  return isUnconfirmed ? say("Type the number of hosts to confirm.") : "";
+  if (command === "") return "Choose a command.";
+  if (hosts.length === 0) return "Choose hosts.";
+  if (why === "") return "Enter a reason, so that others know.";
+  if (preview?.hosts.length === 0) return "No hosts are left to run it on.";
+  return isUnconfirmed ? "Type the number of hosts to confirm." : "";
 }
 
 /** The others are counted. */
@@ -240,21 +231,19 @@ function Preview({ preview }: { preview: RunPreview }) {
   return (
     <div class="fields" data-testid="run-preview">
       <p>
-        <b>{sayCount(hosts.length, "{count} host", "{count} hosts")}</b> {namesOf(hosts)}
+        <b>{plural(hosts.length, "host")}</b> {namesOf(hosts)}
       </p>
       {[...reasons].map(([reason, some]) => (
         <p key={reason}>
-          {say("Not on {hosts}:", { hosts: namesOf(some) })} {reason}
+          Not on {namesOf(some)}: {reason}
         </p>
       ))}
       {jobs.length === 0 ? (
-        hosts.length > 0 && <p class="quiet">{say("No jobs are running there.")}</p>
+        hosts.length > 0 && <p class="quiet">No jobs are running there.</p>
       ) : (
         <>
           <p data-tone="warning">
-            <b>
-              {sayCount(jobs.length + moreJobs, "{count} job is running there:", "{count} jobs are running there:")}
-            </b>
+            <b>{plural(jobs.length + moreJobs, "job is", "jobs are")} running there:</b>
           </p>
           <ul>
             {jobs.slice(0, JOBS_SHOWN).map(({ id, name, user, untilMs, hosts: on }) => (
@@ -262,18 +251,18 @@ function Preview({ preview }: { preview: RunPreview }) {
                 {id} <b>{name}</b> {user}{" "}
                 <span class="quiet">
                   {shownHosts(foldHosts(on))}
-                  {untilMs > 0 && `, ${say("until {time}", { time: formatTime(untilMs, now.value) })}`}
+                  {untilMs > 0 && `, until ${formatTime(untilMs, now.value)}`}
                 </span>
               </li>
             ))}
-            {more > 0 && <li class="quiet">{say("and {count} more", { count: more })}</li>}
+            {more > 0 && <li class="quiet">and {formatCount(more)} more</li>}
           </ul>
         </>
       )}
       {description !== "" && <p>{description}</p>}
       {capacity.map(({ resource, free, total }) => (
         <p key={resource} class="quiet">
-          {say("{resource}: {free} of {total} free", { resource, free, total })}
+          {resource}: {formatCount(free)} of {formatCount(total)} free
         </p>
       ))}
     </div>

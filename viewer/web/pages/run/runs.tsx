@@ -10,7 +10,7 @@ import { may } from "../../data/me.js";
 import { useAnswer } from "../../data/use-response.js";
 import { ActBar } from "../../forms/act-bar.jsx";
 import { linkToHost } from "../../frame/address.js";
-import { later, say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { formatTime } from "../../time/format.js";
 
@@ -38,7 +38,7 @@ export function Runs({ runs }: { readonly runs: readonly RunStatus[] }) {
   if (runs.length === 0) return null;
   return (
     <section class="runs">
-      <h2>{say("Recent runs")}</h2>
+      <h2>Recent runs</h2>
       {runs.slice(0, SHOWN).map((run) => (
         <Run key={run.id} run={run} />
       ))}
@@ -47,12 +47,12 @@ export function Runs({ runs }: { readonly runs: readonly RunStatus[] }) {
 }
 
 const STATES: Readonly<Record<HandState, { readonly word: string; readonly tone: string }>> = {
-  running: { word: later("running"), tone: "info" },
-  waiting: { word: later("waiting"), tone: "quiet" },
-  failed: { word: later("failed"), tone: "critical" },
-  stopped: { word: later("not run"), tone: "warning" },
-  done: { word: later("done"), tone: "good" },
-  undone: { word: later("undone"), tone: "quiet" },
+  running: { word: "running", tone: "info" },
+  waiting: { word: "waiting", tone: "quiet" },
+  failed: { word: "failed", tone: "critical" },
+  stopped: { word: "not run", tone: "warning" },
+  done: { word: "done", tone: "good" },
+  undone: { word: "undone", tone: "quiet" },
 };
 
 function Run({ run: { id, command, by, why, atMs, hosts, canUndo } }: { run: RunStatus }) {
@@ -67,14 +67,14 @@ function Run({ run: { id, command, by, why, atMs, hosts, canUndo } }: { run: Run
       }}
     >
       <p>
-        <b>{command}</b> {sayCount(hosts.length, "on {count} host", "on {count} hosts")}
+        <b>{command}</b> on {plural(hosts.length, "host")}
         <span class="quiet">
           , {by} {formatTime(atMs, now.value)}
         </span>
         : <q>{why}</q>
       </p>
       <Outcomes hosts={hosts} />
-      {canUndo && <ActBar permission="run" acting={acting} isPlain={true} title={say("Undo")} />}
+      {canUndo && <ActBar permission="run" acting={acting} isPlain={true} title="Undo" />}
     </form>
   );
 }
@@ -91,7 +91,7 @@ export function Outcomes({ hosts }: Pick<RunStatus, "hosts">) {
         return (
           <li key={key} data-state={state}>
             <b class="tone" data-tone={tone}>
-              {say(word)}
+              {word}
             </b>{" "}
             {some.length === 1 ? <a href={linkToHost(cluster, host)}>{names}</a> : names}
             {message !== "" && <span class="quiet">: {some.length === 1 ? message : key.slice(state.length + 1)}</span>}

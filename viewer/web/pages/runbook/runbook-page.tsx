@@ -7,7 +7,6 @@ import { address, linkTo, parameter } from "../../frame/address.js";
 import { NotFoundPage } from "../../frame/not-found.jsx";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
-import { say } from "../../text/say.js";
 import "./runbook.css";
 
 export function RunbookPage() {
@@ -18,7 +17,7 @@ export function RunbookPage() {
   const text = answer.runbooks[0]?.text;
   if (text === undefined) return <NotFoundPage what="page" />;
   return (
-    <article class="runbook" lang="en" data-testid="runbook">
+    <article class="runbook" data-testid="runbook">
       {aboutHost(text, parameter("host") ?? "")
         .trimEnd()
         .split("\n\n")
@@ -33,14 +32,14 @@ export function RunbookPage() {
 function Block({ text }: { text: string }) {
   if (text.startsWith("# ")) return <h1>{text.slice(2)}</h1>;
   if (text.startsWith("## ")) return <h2>{text.slice(3)}</h2>;
-  if (text.startsWith("    ")) return <Copyable text={text.trim()} label={say("Command")} />;
+  if (text.startsWith("    ")) return <Copyable text={text.trim()} label="Command" />;
   return <p>{text.split("`").map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))}</p>;
 }
 
 function AllRunbooks({ runbooks }: RunbooksAnswer) {
   return (
-    <article class="runbook" lang="en" data-testid="runbook">
-      <h1>{say("Runbooks")}</h1>
+    <article class="runbook" data-testid="runbook">
+      <h1>Runbooks</h1>
       <dl>
         {runbooks.map(({ name, text }) => (
           <div key={name}>

@@ -8,7 +8,6 @@ import { address, BASE, go, linkTo, parameter } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { mungeCommand } from "../../text/commands.js";
-import { say } from "../../text/say.js";
 import "../../forms/form.css";
 import "./sign-in.css";
 
@@ -35,11 +34,11 @@ export function SignInPage() {
   }, [back]);
   if (!isKnown && code === "") return <Pending />;
   // The link signs in by itself.
-  if (code !== "" && name === "") return <p class="empty quiet">{say("Please wait")}</p>;
+  if (code !== "" && name === "") return <p class="empty quiet">Please wait</p>;
   const has = (method: (typeof signInMethods)[number]) => signInMethods.includes(method);
   return (
     <article class="sign-in" data-testid="sign-in">
-      <h1>{say("Sign in")}</h1>
+      <h1>Sign in</h1>
       {error !== "" && (
         <p role="alert" data-tone="critical">
           {error}
@@ -47,41 +46,41 @@ export function SignInPage() {
       )}
       {code !== "" && name !== "" && (
         <p>
-          {say("You are signed in as {name}.", { name })}{" "}
+          You are signed in as {name}.{" "}
           <button type="button" class="button" disabled={isBusy} onClick={() => signIn("link", { code })}>
-            {say("Sign in with the link instead")}
+            Sign in with the link instead
           </button>
         </p>
       )}
       {code === "" && name !== "" && (
         <p>
-          {say("You are signed in as {name}.", { name })} <a href={wayBack()}>{say("Continue")}</a>
+          You are signed in as {name}. <a href={wayBack()}>Continue</a>
         </p>
       )}
       {has("password") && <PasswordForm isBusy={isBusy} onSubmit={(fields) => signIn("password", fields)} />}
       {mungeUid !== undefined && (
         <section>
-          <h2>{say("From a login node")}</h2>
-          <p>{say("Run this there, and open the link that it prints:")}</p>
+          <h2>From a login node</h2>
+          <p>Run this there, and open the link that it prints:</p>
           <Copyable
             text={mungeCommand(mungeUid, location.origin, `${location.origin}${BASE}api/v1`)}
-            label={say("From a login node")}
+            label="From a login node"
           />
         </section>
       )}
       {has("link") && (
         <section>
-          <h2>{say("As an administrator")}</h2>
-          <p>{say("Run this where the collector runs, and open the link that it prints:")}</p>
-          <Copyable text="grate sign-in" label={say("As an administrator")} />
-          <p class="quiet">{say("This page then continues automatically.")}</p>
+          <h2>As an administrator</h2>
+          <p>Run this where the collector runs, and open the link that it prints:</p>
+          <Copyable text="grate sign-in" label="As an administrator" />
+          <p class="quiet">This page then continues automatically.</p>
         </section>
       )}
       {signInMethods.length > 0 && signInMethods.every((method) => method === "proxy") && name === "" && (
-        <p>{say("Your site signs people in before they reach these pages. Open them at the site's usual address.")}</p>
+        <p>Your site signs people in before they reach these pages. Open them at the site's usual address.</p>
       )}
       {isKnown && signInMethods.length === 0 && (
-        <p>{say("Nobody can sign in here: the viewer cannot reach the collector's control port.")}</p>
+        <p>Nobody can sign in here: the viewer cannot reach the collector's control port.</p>
       )}
     </article>
   );
@@ -137,9 +136,7 @@ interface PasswordProps {
 function PasswordForm({ isBusy, onSubmit }: PasswordProps) {
   if (!isSecureContext) {
     return (
-      <p data-tone="warning">
-        {say("Signing in with a password needs HTTPS: otherwise others on the network could read it.")}
-      </p>
+      <p data-tone="warning">Signing in with a password needs HTTPS: otherwise others on the network could read it.</p>
     );
   }
   return (
@@ -151,15 +148,15 @@ function PasswordForm({ isBusy, onSubmit }: PasswordProps) {
         onSubmit({ name: String(fields.get("name")).trim(), password: String(fields.get("password")) });
       }}
     >
-      <p>{say("With your account on the cluster:")}</p>
+      <p>With your account on the cluster:</p>
       <label>
-        {say("Name")} <input name="name" type="text" autocomplete="username" spellcheck={false} required />
+        Name <input name="name" type="text" autocomplete="username" spellcheck={false} required />
       </label>
       <label>
-        {say("Password")} <input name="password" type="password" autocomplete="current-password" required />
+        Password <input name="password" type="password" autocomplete="current-password" required />
       </label>
       <button type="submit" class="main" disabled={isBusy}>
-        {isBusy ? say("Please wait") : say("Sign in")}
+        {isBusy ? "Please wait" : "Sign in"}
       </button>
     </form>
   );

@@ -3,9 +3,10 @@
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import { isClockOff, type SourceHealth } from "../../../../core/model/hosts/source.js";
 import { DISAGREEMENT_TEXTS, type Disagreement } from "../../../../core/model/jobs/disagreements.js";
+import { fillBraces } from "../../../../core/model/util/braces.js";
 import type { StatusAnswer } from "../../../api/responses.js";
 import { commandLine } from "../../text/commands.js";
-import { say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { shownHosts } from "../../text/shown-hosts.js";
 import { formatAge } from "../../time/age.js";
 
@@ -21,10 +22,10 @@ export interface Problem {
 
 export function disagreementProblem({ kind, source, hosts }: Disagreement): Problem {
   const { one, many, advice } = DISAGREEMENT_TEXTS[kind];
-  const words = { source, hosts: shownHosts(foldHosts(hosts)) };
+  const words = { count: formatCount(hosts.length), source, hosts: shownHosts(foldHosts(hosts)) };
   return {
-    what: sayCount(hosts.length, one, many, words),
-    advice: say(advice),
+    what: fillBraces(hosts.length === 1 ? one : many, words),
+    advice,
     isGrave: kind === "allocated-but-dead",
   };
 }
@@ -39,68 +40,47 @@ export function problemsOf(status: StatusAnswer): Problem[] {
   const add = (what: string, advice: string, isGrave = true, command?: string) =>
     problems.push({ what, advice, isGrave, ...(command !== undefined && { command }) });
   if (!collector.connected) {
-    const what = say("The collector does not answer: {reason}", { reason: collector.error });
-    add(what, say("Is it running, and does it listen at {address}?", { address: collector.address }));
+    const what = `The collector does not answer: ${collector.error}`;
+    add(what, `Is it running, and does it listen at ${collector.address}?`);
     return problems;
   }
-  if (sources.length === 0) add(say("Nothing is monitored: no sources are configured."), "");
+  if (sources.length === 0) add("Nothing is monitored: no sources are configured.", "");
   for (const source of sources) {
     if (source.state === "failing") {
-      add(`${source.name}: ${source.message || say("failing")}`, sourceAdvice(source));
+      add(`${source.name}: ${source.message || "failing"}`, sourceAdvice(source));
     }
     if (isClockOff(source.skewMs)) {
-      const words = { source: source.name, age: formatAge(Math.abs(source.skewMs)) };
-      const what =
-        source.skewMs > 0
-          ? say("The clock of {source} is {age} ahead", words)
-          : say("The clock of {source} is {age} behind", words);
-      add(what, say("Values are not affected, but its logs are: set the clock by NTP."), false);
+      const what = `The clock of ${source.name} is ${formatAge(Math.abs(source.skewMs))} ${source.skewMs > 0 ? "ahead" : "behind"}`;
+      add(what, "Values are not affected, but its logs are: set the clock by NTP.", false);
     }
   }
   for (const { name, isFailing, behindMs } of stores) {
     if (!isFailing && behindMs <= BEHIND_MS_MAX) continue;
-    const words = { store: name, age: formatAge(behindMs) };
     const what =
-      behindMs > 0
-        ? say("History in {store} lacks the last {age}", words)
-        : say("History in {store} has a problem", words);
+      behindMs > 0 ? `History in ${name} lacks the last ${formatAge(behindMs)}` : `History in ${name} has a problem`;
     add(
       what,
-      say("Is its disk full, or the other machine unreachable? Missing data is kept and written later."),
+      "Is its disk full, or the other machine unreachable? Missing data is kept and written later.",
       true,
       STATUS,
     );
   }
   for (const { name, isFailing, queued } of receivers) {
     if (!isFailing) continue;
-    const what = sayCount(
-      queued,
-      "Notifications for {receiver} cannot be delivered, {count} waits",
-      "Notifications for {receiver} cannot be delivered, {count} wait",
-      { receiver: name },
-    );
-    add(what, say("Send a test to see what is wrong:"), true, commandLine("grate", "notify-test", name));
+    const what = `Notifications for ${name} cannot be delivered, ${plural(queued, "waits", "wait")}`;
+    add(what, "Send a test to see what is wrong:", true, commandLine("grate", "notify-test", name));
   }
   if (receiverCount === 0) {
-    add(
-      say("Nobody is notified of alerts: no receivers are configured."),
-      say("Add one, such as an email address."),
-      false,
-    );
+    add("Nobody is notified of alerts: no receivers are configured.", "Add one, such as an email address.", false);
   }
   if (viewer.version !== "" && collector.version !== "" && viewer.version !== collector.version) {
-    const words = { viewer: viewer.version, collector: collector.version };
-    add(say("The viewer is version {viewer}, the collector {collector}", words), say("Restart both."), false);
+    add(`The viewer is version ${viewer.version}, the collector ${collector.version}`, "Restart both.", false);
   }
   const { faultCount, noteCount } = collector;
   if (faultCount + noteCount > 0) {
     add(
-      sayCount(
-        faultCount + noteCount,
-        "The collector has {count} message for you",
-        "The collector has {count} messages for you",
-      ),
-      say("They may name files and servers, so they are only shown on its machine:"),
+      `The collector has ${plural(faultCount + noteCount, "message")} for you`,
+      "They may name files and servers, so they are only shown on its machine:",
       faultCount > 0,
       STATUS,
     );
@@ -112,10 +92,10 @@ const STATUS = "grate status";
 
 function sourceAdvice({ message }: SourceHealth): string {
   if (message.includes("refused"))
-    return say("Is gmond or gmetad running there, and does its configuration allow this machine?");
+    return "Is gmond or gmetad running there, and does its configuration allow this machine?";
   if (/no answer|does not answer|no route|unreachable/.test(message)) {
-    return say("Is the machine up, and does a firewall let this port through?");
+    return "Is the machine up, and does a firewall let this port through?";
   }
-  if (message.includes("no such host name")) return say("Is the name in the configuration spelled right?");
-  return say("It is retried automatically.");
+  if (message.includes("no such host name")) return "Is the name in the configuration spelled right?";
+  return "It is retried automatically.";
 }

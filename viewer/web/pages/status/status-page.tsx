@@ -9,7 +9,7 @@ import { linkTo } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { Table } from "../../parts/table.jsx";
-import { later, say, sayCount } from "../../text/say.js";
+import { formatCount, plural } from "../../text/numbers.js";
 import { formatAge, formatExact, formatNear } from "../../time/format.js";
 import { disagreementProblem, type Problem, problemsOf } from "./problems.js";
 import "./status.css";
@@ -27,13 +27,12 @@ export function StatusPage() {
   return (
     <article class="status-page" data-testid="status-page">
       <header class="now-band status-band">
-        <h1>{say("Status of Grate")}</h1>
+        <h1>Status of Grate</h1>
         <p>
-          {problems.length > 0 &&
-            sayCount(problems.length, "{count} thing needs attention", "{count} things need attention")}
+          {problems.length > 0 && `${plural(problems.length, "thing needs", "things need")} attention`}
           {problems.length === 0 && isLookedAt && (
             <b class="tone" data-tone="good" data-testid="all-works">
-              ✓ {say("Everything works")}
+              ✓ Everything works
             </b>
           )}
         </p>
@@ -78,29 +77,29 @@ function State({ isGood, word }: { isGood: boolean; word: string }) {
 }
 
 function Ago({ timeMs }: { timeMs: number }) {
-  if (timeMs === 0) return <>{say("never")}</>;
-  return <span title={formatExact(timeMs)}>{say("{age} ago", { age: formatAge(now.value - timeMs) })}</span>;
+  if (timeMs === 0) return <>never</>;
+  return <span title={formatExact(timeMs)}>{formatAge(now.value - timeMs)} ago</span>;
 }
 
 const SOURCE_WORDS = {
-  ok: later("works"),
-  failing: later("failing"),
-  starting: later("starting"),
-  stopped: later("stopped"),
+  ok: "works",
+  failing: "failing",
+  starting: "starting",
+  stopped: "stopped",
 } as const;
 
 function Sources({ sources }: StatusAnswer) {
   return (
     <Table
-      title={say("Sources")}
-      none={say("There are none.")}
+      title="Sources"
+      none="There are none."
       rows={sources}
       columns={[
-        [say("Name"), ({ name }) => name],
-        [say("State"), ({ state }) => <State isGood={state !== "failing"} word={say(SOURCE_WORDS[state])} />],
-        [say("Last answer"), ({ lastFrameMs }) => <Ago timeMs={lastFrameMs} />],
-        [say("Hosts"), ({ hosts }) => hosts],
-        [say("Address"), ({ address, type }) => address || type],
+        ["Name", ({ name }) => name],
+        ["State", ({ state }) => <State isGood={state !== "failing"} word={SOURCE_WORDS[state]} />],
+        ["Last answer", ({ lastFrameMs }) => <Ago timeMs={lastFrameMs} />],
+        ["Hosts", ({ hosts }) => hosts],
+        ["Address", ({ address, type }) => address || type],
       ]}
     />
   );
@@ -109,42 +108,35 @@ function Sources({ sources }: StatusAnswer) {
 function Clusters({ clusters, summaries }: StatusAnswer) {
   return (
     <Table
-      title={say("Clusters")}
-      none={say("There are none yet.")}
+      title="Clusters"
+      none="There are none yet."
       rows={[...clusters, ...summaries]}
       columns={[
-        [say("Name"), (row) => ("metrics" in row ? <a href={linkTo(clusterPath(row.name))}>{row.name}</a> : row.name)],
-        [
-          say("Up"),
-          (row) =>
-            "unanswered" in row && row.unanswered ? say("{unknown} unknown", { unknown: row.unanswered.up }) : row.up,
-        ],
-        [say("Down"), ({ down }) => down],
-        [say("Metrics"), (row) => ("metrics" in row ? row.metrics : say("only summaries"))],
-        [say("Last values"), (row) => <Ago timeMs={"timeMs" in row ? row.timeMs : row.frameTimeMs} />],
+        ["Name", (row) => ("metrics" in row ? <a href={linkTo(clusterPath(row.name))}>{row.name}</a> : row.name)],
+        ["Up", (row) => ("unanswered" in row && row.unanswered ? `${formatCount(row.unanswered.up)} unknown` : row.up)],
+        ["Down", ({ down }) => down],
+        ["Metrics", (row) => ("metrics" in row ? row.metrics : "only summaries")],
+        ["Last values", (row) => <Ago timeMs={"timeMs" in row ? row.timeMs : row.frameTimeMs} />],
       ]}
     />
   );
 }
 
 const workState = ({ isFailing }: { readonly isFailing: boolean }) => (
-  <State isGood={!isFailing} word={isFailing ? say("failing") : say("works")} />
+  <State isGood={!isFailing} word={isFailing ? "failing" : "works"} />
 );
 
 /** The last hour is in memory, and in a log on the disk until it is stored. */
 function Stores({ stores }: StatusAnswer) {
   return (
     <Table
-      title={say("History")}
-      none={say("Only the last hour is kept.")}
+      title="History"
+      none="Only the last hour is kept."
       rows={stores}
       columns={[
-        [say("Store"), ({ name }) => name],
-        [say("State"), workState],
-        [
-          say("Stored up to"),
-          ({ behindMs }) => (behindMs === 0 ? say("now") : say("{age} ago", { age: formatAge(behindMs) })),
-        ],
+        ["Store", ({ name }) => name],
+        ["State", workState],
+        ["Stored up to", ({ behindMs }) => (behindMs === 0 ? "now" : `${formatAge(behindMs)} ago`)],
       ]}
     />
   );
@@ -153,18 +145,18 @@ function Stores({ stores }: StatusAnswer) {
 function Notifications({ receivers, undelivered, triggers }: StatusAnswer) {
   return (
     <Table
-      title={say("Notifications")}
-      none={say("There are no receivers.")}
+      title="Notifications"
+      none="There are no receivers."
       rows={receivers}
       columns={[
-        [say("Receiver"), ({ name }) => name],
-        [say("State"), workState],
-        [say("Waiting"), ({ queued }) => queued],
+        ["Receiver", ({ name }) => name],
+        ["State", workState],
+        ["Waiting", ({ queued }) => queued],
       ]}
     >
       {undelivered.length > 0 && (
         <>
-          <h3>{say("Not delivered")}</h3>
+          <h3>Not delivered</h3>
           <ul data-testid="undelivered">
             {undelivered.map(({ timeMs, receiver, error, incident }) => (
               <li key={`${timeMs} ${receiver} ${incident}`}>
@@ -177,7 +169,7 @@ function Notifications({ receivers, undelivered, triggers }: StatusAnswer) {
       )}
       {triggers !== undefined && (
         <p>
-          <a href={linkTo("/alerts")}>{sayCount(triggers, "{count} trigger is on", "{count} triggers are on")}</a>
+          <a href={linkTo("/alerts")}>{plural(triggers, "trigger is", "triggers are")} on</a>
         </p>
       )}
     </Table>
@@ -185,20 +177,20 @@ function Notifications({ receivers, undelivered, triggers }: StatusAnswer) {
 }
 
 function Programs({ collector, viewer }: StatusAnswer) {
-  const pages = sayCount(viewer.listeners, "{count} open page", "{count} open pages");
+  const pages = plural(viewer.listeners, "open page");
   const rows = [
-    { ...collector, name: say("Collector"), details: collector.address },
-    { ...viewer, name: say("Viewer"), details: pages, connected: true },
+    { ...collector, name: "Collector", details: collector.address },
+    { ...viewer, name: "Viewer", details: pages, connected: true },
   ];
   return (
     <Table
-      title={say("Programs")}
+      title="Programs"
       rows={rows}
       columns={[
-        [say("Name"), ({ name }) => name],
-        [say("Version"), ({ version }) => version || say("unknown")],
-        [say("Running"), ({ connected, uptimeMs }) => (connected ? formatAge(uptimeMs) : say("does not answer"))],
-        [say("Details"), ({ details }) => details],
+        ["Name", ({ name }) => name],
+        ["Version", ({ version }) => version || "unknown"],
+        ["Running", ({ connected, uptimeMs }) => (connected ? formatAge(uptimeMs) : "does not answer")],
+        ["Details", ({ details }) => details],
       ]}
     />
   );

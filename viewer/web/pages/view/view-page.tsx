@@ -10,7 +10,7 @@ import { hostLinkOf } from "../../parts/host-link.js";
 import { LinesRow } from "../../parts/lines-row.jsx";
 import { recentViews, remember } from "../../pins/recent-views.js";
 import { type OwnView, type PinnedChart, viewKey, viewOf, viewParameters, withMoved } from "../../pins/view.js";
-import { say, sayCount } from "../../text/say.js";
+import { plural } from "../../text/numbers.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { TimeBar } from "../../time/time-bar.jsx";
 import { examplesOf } from "../explore/examples.js";
@@ -47,18 +47,17 @@ export function ViewPage() {
             <input
               type="text"
               maxLength={100}
-              aria-label={say("Title of the view")}
-              placeholder={say("Title of the view")}
+              aria-label="Title of the view"
+              placeholder="Title of the view"
               data-testid="view-title"
               value={view.title}
               onChange={({ currentTarget: { value } }) => change((held) => ({ ...held, title: value.trim() }))}
             />
           ) : (
-            <h1>{view.title || say("View without a title")}</h1>
+            <h1>{view.title || "View without a title"}</h1>
           )}
           <p class="quiet">
-            {sayCount(view.charts.length, "{count} chart", "{count} charts")} ·{" "}
-            {say("the address contains the whole view: bookmark or share it")}
+            {plural(view.charts.length, "chart")} · the address contains the whole view: bookmark or share it
           </p>
         </div>
         <div class="flow band-actions">
@@ -69,7 +68,7 @@ export function ViewPage() {
             data-testid="edit"
             onClick={() => setEdited(!isEdited)}
           >
-            {isEdited ? say("Done") : say("Edit")}
+            {isEdited ? "Done" : "Edit"}
           </button>
           <CopyLink />
         </div>
@@ -142,15 +141,15 @@ function Tools({ view, position }: ToolsProps) {
       <input
         type="text"
         maxLength={100}
-        aria-label={say("Title of the chart")}
-        placeholder={say("Title of the chart")}
+        aria-label="Title of the chart"
+        placeholder="Title of the chart"
         value={chart.title}
         onChange={(event) => rename(event.currentTarget.value.trim())}
       />
       <span class="choices">
-        {tool("↑", say("Up"), (held) => withMoved(held, position, -1), position === 0)}
-        {tool("↓", say("Down"), (held) => withMoved(held, position, 1), position === view.charts.length - 1)}
-        {tool("×", say("Remove"), (held) => ({ ...held, charts: held.charts.toSpliced(position, 1) }))}
+        {tool("↑", "Up", (held) => withMoved(held, position, -1), position === 0)}
+        {tool("↓", "Down", (held) => withMoved(held, position, 1), position === view.charts.length - 1)}
+        {tool("×", "Remove", (held) => ({ ...held, charts: held.charts.toSpliced(position, 1) }))}
       </span>
     </span>
   );
@@ -160,27 +159,27 @@ function NoCharts() {
   const recent = recentViews.value;
   const examples = examplesOf(overview.value?.metrics.map(({ name }) => name) ?? []);
   const example = {
-    title: say("An example"),
-    charts: examples.map(({ title, query }) => ({ title: say(title), queries: [query] })),
+    title: "An example",
+    charts: examples.map(({ title, query }) => ({ title: title, queries: [query] })),
   };
   return (
     <section class="empty views" data-testid="views">
-      <h1>{say("Views")}</h1>
+      <h1>Views</h1>
       <p class="quiet">
-        {say("A view is a page of your own charts. Begin with Pin on a chart of Explore, Compare or a host.")}{" "}
-        <a href={linkTo("/explore")}>{say("Explore")}</a> ·{" "}
+        A view is a page of your own charts. Begin with Pin on a chart of Explore, Compare or a host.{" "}
+        <a href={linkTo("/explore")}>Explore</a> ·{" "}
         <a href={linkTo("/view", viewParameters(example))} data-testid="example-view">
           {example.title}
         </a>
       </p>
       {recent.length > 0 && (
         <>
-          <h2>{say("Recently used in this browser")}</h2>
+          <h2>Recently used in this browser</h2>
           <ul>
             {recent.map((view) => (
               <li key={viewKey(view)}>
-                <a href={linkTo("/view", viewParameters(view))}>{view.title || say("View without a title")}</a>{" "}
-                <span class="quiet">{sayCount(view.charts.length, "{count} chart", "{count} charts")}</span>
+                <a href={linkTo("/view", viewParameters(view))}>{view.title || "View without a title"}</a>{" "}
+                <span class="quiet">{plural(view.charts.length, "chart")}</span>
               </li>
             ))}
           </ul>

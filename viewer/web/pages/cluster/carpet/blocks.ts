@@ -3,7 +3,6 @@
 import { compareHosts } from "../../../../../core/model/hosts/host-list.js";
 import { groupBy } from "../../../../../core/model/util/group-by.js";
 import type { ChartAnswer } from "../../../../api/chart.js";
-import { say } from "../../../text/say.js";
 import { DOWN, IDLE, LOWEST } from "./codes.js";
 
 export const SORTS = ["rack", "name", "value", "similarity"] as const;
@@ -112,8 +111,8 @@ function distanceOf(a: Float32Array, b: Float32Array, most: number): number {
 
 /** @param rack undefined if hosts are not grouped; "" for those without one */
 export function rackTitle(rack: string | undefined): string {
-  if (rack === undefined) return say("All hosts");
-  if (rack === "") return say("No rack");
+  if (rack === undefined) return "All hosts";
+  if (rack === "") return "No rack";
   // Avoids "Rack rack-7".
-  return /rack/i.test(rack) ? rack : say("Rack {name}", { name: rack });
+  return /rack/i.test(rack) ? rack : `Rack ${rack}`;
 }

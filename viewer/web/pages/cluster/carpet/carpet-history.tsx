@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { formatValue } from "../../../../../core/chart/units.js";
 import { go, linkToHost } from "../../../frame/address.js";
 import { Pending } from "../../../parts/pending.jsx";
-import { say, sayCount } from "../../../text/say.js";
+import { plural } from "../../../text/numbers.js";
 import { leftOf, past, px, timeAt } from "../../../time/columns.jsx";
 import { formatTime } from "../../../time/format.js";
 import { cursorMs, pin, view } from "../../../time/time.js";
@@ -112,7 +112,7 @@ function open(href: string, isElsewhere: boolean): void {
 function summaryText({ hosts, metric, units, history }: Carpet): string {
   const { fromMs, toMs } = view.peek();
   const time = `${formatTime(fromMs)} – ${formatTime(toMs)}`;
-  const name = sayCount(hosts.length, "{metric} of {count} host", "{metric} of {count} hosts", { metric });
+  const name = `${metric} of ${plural(hosts.length, "host")}`;
   if (history === undefined) return `${name}, ${time}`;
   let [sum, count, high, highest] = [0, 0, Number.NEGATIVE_INFINITY, ""];
   for (const [host, values] of history.values.entries()) {
@@ -125,12 +125,8 @@ function summaryText({ hosts, metric, units, history }: Carpet): string {
   }
   const parts = [
     count === 0
-      ? say("no values")
-      : say("average {avg}, highest {max} on {host}", {
-          avg: formatValue(sum / count, units),
-          host: highest,
-          max: formatValue(high, units),
-        }),
+      ? "no values"
+      : `average ${formatValue(sum / count, units)}, highest ${formatValue(high, units)} on ${highest}`,
     ...silenceTexts(history.silent),
   ];
   return `${name}, ${time}: ${parts.join("; ")}`;

@@ -5,7 +5,7 @@ import type { ShownJob } from "../../../../api/jobs.js";
 import { hostsUsed, hostsUsedText, jobsOn } from "../../../data/job-usage.js";
 import { may } from "../../../data/me.js";
 import { linkTo, linkToHost } from "../../../frame/address.js";
-import { say, sayCount } from "../../../text/say.js";
+import { formatCount, plural } from "../../../text/numbers.js";
 import { shownHosts } from "../../../text/shown-hosts.js";
 import { past, px } from "../../../time/columns.jsx";
 import { nowMs, readingMs } from "../../../time/time.js";
@@ -48,14 +48,14 @@ export function HostCard({ carpet }: { carpet: Carpet }) {
         {jobs.slice(0, JOBS_MAX).map((job) => (
           <JobLine key={job.run} job={job} />
         ))}
-        {jobs.length > JOBS_MAX && <p class="quiet">{say("and {count} more", { count: jobs.length - JOBS_MAX })}</p>}
+        {jobs.length > JOBS_MAX && <p class="quiet">and {formatCount(jobs.length - JOBS_MAX)} more</p>}
         {firing.length > 0 && <p data-tone="critical">{firing.join(", ")}</p>}
         {shown.by === "touch" ? (
           <a class="button" href={linkToHost(carpet.cluster, name)}>
-            {say("Open {name}", { name: shownHosts(name) })}
+            Open {shownHosts(name)}
           </a>
         ) : (
-          <p class="quiet">{say("Click to open, Shift + click to compare")}</p>
+          <p class="quiet">Click to open, Shift + click to compare</p>
         )}
       </div>
       <p class="hidden" aria-live="polite">
@@ -65,14 +65,14 @@ export function HostCard({ carpet }: { carpet: Carpet }) {
   );
 }
 
-const jobText = ({ id, name, user }: ShownJob) => say("job {id} {name} by {user}", { id, name, user });
+const jobText = ({ id, name, user }: ShownJob) => `job ${id} ${name} by ${user}`;
 
 function JobLine({ job }: { job: ShownJob }) {
   const used = hostsUsed(job);
   return (
     <>
       <p>
-        {say("Job")} {job.id} <b>{job.name}</b> {job.user}
+        Job {job.id} <b>{job.name}</b> {job.user}
       </p>
       {used !== undefined && used < job.hosts.length && <p data-tone="warning">{hostsUsedText(used, job)}</p>}
     </>
@@ -91,18 +91,18 @@ export function Collected({ cluster }: { cluster: string }) {
   return (
     <div class="collected popup" role="status" data-testid="collected">
       <span>
-        <b>{sayCount(hosts.size, "{count} host", "{count} hosts")}</b> <span class="quiet">{shownHosts(list)}</span>
+        <b>{plural(hosts.size, "host")}</b> <span class="quiet">{shownHosts(list)}</span>
       </span>
       <a class="button main" href={linkTo("/compare", { cluster, hosts: list })}>
-        {say("Compare")}
+        Compare
       </a>
       {may("run") && (
         <a class="button" href={linkTo("/run", { cluster, hosts: list })}>
-          {say("Run a command")}
+          Run a command
         </a>
       )}
       <button type="button" class="link" onClick={clear}>
-        {say("Clear")}
+        Clear
       </button>
     </div>
   );

@@ -3,7 +3,7 @@ import { computed } from "@preact/signals";
 import { Component, Fragment } from "preact";
 import { useMemo, useRef } from "preact/hooks";
 import { linkToHost } from "../../../frame/address.js";
-import { sayCount } from "../../../text/say.js";
+import { formatCount, plural } from "../../../text/numbers.js";
 import { briefHosts } from "../../../text/shown-hosts.js";
 import { px } from "../../../time/columns.jsx";
 import { nowMs, readingMs } from "../../../time/time.js";
@@ -165,8 +165,8 @@ export function useBandCounts({ hosts }: Block, carpet: Carpet, isAtCursor = fal
 export function BandCountTexts({ down, away }: BandCounts) {
   return (
     <>
-      {down > 0 && <p data-tone="critical">{sayCount(down, "{count} down", "{count} down")}</p>}
-      {away > 0 && <p>{sayCount(away, "{count} in planned downtime", "{count} in planned downtime")}</p>}
+      {down > 0 && <p data-tone="critical">{formatCount(down)} down</p>}
+      {away > 0 && <p>{formatCount(away)} in planned downtime</p>}
     </>
   );
 }
@@ -191,13 +191,12 @@ export function HeldCounts({ carpet }: { carpet: Carpet }) {
   if (readingMs.value === undefined ? !carpet.hasAllRunning : carpet.missingJobs !== "") return null;
   return (
     <p class="held-counts quiet" data-testid="held-counts">
-      {sayCount(running.length, "{count} job", "{count} jobs")},{" "}
-      {/* Other metrics than the load do not tell which hosts are idle. */}
+      {plural(running.length, "job")}, {/* Other metrics than the load do not tell which hosts are idle. */}
       {scale.isPerCore
-        ? sayCount(allocated, "{count} host allocated, {idle} idle", "{count} hosts allocated, {idle} idle", { idle })
-        : sayCount(allocated, "{count} host allocated", "{count} hosts allocated")}
-      {free > 0 && `, ${sayCount(free, "{count} free", "{count} free")}`}
-      {down > 0 && `, ${sayCount(down, "{count} down", "{count} down")}`}
+        ? `${plural(allocated, "host")} allocated, ${formatCount(idle)} idle`
+        : `${plural(allocated, "host")} allocated`}
+      {free > 0 && `, ${formatCount(free)} free`}
+      {down > 0 && `, ${formatCount(down)} down`}
     </p>
   );
 }

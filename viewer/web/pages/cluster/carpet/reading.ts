@@ -2,7 +2,7 @@
 import { formatValue } from "../../../../../core/chart/units.js";
 import { spansAt } from "../../../data/spans-at.js";
 import { timeline } from "../../../data/timeline.js";
-import { say } from "../../../text/say.js";
+import { formatCount } from "../../../text/numbers.js";
 import { formatNear } from "../../../time/format.js";
 import { isLive, nowMs, readingMs } from "../../../time/time.js";
 import { AWAY, BLANK, DOWN, IDLE, UNKNOWN } from "./codes.js";
@@ -38,14 +38,14 @@ export function valueAt({ history, live, step }: Carpet, host: number): number |
 export function readingText(carpet: Carpet, host: number): string {
   const { metric, units, scale, cores } = carpet;
   const code = codesNow(carpet)(host);
-  if (code === DOWN) return say("down");
-  if (code === AWAY) return say("planned downtime");
+  if (code === DOWN) return "down";
+  if (code === AWAY) return "planned downtime";
   const value = valueAt(carpet, host);
-  if (code === UNKNOWN || value === null) return say("no current value");
+  if (code === UNKNOWN || value === null) return "no current value";
   const shown = `${metric} ${formatValue(value, units)}`;
   const core = cores[host] ?? 0;
-  const text = scale.isPerCore && core > 0 ? say("{value} of {cores} cores", { value: shown, cores: core }) : shown;
-  return code === IDLE ? `${text}, ${say("allocated but idle")}` : text;
+  const text = scale.isPerCore && core > 0 ? `${shown} of ${formatCount(core)} cores` : shown;
+  return code === IDLE ? `${text}, allocated but idle` : text;
 }
 
 /** Triggers that fire on the host at the selected time. */
@@ -58,5 +58,5 @@ export function firingOn(host: string): string[] {
 /** "now", "at 04:30" */
 export function timeText(): string {
   const timeMs = readingMs.value;
-  return timeMs === undefined ? say("now") : say("at {time}", { time: formatNear(timeMs, nowMs()) });
+  return timeMs === undefined ? "now" : `at ${formatNear(timeMs, nowMs())}`;
 }

@@ -7,7 +7,7 @@ import { selector } from "../../../../chart/strip-query.js";
 import { getNow } from "../../../data/api.js";
 import { useAnswer } from "../../../data/use-response.js";
 import { type UseStepsOptions, useChart } from "../../../data/use-steps.js";
-import { sayCount } from "../../../text/say.js";
+import { plural } from "../../../text/numbers.js";
 import { AWAY, BLANK, DOWN } from "./codes.js";
 
 export interface Silences extends Steps {
@@ -60,7 +60,7 @@ export function silenceCounts(silent: Silences["silent"]): readonly [down: numbe
 export function silenceTexts(silent: Silences["silent"]): string[] {
   const [down, planned] = silenceCounts(silent);
   return [
-    down > 0 && sayCount(down, "{count} host was down", "{count} hosts were down"),
-    planned > 0 && sayCount(planned, "{count} host was in planned downtime", "{count} hosts were in planned downtime"),
+    down > 0 && `${plural(down, "host was", "hosts were")} down`,
+    planned > 0 && `${plural(planned, "host was", "hosts were")} in planned downtime`,
   ].filter((text) => text !== false);
 }

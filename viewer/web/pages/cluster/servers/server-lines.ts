@@ -3,7 +3,6 @@ import { groupBy } from "../../../../../core/model/util/group-by.js";
 import type { ChartSeries } from "../../../../api/chart.js";
 import { metricColumns } from "../../../../chart/strip-query.js";
 import { type Layer, type MetricColumn, type Part, stripOf } from "../../../../chart/strips.js";
-import { later } from "../../../text/say.js";
 
 export interface Measure extends Part {
   readonly units: string;
@@ -12,9 +11,9 @@ export interface Measure extends Part {
 }
 
 export const MEASURES: readonly Measure[] = [
-  { label: later("load"), colour: 1, shape: "line", plus: ["load_one"], units: "", whole: "cpu_num" },
-  { label: later("disk busy"), colour: 4, shape: "line", plus: ["io_busymax"], units: "%", whole: 100 },
-  { label: later("network"), colour: 3, shape: "area", plus: ["bytes_in", "bytes_out"], units: "bytes/sec" },
+  { label: "load", colour: 1, shape: "line", plus: ["load_one"], units: "", whole: "cpu_num" },
+  { label: "disk busy", colour: 4, shape: "line", plus: ["io_busymax"], units: "%", whole: 100 },
+  { label: "network", colour: 3, shape: "area", plus: ["bytes_in", "bytes_out"], units: "bytes/sec" },
 ];
 
 export const SERVER_METRICS = [...MEASURES.flatMap(({ plus }) => plus), "cpu_num"];

@@ -14,7 +14,7 @@ import { linkToHost } from "../../../frame/address.js";
 import { Key, seriesStyle } from "../../../parts/key.jsx";
 import { Pending } from "../../../parts/pending.jsx";
 import { valueAt } from "../../../parts/strip-row.jsx";
-import { say } from "../../../text/say.js";
+import { formatCount } from "../../../text/numbers.js";
 import { shownHosts } from "../../../text/shown-hosts.js";
 import { past, Row, tickLines } from "../../../time/columns.jsx";
 import { nowMs, readingMs, view } from "../../../time/time.js";
@@ -44,13 +44,11 @@ export function ServerRows({ cluster, servers }: { cluster: string; servers: rea
   return (
     <div class="servers">
       <div class="row">
-        <h2 class="row-name">{say("Servers")}</h2>
+        <h2 class="row-name">Servers</h2>
         <p>
           {servers.length > SHOWN_MAX && (
             <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
-              {isAll
-                ? say("Show only the busiest")
-                : say("The busiest of {count}: show all", { count: servers.length })}
+              {isAll ? "Show only the busiest" : `The busiest of ${formatCount(servers.length)}: show all`}
             </button>
           )}
         </p>
@@ -58,7 +56,7 @@ export function ServerRows({ cluster, servers }: { cluster: string; servers: rea
           <p class="server-values quiet">
             {MEASURES.map(({ label, colour, shape }) => (
               <span key={label}>
-                <Key colour={colour} shape={shape} /> {say(label)}
+                <Key colour={colour} shape={shape} /> {label}
               </span>
             ))}
           </p>
@@ -103,14 +101,14 @@ function Lines({ line, steps }: { line: ServerLine; steps: Steps }) {
 }
 
 function Values({ line, steps, isDown }: { line: ServerLine; steps: Steps | undefined; isDown: boolean }) {
-  if (isDown && readingMs.value === undefined) return <p data-tone="critical">{say("down")}</p>;
+  if (isDown && readingMs.value === undefined) return <p data-tone="critical">down</p>;
   return (
     <p class="server-values">
       {MEASURES.map(({ label, units }, i) => {
         const layer = line.measures[i]?.layer;
         return (
           <b key={label}>
-            <span class="hidden">{say(label)} </span>
+            <span class="hidden">{label} </span>
             {formatValue(layer && valueAt(layer, steps), units)}
           </b>
         );

@@ -9,7 +9,7 @@ import { useTimeline } from "../../../data/timeline.js";
 import { useClusterStrips } from "../../../data/use-cluster-strips.js";
 import { linkTo, parameter } from "../../../frame/address.js";
 import { StripRow } from "../../../parts/strip-row.jsx";
-import { say, sayCount } from "../../../text/say.js";
+import { formatCount, plural } from "../../../text/numbers.js";
 import { Row, TimeFrame } from "../../../time/columns.jsx";
 import { formatAge } from "../../../time/format.js";
 import { TimeBar } from "../../../time/time-bar.jsx";
@@ -40,10 +40,9 @@ function AllNow() {
   return (
     <div class="now-band">
       <div>
-        <h1>{sayCount(known.length, "{count} cluster", "{count} clusters")}</h1>
+        <h1>{plural(known.length, "cluster")}</h1>
         <p class="quiet">
-          {sayCount(count, "{up} of {count} host up", "{up} of {count} hosts up", { up })}
-          {unknown > 0 && `, ${say("{unknown} unknown", { unknown })}`}
+          {formatCount(up)} of {plural(count, "host")} up{unknown > 0 && `, ${formatCount(unknown)} unknown`}
         </p>
       </div>
       <FiringLinks firing={overview.value?.firing ?? []} />
@@ -115,14 +114,14 @@ function SummaryRow({ one }: { one: SummariesAnswer }) {
           </a>
         )
       }
-      detail={sayCount(up + down, "{up} of {count} host up", "{up} of {count} hosts up", { up })}
+      detail={`${formatCount(up)} of ${plural(up + down, "host")} up`}
       reading={
         live && (
           <>
             <p class="reading-value">
-              {formatValue(share, "%")} <small>{say("load")}</small>
+              {formatValue(share, "%")} <small>load</small>
             </p>
-            {cpus !== null && <p class="quiet">{say("of {count} cores", { count: cpus })}</p>}
+            {cpus !== null && <p class="quiet">of {formatCount(cpus)} cores</p>}
             <ChosenMean one={one} />
           </>
         )
@@ -130,8 +129,8 @@ function SummaryRow({ one }: { one: SummariesAnswer }) {
     >
       <p class="summary-note" data-tone={live ? undefined : "critical"}>
         {live
-          ? `${kind === "grid" ? say("Grid") : say("Cluster")}: ${say("only its summary is known, from {source}", { source })}`
-          : say("Silent: {source} last reported it {age} ago", { source, age: formatAge(now.value - timeMs) })}
+          ? `${kind === "grid" ? "Grid" : "Cluster"}: only its summary is known, from ${source}`
+          : `Silent: ${source} last reported it ${formatAge(now.value - timeMs)} ago`}
       </p>
     </Row>
   );
@@ -142,5 +141,9 @@ function ChosenMean({ one: { sum, num } }: { one: SummariesAnswer }) {
   const metric = parameter("metric");
   if (metric === undefined || sum === null || num === 0) return null;
   const units = overview.value?.metrics.find(({ name }) => name === metric)?.units ?? "";
-  return <p class="quiet">{say("average {metric}: {value}", { metric, value: formatValue(sum / num, units) })}</p>;
+  return (
+    <p class="quiet">
+      average {metric}: {formatValue(sum / num, units)}
+    </p>
+  );
 }

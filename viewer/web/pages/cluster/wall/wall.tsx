@@ -10,7 +10,7 @@ import { useClusterStrips } from "../../../data/use-cluster-strips.js";
 import { useJobs } from "../../../data/use-jobs.js";
 import { Pending } from "../../../parts/pending.jsx";
 import { StripRow } from "../../../parts/strip-row.jsx";
-import { say, sayCount } from "../../../text/say.js";
+import { formatCount, plural } from "../../../text/numbers.js";
 import { TimeFrame } from "../../../time/columns.jsx";
 import { formatClock, formatTime } from "../../../time/format.js";
 import { Axis } from "../../../time/time-bar.jsx";
@@ -64,7 +64,7 @@ function WallCluster({ cluster }: { cluster: string }) {
       {strips.map(({ kind, strip }) => (
         <StripRow
           key={kind.id}
-          title={say(kind.title)}
+          title={kind.title}
           units={kind.units}
           strip={strip}
           steps={steps}
@@ -84,22 +84,24 @@ function WallBand({ cluster }: { cluster: string | undefined }) {
   const up = shown.reduce((sum, one) => sum + one.up + (one.unanswered?.up ?? 0), 0);
   const count = shown.reduce((sum, one) => sum + one.down, up);
   const firing = cluster === undefined ? (overview.value?.firing ?? []) : firingIn(cluster);
-  const title = cluster ?? sayCount(shown.length, "{count} cluster", "{count} clusters");
+  const title = cluster ?? plural(shown.length, "cluster");
   const takenMs = Math.max(0, ...shown.map(({ frameTimeMs, unanswered }) => unanswered?.sinceMs ?? frameTimeMs));
   return (
     <header class="now-band" data-stale={isCurrent ? undefined : ""}>
       <h1 data-long={title.length > TITLE_LENGTH ? "" : undefined}>{title}</h1>
       <FiringLinks firing={firing} most={ALERTS_MAX} />
       <div class="wall-hosts">
-        <p>{sayCount(count, "{up} of {count} up", "{up} of {count} up", { up })}</p>
+        <p>
+          {formatCount(up)} of {formatCount(count)} up
+        </p>
         {cluster !== undefined && <JobCounts cluster={cluster} />}
       </div>
       <p class="wall-clock" data-testid="clock">
         {isCurrent
           ? formatClock(now.value)
           : takenMs > 0
-            ? say("no data since {time}", { time: formatTime(takenMs, now.value) })
-            : say("no data")}
+            ? `no data since ${formatTime(takenMs, now.value)}`
+            : "no data"}
       </p>
     </header>
   );
@@ -113,8 +115,8 @@ function JobCounts({ cluster }: { cluster: string }) {
   const waiting = own.reduce((sum, one) => sum + (one.waiting?.count ?? 0), 0);
   return (
     <p class="quiet">
-      {sayCount(answer.running, "{count} job", "{count} jobs")}
-      {waiting > 0 && `, ${sayCount(waiting, "{count} waiting", "{count} waiting")}`}
+      {plural(answer.running, "job")}
+      {waiting > 0 && `, ${formatCount(waiting)} waiting`}
     </p>
   );
 }

@@ -11,7 +11,7 @@ import { useChart } from "../../../data/use-steps.js";
 import { go, linkTo, linkToHost } from "../../../frame/address.js";
 import { Pending } from "../../../parts/pending.jsx";
 import { StripRow, valueAt } from "../../../parts/strip-row.jsx";
-import { say, sayCount } from "../../../text/say.js";
+import { formatCount, plural } from "../../../text/numbers.js";
 import { shownHosts } from "../../../text/shown-hosts.js";
 import { Row } from "../../../time/columns.jsx";
 import { formatRange } from "../../../time/range.js";
@@ -55,10 +55,9 @@ export function ChangeRow({ change, place }: { change: Change; place: number }) 
     const colour = sameDays > 0 ? 7 : (COLOURS[place % COLOURS.length] ?? 1);
     return plainStrip(metric, units, [{ label: metric, colour, shape: "area", values: averageOf(data) }]);
   }, [data, place]);
-  const name = say(
-    METRIC_NAMES.get(metric) ?? (overview.peek()?.metrics.find((one) => one.name === metric)?.title || metric),
-  );
-  const who = hosts.length === 1 ? shortList(hosts) : sayCount(hosts.length, "{count} host", "{count} hosts");
+  const name =
+    METRIC_NAMES.get(metric) ?? (overview.peek()?.metrics.find((one) => one.name === metric)?.title || metric);
+  const who = hosts.length === 1 ? shortList(hosts) : plural(hosts.length, "host");
   const link = <a href={linkToHosts(change, hosts)}>{who}</a>;
   const [layer] = strip?.layers ?? [];
   const Reading = () => {
@@ -72,8 +71,8 @@ export function ChangeRow({ change, place }: { change: Change; place: number }) 
           {!isPointed && <b data-tone={sameDays > 0 ? "quiet" : "critical"}>{factorText(change)}</b>}
         </p>
         <p class="legend">
-          {say("before {value}", { value: formatValue(change.before, units) })}
-          {sameDays > 0 && `, ${say("as on earlier days")}`}
+          before {formatValue(change.before, units)}
+          {sameDays > 0 && ", as on earlier days"}
         </p>
       </>
     );
@@ -90,7 +89,7 @@ export function ChangeRow({ change, place }: { change: Change; place: number }) 
       }
       detail={
         <>
-          {of === "cluster" && say("average of all hosts")}
+          {of === "cluster" && "average of all hosts"}
           {of === "hosts" || of === "service" ? link : null}
           {of === "server" ? metric : of !== "service" && `, ${metric}`}
         </>
@@ -138,23 +137,19 @@ export function HostsRow({ change }: { change: Change }) {
   return (
     <Row
       testId="why-hosts"
-      title={say("Which hosts")}
-      detail={say("{metric}, the most different first", { metric })}
+      title="Which hosts"
+      detail={`${metric}, the most different first`}
       heightPx={layout.heightPx}
       reading={
         <>
           <p>
-            {say("{metric} changed on {count} of {measured} hosts:", {
-              metric,
-              count: change.hosts.length,
-              measured: change.measured,
-            })}{" "}
+            {metric} changed on {formatCount(change.hosts.length)} of {formatCount(change.measured)} hosts:{" "}
             <a href={linkToHosts(change, change.hosts)}>{shortList(change.hosts)}</a>
           </p>
           {others.length > 0 && (
             <>
               <p>
-                {say("The others:")} <a href={linkToHosts(change, others)}>{shortList(others)}</a>
+                The others: <a href={linkToHosts(change, others)}>{shortList(others)}</a>
               </p>
               <p>
                 <a
@@ -163,7 +158,7 @@ export function HostsRow({ change }: { change: Change }) {
                     [change.hosts, others].flatMap((some) => some.slice(0, COMPARED)),
                   )}
                 >
-                  {say("Compare some of each")}
+                  Compare some of each
                 </a>
               </p>
             </>

@@ -4,20 +4,19 @@ import { type Change, IN_SERVICE, OUT_OF_SERVICE } from "../../../../../core/mod
 import { quoted } from "../../../../../core/promql/parse/literals.js";
 import type { ChartAnswer } from "../../../../api/chart.js";
 import { selector } from "../../../../chart/strip-query.js";
-import { later } from "../../../text/say.js";
 import { hostExpressions } from "../../compare/chosen-hosts.js";
 
 /** Plain words for gmond's metrics, whose own titles are often cryptic. */
 export const METRIC_NAMES = new Map([
-  ["io_busymax", later("Disk busy")],
-  ["io_nread", later("Read from disk")],
-  ["io_nwrite", later("Written to disk")],
-  ["bytes_in", later("Received")],
-  ["bytes_out", later("Sent")],
-  ["cpu_wio", later("CPUs waiting for I/O")],
-  ["cpu_user", later("CPUs computing")],
-  ["load_one", later("Load")],
-  [IN_SERVICE, later("In service")],
+  ["io_busymax", "Disk busy"],
+  ["io_nread", "Read from disk"],
+  ["io_nwrite", "Written to disk"],
+  ["bytes_in", "Received"],
+  ["bytes_out", "Sent"],
+  ["cpu_wio", "CPUs waiting for I/O"],
+  ["cpu_user", "CPUs computing"],
+  ["load_one", "Load"],
+  [IN_SERVICE, "In service"],
 ]);
 
 /** A request takes 16 queries. With the halves that hostExpressions makes, that is several thousand hosts. */

@@ -2,17 +2,17 @@
 import { formatValue } from "../../../../../core/chart/units.js";
 import type { DifferenceAnswer, JobShare, Resource } from "../../../../../core/model/history/difference.js";
 import { linkHere, linkToJob, parameter } from "../../../frame/address.js";
-import { later, say, sayCount } from "../../../text/say.js";
+import { plural } from "../../../text/numbers.js";
 import { formatNear } from "../../../time/format.js";
 
 /** The name of its tab, and what is counted. */
 const TEXTS: Readonly<Record<Resource, readonly [name: string, counted: string]>> = {
-  network: [later("network"), later("traffic that left or entered the job's hosts")],
-  rdma: ["RDMA", later("traffic that left or entered the job's hosts")],
-  disk: [later("disk"), later("what their hosts read and wrote on their own disks")],
-  memory: [later("memory"), later("memory in use on their hosts")],
-  swap: [later("swap"), later("swap space in use on their hosts")],
-  cpu: [later("CPU"), later("busy cores of their hosts")],
+  network: ["network", "traffic that left or entered the job's hosts"],
+  rdma: ["RDMA", "traffic that left or entered the job's hosts"],
+  disk: ["disk", "what their hosts read and wrote on their own disks"],
+  memory: ["memory", "memory in use on their hosts"],
+  swap: ["swap", "swap space in use on their hosts"],
+  cpu: ["CPU", "busy cores of their hosts"],
 };
 
 export function JobRows({ answer }: { answer: DifferenceAnswer }) {
@@ -21,8 +21,8 @@ export function JobRows({ answer }: { answer: DifferenceAnswer }) {
   if (shown === undefined) {
     return (
       <section class="row why-list">
-        <h2 class="row-name">{say("Jobs")}</h2>
-        <p class="quiet">{say("What jobs used in this time is not known.")}</p>
+        <h2 class="row-name">Jobs</h2>
+        <p class="quiet">What jobs used in this time is not known.</p>
       </section>
     );
   }
@@ -32,8 +32,8 @@ export function JobRows({ answer }: { answer: DifferenceAnswer }) {
   return (
     <section class="row why-list why-jobs" data-testid="why-jobs">
       <div class="row-name">
-        <h2>{say("Jobs that used the most")}</h2>
-        <p class="quiet">{say(TEXTS[resource][1])}</p>
+        <h2>Jobs that used the most</h2>
+        <p class="quiet">{TEXTS[resource][1]}</p>
       </div>
       <ul>
         {top.map((share) => (
@@ -43,36 +43,36 @@ export function JobRows({ answer }: { answer: DifferenceAnswer }) {
               <i style={width(share.during)} />
               {share.before !== null && <i style={width(share.before)} />}
             </span>
-            <span class="why-amount" title={say("before {value}", { value: formatValue(share.before, units) })}>
+            <span class="why-amount" title={`before ${formatValue(share.before, units)}`}>
               {formatValue(share.during, units)}
               {(resource === "network" || resource === "rdma") && (
-                <span class="quiet"> {share.isReceived ? say("in") : say("out")}</span>
+                <span class="quiet"> {share.isReceived ? "in" : "out"}</span>
               )}
             </span>
           </li>
         ))}
-        {top.length === 0 && <li class="quiet">{say("No job used any.")}</li>}
+        {top.length === 0 && <li class="quiet">No job used any.</li>}
       </ul>
       <div class="why-actions">
-        <nav class="choices" aria-label={say("Jobs that used the most")}>
+        <nav class="choices" aria-label="Jobs that used the most">
           {rankings.map((one) => (
             <a
               key={one.resource}
               href={linkHere({ use: one.resource })}
               aria-current={one === shown ? "true" : undefined}
             >
-              {say(TEXTS[one.resource][0])}
+              {TEXTS[one.resource][0]}
             </a>
           ))}
         </nav>
         <p class="legend">
           {rest.jobs > 0 && (
             <>
-              {sayCount(rest.jobs, "{count} other job", "{count} other jobs")}: <b>{formatValue(rest.during, units)}</b>
+              {plural(rest.jobs, "other job")}: <b>{formatValue(rest.during, units)}</b>
               <br />
             </>
           )}
-          {say("thin line: the same hosts before")}
+          thin line: the same hosts before
         </p>
       </div>
     </section>
@@ -85,11 +85,11 @@ function Jobs({ share: { jobs, hosts }, answer }: { share: JobShare; answer: Dif
   return (
     <>
       <span class="why-job">
-        {first === undefined && say("without a job")}
+        {first === undefined && "without a job"}
         {jobs.map((job) => {
           const href = linkToJob({ ...job, cluster: answer.cluster });
           return href === undefined ? (
-            <span key={job.run}>{say("private")}</span>
+            <span key={job.run}>private</span>
           ) : (
             <a key={job.run} class="cut" href={href}>
               <b>{job.name}</b> {job.id} <span class="quiet">{job.user}</span>
@@ -98,9 +98,9 @@ function Jobs({ share: { jobs, hosts }, answer }: { share: JobShare; answer: Dif
         })}
       </span>
       <span class="quiet cut">
-        {sayCount(hosts.length, "{count} host", "{count} hosts")}
-        {other !== undefined && `, ${say("shared")}`}
-        {first && !other && `, ${say("since {time}", { time: formatNear(first.startMs, answer.fromMs) })}`}
+        {plural(hosts.length, "host")}
+        {other !== undefined && ", shared"}
+        {first && !other && `, since ${formatNear(first.startMs, answer.fromMs)}`}
       </span>
     </>
   );

@@ -11,7 +11,7 @@ import { linkToJob } from "../../../frame/address.js";
 import { AddNote } from "../../../notes/add-note.jsx";
 import { Pending } from "../../../parts/pending.jsx";
 import { mailLink } from "../../../text/mail-link.js";
-import { later, say, sayCount } from "../../../text/say.js";
+import { formatCount, plural } from "../../../text/numbers.js";
 import { formatAge, formatNear, formatTime } from "../../../time/format.js";
 import { isOpen, type Span } from "../../../time/range.js";
 import { chooseRange, compareMs, isMarking, mark, marked, pinMs, range, unmark, view } from "../../../time/time.js";
@@ -41,7 +41,7 @@ export function WhyForm() {
   return (
     <RangeForm class="flow why-band why-form" span={span} onChoose={mark} onDone={close}>
       <p ref={question} tabIndex={-1}>
-        <b>{say("Which time?")}</b> {say("Drag across it in any chart below, or enter it.")}
+        <b>Which time?</b> Drag across it in any chart below, or enter it.
       </p>
     </RangeForm>
   );
@@ -63,7 +63,8 @@ export function WhyView({ cluster, span, totals }: Props) {
   const { answer } = asked;
   const [isAll, setAll] = useState(false);
   const head = useKeys(span);
-  const sentences = answer && summaryOf(answer, { say, time: (ms) => formatNear(ms, span.fromMs), hosts: shortList });
+  const sentences =
+    answer && summaryOf(answer, { count: formatCount, time: (ms) => formatNear(ms, span.fromMs), hosts: shortList });
   const changes = answer === undefined ? [] : [...answer.changes, ...answer.asUsual];
   const hidden = isAll ? 0 : Math.max(0, changes.length - CHARTS_FIRST);
   const omitted = answer?.omitted.changes ?? 0;
@@ -75,7 +76,7 @@ export function WhyView({ cluster, span, totals }: Props) {
     <>
       <section class="row why-band" ref={head} tabIndex={-1} aria-labelledby="why-title">
         <div class="row-name">
-          <h1 id="why-title">{say("What was different?")}</h1>
+          <h1 id="why-title">What was different?</h1>
           <p class="quiet">
             {formatTime(span.fromMs)} – {formatTime(span.toMs, span.fromMs)}
             {answer && (
@@ -89,7 +90,7 @@ export function WhyView({ cluster, span, totals }: Props) {
         <div class="why-summary" aria-live="polite" data-testid="why-summary">
           {sentences === undefined ? (
             <Pending {...asked} class="">
-              {say("Comparing all metrics of all hosts …")}
+              Comparing all metrics of all hosts …
             </Pending>
           ) : (
             <>
@@ -106,17 +107,17 @@ export function WhyView({ cluster, span, totals }: Props) {
                 href={mailLink(owned.job, [...sentences, "", location.href])}
                 data-testid="write-to"
               >
-                {say("Write to {user}", { user: owned.job.user })}
+                Write to {owned.job.user}
               </a>
             )}
             <AddNote cluster={cluster} atMs={span.fromMs} />
           </div>
           <p class="flow">
             <button type="button" class="link" onClick={unmark}>
-              <kbd class="on-desk">Esc</kbd> {say("Back")}
+              <kbd class="on-desk">Esc</kbd> Back
             </button>
             <button type="button" class="link" onClick={() => chooseRange(span)}>
-              <kbd class="on-desk">Enter</kbd> {say("Zoom in")}
+              <kbd class="on-desk">Enter</kbd> Zoom in
             </button>
           </p>
         </div>
@@ -132,7 +133,7 @@ export function WhyView({ cluster, span, totals }: Props) {
         <div class="row why-list">
           <span />
           <button type="button" class="link" disabled={hidden === 0} onClick={() => setAll(true)}>
-            {sayCount(hidden + omitted, "{count} smaller change", "{count} smaller changes")}
+            {plural(hidden + omitted, "smaller change")}
           </button>
         </div>
       )}
@@ -168,9 +169,8 @@ function useKeys(span: Span) {
 }
 
 function comparedText({ comparison, baseline }: DifferenceAnswer): string {
-  if (comparison === "before")
-    return say("against the {time} before", { time: formatAge(baseline.toMs - baseline.fromMs) });
-  return comparison === "week" ? say("against the week before") : say("against the day before");
+  if (comparison === "before") return `against the ${formatAge(baseline.toMs - baseline.fromMs)} before`;
+  return comparison === "week" ? "against the week before" : "against the day before";
 }
 
 interface LinkedJob {
@@ -187,7 +187,7 @@ function namedJob({ jobs, cluster }: DifferenceAnswer): LinkedJob | undefined {
 
 /** The job's name in the text links to its page. */
 function Facts({ text, owned }: { text: string; owned: LinkedJob | undefined }) {
-  const name = owned && jobText(owned.job, say);
+  const name = owned && jobText(owned.job);
   const [before, after] = name === undefined ? [text] : text.split(name);
   return (
     <p>
@@ -207,17 +207,12 @@ function Unchanged({ answer }: { answer: DifferenceAnswer }) {
     hosts.length > 0 ? `${metric} (${shortList(hosts)})` : metric,
   );
   const lists = [
-    [later("Slightly different"), slight],
-    [later("Not different"), unchanged],
-    [later("Not measured"), missing],
-    [
-      later("Not compared"),
-      omitted.metrics > 0 ? [sayCount(omitted.metrics, "{count} more metric", "{count} more metrics")] : [],
-    ],
+    ["Slightly different", slight],
+    ["Not different", unchanged],
+    ["Not measured", missing],
+    ["Not compared", omitted.metrics > 0 ? [plural(omitted.metrics, "more metric")] : []],
   ] as const;
-  return (
-    <>{lists.map(([title, names]) => names.length > 0 && <Names key={title} title={say(title)} names={names} />)}</>
-  );
+  return <>{lists.map(([title, names]) => names.length > 0 && <Names key={title} title={title} names={names} />)}</>;
 }
 
 function Names({ title, names }: { title: string; names: readonly string[] }) {
@@ -229,7 +224,7 @@ function Names({ title, names }: { title: string; names: readonly string[] }) {
         {(isAll ? names : names.slice(0, NAMED_FIRST)).join(" · ")}{" "}
         {!isAll && (
           <button type="button" class="link" onClick={() => setAll(true)}>
-            {say("and {count} more", { count: names.length - NAMED_FIRST })}
+            and {formatCount(names.length - NAMED_FIRST)} more
           </button>
         )}
       </p>
