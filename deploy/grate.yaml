@@ -35,7 +35,8 @@ sources:
   #   # Hosts that may send packets about others all the same.
   #   # relays: [10.0.0.5]
 
-  # Measures this machine without Ganglia.
+  # Measures this machine without Ganglia: gmond's metrics, temperatures and file systems. GPUs, jobs, network
+  # links, memory errors and CPU clocks need grate-sensor.
   # - name: self
   #   type: sensor
   #   cluster: servers

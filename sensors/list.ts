@@ -4,14 +4,9 @@ import { EmulatedSource } from "./emulated/emulated-source.js";
 import { GangliaMulticastListener } from "./ganglia/listener/multicast-listener.js";
 import { GangliaXmlPoller } from "./ganglia/xml-poller.js";
 import { OpenMetricsSource } from "./openmetrics/openmetrics-source.js";
-import { createClockProbe } from "./probes/clock/index.js";
 import { createCoresProbe, createCpuProbe } from "./probes/cpu/index.js";
 import { createDiskProbe } from "./probes/disk/index.js";
-import { createFaultsProbe } from "./probes/faults/index.js";
-import { createGpuProbe } from "./probes/gpu/index.js";
 import { createIoProbe } from "./probes/io/index.js";
-import { createJobsProbe } from "./probes/jobs/index.js";
-import { createLinksProbe } from "./probes/links/index.js";
 import { createLoadProbe } from "./probes/load/index.js";
 import { createMemoryProbe } from "./probes/memory/index.js";
 import { createMountsProbe } from "./probes/mounts/index.js";
@@ -26,7 +21,7 @@ import { SensorSource, thisMachine } from "./runner.js";
 import { SchedulerSource } from "./scheduler/scheduler-source.js";
 import type { Source, SourceDeps } from "./source.js";
 
-/** What a sensor measures, in the order in which it appears in a frame. */
+/** What a source of type sensor measures, in the order of a frame. The node sensor has more: see probes/node-only-specs.ts. */
 export const PROBES: readonly ProbeFactory[] = [
   createLoadProbe,
   createCpuProbe,
@@ -36,13 +31,8 @@ export const PROBES: readonly ProbeFactory[] = [
   createMountsProbe,
   createIoProbe,
   createNetworkProbe,
-  createLinksProbe,
-  createFaultsProbe,
-  createClockProbe,
   createProcessesProbe,
-  createJobsProbe,
   createTemperatureProbe,
-  createGpuProbe,
   createSystemProbe,
 ];
 

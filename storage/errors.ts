@@ -14,7 +14,7 @@ export type StorageErrorCode =
   | "storage-corrupt"
   /** The file belongs to another program. */
   | "storage-unrecognized"
-  /** The file was made by a later version. */
+  /** The file was written by another version of Grate. */
   | "storage-newer"
   /** No space left; nothing was written. */
   | "storage-full"

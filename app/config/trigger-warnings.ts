@@ -23,11 +23,6 @@ export function triggerWarnings({ config, faultAt }: LoadedConfig<Configuration>
     const message = `${new Intl.ListFormat("en").format(off)} are off: "infra" does not say which hosts are head, login and storage hosts`;
     warnings.push(faultAt(["trigger-packs"], message));
   }
-  if (config.notifications["follow-ups"] !== undefined) {
-    const message =
-      '"follow-ups" no longer has any effect and can be removed: the number of new hosts decides how soon they are reported';
-    warnings.push(faultAt(["notifications", "follow-ups"], message));
-  }
   const check = (path: readonly PropertyKey[], condition: Condition | undefined) => {
     if (condition === undefined) return;
     const { expression } = condition;

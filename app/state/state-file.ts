@@ -1,7 +1,7 @@
 /**
  * State that must survive a restart and is not in logs or databases: one JSON file in the state directory, replaced atomically.
  */
-import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TextStore } from "../../core/base/text-store.js";
 
@@ -15,16 +15,8 @@ export class StateFile {
 
   constructor(stateDir: string) {
     this.#path = join(stateDir, "state.json");
-    // Earlier versions had a file for each part.
-    const files = PARTS.map((part) => [part, join(stateDir, `${part}.json`)] as const);
-    const kept = readJson(this.#path) ?? Object.fromEntries(files.map(([part, file]) => [part, readJson(file)]));
+    const kept = readJson(this.#path) ?? {};
     for (const part of PARTS) if (kept[part] !== undefined) this.#parts.set(part, JSON.stringify(kept[part]));
-    try {
-      if (this.#parts.size > 0) this.#write(this.#parts);
-      for (const [, file] of files) rmSync(file, { force: true });
-    } catch {
-      // The old files are read again at the next start.
-    }
   }
 
   /** @returns the store of one part; its texts are JSON */

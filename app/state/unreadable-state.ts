@@ -87,12 +87,13 @@ function checkJournal(directory: string): void {
   recordLogJournal(readOnlyLog(directory))((type, payload) => reader.push(type, payload));
 }
 
-function checkDatabase(file: string, newestVersion: number, isOurs: boolean): void {
+function checkDatabase(file: string, expectedVersion: number, isOurs: boolean): void {
   if (!isOurs && !looksLikeOurs(file)) return;
   const version = schemaVersionIn(file);
   if (version === undefined && !looksLikeOurs(file)) throw new Error("it is not a database");
-  if (version !== undefined && version > newestVersion) {
-    throw new Error(`it has schema version ${version}, this program reads versions up to ${newestVersion}`);
+  // The header of a new file has version 0 until the first checkpoint.
+  if (version !== undefined && version !== 0 && version !== expectedVersion) {
+    throw new Error(`it has schema version ${version}, this program reads version ${expectedVersion}`);
   }
 }
 

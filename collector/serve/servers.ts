@@ -28,7 +28,6 @@ import { selfMetrics, type Usage } from "./control-port/self-metrics.js";
 import { StatusReporter } from "./control-port/status-reporter.js";
 import { Documents } from "./ganglia/documents.js";
 import { createDumpServer } from "./ganglia/dump-server.js";
-import { GmetadStatus } from "./ganglia/gmetad-status.js";
 import { GangliaAnswers, type Grid } from "./ganglia/responses.js";
 import type { AlertsPort, SelfPort, StatePort } from "./ports.js";
 import { createQueryServer } from "./query-port/query-server.js";
@@ -108,16 +107,6 @@ export class CollectorServers implements Component {
       tls: () => this.#tlsAcceptors?.query,
       names: new Set([config.query.host, hostname(), ...config.names].map((name) => name.toLowerCase())),
       extension: this.#extension,
-      status: new GmetadStatus({
-        grid: grid.name,
-        clock,
-        status: () => this.#reporter.status(),
-        counters: () => self.health().counters,
-        ports: () => this.counters,
-        isName: (name) =>
-          current.views().some((view) => view.index.name === name) ||
-          current.reportedSummaries().some((summaries) => summaries.name === name),
-      }),
     });
   }
 

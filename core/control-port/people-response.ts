@@ -85,8 +85,7 @@ export const auditSchema = z.object({
     z.object({
       time: z.string(),
       by: z.string(),
-      /** Empty in records of earlier versions. */
-      via: z.string().default(""),
+      via: z.string(),
       from: z.string(),
       action: z.string(),
       asked: z.unknown().optional(),

@@ -1,6 +1,6 @@
 /** What hosts of the emulated cluster report: the metrics of a stock gmond 3.7, plus clock, temperature, fan speed and power. */
 import type { MetricMeta } from "../../core/model/hosts/metric.js";
-import { CLOCK_SPECS } from "../probes/clock/index.js";
+import { CLOCK_SPECS } from "../probes/node-only-specs.js";
 import { gmondSpec, type MetricSpec, metaOf } from "../probes/probe.js";
 import { CPU_TEMP } from "../probes/temperature/index.js";
 import { CORES, DISK_GB, type HostState, MEMORY_KB, SWAP_KB } from "./host-state.js";

@@ -1,4 +1,4 @@
-/** One function for each folder of sensors/probes; probes.c lists them. */
+/** One function for each probe; probes.c lists them. */
 #ifndef PROBES_H
 #define PROBES_H
 

@@ -52,7 +52,7 @@ static inline void report_part(enum metric metric, const char *part, const char 
   report(&(struct value){.spec = &SPECS[metric], .part = part, .part_title = part_title, .number = number});
 }
 
-/** The C version of a folder in sensors/probes. test/sensors/probes runs both on the same files. */
+/** Reads one aspect of the machine. If sensors/probes has a TypeScript version, test/sensors/probes runs both on the same files. */
 struct probe {
   const char *name;
   /** Reads once. Omits metrics that cannot be read. @returns false if nothing could be read */

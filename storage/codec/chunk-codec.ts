@@ -1,12 +1,11 @@
 /**
  * Encodes samples of a series as a blob, and decodes them without losing a bit. Pure. SCHEMA.md describes the bytes.
- * Changes need a new format number, and old formats remain readable. Numbers are written in format 2, texts in format 1.
+ * Changes need a new format number, and released formats remain readable. Texts have format 1, numbers format 2.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { joinSeries } from "../../core/model/history/join-series.js";
 import type { Series, TextSeries } from "../../core/model/history/series.js";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.js";
-import { readNumbers } from "./chunk-numbers.js";
 import { PART_SAMPLES_MAX, Runs, readRunsPart, writeRunsPart } from "./chunk-runs.js";
 import { readTexts, writeTexts } from "./chunk-texts.js";
 import { readTimes, writeTimes } from "./chunk-times.js";
@@ -92,39 +91,46 @@ export function decodeChunk(blob: Uint8Array): Series {
   return others.length === 0 ? first : (joinSeries(parts) ?? first);
 }
 
+/**
+ * Reads the parts of a blob of numbers in order of time.
+ * @param takeRuns receives each part, valid only during the call
+ * @param untilMs samples from this time on are not needed, and are not decoded
+ * @throws ChunkError
+ */
+export function forEachNumberPart(blob: Uint8Array, takeRuns: (runs: Runs) => void, untilMs: number): void {
+  const rejectTexts = () => {
+    throw new ChunkError("its kinds differ");
+  };
+  forEachPart(blob, takeRuns, rejectTexts, untilMs);
+}
+
 /** Shared, because the caller has finished with a part before the next one is read. */
 const scratch = new Runs();
 
-/**
- * Reads the parts of a blob in order of time.
- * @param takeRuns receives parts in format 2, valid only during the call
- * @param takeSeries receives parts in format 1
- * @param untilMs samples from this time on are not needed, and those in format 2 are not decoded
- * @throws ChunkError
- */
-export function forEachPart(
+function forEachPart(
   blob: Uint8Array,
   takeRuns: (runs: Runs) => void,
-  takeSeries: (series: Series) => void,
+  takeTexts: (series: TextSeries) => void,
   untilMs = Number.POSITIVE_INFINITY,
 ): void {
   let reader = new ByteReader(blob);
   let isWhole = true;
   do {
-    let part: Series | undefined;
+    let part: TextSeries | undefined;
     try {
       const format = reader.byte();
       const flags = reader.byte();
       if (format === FORMAT_2 && flags === 0) isWhole = readRunsPart(reader, scratch, untilMs);
-      else if (format === FORMAT_1 && flags <= (TEXT | DEFLATED)) {
+      else if (format === FORMAT_1 && (flags & ~DEFLATED) === TEXT) {
         if (flags & DEFLATED) reader = inflated(reader);
-        part = decodeBody(reader, (flags & TEXT) !== 0);
-      } else throw new BytesError(`it begins with ${format}, ${flags}, expected format 1 or 2`);
+        part = decodeTexts(reader);
+      } else
+        throw new BytesError(`it begins with ${format}, ${flags}, expected texts in format 1 or numbers in format 2`);
     } catch (error) {
       throw new ChunkError(error instanceof Error ? error.message : String(error));
     }
     if (part === undefined) takeRuns(scratch);
-    else takeSeries(part);
+    else takeTexts(part);
   } while (isWhole && reader.left > 0);
 }
 
@@ -154,12 +160,10 @@ function inflated(reader: ByteReader): ByteReader {
   return new ByteReader(inflateRawSync(reader.raw(reader.left), { maxOutputLength: INFLATED_BYTES_MAX }));
 }
 
-function decodeBody(reader: ByteReader, text: boolean): Series {
+function decodeTexts(reader: ByteReader): TextSeries {
   const count = reader.varint();
   // Each sample takes at least a byte for its time. Checked before allocating, because the count may be damaged.
   if (count > reader.left) throw new BytesError(`${count} samples in ${reader.left} bytes`);
   const timesMs = readTimes(reader, count);
-  return text
-    ? { kind: "text", timesMs, texts: readTexts(reader, count) }
-    : { kind: "number", timesMs, values: readNumbers(reader, count) };
+  return { kind: "text", timesMs, texts: readTexts(reader, count) };
 }

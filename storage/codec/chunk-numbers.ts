@@ -4,7 +4,6 @@
  * measured doubles) are compared bit by bit with the previous one.
  */
 import { type ByteReader, BytesError } from "./bytes.js";
-import { bytesToFloats } from "./floats.js";
 
 /** Powers of ten that are exact as doubles and used by metrics. */
 export const POWERS = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9] as const;
@@ -13,20 +12,6 @@ export const BITWISE = 255;
 
 /** Taking the difference and encoding the sign each double the number, which must stay within 2^53. */
 const WHOLE_MAX = 2 ** 51;
-
-export function readNumbers(reader: ByteReader, count: number): Float64Array {
-  const decimals = reader.byte();
-  if (decimals === BITWISE) return bytesToFloats(readDifferences(reader, count));
-  const power = POWERS[decimals];
-  if (power === undefined) throw new BytesError(`${decimals} decimals are not known, at most ${DECIMALS_MAX}`);
-  const values = new Float64Array(count);
-  let whole = 0;
-  for (let i = 0; i < count; i++) {
-    whole += reader.signed();
-    values[i] = whole / power;
-  }
-  return values;
-}
 
 /**
  * Converts values to integers with the smallest number of decimals that is sufficient for each value by itself. Hot: called

@@ -2,10 +2,10 @@
 import type { Database } from "better-sqlite3";
 import { StorageError } from "../errors.js";
 
-/** PRAGMA user_version. In version 1, a requeued job had one record for all its runs. */
+/** PRAGMA user_version. Files with another version are rejected. */
 export const SCHEMA_VERSION = 2;
 
-const JOBS = `
+const TABLES = `
   CREATE TABLE job (
     number INTEGER PRIMARY KEY,
     source TEXT NOT NULL,
@@ -19,18 +19,13 @@ const JOBS = `
     -- A requeued job runs again under the same id.
     UNIQUE (source, id, start_ms)
   ) STRICT;
-`;
-
-const INDEXES = `
   CREATE INDEX job_by_id ON job (id);
   CREATE INDEX job_by_user ON job (user, start_ms);
   CREATE INDEX job_by_start ON job (start_ms, end_ms);
   CREATE INDEX job_by_end ON job (end_ms);
   -- The longest one says how far back the start may lie of a job that still ran at some time.
   CREATE INDEX job_by_length ON job (end_ms - start_ms);
-`;
 
-const HOSTS = `
   -- By every name of a host: Ganglia's and the scheduler's.
   CREATE TABLE job_host (
     host TEXT NOT NULL,
@@ -41,28 +36,13 @@ const HOSTS = `
   CREATE INDEX job_host_by_number ON job_host (number);
 `;
 
-/** SQLite cannot change the key of a table. */
-const CONVERT = `
-  ALTER TABLE job RENAME TO old_job;
-  ${JOBS}
-  INSERT INTO job SELECT * FROM old_job;
-  DROP TABLE old_job;
-  ${INDEXES}
-`;
-
-/** Creates the tables of a new file and converts older ones; all or nothing. @throws StorageError for a later version */
+/** Creates the tables of a new file, in one transaction. @throws StorageError if the file has another version */
 export function requireTables(db: Database, file: string): void {
   const version = db.pragma("user_version", { simple: true }) as number;
   if (version === SCHEMA_VERSION) return;
-  if (version > SCHEMA_VERSION)
-    throw new StorageError("storage-newer", `${file} was written by another version of Grate`);
-  // Otherwise, job_host would refer to the old table, and its rows would be deleted with it.
-  db.pragma("foreign_keys = OFF");
-  db.pragma("legacy_alter_table = ON");
+  if (version !== 0) throw new StorageError("storage-newer", `${file} was written by another version of Grate`);
   db.transaction(() => {
-    db.exec(version === 0 ? JOBS + INDEXES + HOSTS : CONVERT);
+    db.exec(TABLES);
     db.pragma(`user_version = ${SCHEMA_VERSION}`);
   }).exclusive();
-  db.pragma("legacy_alter_table = OFF");
-  db.pragma("foreign_keys = ON");
 }

@@ -9,7 +9,7 @@ import { codeOf } from "../../core/base/errors.js";
 import { StorageError } from "../errors.js";
 import type { StoreLog } from "../store.js";
 import { rejectNetworkFileSystem } from "./file-system.js";
-import { APPLICATION_ID, addColumns, createTables, SCHEMA_VERSION, versionOf } from "./schema.js";
+import { APPLICATION_ID, createTables, SCHEMA_VERSION, versionOf } from "./schema.js";
 import { corruptFile, storageErrorOf, unrecognizedFile } from "./sqlite-errors.js";
 
 /**
@@ -52,7 +52,6 @@ export function openDatabase(file: string, log: StoreLog): Database.Database {
     db.pragma(`cache_size = -${CACHE_KIB}`);
     db.pragma(`journal_size_limit = ${LOG_BYTES_MAX}`);
     createTables(db);
-    addColumns(db);
     if (readMeta(db, "clean") === "no") checkAfterCrash(db, file, log);
     markOpened(db, file, log);
     return db;

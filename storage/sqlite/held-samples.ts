@@ -46,13 +46,6 @@ export class HeldSamples {
     this.#count = count;
   }
 
-  addSeries({ timesMs, values }: NumberSeries): void {
-    this.#reserve(values.length);
-    this.#timesMs.set(timesMs, this.#count);
-    this.#values.set(values, this.#count);
-    this.#count += values.length;
-  }
-
   /** @returns the samples added since the last call; undefined if there are none */
   take(): NumberSeries | undefined {
     const count = this.#count;

@@ -9,7 +9,7 @@ import type { NamedGrid } from "../../core/model/history/bucket-table.js";
 import type { SeriesKey } from "../../core/model/history/series.js";
 import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 
-/** Created when it is first needed, so files of small sites and of older versions do not have it. */
+/** Created when it is first needed, so files of small sites do not have it. */
 const TABLE = `CREATE TABLE IF NOT EXISTS hourly (
   cluster TEXT NOT NULL, metric TEXT NOT NULL, start_ms REAL NOT NULL, blob BLOB NOT NULL,
   UNIQUE (cluster, metric, start_ms)) STRICT`;

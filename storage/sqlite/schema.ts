@@ -77,13 +77,6 @@ export function createTables(db: Database): void {
   }).exclusive();
 }
 
-/** Adds columns to files created before these existed. */
-export function addColumns(db: Database): void {
-  const has = db.prepare<[string, string], number>("SELECT count(*) FROM pragma_table_info(?) WHERE name = ?").pluck();
-  if (has.get("chunk", "sparse") === 0) db.exec("ALTER TABLE chunk ADD COLUMN sparse BLOB");
-  if (has.get("series", "target") === 0) db.exec("ALTER TABLE series ADD COLUMN target TEXT NOT NULL DEFAULT ''");
-}
-
 export function versionOf(db: Database): number {
   return db.pragma("user_version", { simple: true }) as number;
 }

@@ -20,11 +20,11 @@ import type {
 import { NamedGrid } from "../../core/model/history/bucket-table.js";
 import { type HeldAt, isEverySixMinutes } from "../../core/model/history/held-at.js";
 import { joinSeries } from "../../core/model/history/join-series.js";
-import type { NumberSeries, Series, SeriesKey } from "../../core/model/history/series.js";
+import type { Series, SeriesKey } from "../../core/model/history/series.js";
 import { kindOf } from "../../core/model/hosts/metric.js";
 import { quoteName } from "../../core/model/hosts/names.js";
 import { areNames, requireBatches } from "../batch.js";
-import { ChunkError, decodeChunk, forEachPart, kindOfChunk } from "../codec/chunk-codec.js";
+import { ChunkError, decodeChunk, forEachNumberPart, kindOfChunk } from "../codec/chunk-codec.js";
 import type { Runs } from "../codec/chunk-runs.js";
 import { StorageError } from "../errors.js";
 import type { HeldQuery, HistoryFeed, PageQuery, SamplesPage } from "../history/history-feed.js";
@@ -229,9 +229,7 @@ export class SqliteArchive implements Archive, HistoryFeed {
     for (const segments of this.#series(query, isEverySixMinutes(heldAt))) {
       const { name, blobs } = segments;
       if (blobs.some((blob) => kindOfChunk(blob) === "text")) return undefined;
-      const toMs = endOf(query, name);
-      const addSeries = (part: Series) => held.addSeries(cutSeries(part, fromMs, toMs) as NumberSeries);
-      this.#readNumbers(query, segments, (runs) => held.add(runs, fromMs), addSeries);
+      this.#readNumbers(query, segments, (runs) => held.add(runs, fromMs));
       const series = held.take();
       if (series === undefined) continue;
       found.push({ name, series });
@@ -259,8 +257,7 @@ export class SqliteArchive implements Archive, HistoryFeed {
         const row = first < runs.count ? buckets.rowOf(name) : undefined;
         if (row !== undefined) addRuns(buckets.grid, row, runs, first);
       };
-      const addSeries = (part: Series) => buckets.addSeries(name, cutSeries(part, fromMs, endOf(query, name)));
-      this.#readNumbers(query, segments, addPart, addSeries);
+      this.#readNumbers(query, segments, addPart);
     }
   }
 
@@ -273,12 +270,12 @@ export class SqliteArchive implements Archive, HistoryFeed {
     });
   }
 
-  /** Like forEachPart, up to the end of the query; texts are skipped. */
-  #readNumbers(query: ManyQuery, segments: Segments, takeRuns: (runs: Runs) => void, take: (part: Series) => void) {
+  /** Like forEachNumberPart, up to the end of the query; texts are skipped. */
+  #readNumbers(query: ManyQuery, segments: Segments, takeRuns: (runs: Runs) => void) {
     const toMs = endOf(query, segments.name);
     if (toMs <= query.fromMs) return;
     this.#withDamageReport(query, segments, () => {
-      for (const blob of segments.blobs) if (kindOfChunk(blob) === "number") forEachPart(blob, takeRuns, take, toMs);
+      for (const blob of segments.blobs) if (kindOfChunk(blob) === "number") forEachNumberPart(blob, takeRuns, toMs);
     });
   }
 

@@ -117,7 +117,12 @@ class HistoryFile implements ArchiveFile {
       this.#quarantine(error);
       this.#db = this.#openDatabase();
     }
-    ({ archive: this.archive, events: this.events } = this.#stores());
+    try {
+      ({ archive: this.archive, events: this.events } = this.#stores());
+    } catch (error) {
+      this.#db.close();
+      throw storageErrorOf(error, "open", this.#path);
+    }
     this.#damaged = damagedBeside(this.#path);
     if (this.#damaged.length > 0) context.log.warn(this.#damagedMessage());
   }

@@ -226,26 +226,6 @@ serve: { dump: "0.0.0.0:8661", query: "0.0.0.0:8662", allow: ["${place(0).addres
         }
       });
     });
-
-    test("/status has gmetad's keys, with counts above zero", async () => {
-      const answered = async (host: string, port: number) => {
-        const text = await ask(rig.bridge, host, port, "/status");
-        return JSON.parse(text.slice(text.indexOf("\r\n\r\n")));
-      };
-      const [theirs, ours] = [await answered(place(3).address, 8652), await answered("127.0.0.1", 8662)];
-      expect(Object.keys(ours)).toEqual(Object.keys(theirs));
-      for (const group of ["received", "sent", "summarize", "requests", "polls"]) {
-        expect(shapeOf(ours.metrics[group]), group).toEqual(shapeOf(theirs.metrics[group]));
-      }
-      for (const group of ["cpu", "disk", "load", "memory", "network", "process", "system"]) {
-        expect(Object.keys(theirs.metrics[group]), group).toEqual(
-          expect.arrayContaining(Object.keys(ours.metrics[group])),
-        );
-      }
-      expect(ours).toMatchObject({ host: expect.stringMatching(/./), gridname: theirs.gridname });
-      expect(ours.metrics.polls.ok.num).toBeGreaterThan(0);
-      expect(ours.metrics.requests.xml.num).toBeGreaterThan(0);
-    });
   });
 
   describe("hosts, values and summaries are passed on unchanged", () => {
@@ -359,9 +339,4 @@ function compared(element: Element): unknown {
     children: children.filter((child) => child.attributes.SUM !== "nan").map(plain),
   });
   return comparable(plain(element), ["TN"]);
-}
-
-function shapeOf(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return typeof value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, shapeOf(inner)]));
 }

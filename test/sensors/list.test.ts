@@ -7,6 +7,7 @@ import { GangliaXmlReader } from "../../core/wire/ganglia/xml-reader.js";
 import { sourcesSchema } from "../../sensors/config.js";
 import { createSource, PROBES } from "../../sensors/list.js";
 import { createDiskProbe } from "../../sensors/probes/disk/index.js";
+import { CLOCK_SPECS, FAULT_SPECS, GPU_SPECS, JOBS_SPEC, LINK_SPECS } from "../../sensors/probes/node-only-specs.js";
 import type { MetricSpec, ProbeFactory, Reading } from "../../sensors/probes/probe.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { instant, switchableProbe } from "./probes/support.js";
@@ -17,20 +18,19 @@ const FOLDER = join(ROOT, "sensors/probes");
 const ROOTS = { procfs: "/proc", sysfs: "/sys" };
 const SPACE = { bsize: 4_096, blocks: 1_000, bfree: 500, bavail: 400 };
 const folders = readdirSync(FOLDER, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
+  .filter((entry) => existsSync(join(FOLDER, entry.name, "index.ts")))
   .map((entry) => entry.name);
 
 /** Fixtures with which a probe measures everything that it can, if that is not "normal": rates need two. */
 const TREES: Readonly<Record<string, readonly string[]>> = {
   cpu: ["first", "second"],
   io: ["first", "second"],
-  links: ["first", "second"],
   network: ["first", "second"],
   temperature: ["two-sockets"],
 };
 
 /** Metrics that exist once for each part of a machine. */
-const OF_PARTS = /^(temp|part_used|inodes_used)_|^gpu\d/;
+const OF_PARTS = /^(temp|part_used|inodes_used)_/;
 
 /** Metrics of the probe, without those for parts. */
 async function specsOf(folder: string): Promise<MetricSpec[]> {
@@ -70,7 +70,9 @@ describe("PROBES", () => {
   });
 
   it("never uses one metric name in two probes", async () => {
-    const names = (await Promise.all(folders.map(specsOf))).flat().map((spec) => spec.name);
+    const measured = (await Promise.all(folders.map(specsOf))).flat();
+    const nodeOnly = [JOBS_SPEC, ...[LINK_SPECS, FAULT_SPECS, CLOCK_SPECS, GPU_SPECS].flatMap(Object.values)];
+    const names = [...measured, ...nodeOnly].map((spec) => spec.name);
     expect(names.length).toBeGreaterThan(35);
     expect(names.toSorted()).toEqual([...new Set(names)].toSorted());
   });

@@ -59,68 +59,64 @@ test("checksums are correct, man pages are valid, and compiled code needs no mor
   expect(sh(script, { files })).toMatch(/^GLIBC_2\.(?:[12]\d|3[01])$/);
 });
 
-test.each(SUITES)(
-  "%s: install, upgrade from an older format while an alert fires, downgrade, remove",
-  async (suite) => {
-    const debian = await installed(suite, "old.deb");
-    await expect.poll(() => mails(debian, "always"), SLOW).toHaveLength(1);
-    expect(await debian.run("grep -ahom1 '\"version\":.' /var/lib/grate/frames/*")).toBe('"version":2');
-    const beforeUpgradeMs = systemClock.nowMs();
-    await debian.run(
-      "systemctl stop grate-collector; cp -a /var/lib/private/grate /root/yesterday; systemctl restart grate-collector; grate status --wait",
-    );
+test.each(SUITES)("%s: install, upgrade while an alert fires, downgrade, remove", async (suite) => {
+  const debian = await installed(suite, "old.deb");
+  await expect.poll(() => mails(debian, "always"), SLOW).toHaveLength(1);
+  const beforeUpgradeMs = systemClock.nowMs();
+  await debian.run(
+    "systemctl stop grate-collector; cp -a /var/lib/private/grate /root/yesterday; systemctl restart grate-collector; grate status --wait",
+  );
 
-    for (const [file, version] of [
-      [THIS, VERSION],
-      ["next.deb", "9.0.0"],
-      [THIS, VERSION],
-    ] as const) {
-      expect(await debian.run(install(file))).toContain(`version ${version} is in use`);
-      await expectVersion(debian, version);
-    }
-    await debian.startMailServer(26);
-    await expect.poll(() => mails(debian, "always", 26), SLOW).toHaveLength(1);
-    expect([debian.subjects(25).length, debian.subjects(26).length]).toEqual([1, 1]);
-    const { timesMs }: { timesMs: number[] } = await api(debian, HISTORY);
-    // The source measures every second, and each of the four restarts may interrupt it.
-    const gapsMs = timesMs.map((timeMs, i) => timeMs - (timesMs[i - 1] ?? timeMs)).filter((gapMs) => gapMs > 2_500);
-    process.stdout.write(`${suite}: ${timesMs.length} samples, gaps of ${gapsMs.join(", ")} ms\n`);
-    expect(timesMs[0]).toBeLessThan(beforeUpgradeMs);
-    expect(gapsMs.length).toBeLessThanOrEqual(4);
+  for (const [file, version] of [
+    [THIS, VERSION],
+    ["next.deb", "9.0.0"],
+    [THIS, VERSION],
+  ] as const) {
+    expect(await debian.run(install(file))).toContain(`version ${version} is in use`);
+    await expectVersion(debian, version);
+  }
+  await debian.startMailServer(26);
+  await expect.poll(() => mails(debian, "always", 26), SLOW).toHaveLength(1);
+  expect([debian.subjects(25).length, debian.subjects(26).length]).toEqual([1, 1]);
+  const { timesMs }: { timesMs: number[] } = await api(debian, HISTORY);
+  // The source measures every second, and each of the four restarts may interrupt it.
+  const gapsMs = timesMs.map((timeMs, i) => timeMs - (timesMs[i - 1] ?? timeMs)).filter((gapMs) => gapMs > 2_500);
+  process.stdout.write(`${suite}: ${timesMs.length} samples, gaps of ${gapsMs.join(", ")} ms\n`);
+  expect(timesMs[0]).toBeLessThan(beforeUpgradeMs);
+  expect(gapsMs.length).toBeLessThanOrEqual(4);
 
-    const units = "/usr/lib/systemd/system/grate-*.service";
-    expect(await debian.run(`systemd-analyze verify --man=no ${units}; cat /etc/grate/grate.yaml`)).toBe(CONFIG.trim());
-    const token =
-      suite === "bullseye" ? "/run/grate-viewer/viewer.token" : "/run/credentials/grate-viewer.service/viewer.token";
-    expect(await debian.run("find /run -name viewer.token -printf '%p %u %m'")).toBe(`${token} grate-viewer 400`);
-    const png = await debian.outside(
-      "curl -sS 'http://127.0.0.1:8660/api/v1/chart.png?query=load_one' | head -c 4 | tail -c 3",
-    );
-    expect(png).toBe("PNG");
+  const units = "/usr/lib/systemd/system/grate-*.service";
+  expect(await debian.run(`systemd-analyze verify --man=no ${units}; cat /etc/grate/grate.yaml`)).toBe(CONFIG.trim());
+  const token =
+    suite === "bullseye" ? "/run/grate-viewer/viewer.token" : "/run/credentials/grate-viewer.service/viewer.token";
+  expect(await debian.run("find /run -name viewer.token -printf '%p %u %m'")).toBe(`${token} grate-viewer 400`);
+  const png = await debian.outside(
+    "curl -sS 'http://127.0.0.1:8660/api/v1/chart.png?query=load_one' | head -c 4 | tail -c 3",
+  );
+  expect(png).toBe("PNG");
 
-    await debian.run(
-      "systemctl stop grate-collector; rm -r /var/lib/private/grate; mv /root/yesterday /var/lib/private/grate",
-    );
-    await debian.run("systemctl restart grate-collector; grate status --wait");
-    await expect.poll(() => mails(debian, "always", 26), SLOW).toHaveLength(2);
-    expect([debian.subjects(25).length, await debian.run("ls /var/lib/grate/")]).toEqual([
-      1,
-      expect.not.stringContaining("unreadable"),
-    ]);
+  await debian.run(
+    "systemctl stop grate-collector; rm -r /var/lib/private/grate; mv /root/yesterday /var/lib/private/grate",
+  );
+  await debian.run("systemctl restart grate-collector; grate status --wait");
+  await expect.poll(() => mails(debian, "always", 26), SLOW).toHaveLength(2);
+  expect([debian.subjects(25).length, await debian.run("ls /var/lib/grate/")]).toEqual([
+    1,
+    expect.not.stringContaining("unreadable"),
+  ]);
 
-    const left = "find /etc /usr /var/lib -maxdepth 4 -name 'grate*' -not -path '/var/lib/dpkg/*' | sort";
-    await debian.run("apt-get remove -qy grate");
-    expect((await debian.run(left)).split("\n")).toEqual([
-      "/etc/grate",
-      "/etc/grate/grate.yaml",
-      "/var/lib/grate",
-      "/var/lib/private/grate",
-    ]);
-    expect(await debian.outside("ss -Hltn 'sport > :1024'")).toBe("");
-    await debian.run("apt-get purge -qy grate");
-    expect(await debian.run(left)).toBe("");
-  },
-);
+  const left = "find /etc /usr /var/lib -maxdepth 4 -name 'grate*' -not -path '/var/lib/dpkg/*' | sort";
+  await debian.run("apt-get remove -qy grate");
+  expect((await debian.run(left)).split("\n")).toEqual([
+    "/etc/grate",
+    "/etc/grate/grate.yaml",
+    "/var/lib/grate",
+    "/var/lib/private/grate",
+  ]);
+  expect(await debian.outside("ss -Hltn 'sport > :1024'")).toBe("");
+  await debian.run("apt-get purge -qy grate");
+  expect(await debian.run(left)).toBe("");
+});
 
 test.each([
   [
@@ -173,11 +169,11 @@ test.each([
   await expect.poll(() => mails(debian, "upgrade-failed"), SLOW).toHaveLength(1);
 });
 
-test("a downgrade to a build that cannot read the new format is undone", async () => {
+test("a downgrade to a build that cannot start is undone", async () => {
   const debian = await installed("bookworm");
-  expect(await debian.try(install("old.deb"))).toEqual({
+  expect(await debian.try(install("failing.deb"))).toEqual({
     code: 100,
-    output: expect.stringContaining("0.0.1 was not ready"),
+    output: expect.stringContaining("0.0.2 was not ready"),
   });
   await expectVersion(debian, VERSION);
 });

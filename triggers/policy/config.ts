@@ -88,10 +88,6 @@ export const notificationsSchema = z
       .optional()
       .describe("Address of the pages, for links in notifications"),
     "group-wait": duration({ maxMs: DAY_MS }).prefault("30s"),
-    "follow-ups": z
-      .array(z.string())
-      .optional()
-      .describe("No longer has any effect: how soon further alerts are reported depends on their number and place"),
     repeat: duration({ minMs: MINUTE_MS }).prefault("1d").describe("Critical incidents, until acknowledged"),
     "cleared-for": duration({ maxMs: DAY_MS })
       .prefault("5m")

@@ -11,13 +11,7 @@ import { HOUR_MS } from "../../core/model/util/duration.js";
 import { CommandStates } from "./command-states.js";
 import { EventRing } from "./event-feed.js";
 import type { CommandProblem, FiredAlert, Incident, IncidentRecord, IncidentReport, Notification } from "./incident.js";
-import {
-  CHANGED_KINDS,
-  type DoneRequest,
-  EARLIER_VERSION,
-  JOURNAL_VERSION,
-  type JournalRecord,
-} from "./journal-records.js";
+import { type DoneRequest, JOURNAL_VERSION, type JournalRecord } from "./journal-records.js";
 import { alertTest, type Silence } from "./silence.js";
 
 interface Pending {
@@ -59,8 +53,6 @@ export class AlertStates {
   readonly events = new EventRing();
   /** Time of the last recorded evaluation with pending alerts, epoch ms. */
   evaluatedMs = 0;
-  /** Whether the journal was written by the previous version and has to be rewritten. */
-  isOfEarlier = false;
   /** Time of the latest weekly report, epoch ms; 0 if there was none. */
   reportedMs = 0;
   /** In order of creation. */
@@ -89,9 +81,8 @@ export class AlertStates {
     for (const alerts of this.#active.values()) yield* alerts.values();
   }
 
-  /** @throws GrateError if the journal has another version, except for the previous one */
+  /** @throws GrateError if the journal has another version */
   apply(entry: JournalRecord): void {
-    if (this.isOfEarlier && CHANGED_KINDS.has(entry.k)) return;
     switch (entry.k) {
       case "reset":
         this.#reset(entry.version, entry.sequence);
@@ -204,8 +195,7 @@ export class AlertStates {
   }
 
   #reset(version: number, sequence: number): void {
-    this.isOfEarlier = version === EARLIER_VERSION;
-    if (version !== JOURNAL_VERSION && !this.isOfEarlier) {
+    if (version !== JOURNAL_VERSION) {
       throw new GrateError(`the alert journal has version ${version}, this program reads version ${JOURNAL_VERSION}`);
     }
     this.sequence = sequence;

@@ -88,12 +88,7 @@ export class AlertStore {
 
   /** Makes the journal ready for writing; an incomplete one is rewritten. */
   begin(): void {
-    const { isOfEarlier } = this.states;
-    if (isOfEarlier) {
-      this.#options.logger.warn("the alert journal is of an earlier version: alerts that still hold fire again");
-      this.states.isOfEarlier = false;
-    }
-    if (this.replayed === 0 || this.damaged || isOfEarlier) this.#rewrite();
+    if (this.replayed === 0 || this.damaged) this.#rewrite();
     else this.#recorded();
   }
 

@@ -18,19 +18,6 @@ import type { Silence } from "./silence.js";
 /** Increases if programs of one version cannot read entries of the other. */
 export const JOURNAL_VERSION = 4;
 
-/** Journals of this version are read without CHANGED_KINDS, so alerts that still hold fire again. */
-export const EARLIER_VERSION = 3;
-export const CHANGED_KINDS: ReadonlySet<string> = new Set([
-  "incident",
-  "incident-closed",
-  "fired",
-  "ended",
-  "acknowledged",
-  "notification",
-  "notification-done",
-  "command-problem",
-]);
-
 /** A completed request by a person, so that a repetition gets the same answer. */
 export interface DoneRequest {
   /** Includes the action. */

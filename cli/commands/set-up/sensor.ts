@@ -1,5 +1,4 @@
 /** `grate sensor`: what this machine reports, measured once. sensors/node is the service for compute nodes. */
-import { Option } from "commander";
 import { loadConfiguration } from "../../../app/config/configuration.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { ConfigError } from "../../../core/base/errors.js";
@@ -13,12 +12,7 @@ import { type CommandDefinition, configOption, jsonOption } from "../options.js"
 import { formatOnce, readOnce } from "./sensor-output.js";
 
 export const command: CommandDefinition = {
-  define: (command) =>
-    command
-      .addOption(configOption())
-      .addOption(jsonOption())
-      // It was needed when the command could also serve.
-      .addOption(new Option("--once").hideHelp()),
+  define: (command) => command.addOption(configOption()).addOption(jsonOption()),
   examples: ["grate sensor", "grate sensor --json"],
   run: sensor,
 };

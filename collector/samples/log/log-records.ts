@@ -1,7 +1,6 @@
 /** Records of the frame log, see LOG-FORMAT.md. */
 import type { ClusterFacts, HostFacts } from "../../../core/model/hosts/host.js";
 import type { MetricMeta, ValueKind } from "../../../core/model/hosts/metric.js";
-import type { PackedFrame } from "../window/packed-frame.js";
 
 /** Version of the payloads; the record log has its own. */
 export const LOG_VERSION = 3;
@@ -18,8 +17,8 @@ export const RECORD = Object.freeze({
 });
 
 export interface CheckpointRecord {
-  /** LOG_VERSION; absent in version 1. */
-  readonly version?: number;
+  /** LOG_VERSION of the writer. */
+  readonly version: number;
   /** Number of the newest frame. */
   readonly frame: number;
 }
@@ -52,9 +51,3 @@ export function encodeJson(value: CheckpointRecord | IndexRecord): Uint8Array {
 export function decodeJson(payload: Uint8Array): unknown {
   return JSON.parse(new TextDecoder().decode(payload));
 }
-
-/** A frame read from a log of this version or the previous one. */
-export type LoggedFrame = Pick<
-  PackedFrame,
-  "number" | "timeMs" | "fromOutside" | "numbering" | "texts" | "columns" | "readColumn" | "readSeen"
->;

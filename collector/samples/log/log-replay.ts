@@ -16,10 +16,8 @@ import {
   decodeJson,
   type IndexRecord,
   LOG_VERSION,
-  type LoggedFrame,
   RECORD,
 } from "./log-records.js";
-import { readVersion2 } from "./version-2.js";
 
 /** Receives the contents of the log. Frames use the numbers of the current index, and are valid only during the call. */
 export interface ReplayTarget {
@@ -45,7 +43,6 @@ export class LogReplay {
   readonly #target: ReplayTarget;
   readonly #clusters = new Map<number, LoggedCluster>();
   #segment = 0;
-  #version = LOG_VERSION;
   /** Frames up to this number are skipped. After a failed sync, a frame may be logged twice. */
   #passedThrough = 0;
 
@@ -74,10 +71,6 @@ export class LogReplay {
   }
 
   #take(type: number, payload: Uint8Array): void {
-    if (this.#version === 2 && type >= RECORD.state) {
-      this.#takeFrame(type === RECORD.state, readVersion2(type, payload));
-      return;
-    }
     switch (type) {
       case RECORD.checkpoint:
         this.#takeCheckpoint(decodeJson(payload) as CheckpointRecord);
@@ -94,13 +87,12 @@ export class LogReplay {
     }
   }
 
-  #takeCheckpoint({ version = 1, frame }: CheckpointRecord): void {
-    if (version !== LOG_VERSION && version !== 2) {
+  #takeCheckpoint({ version, frame }: CheckpointRecord): void {
+    if (version !== LOG_VERSION) {
       throw new LogFormatError(
-        `reading the frame log: it has version ${version}, this program reads versions 2 and ${LOG_VERSION}`,
+        `reading the frame log: it has version ${version}, this program reads version ${LOG_VERSION}`,
       );
     }
-    this.#version = version;
     this.#clusters.clear();
     this.frameNumber = Math.max(this.frameNumber, frame);
   }
@@ -119,7 +111,7 @@ export class LogReplay {
     for (const column of record.columns) takeColumn(cluster, index, column);
   }
 
-  #takeFrame(isState: boolean, logged: LoggedFrame): void {
+  #takeFrame(isState: boolean, logged: PackedFrame): void {
     const { number, numbering } = logged;
     this.frameNumber = Math.max(this.frameNumber, number);
     if (!isState && number <= this.#passedThrough) return;
@@ -159,7 +151,7 @@ class LoggedCluster {
   }
 
   /** @returns number of cells whose host or metric is unknown */
-  take(logged: LoggedFrame): number {
+  take(logged: PackedFrame): number {
     const frame = this.frame;
     let unknown = 0;
     frame?.clear();

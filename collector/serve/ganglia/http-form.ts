@@ -26,7 +26,6 @@ export function httpMethod(start: string): string | undefined {
 }
 
 export const XML_TYPE = "application/xml";
-export const JSON_TYPE = "application/json";
 
 const REASONS = Object.freeze({
   200: "OK",

@@ -11,7 +11,6 @@ import { TcpServer } from "../../../core/net/tcp-server.js";
 import { EXTENSION_PREFIX, writeError } from "../../../core/wire/query-port/index.js";
 import type { Document } from "../ganglia/documents.js";
 import type { DumpOptions } from "../ganglia/dump-server.js";
-import type { GmetadStatus } from "../ganglia/gmetad-status.js";
 import {
   HTTP_GET,
   type HttpRequest,
@@ -52,8 +51,6 @@ export interface QueryOptions extends DumpOptions {
   /** Names that browsers may use to reach it, besides addresses and localhost; lower case. */
   readonly names?: ReadonlySet<string>;
   readonly extension: ExtensionAnswers;
-  /** gmetad's /status; if absent, this is a path like any other. */
-  readonly status?: Pick<GmetadStatus, "answer">;
 }
 
 export function createQueryServer(options: QueryOptions): TcpServer {
@@ -112,8 +109,6 @@ class QueryClients {
 
   #answer(socket: Socket, line: string): Promise<Outcome> {
     if (line.startsWith(EXTENSION_PREFIX)) return this.#answerExtension(socket, line);
-    const status = this.#options.status?.answer(line);
-    if (status !== undefined) return this.#sendText(socket, status);
     const query = parseGangliaQuery(line);
     return query === undefined ? Promise.resolve(closed(socket, "rejected")) : this.#answerGanglia(socket, query);
   }
@@ -124,8 +119,6 @@ class QueryClients {
     if (headers === undefined) return this.#reject(socket, httpRejection(431, "the headers are too long, or too late"));
     const rejection = otherSiteRejection(headers, this.#options.names ?? NO_NAMES);
     if (rejection !== undefined) return this.#reject(socket, rejection);
-    const status = this.#options.status?.answer(target);
-    if (status !== undefined) return this.#sendText(socket, status);
     const query = parseHttpQuery(target);
     if (query === undefined) {
       const expected = "expected /CLUSTER/HOST/METRIC, percent-encoded, and at most ?filter=summary";

@@ -33,7 +33,10 @@ static void add_port(const struct port *port) {
   ports[place] = *port;
 }
 
-/** As in sensors/probes/links: neither virtual interfaces, nor USB adapters, nor virtual functions of a card. */
+/**
+ * Bridges, bonds and containers' interfaces have no device, and USB adapters of management controllers have no PCI vendor. A
+ * virtual function shares the port of its card.
+ */
 static bool is_card(const char *folder) {
   char vendor[WORD_BYTES];
   return read_sys(vendor, sizeof vendor, "%s/device/vendor", folder) &&

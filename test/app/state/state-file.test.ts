@@ -25,13 +25,10 @@ test("all parts are kept in one file, and each can be replaced", () => {
   expect(readdirSync(directory)).toEqual(["state.json"]);
 });
 
-test("the files of earlier versions are read once and removed, including damaged ones", () => {
+test("other files in the directory are neither read nor removed", () => {
   writeFileSync(join(directory, "cluster-sources.json"), '{"a":1}\n');
-  writeFileSync(join(directory, "forgotten-hosts.json"), "{");
-  expect(new StateFile(directory).part("cluster-sources").load()).toBe('{"a":1}');
-  expect(readdirSync(directory)).toEqual(["state.json"]);
-  const next = new StateFile(directory);
-  expect([next.part("cluster-sources").load(), next.part("forgotten-hosts").load()]).toEqual(['{"a":1}', ""]);
+  expect(new StateFile(directory).part("cluster-sources").load()).toBe("");
+  expect(readdirSync(directory)).toEqual(["cluster-sources.json"]);
 });
 
 test("a failed write is reported and changes nothing", () => {

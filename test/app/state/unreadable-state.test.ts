@@ -52,10 +52,10 @@ function database(name: string, version: number): void {
  * it can be read, so that installing the previous version is always a way back.
  */
 test.each([
-  ["frame log", LOG_VERSION, [2, 3]],
+  ["frame log", LOG_VERSION, [3]],
   ["alert journal", JOURNAL_VERSION, [4]],
   ["history", HISTORY_VERSION, [1]],
-  ["jobs", JOBS_VERSION, [1, 2]],
+  ["jobs", JOBS_VERSION, [2]],
   ["people", PEOPLE_VERSION, [1]],
 ])("the last release can read the %s that this version writes", (_, written, readByLastRelease) => {
   expect(readByLastRelease).toContain(written);
@@ -77,12 +77,15 @@ test("the state of the last release is readable, and checking it changes nothing
 
 test.each<[name: string, reason: string, spoil: () => void]>([
   ["frames", "it has version 99", () => frames(99)],
+  ["frames", "it has version 2", () => frames(2)],
   ["frames", "ENOTDIR", () => write("frames", "a file")],
   ["triggers", "has version 99", () => journal(99)],
+  ["triggers", "has version 3", () => journal(3)],
   ["triggers", "does not begin with", () => [journal(4), write("triggers/triggers-00000002.log", "something else")]],
   ["history.db", "schema version 99", () => database("history.db", 99)],
   ["history.db", "not a database", () => write("history.db", "something else")],
   ["jobs.sqlite", "schema version 99", () => database("jobs.sqlite", 99)],
+  ["jobs.sqlite", "schema version 1", () => database("jobs.sqlite", 1)],
   ["people.sqlite", "EISDIR", () => mkdirSync(join(state, "people.sqlite"))],
   ["state.json", "JSON", () => write("state.json", "")],
   ["control.token", "holds no token", () => write("control.token", "")],
@@ -98,6 +101,14 @@ test.each<[name: string, reason: string, spoil: () => void]>([
   expect(messages()).toEqual([expect.stringContaining(`${moved}: unreadable`)]);
   rmSync(join(state, moved), { recursive: true });
   expect(messages()).toEqual([]);
+});
+
+test("a new database whose version is only in its write-ahead log is readable", async () => {
+  const db = new Database(join(state, "jobs.sqlite"));
+  db.exec(`PRAGMA journal_mode = WAL; PRAGMA user_version = ${JOBS_VERSION}`);
+  const unreadable = await unreadableState(state, "history.db");
+  db.close();
+  expect(unreadable).toEqual([]);
 });
 
 test("a file of somebody else that is configured as the history stays where it is", async () => {

@@ -58,7 +58,8 @@ test("lines cut off by a crash, and a very long one, are skipped", async () => {
 });
 
 test("a change is one record, and a rejected one two", async () => {
-  const record = (more: object) => `${JSON.stringify({ time: "", by: "eva", from: "", action: "/1", ...more })}\n`;
+  const record = (more: object) =>
+    `${JSON.stringify({ time: "", by: "eva", via: "shell", from: "", action: "/1", ...more })}\n`;
   writeFileSync(path, [{ asked: 1 }, { done: 1 }, { asked: 2 }, { rejected: "no" }].map(record).join(""));
   const { records } = await readAudit(path, undefined, undefined);
   expect(records.map(({ asked, rejected }) => asked ?? rejected)).toEqual(["no", 2, 1]);

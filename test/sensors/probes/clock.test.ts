@@ -1,8 +1,10 @@
-import { expect, it } from "vitest";
-import { createClockProbe, sampleOf } from "../../../sensors/probes/clock/index.js";
-import { describeProbe } from "./support.js";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { temporaryDirectory } from "../../storage/support/temporary.js";
+import { describeNodeProbe } from "./support.js";
 
-describeProbe(createClockProbe, (read) => {
+describeNodeProbe("clock", (read) => {
   it.each([
     ["normal", { cpu_model: "Intel(R) Xeon(R) Gold 6148 CPU @ 2.40GHz", cpu_clock: 2150.0035, cpu_throttled: 587 }],
     ["amd-cpu-offline", { cpu_model: "AMD EPYC 7763 64-Core Processor", cpu_clock: 3240.2 }],
@@ -14,14 +16,25 @@ describeProbe(createClockProbe, (read) => {
   ])("reads %s", async (tree, expected) => {
     expect(await read([`clock/${tree}`])).toEqual([expected]);
   });
-});
 
-it.each([
-  [0, []],
-  [8, [0, 1, 2, 3, 4, 5, 6, 7]],
-  [20, [0, 3, 4, 7, 8, 11, 12, 15]],
-  [128, [0, 17, 34, 51, 68, 85, 102, 119]],
-  [1_024, [0, 129, 258, 387, 516, 645, 774, 903]],
-])("of %i CPUs reads %j", (count, expected) => {
-  expect(sampleOf(count)).toEqual(expected);
+  it.each<[number, number[]]>([
+    [0, []],
+    [8, [0, 1, 2, 3, 4, 5, 6, 7]],
+    [20, [0, 3, 4, 7, 8, 11, 12, 15]],
+    [128, [0, 17, 34, 51, 68, 85, 102, 119]],
+    [1_024, [0, 129, 258, 387, 516, 645, 774, 903]],
+  ])("of %i CPUs reads %j", async (count, expected) => {
+    const tree = temporaryDirectory();
+    onTestFinished(() => tree.remove());
+    const cpus = join(tree.path, "sys/devices/system/cpu");
+    mkdirSync(cpus, { recursive: true });
+    writeFileSync(join(cpus, "present"), count === 0 ? "" : `0-${count - 1}\n`);
+    // Each expected CPU runs at a different power of two, so the mean changes if one is left out or any other is read.
+    for (let cpu = 0; cpu < Math.max(count, 1); cpu++) {
+      const megahertz = expected.includes(cpu) ? 2 ** expected.indexOf(cpu) : 100_000;
+      mkdirSync(join(cpus, `cpu${cpu}/cpufreq`), { recursive: true });
+      writeFileSync(join(cpus, `cpu${cpu}/cpufreq/scaling_cur_freq`), `${megahertz * 1_000}\n`);
+    }
+    expect(await read([tree.path])).toEqual([count === 0 ? {} : { cpu_clock: 255 / 8 }]);
+  });
 });

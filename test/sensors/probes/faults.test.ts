@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
-import { createFaultsProbe } from "../../../sensors/probes/faults/index.js";
-import { describeProbe } from "./support.js";
+import { describeNodeProbe } from "./support.js";
 
-describeProbe(createFaultsProbe, (read) => {
+describeNodeProbe("faults", (read) => {
   it.each([
     ["faults/normal", { ecc_corrected: 4184, ecc_uncorrected: 2, oom_kills: 17 }],
     ["faults/no-ecc", { oom_kills: 0 }],

@@ -1,10 +1,9 @@
 import { expect, it } from "vitest";
-import { createGpuProbe } from "../../../sensors/probes/gpu/index.js";
-import { describeProbe } from "./support.js";
+import { describeNodeProbe } from "./support.js";
 
 const MEMORY_KB = 34_342_961_152 / 1_024;
 
-describeProbe(createGpuProbe, (read) => {
+describeNodeProbe("gpu", (read) => {
   it("numbers the GPUs in the order of their cards", async () => {
     expect(await read(["gpu/normal"])).toEqual([
       {

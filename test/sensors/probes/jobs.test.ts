@@ -2,10 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { createJobsProbe } from "../../../sensors/probes/jobs/index.js";
-import { describeProbe } from "./support.js";
+import { describeNodeProbe } from "./support.js";
 
-describeProbe(createJobsProbe, (read) => {
+describeNodeProbe("jobs", (read) => {
   it.each([
     ["normal", "10002 0.0 0;4711 83.7 16384;"],
     ["version-1", "4713 0.0 0;4712 7200.0 1;4711 83.7 1682;"],

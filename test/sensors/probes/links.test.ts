@@ -1,10 +1,9 @@
 import { expect, it } from "vitest";
-import { createLinksProbe } from "../../../sensors/probes/links/index.js";
-import { describeProbe } from "./support.js";
+import { describeNodeProbe } from "./support.js";
 
 const PORTS = "eno1 eno2 ens2np0 mlx5_0/1 mlx5_1/1";
 
-describeProbe(createLinksProbe, (read) => {
+describeNodeProbe("links", (read) => {
   it.each([
     ["first", { net_ports: PORTS, net_speed: 25 + 100 + 200, net_lost: 3 }],
     ["no-subnet-manager", { net_ports: PORTS, net_speed: 25 + 100, net_lost: 0 }],

@@ -67,6 +67,11 @@ export function describeProbe(create: MakeProbe, body: (read: ReadTrees) => void
   describeCompiled(`${name} probe in C`, () => body(inC(name)));
 }
 
+/** Runs tests on a probe that only the node sensor has. */
+export function describeNodeProbe(name: string, body: (read: ReadTrees) => void): void {
+  describeCompiled(`${name} probe in C`, () => body(inC(name)));
+}
+
 export function inTypeScript(create: MakeProbe): ReadTrees {
   return async (looks, spaces = {}) => {
     const roots = { ...rootsOf("load/normal") };

@@ -87,23 +87,6 @@ test("each run of a job has its own record", () => {
   expect(store.ended({ ...ANY, host: "cn0" })).toEqual([first]);
 });
 
-test("a file of version 1 keeps its jobs, and accepts further runs of them", () => {
-  store.save([ended("7"), madeKeptJob({ id: "8" })]);
-  store.close();
-  const db = new Database(file());
-  db.pragma("foreign_keys = OFF");
-  db.pragma("legacy_alter_table = ON");
-  const sql = db.prepare("SELECT sql FROM sqlite_master WHERE name = 'job'").pluck().get() as string;
-  db.exec(`ALTER TABLE job RENAME TO now; ${sql.replace("id, start_ms)", "id)")};
-    INSERT INTO job SELECT * FROM now; DROP TABLE now; PRAGMA user_version = 1`);
-  db.close();
-  store = open();
-  store.save([ended("7", { startMs: START_MS + 1, nodes: ["cn9"], hosts: ["cn9"] })]);
-  const found = (host: string) => store.ended({ ...ANY, host }).map(({ id, startMs }) => [id, startMs - START_MS]);
-  expect([found("cn1"), found("cn9")]).toEqual([[["7", 0]], [["7", 1]]]);
-  expect([store.running().length, store.forget(9e15), store.ended(ANY), log.lines]).toEqual([1, false, [], []]);
-});
-
 describe("queries", () => {
   /** 400 jobs on 12 hosts within two days; the longest take a day. */
   const all = Array.from({ length: 400 }, (_, i) => {
@@ -214,6 +197,7 @@ test("an erased name is no longer in any file", () => {
 describe("an unusable file is moved aside, and jobs are saved in a new one", () => {
   test.each<[string, () => void]>([
     ["not a database", () => writeFileSync(file(), "x".repeat(10_000))],
+    ["an earlier version", () => void new Database(file()).exec("PRAGMA user_version = 1").close()],
     ["a later version", () => void new Database(file()).exec("PRAGMA user_version = 99").close()],
     [
       "damaged pages",

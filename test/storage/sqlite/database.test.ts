@@ -41,16 +41,6 @@ describe("a new file", () => {
     expect(readFileSync(file).subarray(0, 15).toString()).toBe("SQLite format 3");
   });
 
-  test("a file from before sparse samples and targets gets their columns", () => {
-    const file = newFile();
-    const old = openTestDatabase(file);
-    old.exec("ALTER TABLE chunk DROP COLUMN sparse; ALTER TABLE series DROP COLUMN target");
-    closeDatabase(old);
-    const db = openTestDatabase(file);
-    expect(db.prepare("SELECT sparse, target FROM chunk, series").all()).toEqual([]);
-    closeDatabase(db);
-  });
-
   test.runIf(process.platform === "linux")("a FIFO in its place causes an error instead of blocking", () => {
     const file = newFile();
     execFileSync("mkfifo", [file]);

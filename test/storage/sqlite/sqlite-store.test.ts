@@ -181,3 +181,17 @@ test("a file of another program is not moved", () => {
   expect(open).toThrow("Move it aside");
   expect(readdirSync(stateDir)).toEqual(["history.db"]);
 });
+
+test("a file whose tables lack a column is rejected by name, and keeps its samples", async () => {
+  newState();
+  await filled();
+  new Database(file()).exec("ALTER TABLE chunk DROP COLUMN sparse").close();
+  expect(() => open()).toThrow(/^cannot open .*history\.db: .*sparse/);
+  const db = new Database(file());
+  const count = db
+    .prepare("SELECT sum(count) FROM (SELECT count FROM tail UNION ALL SELECT count FROM chunk)")
+    .pluck()
+    .get();
+  db.close();
+  expect(count).toBe(5 * 200 * 40);
+});

@@ -86,7 +86,6 @@ const QUERY_LINES = [
   ["/calm/n1/load", {}],
   ["/channel", { filter: "summary" }],
   ["/", {}],
-  ["/status", { callback: "f" }],
 ] as const;
 
 const RANGE = { from: "-1h", to: "-1m", step: "15" };

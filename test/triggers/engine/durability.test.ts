@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { recordLogJournal, TransactionWriter } from "../../../triggers/state/journal.js";
-import type { JournalRecord } from "../../../triggers/state/journal-records.js";
 import { diskError, MemoryLogFiles } from "../../support/memory-log-files.js";
 import { deferred, Harness, START_MS, TestReceiver } from "../support/harness.js";
 import { TestTable } from "../support/table.js";
@@ -292,35 +291,7 @@ describe("a disk that cannot be written", () => {
     expect(again.alerts).toEqual(["firing hot node1"]);
   });
 
-  test("from a journal of the previous version, silences and events are kept, and alerts fire again", async () => {
-    const files = new MemoryLogFiles();
-    const { log } = recordLogJournal(files)(() => {});
-    const silence = {
-      id: "s1",
-      kind: "silence",
-      filter: { hosts: ["node2"] },
-      fromMs: 0,
-      untilMs: 2 * START_MS,
-      by: "eva",
-      why: "BIOS",
-    };
-    new TransactionWriter(log).write([
-      { k: "reset", version: 3, sequence: 7 },
-      { k: "silence", silence } as JournalRecord,
-      { k: "fired", alert: { trigger: "hot", labels: { host: "node1" } } } as unknown as JournalRecord,
-    ]);
-    log.close();
-    const h = await Harness.started({ triggers: [hot], files });
-    await h.frame(0, { node1: 90 });
-    const again = await h.killed();
-    expect([again.alerts, again.alerting.reporting.silences().map(({ why }) => why)]).toEqual([
-      ["firing hot node1"],
-      ["BIOS"],
-    ]);
-    expect(again.event("fired").sequence).toBe(8);
-  });
-
-  test.each([2, 5])("a journal of version %i is rejected with advice, and not changed", async (version) => {
+  test.each([3, 5])("a journal of version %i is rejected with advice, and not changed", async (version) => {
     const files = new MemoryLogFiles();
     const { log } = recordLogJournal(files)(() => {});
     new TransactionWriter(log).write([{ k: "reset", version, sequence: 7 }]);

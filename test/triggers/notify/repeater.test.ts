@@ -20,7 +20,7 @@ class RepeatingReceiver extends TestReceiver {
 
 test("reported alerts are repeated each minute until their end is reported, even after a crash", async () => {
   const ops = new RepeatingReceiver();
-  const notifications = { "group-wait": "0s", "follow-ups": ["5m"], "cleared-for": "1m" };
+  const notifications = { "group-wait": "0s", "cleared-for": "1m" };
   const triggers = [{ name: "hot", when: "x > 70", notify: ["ops"] }];
   const h = await Harness.started({ triggers, notifications, receivers: new Map([["ops", ops]]) });
   await h.frame(0, { node1: 90 });

@@ -113,10 +113,9 @@ describeInChromium("jobs", () => {
       await pages.page.getByText("No matching jobs in this range").waitFor();
     });
 
-    test("an old link leads to the job's page, with the job's own time; an unknown job is reported", async () => {
-      await pages.goto("/jobs?job=31");
+    test("a link without a cluster shows the job with its own time; an unknown job is reported", async () => {
+      await pages.goto("/job/31");
       expect(await textOf("range-default")).toBe("Whole job");
-      expect(path()).toBe("/job/31");
       pages.expectFaults(/status of 404/);
       await pages.goto("/job/khab/32");
       expect(await textOf("not-found")).toMatch(/^Job 32 not found/);

@@ -466,12 +466,12 @@ describe("a damaged record in the middle of a segment", () => {
   });
 });
 
-it("a log of the first version is rejected with a message that says what to do", async () => {
+it.each([2, 4])("a log of version %i is rejected", async (version) => {
   const old = new MemoryLogFiles();
   const { log } = RecordLog.open(old, { prefix: "frames", segmentBytesMax: 1e6 }, () => {});
-  log.append(1, new TextEncoder().encode('{"frame":0}'));
+  log.append(1, encodeJson({ version, frame: 0 }));
   log.close();
   await expect(makeCollector({ clock, files: old }).start()).rejects.toThrow(
-    "reading the frame log: it has version 1, this program reads versions 2 and 3",
+    `reading the frame log: it has version ${version}, this program reads version 3`,
   );
 });

@@ -369,16 +369,6 @@ describe("gmetad's grammar in HTTP", () => {
     await until(() => server.counters.clients === 0);
     expect(server.counters.connections).toEqual({ ...NONE, busy: 1 });
   });
-
-  test.each(["/status\n", "/status?callback=f\n", "GET /status HTTP/1.0\r\n\r\n"])(
-    "requests for the status are passed on: %j",
-    async (line) => {
-      const status = { answer: (target: string) => (target.startsWith("/status") ? `status ${target}` : undefined) };
-      const { port } = await started({ status });
-      expect(await ask(port, line)).toBe(`status ${/\/status[^ \n]*/.exec(line)?.[0]}`);
-      expect(await ask(port, "/c\n")).toBe('{"path":["c"],"summary":false}');
-    },
-  );
 });
 
 describe("our own grammar", () => {

@@ -5,7 +5,6 @@ import { clusters, shownCluster } from "../../data/clusters.js";
 import { hasAllRunning, missingJobsText } from "../../data/job-usage.js";
 import { useTimeline } from "../../data/timeline.js";
 import { type Jobs, useJobs } from "../../data/use-jobs.js";
-import { go, linkToJob, parameter } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
 import { NoHosts, Pending } from "../../parts/pending.jsx";
 import { TimeFrame } from "../../time/columns.jsx";
@@ -18,17 +17,12 @@ import { chosenFilter, JobsBand } from "./jobs-band.jsx";
 import "./jobs.css";
 
 export function JobsPage() {
-  // Older links name a job in this way.
-  const run = parameter("job");
-  useEffect(() => {
-    if (run !== undefined) go(linkToJob({ cluster: parameter("cluster") ?? "", run }) ?? "", false);
-  }, [run]);
   const cluster = useComputed(() => (shownCluster.value ?? clusters.value[0])?.name).value;
   useTimeline(cluster);
   // Only if the running jobs do not fit in one answer can the server find more than the page has.
   const [isLarge, setLarge] = useState(false);
   const find = isLarge ? wantedText() : undefined;
-  const { answer, error, retry } = useJobs({ cluster, find }, cluster !== undefined && run === undefined);
+  const { answer, error, retry } = useJobs({ cluster, find }, cluster !== undefined);
   useEffect(() => {
     if (answer !== undefined && !hasAllRunning(answer)) setLarge(true);
   }, [answer]);
