@@ -70,11 +70,11 @@ import {
   missingSamples,
   sourceSamples,
   summarySamples,
-} from "./own-samples.js";
+} from "./health/own-samples.js";
 import { signInPages } from "./pages.js";
-import { selfPort } from "./self-port.js";
-import { claimsOf } from "./source-claims.js";
-import { SourceSet } from "./source-set.js";
+import { selfPort } from "./health/self-port.js";
+import { claimsOf } from "./sources/source-claims.js";
+import { SourceSet } from "./sources/source-set.js";
 import { TriggerHost } from "./trigger-host.js";
 
 /** What a collector needs to start. */

@@ -4,7 +4,7 @@ import { FilesAsRead } from "../config/files-as-read.js";
 import { findChangedKeys } from "../config/reload-table.js";
 import { rereadConfiguration } from "../config/reread.js";
 import type { Composition } from "./composition.js";
-import { claimsOf } from "./source-claims.js";
+import { claimsOf } from "./sources/source-claims.js";
 
 /** @returns a function that reloads the configuration. It never rejects; an invalid configuration changes nothing */
 export function reloader(composition: Composition): () => Promise<void> {

@@ -1,6 +1,6 @@
 /** From a failed poll to the notification. With a single source, there are no frames in the meantime. */
 import { expect, test } from "vitest";
-import { sourceSamples } from "../../app/collector/own-samples.js";
+import { sourceSamples } from "../../app/collector/health/own-samples.js";
 import { OwnSeries } from "../../collector/ingest/own-series.js";
 import { GrateError } from "../../core/base/errors.js";
 import { silentLogger } from "../../core/base/log.js";

@@ -1,6 +1,6 @@
 /** How a reload replaces running sources and triggers. */
 import { describe, expect, test } from "vitest";
-import { SourceSet } from "../../../app/collector/source-set.js";
+import { SourceSet } from "../../../app/collector/sources/source-set.js";
 import { TriggerHost } from "../../../app/collector/trigger-host.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { type SourceConfig, sourcesSchema } from "../../../sensors/config.js";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { eventHistory } from "../../../app/collector/event-history.js";
-import { type SelfParts, selfPort } from "../../../app/collector/self-port.js";
+import { type SelfParts, selfPort } from "../../../app/collector/health/self-port.js";
 import {
   type Configuration,
   configurationJsonSchema,

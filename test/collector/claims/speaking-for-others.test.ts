@@ -1,6 +1,6 @@
 /** Gmonds that report the hosts of others, from their documents to the collector's current state. */
 import { beforeEach, describe, expect, it } from "vitest";
-import { claimsOf } from "../../../app/collector/source-claims.js";
+import { claimsOf } from "../../../app/collector/sources/source-claims.js";
 import { Collector } from "../../../collector/collector.js";
 import { collectorSchema } from "../../../collector/config.js";
 import { silentLogger } from "../../../core/base/log.js";

@@ -1,6 +1,6 @@
 /** The exporters of a GPU cluster, where each GPU has unique labels. */
 import { expect, test } from "vitest";
-import { discardedSamples } from "../../../app/collector/own-samples.js";
+import { discardedSamples } from "../../../app/collector/health/own-samples.js";
 import type { Collector } from "../../../collector/collector.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { sourcesSchema } from "../../../sensors/config.js";

@@ -1,13 +1,13 @@
 /** Samples about the collector itself, its sources, and clusters without data about their hosts. */
-import type { OwnSample } from "../../collector/ingest/own-series.js";
-import { HostNames, type HostNamesConfig, PLAIN_HOST_NAMES } from "../../core/config/host-names.js";
-import { SERIES_DISCARDED } from "../../core/model/hosts/cluster-index.js";
-import type { ClusterView } from "../../core/model/hosts/columns.js";
-import type { SourceHealth } from "../../core/model/hosts/source.js";
-import { type ReportedSummary, summaryAt } from "../../core/model/hosts/summary.js";
-import type { SourceConfig } from "../../sensors/config.js";
-import { targetsOf } from "../../sensors/openmetrics/targets.js";
-import { type StoreHealth, storesBehind } from "../../storage/health.js";
+import type { OwnSample } from "../../../collector/ingest/own-series.js";
+import { HostNames, type HostNamesConfig, PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
+import { SERIES_DISCARDED } from "../../../core/model/hosts/cluster-index.js";
+import type { ClusterView } from "../../../core/model/hosts/columns.js";
+import type { SourceHealth } from "../../../core/model/hosts/source.js";
+import { type ReportedSummary, summaryAt } from "../../../core/model/hosts/summary.js";
+import type { SourceConfig } from "../../../sensors/config.js";
+import { targetsOf } from "../../../sensors/openmetrics/targets.js";
+import { type StoreHealth, storesBehind } from "../../../storage/health.js";
 
 export interface CollectorState {
   readonly logFailing: boolean;

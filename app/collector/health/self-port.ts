@@ -1,12 +1,12 @@
 /** Combines the health of all parts of the collector. */
-import type { CollectorHealth } from "../../collector/health.js";
-import type { MetricFamily } from "../../collector/serve/control-port/prometheus.js";
-import { family, single } from "../../collector/serve/control-port/prometheus.js";
-import type { SelfPort } from "../../collector/serve/ports.js";
-import type { SourceHealth } from "../../core/model/hosts/source.js";
-import type { StoreHealth } from "../../storage/health.js";
-import type { TriggerHealth } from "../../triggers/alerting.js";
-import type { ReloadReport } from "../config/reload-report.js";
+import type { CollectorHealth } from "../../../collector/health.js";
+import type { MetricFamily } from "../../../collector/serve/control-port/prometheus.js";
+import { family, single } from "../../../collector/serve/control-port/prometheus.js";
+import type { SelfPort } from "../../../collector/serve/ports.js";
+import type { SourceHealth } from "../../../core/model/hosts/source.js";
+import type { StoreHealth } from "../../../storage/health.js";
+import type { TriggerHealth } from "../../../triggers/alerting.js";
+import type { ReloadReport } from "../../config/reload-report.js";
 import { storageFamilies } from "./storage-families.js";
 
 export interface SelfParts {

@@ -1,6 +1,6 @@
 /** The clusters that each configured source reports, for the collector. */
-import type { SourceClaim } from "../../collector/state/source-clusters.js";
-import type { SourceConfig } from "../../sensors/config.js";
+import type { SourceClaim } from "../../../collector/state/source-clusters.js";
+import type { SourceConfig } from "../../../sensors/config.js";
 
 export function claimsOf(sources: readonly SourceConfig[]): SourceClaim[] {
   return sources.map(claimOf);

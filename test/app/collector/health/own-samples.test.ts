@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { collectorSamples, missingSamples, sourceSamples, summarySamples } from "../../../app/collector/own-samples.js";
-import type { OwnSample } from "../../../collector/ingest/own-series.js";
-import type { SourceHealth } from "../../../core/model/hosts/source.js";
-import { sourcesSchema } from "../../../sensors/config.js";
-import type { StoreHealth } from "../../../storage/health.js";
-import { madeSummaries } from "../../support/fake-summaries.js";
-import { TestTable } from "../../triggers/support/table.js";
+import { collectorSamples, missingSamples, sourceSamples, summarySamples } from "../../../../app/collector/health/own-samples.js";
+import type { OwnSample } from "../../../../collector/ingest/own-series.js";
+import type { SourceHealth } from "../../../../core/model/hosts/source.js";
+import { sourcesSchema } from "../../../../sensors/config.js";
+import type { StoreHealth } from "../../../../storage/health.js";
+import { madeSummaries } from "../../../support/fake-summaries.js";
+import { TestTable } from "../../../triggers/support/table.js";
 
 /** "khab n1 up 0" */
 const words = (samples: readonly OwnSample[]) =>

@@ -1,7 +1,7 @@
 /** Counters of the history stores as metrics. */
-import type { MetricFamily } from "../../collector/serve/control-port/prometheus.js";
-import { family } from "../../collector/serve/control-port/prometheus.js";
-import type { StoreHealth } from "../../storage/health.js";
+import type { MetricFamily } from "../../../collector/serve/control-port/prometheus.js";
+import { family } from "../../../collector/serve/control-port/prometheus.js";
+import type { StoreHealth } from "../../../storage/health.js";
 
 /** Key in the store's health, name and description of the metric. Other counters are not exported. */
 const COUNTERS: readonly (readonly [key: string, name: string, help: string])[] = [

@@ -1,14 +1,14 @@
 /** The running sources: started together, replaced one by one when the configuration changes. */
 import { isDeepStrictEqual } from "node:util";
 import pLimit from "p-limit";
-import type { Clock, Timer } from "../../core/base/clock.js";
-import type { Component } from "../../core/base/component.js";
-import { messageOf } from "../../core/base/errors.js";
-import type { Logger } from "../../core/base/log.js";
-import type { SourceHealth } from "../../core/model/hosts/source.js";
-import type { HostProcesses } from "../../core/model/jobs/host-processes.js";
-import type { SourceConfig } from "../../sensors/config.js";
-import type { Source } from "../../sensors/source.js";
+import type { Clock, Timer } from "../../../core/base/clock.js";
+import type { Component } from "../../../core/base/component.js";
+import { messageOf } from "../../../core/base/errors.js";
+import type { Logger } from "../../../core/base/log.js";
+import type { SourceHealth } from "../../../core/model/hosts/source.js";
+import type { HostProcesses } from "../../../core/model/jobs/host-processes.js";
+import type { SourceConfig } from "../../../sensors/config.js";
+import type { Source } from "../../../sensors/source.js";
 
 interface Entry {
   readonly config: SourceConfig;

@@ -1,7 +1,7 @@
 /** Which clusters the sources of a configuration report. */
 import { expect, test } from "vitest";
-import { claimsOf } from "../../../app/collector/source-claims.js";
-import { sourcesSchema } from "../../../sensors/config.js";
+import { claimsOf } from "../../../../app/collector/sources/source-claims.js";
+import { sourcesSchema } from "../../../../sensors/config.js";
 
 const claim = (source: object) => claimsOf(sourcesSchema.parse([{ name: "s", ...source }]))[0];
 const xml = (more: object = {}) => claim({ type: "ganglia-xml", address: "10.0.0.1:8649", ...more });
