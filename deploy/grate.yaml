@@ -283,8 +283,8 @@ viewer:
 # resources:
 #   drain: 2%
 
-# Triggers for hot CPUs, hanging file systems, full disks, unstable hosts, and nodes that swap or idle. triggers/README.md
-# lists them. Busy CPUs and full memory are normal in a cluster and raise no alerts.
+# Triggers for hot CPUs, hanging file systems, full disks, unstable hosts, and nodes that swap or idle.
+# docs/alerting/built-in.md lists them. Busy CPUs and full memory are normal in a cluster and raise no alerts.
 trigger-packs: [cluster]
 # Head, login and storage hosts. It is critical if one is down or its disk fills up.
 infra: "head*,login*,nfs*"

@@ -1,4 +1,4 @@
-/** `npm run release`: writes all files of a release to release. README.md in this folder describes them. */
+/** `npm run release`: writes all files of a release to release/. docs/internals/releases.md describes them. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

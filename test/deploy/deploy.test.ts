@@ -166,8 +166,8 @@ describe("the package", () => {
 
 /** The documentation has a sample as well. */
 function documentedCommands(): unknown {
-  const readme = readFileSync("triggers/README.md", "utf8");
-  const sample = /^```yaml\n(resources:.*?)^```$/ms.exec(readme)?.[1] ?? "";
+  const page = readFileSync("docs/alerting/commands.md", "utf8");
+  const sample = /^```yaml\n(resources:.*?)^```$/ms.exec(page)?.[1] ?? "";
   return parse(sample).commands;
 }
 

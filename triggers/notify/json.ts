@@ -1,4 +1,4 @@
-/** Converts a notification to JSON for programs, as described in JSON.md. */
+/** Converts a notification to JSON for programs, as described in docs/reference/notification-json.md. */
 import { allLabels } from "../../core/model/alerts/alert-place.js";
 import type { IncidentReport, Notification, NotificationItem } from "../state/incident.js";
 import { pageOf, type Site } from "./facts.js";

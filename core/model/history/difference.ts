@@ -1,6 +1,6 @@
 /**
  * What was different in a time range, compared with the time before it and with the same hours of earlier days. These are
- * measurements only: nothing here says what caused what. core/difference/README.md has the rules.
+ * measurements only: nothing here says what caused what. docs/internals/core.md has the rules.
  */
 import type { JobRecord } from "../jobs/scheduler.js";
 

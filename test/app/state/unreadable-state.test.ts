@@ -48,7 +48,7 @@ function database(name: string, version: number): void {
 }
 
 /**
- * What the last release reads; a release updates this table (scripts/release/README.md). A new format is written only one release after
+ * What the last release reads; a release updates this table (docs/internals/releases.md). A new format is written only one release after
  * it can be read, so that installing the previous version is always a way back.
  */
 test.each([

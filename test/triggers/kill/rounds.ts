@@ -115,7 +115,7 @@ export async function killRounds(rounds: number, seed: number, tell = (_line: st
   }
 }
 
-/** The fields of JSON.md that matter here. */
+/** The fields of docs/reference/notification-json.md that matter here. */
 interface Received {
   readonly id: string;
   readonly incidents: readonly { readonly kind: string; readonly incident: string; readonly trigger: string }[];

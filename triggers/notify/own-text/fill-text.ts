@@ -34,7 +34,7 @@ export function fillText({ subject, text }: OwnText, notification: Notification,
   return filled;
 }
 
-/** The fields described in JSON.md. */
+/** The fields described in docs/reference/notification-json.md. */
 export function templateFields(notification: Notification, site: Site): TemplateFields {
   return dataOf(notificationFields(notification, site)) as TemplateFields;
 }

@@ -31,7 +31,9 @@ export const webhookSchema = z
       .max(20_000)
       .transform(parsedBy(parseTemplate))
       .optional()
-      .describe('The body, for example { "text": {{ .subject | toJson }} }; without it, all fields of JSON.md'),
+      .describe(
+        'The body, for example { "text": {{ .subject | toJson }} }; without it, the whole notification as JSON',
+      ),
     "content-type": z
       .string()
       .regex(/^[\w.+-]+\/[\w.+-]+(; ?charset=[\w-]+)?$/, "expected a media type such as text/plain")
