@@ -42,17 +42,34 @@ export function timeTicks(fromMs: number, toMs: number, count: number, zone: str
   const leastMs = (toMs - fromMs) / Math.max(1, count);
   const stepMs = STEPS_MS.find((step) => step >= leastMs);
   if (stepMs === undefined) return monthTicks(fromMs, toMs, leastMs, zone, names);
-  const ticks: TimeTick[] = [];
-  const firstLocal = Math.ceil((fromMs + zoneOffsetMs(fromMs, zone)) / stepMs) * stepMs;
-  // Starts an hour early, because clocks may change within the range.
-  for (let local = firstLocal - HOUR_MS - (HOUR_MS % stepMs); ; local += stepMs) {
-    const aligned = Math.ceil(local / stepMs) * stepMs;
-    const timeMs = fromZoned(aligned, zone);
-    if (timeMs > toMs) return ticks;
-    if (timeMs < fromMs || ticks.at(-1)?.timeMs === timeMs) continue;
+  const findTimes = stepMs <= HOUR_MS ? findEvenTimes : findLocalTimes;
+  return findTimes(fromMs, toMs, stepMs, zone).map((timeMs) => {
     const date = zonedDate(timeMs, zone);
-    const isDay = aligned % DAY_MS === 0;
-    ticks.push({ timeMs, label: isDay ? names.day(date) : clockText(date, stepMs < MINUTE_MS), isDay });
+    // Where clocks change at midnight, 00:00 can be missing or occur twice.
+    const isDay = date.getUTCDate() !== zonedDate(timeMs - 1, zone).getUTCDate();
+    return { timeMs, label: isDay ? names.day(date) : clockText(date, stepMs < MINUTE_MS), isDay };
+  });
+}
+
+/** Finds evenly spaced times. Steps of up to an hour stay round when clocks change, and a repeated hour gets its ticks twice. */
+function findEvenTimes(fromMs: number, toMs: number, stepMs: number, zone: string): number[] {
+  const offsetMs = zoneOffsetMs(fromMs, zone);
+  const firstMs = Math.ceil((fromMs + offsetMs) / stepMs) * stepMs - offsetMs;
+  const timesMs: number[] = [];
+  for (let timeMs = firstMs; timeMs <= toMs; timeMs += stepMs) timesMs.push(timeMs);
+  return timesMs;
+}
+
+/** Finds the times at which local time is a multiple of the step, so their spacing varies when clocks change. */
+function findLocalTimes(fromMs: number, toMs: number, stepMs: number, zone: string): number[] {
+  const timesMs: number[] = [];
+  // Rounds down, because after clocks are set back, an earlier local time can still be within the range.
+  for (let localMs = Math.floor(zonedDate(fromMs, zone).getTime() / stepMs) * stepMs; ; localMs += stepMs) {
+    const nearMs = fromZoned(localMs, zone);
+    // A local time that is skipped moves to the end of the gap; fromZoned may return a time on either side of it.
+    const timeMs = Math.max(nearMs, localMs - zoneOffsetMs(nearMs, zone));
+    if (timeMs > toMs) return timesMs;
+    if (timeMs >= fromMs) timesMs.push(timeMs);
   }
 }
 

@@ -27,6 +27,44 @@ describe("the time axis", () => {
   });
 });
 
+describe("when the clocks change, ticks are in order and show local time", () => {
+  /** @returns each tick as "UTC time=label", with a star where a day begins */
+  function formatTicks(zone: string, from: string, hours: number, count: number): string {
+    const fromMs = Date.parse(`${from}Z`);
+    return timeTicks(fromMs, fromMs + hours * HOUR_MS, count, zone, names)
+      .map(({ timeMs, label, isDay }) => `${new Date(timeMs).toISOString().slice(11, 16)}=${label}${isDay ? "*" : ""}`)
+      .join(" ");
+  }
+
+  test.each<[string, string, number, number, string]>([
+    // 02:00 becomes 03:00.
+    ["Europe/Berlin", "2026-03-29T00:30", 1, 4, "00:30=01:30 00:45=01:45 01:00=03:00 01:15=03:15 01:30=03:30"],
+    ["Europe/Berlin", "2026-03-28T23:00", 3, 3, "23:00=day 29* 00:00=01:00 01:00=03:00 02:00=04:00"],
+    ["Europe/Berlin", "2026-03-28T22:30", 6, 3, "23:00=day 29* 01:00=03:00 02:00=04:00 04:00=06:00"],
+    ["Europe/Berlin", "2026-03-28T23:00", 47, 2, "23:00=day 29* 22:00=day 30* 22:00=day 31*"],
+    ["America/New_York", "2026-03-08T06:00", 2, 4, "06:00=01:00 06:30=01:30 07:00=03:00 07:30=03:30 08:00=04:00"],
+    ["America/New_York", "2026-03-08T05:00", 6, 3, "05:00=day 8* 07:00=03:00 08:00=04:00 10:00=06:00"],
+    // 03:00 becomes 02:00, so an hour occurs twice.
+    ["Europe/Berlin", "2026-10-25T00:10", 0.5, 3, "00:10=02:10 00:20=02:20 00:30=02:30 00:40=02:40"],
+    ["Europe/Berlin", "2026-10-24T23:00", 3, 3, "23:00=01:00 00:00=02:00 01:00=02:00 02:00=03:00"],
+    ["Europe/Berlin", "2026-10-25T00:30", 6, 3, "01:00=02:00 03:00=04:00 05:00=06:00"],
+    ["Europe/Berlin", "2026-10-24T22:00", 49, 3, "22:00=day 25* 23:00=day 26* 23:00=day 27*"],
+    // 02:00 becomes 01:00.
+    ["America/New_York", "2026-11-01T05:00", 2, 4, "05:00=01:00 05:30=01:30 06:00=01:00 06:30=01:30 07:00=02:00"],
+    // Midnight becomes 01:00.
+    ["America/Santiago", "2026-09-06T03:00", 2, 2, "03:00=23:00 04:00=day 6* 05:00=02:00"],
+    ["America/Santiago", "2026-09-05T04:00", 47, 2, "04:00=day 5* 04:00=day 6* 03:00=day 7*"],
+    // 01:00 becomes midnight, but the day begins only once.
+    ["America/Havana", "2026-11-01T04:00", 2, 2, "04:00=day 1* 05:00=00:00 06:00=01:00"],
+    // March begins in winter time, and April in summer time.
+    ["Europe/Berlin", "2026-02-15T00:00", 24 * 60, 2, "23:00=month 3 22:00=month 4"],
+    // The offset is not a whole number of hours.
+    ["Australia/Adelaide", "2026-10-03T15:00", 3, 3, "15:30=01:00 16:30=03:00 17:30=04:00"],
+  ])("%s from %s UTC for %s h, at most %s ticks", (zone, from, hours, count, expected) => {
+    expect(formatTicks(zone, from, hours, count)).toBe(expected);
+  });
+});
+
 describe("time zones", () => {
   test.each([
     ["UTC", "2026-07-01T00:00:00Z", 0],
