@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { HostNames, hostNamesSchema } from "../../../core/config/host-names.js";
+import { HostNames, hostNamesSchema, nearestHost } from "../../../core/config/host-names.js";
 
 const IB = hostNamesSchema.parse({ endings: ["-ib", "-gpu-ib"] });
 const namesOf = (hosts: readonly string[], config: object = { endings: ["-ib"] }) =>
@@ -70,4 +70,41 @@ test.each<[string, string, string]>([
 ])("%s has precedence over the next entry", (_what, nearer, farther) => {
   const distance = (spelling: string) => namesOf(["cn1"], { aliases: { cn1: ["blade-7"] } }).match(spelling)?.distance;
   expect(distance(nearer)).toBeLessThan(distance(farther) as number);
+});
+
+describe("the less shortened host name wins", () => {
+  /** Both orders, because the result must not depend on which host or cluster is known first. */
+  const bothOrders = (hosts: readonly string[]) => [hosts, [...hosts].reverse()];
+
+  /** Puts each host into a cluster of its own. */
+  function findAmongClusters(hosts: readonly string[], spelling: string): string | undefined {
+    const clusters = hosts.map((host, i) => ({ cluster: `c${i}`, names: namesOf([host]) }));
+    return nearestHost(clusters, spelling)?.host;
+  }
+
+  describe.each<[string, string, string[], string | undefined]>([
+    ["the identical name over another case", "cn1", ["cn1", "CN1"], "cn1"],
+    ["the whole name over one without its domain", "CN1", ["cn1", "cn1.a.org"], "cn1"],
+    ["a name without its domain over one without its ending", "cn1", ["cn1.a.org", "cn1-ib"], "cn1.a.org"],
+    ["one name over two that are shortened more", "CN1", ["cn1.a.org", "cn1.b.org", "cn1"], "cn1"],
+    ["the requested name with its domain", "CN1.a.org", ["cn1.a.org", "cn1"], "cn1.a.org"],
+    ["the requested name with its ending", "cn1-ib.a.org", ["cn1-ib.b.org", "cn1"], "cn1-ib.b.org"],
+    ["none of two that are shortened equally", "cn1", ["cn1.a.org", "cn1.b.org", "cn1-ib"], undefined],
+  ])("%s", (_what, spelling, hosts, expected) => {
+    test("within a cluster", () => {
+      expect(bothOrders(hosts).map((order) => namesOf(order).find(spelling))).toEqual([expected, expected]);
+    });
+
+    test("among clusters", () => {
+      expect(bothOrders(hosts).map((order) => findAmongClusters(order, spelling))).toEqual([expected, expected]);
+    });
+  });
+
+  test("an ambiguous match is not replaced by a more shortened one in another cluster", () => {
+    const ambiguous = { cluster: "a", names: namesOf(["cn1.a.org", "cn1.b.org"]) };
+    const farther = { cluster: "b", names: namesOf(["cn1-ib"]) };
+    expect(nearestHost([ambiguous, farther], "cn1")).toBeUndefined();
+    expect(nearestHost([farther, ambiguous], "cn1")).toBeUndefined();
+    expect(nearestHost([farther], "cn1")).toEqual({ cluster: "b", host: "cn1-ib" });
+  });
 });

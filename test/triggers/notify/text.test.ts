@@ -210,3 +210,29 @@ test("names from the network cannot break a line or a header, or look like a com
 test("the text says if the journal could not be written", () => {
   expect(textOf({ ...fired, unrecorded: true }).body).toContain("could not write its journal");
 });
+
+describe("the condition", () => {
+  const described = { ...item, description: "Its fan has failed" };
+  const silent = { ...item, evidence: "up = 0, silent for 2m" };
+  const COMPLEX = "cpu_temp > board_temp";
+
+  test.each<[string, Partial<IncidentReport>, string | undefined]>([
+    ["is shown in words if it is a simple comparison", {}, "cpu_temp over 70 °C for 1m"],
+    ["is shown in words even with a description", { items: [described] }, "cpu_temp over 70 °C for 1m"],
+    ["is shown in words for a lower limit", { condition: "cpu_temp < 90" }, "cpu_temp below 90 °C for 1m"],
+    ["is shown in words without a duration of zero", { forMs: 0 }, "cpu_temp over 70 °C"],
+    ["is shown as PromQL if nothing else explains the alert", { condition: COMPLEX }, `${COMPLEX} for 1m`],
+    ["is shown as PromQL without a duration of zero", { condition: COMPLEX, forMs: 0 }, COMPLEX],
+    ["is shown as PromQL if it has further parts", { condition: "a > 1 and b > 2" }, "a > 1 and b > 2 for 1m"],
+    ["is shown as PromQL if it tests for equality", { condition: "cpu_temp == 85" }, "cpu_temp == 85 for 1m"],
+    ["is omitted if it needs PromQL and there is a description", { condition: COMPLEX, items: [described] }, undefined],
+    ["is omitted if it needs PromQL and the host is silent", { condition: "up == 0", items: [silent] }, undefined],
+    [
+      "is omitted if it needs PromQL and one of several alerts has a description",
+      { condition: COMPLEX, items: [item, described], count: 2, total: 2 },
+      undefined,
+    ],
+  ])("%s", (_what, changes, expected) => {
+    expect(/^Condition: +(.*)$/m.exec(about(changes).body)?.[1]).toBe(expected);
+  });
+});

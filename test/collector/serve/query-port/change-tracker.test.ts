@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ChangeTracker } from "../../../../collector/serve/query-port/change-tracker.js";
@@ -8,6 +9,7 @@ import { newHostFacts } from "../../../../core/model/hosts/host.js";
 import type { ReportedSummary } from "../../../../core/model/hosts/summary.js";
 import { readChanges, writeChanges } from "../../../../core/wire/query-port/index.js";
 import { ChangesMirror, knownOf } from "../../../support/changes-mirror.js";
+import { collectGarbage } from "../../../support/collect-garbage.js";
 import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
 import { MadeCurrentState } from "../../../support/fake-current-state.js";
 import { madeSummaries } from "../../../support/fake-summaries.js";
@@ -223,6 +225,62 @@ test("a single cluster can be requested", () => {
   expect(names()).toEqual(["khab", "other"]);
   expect(names("other")).toEqual(["other"]);
   expect(names("nosuch")).toEqual([]);
+});
+
+describe("a removed cluster", () => {
+  /** Returns only a weak reference, so that the test itself does not keep the cluster in memory. */
+  function addCluster(current: MadeCurrentState, name: string): WeakRef<MadeCluster> {
+    const view = new MadeCluster(name).frame(current.frameNumber + 1, 1_015_000);
+    view.host("x");
+    current.clusters.push(view);
+    current.taken(view);
+    return new WeakRef(view);
+  }
+
+  test.each([
+    ["all clusters", undefined],
+    ["another cluster", "khab"],
+  ])("is freed by the next request for %s", async (_what, requested) => {
+    const { current, tracker } = started();
+    const removed = [addCluster(current, "old1"), addCluster(current, "old2")];
+    current.clusters.splice(1);
+    tracker.changes(undefined, requested, () => 0);
+    // A weak reference keeps its target until the current task is over.
+    await setImmediate();
+    collectGarbage();
+    expect(removed.map((view) => view.deref()?.index.name)).toEqual([undefined, undefined]);
+    // The tracker is used again here, because otherwise it could be collected together with the clusters.
+    expect(tracker.changes(undefined, undefined, () => 0).clusters).toHaveLength(1);
+  });
+
+  test("is sent in full when it returns", () => {
+    const { current, view, next, ask, mirror } = started();
+    current.clusters.pop();
+    ask();
+    expect(mirror.known().size).toBe(0);
+    current.clusters.push(view);
+    next(1_015_000, () => view.host("a"));
+    expect(ask()).toContain('<CLUSTER NAME="khab" FULL="yes"');
+    expect(mirror.known()).toEqual(known(current));
+  });
+
+  test("does not cause the remaining clusters to be sent again", () => {
+    const { current, view, tracker, next, ask } = started();
+    addCluster(current, "old");
+    ask();
+    current.clusters.pop();
+    next(1_030_000, () => view.host("a"));
+    tracker.changes(undefined, "old", () => 0);
+    expect(ask()).not.toContain('FULL="yes"');
+  });
+
+  test("is not mistaken for a new cluster with the same name", () => {
+    const { current, ask, mirror } = started();
+    current.clusters.pop();
+    addCluster(current, "khab");
+    ask();
+    expect([...(mirror.known().get("khab")?.keys() ?? [])]).toEqual(["x"]);
+  });
 });
 
 type Step =
