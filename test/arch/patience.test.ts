@@ -1,7 +1,7 @@
 /** A limit that suits an idle machine fails on a busy one, so tests keep the limits of vitest.config.ts or raise them. */
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { listTestFiles } from "../setup/suites.mjs";
 
 const LIMIT_MS_MIN = 180_000;
 
@@ -26,7 +26,7 @@ test.each([
 });
 
 test("no test shortens a time limit", () => {
-  const files = execFileSync("find", ["test", "-name", "*.test.ts"], { encoding: "utf8" }).trim().split("\n");
+  const files = listTestFiles().filter((file) => file.endsWith(".test.ts"));
   expect(files.length).toBeGreaterThan(100);
   expect(files.filter((file) => shortLimits(readFileSync(file, "utf8")).length > 0)).toEqual([]);
 });

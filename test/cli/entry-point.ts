@@ -3,6 +3,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { ownEnvironment } from "./environment.js";
 
 /** GRATE_ENTRY_POINT can name a different build. */
 const ENTRY_POINT = process.env["GRATE_ENTRY_POINT"] ?? resolve(import.meta.dirname, "../../dist/cli/grate.js");
@@ -15,12 +16,6 @@ export interface Ended {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
-}
-
-/** Excludes the user's own state directory and color settings. */
-export function ownEnvironment(env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
-  const { STATE_DIRECTORY: _, XDG_STATE_HOME: __, NO_COLOR: ___, ...rest } = process.env;
-  return { ...rest, ...env };
 }
 
 /** Waits until the process ends. If the process itself is not under test, `grate` of in-process.ts is faster. */

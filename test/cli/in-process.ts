@@ -1,7 +1,8 @@
 /** Runs a command within the process of the test, because a separate one takes half a second. */
 import { vi } from "vitest";
 import { runCommandLine } from "../../cli/command-line.js";
-import { type Ended, ownEnvironment } from "./entry-point.js";
+import type { Ended } from "./entry-point.js";
+import { ownEnvironment } from "./environment.js";
 
 /** Waits until the command ends. Not for services, which run until a signal. */
 export async function grate(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ended> {

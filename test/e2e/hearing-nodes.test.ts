@@ -1,4 +1,4 @@
-/** grate-sensor's `hear`, `nodes`, `pick` and `page`. test/sensors/node/mutated-files.test.ts has their hostile input. */
+/** grate-sensor's `hear`, `nodes`, `pick` and `page`. test/sensors/node/mutated-files.slow.test.ts has their hostile input. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -1,23 +1,10 @@
-/** Whatever bytes a file contains, every command must return an answer: no crash, no endless loop, no huge buffer. */
-import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { SeededRandom } from "../../../test/support/seeded-random.js";
+import { COMMANDS } from "./support/file-commands.js";
 import { type Answer, ourPipe } from "./support/our-pipe.js";
-
-const COMMANDS = [
-  "info x.rrd",
-  "last x.rrd",
-  "lastupdate x.rrd",
-  "first x.rrd",
-  "fetch x.rrd AVERAGE -s 999999960 -e 1000000305",
-  "update x.rrd 1000000500:1",
-  "resize x.rrd 0 GROW 1",
-  "tune x.rrd -h a:5",
-  "dump x.rrd",
-];
 
 let directory: string;
 let answer: (line: string) => Answer;
@@ -51,22 +38,6 @@ describe("damaged files", () => {
     for (let length = 0; length < good.length; length += 7) {
       for (const result of results(good.subarray(0, length)))
         expect(result, `truncated at ${length}`).toMatch(/^ERROR: 'x.rrd' is/);
-    }
-  });
-
-  test("a FIFO is rejected by every command", () => {
-    const fifo = join(directory, "x.rrd");
-    rmSync(fifo, { force: true });
-    execFileSync("sh", ["-c", `mkfifo "${fifo}"`]);
-    // A command that waits for a writer should fail the test, but not block forever.
-    const writer = spawn("sh", ["-c", `sleep 10; for i in 1 2 3 4 5 6 7 8 9; do : > "${fifo}"; done`], {
-      detached: true,
-    });
-    try {
-      for (const command of COMMANDS) expect(answer(command).result, command).toMatch(/^ERROR/);
-    } finally {
-      process.kill(-(writer.pid as number), "SIGKILL");
-      rmSync(fifo);
     }
   });
 

@@ -1,4 +1,4 @@
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -83,15 +83,6 @@ describe("claiming the state directory", () => {
     writeFileSync(join(directory, "file"), "");
     expect(statSync(join(directory, "file")).mode & 0o777).toBe(0o600);
   });
-
-  test.runIf(process.getuid?.() === 0)(
-    "rejects another user's directory, in which root's commands can still write",
-    () => {
-      chownSync(directory, 65_534, 65_534);
-      expect(() => claimStateDir(directory)).toThrow("belongs to user 65534");
-      expect(() => makeStateDir(directory)).not.toThrow();
-    },
-  );
 
   test.each([0o720, 0o1777])("with mode %o, makes an empty directory private and rejects one with files", (mode) => {
     chmodSync(directory, mode);

@@ -1,11 +1,7 @@
-/** Exporters with a password or a private CA, over real loopback sockets. */
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:https";
-import type { AddressInfo } from "node:net";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { sourcesSchema } from "../../../sensors/config.js";
@@ -13,8 +9,6 @@ import { type AccessConfig, createAccess } from "../../../sensors/openmetrics/ac
 import type { OpenMetricsConfig } from "../../../sensors/openmetrics/config.js";
 import { OpenMetricsSource } from "../../../sensors/openmetrics/openmetrics-source.js";
 import { createScrape } from "../../../sensors/openmetrics/scrape.js";
-import { findProgram } from "../../setup/peers.mjs";
-import { type Authority, makeAuthority } from "../../support/certificates.js";
 import { answering, httpServer } from "../../support/http-server.js";
 import { RecordingSink } from "../../support/recording-sink.js";
 
@@ -101,46 +95,4 @@ test("neither health nor log shows the password that an exporter rejects", async
   const shown = JSON.stringify(source.health()) + lines.join("");
   expect(lines.join("")).toContain("HTTP 401");
   for (const secret of [SECRET, basic(SECRET).slice(6)]) expect(shown).not.toContain(secret);
-});
-
-describe.skipIf(findProgram("openssl") === undefined)("an exporter that requires no client certificate", () => {
-  let authority: Authority;
-  let url: string;
-
-  beforeAll(async () => {
-    authority = makeAuthority(folder);
-    const { cert, key } = authority.sign("exporter");
-    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (_request, response) =>
-      response.end("a 1\n"),
-    );
-    server.listen(0, "127.0.0.1");
-    await once(server, "listening");
-    url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
-    return () => {
-      server.close();
-      server.closeAllConnections();
-    };
-  });
-
-  test("is verified by its CA and its name", async () => {
-    const { bytes } = await scrapeWith({ ca: authority.ca, "server-name": "exporter" })(url, never);
-    expect(Buffer.from(bytes).toString()).toBe("a 1\n");
-  });
-
-  test.each<[string, () => AccessConfig, RegExp]>([
-    ["another name", () => ({ ca: authority.ca, "server-name": "another" }), /does not match certificate's altnames/],
-    ["its address instead of a name", () => ({ ca: authority.ca }), /does not match certificate's altnames/],
-    ["another CA", () => ({ ca: makeAuthority(folder, "other").ca, "server-name": "exporter" }), /certificate/],
-    ["the system's CAs", () => ({}), /certificate/],
-  ])("is rejected by %s", async (_what, config, reason) => {
-    await expect(scrapeWith(config())(url, never)).rejects.toThrow(reason);
-  });
-
-  test("a new CA in the same file is used at once", async () => {
-    const ca = file("ca-of-exporters.pem", readFileSync(makeAuthority(folder, "old").ca, "latin1"));
-    const scrape = scrapeWith({ ca, "server-name": "exporter" });
-    await expect(scrape(url, never)).rejects.toThrow("certificate");
-    writeFileSync(ca, readFileSync(authority.ca));
-    expect(await scrape(url, never)).toMatchObject({ receivedBytes: 4 });
-  });
 });

@@ -1,10 +1,6 @@
 /** Exporters that misbehave, over real loopback sockets. */
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer } from "node:https";
-import type { AddressInfo, Socket } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import type { Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
@@ -18,7 +14,6 @@ import {
   type TargetFault,
   TOO_LONG,
 } from "../../../sensors/openmetrics/scrape.js";
-import { makeAuthority } from "../../support/certificates.js";
 import { answering, httpServer } from "../../support/http-server.js";
 import { freePort } from "../../support/loopback.js";
 
@@ -81,31 +76,4 @@ test("reports that nobody listens, and stops waiting when it is aborted", async 
   const asked = scrape(url, stopping.signal);
   stopping.abort();
   await expect(asked).rejects.toThrow("stopped");
-});
-
-test("with TLS, both sides present certificates, and unknown ones are rejected", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "grate-scrape-"));
-  const authority = makeAuthority(folder);
-  const [exporter, ours] = [authority.sign("exporter"), authority.sign("grate")];
-  const read = (file: string) => readFileSync(file);
-  const server = createServer(
-    { cert: read(exporter.cert), key: read(exporter.key), ca: read(authority.ca), requestCert: true },
-    (_request, response) => response.end("a 1\n"),
-  );
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  try {
-    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
-    const peer = { ...ours, ca: authority.ca, serverName: "exporter" };
-    const secure = (tls: typeof peer) => createScrape({ ...common, timeoutMs: 5_000, tls })(url, never);
-    expect(Buffer.from((await secure(peer)).bytes).toString()).toBe("a 1\n");
-    await expect(secure({ ...peer, serverName: "another" })).rejects.toThrow("its certificate is not for");
-    await expect(secure({ ...peer, ca: makeAuthority(folder, "other").ca })).rejects.toThrow("is not signed by tls.ca");
-    // Without certificates of our own, the system's CAs are used.
-    await expect(scrape(url, never)).rejects.toMatchObject({ fault: SILENT });
-  } finally {
-    server.close();
-    server.closeAllConnections();
-    rmSync(folder, { recursive: true, force: true });
-  }
 });

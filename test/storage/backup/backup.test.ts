@@ -22,14 +22,9 @@ import { checkBackup, restoreBackup } from "../../../storage/backup/restore-back
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { KeptLog, openTestDatabase } from "../support/sqlite.js";
 import { temporaryDirectory } from "../support/temporary.js";
-import { mountTmpfs } from "../support/tmpfs.js";
 
 const directory = temporaryDirectory();
-const tmpfs = mountTmpfs(8 * 2 ** 20);
-afterAll(() => {
-  tmpfs?.remove();
-  directory.remove();
-});
+afterAll(() => directory.remove());
 
 const NOW_MS = Date.UTC(2026, 10, 22, 1, 2, 3);
 const STAMP = "20261122T010203Z";
@@ -201,13 +196,6 @@ describe("backup", () => {
     writeFileSync(join(directory.path, "file"), "");
     const place = join(directory.path, "file", "monday");
     await expect(backup({ to: place })).rejects.toThrow(`cannot make a backup in ${place}: EEXIST`);
-  });
-
-  test.skipIf(tmpfs === undefined)("reports missing space before anything is copied (needs root)", async () => {
-    await fill(1);
-    const place = join(tmpfs?.path ?? "", "backup");
-    await expect(backup({ to: place })).rejects.toThrow(/it needs \d+ bytes in .*, \d+ are free; nothing was written/);
-    expect(readdirSync(tmpfs?.path ?? "")).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** Jobs in their file: queries, retention, damage, a full disk, and erased names. */
 
-import { appendFileSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -15,7 +15,6 @@ import { madeKeptJob, START_MS } from "../../support/fake-job.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { KeptLog } from "../support/sqlite.js";
 import { type TemporaryDirectory, temporaryDirectory } from "../support/temporary.js";
-import { mountTmpfs } from "../support/tmpfs.js";
 
 const ANY: JobQuestion = { fromMs: 0, toMs: 9e15, limit: 10_000 };
 
@@ -220,25 +219,4 @@ describe("an unusable file is moved aside, and jobs are saved in a new one", () 
     store.clear();
     expect(readdirSync(directory.path)).toEqual([]);
   });
-});
-
-const tmpfs = mountTmpfs(2 ** 20);
-test.skipIf(tmpfs === undefined)("on a full disk, saving fails as a whole, and works when there is space again", () => {
-  const path = tmpfs?.path ?? "";
-  store = open(join(path, "jobs.sqlite"));
-  store.save([ended("1")]);
-  const filler = join(path, "filler");
-  try {
-    for (;;) appendFileSync(filler, Buffer.alloc(4_096));
-  } catch {
-    // The disk is full.
-  }
-  const many = Array.from({ length: 500 }, (_, i) => ended(String(i)));
-  expect(() => store.save(many)).toThrow(expect.objectContaining({ code: "storage-full" }));
-  expect(store.ended(ANY)).toHaveLength(1);
-  rmSync(filler);
-  store.save(many.slice(0, 100));
-  expect(store.ended(ANY)).toHaveLength(100);
-  store.close();
-  tmpfs?.remove();
 });

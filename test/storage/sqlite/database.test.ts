@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
@@ -39,12 +38,6 @@ describe("a new file", () => {
     const file = join(directory.path, "deep", "er", "history.db");
     closeDatabase(openTestDatabase(file));
     expect(readFileSync(file).subarray(0, 15).toString()).toBe("SQLite format 3");
-  });
-
-  test.runIf(process.platform === "linux")("a FIFO in its place causes an error instead of blocking", () => {
-    const file = newFile();
-    execFileSync("mkfifo", [file]);
-    expect(() => openTestDatabase(file)).toThrow("ENXIO");
   });
 
   test("an empty file is a new one", () => {

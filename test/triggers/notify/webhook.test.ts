@@ -1,13 +1,9 @@
 import { createHmac } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:https";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { notificationJson } from "../../../triggers/notify/json.js";
-import { findProgram } from "../../setup/peers.mjs";
-import { makeAuthority } from "../../support/certificates.js";
 import { answering, httpServer } from "../../support/http-server.js";
 import { until } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
@@ -189,21 +185,4 @@ test.each<[object, string]>([
   [{ url: "http://x", secret: "plain" }, 'expected a secret as { file: "/path" } or { env: "NAME" }'],
 ])("%j is rejected", (config, message) => {
   expect(() => receiverOf({ type: "webhook", ...config })).toThrow(message.replaceAll('"', '\\"'));
-});
-
-test.skipIf(findProgram("openssl") === undefined)("reports its steps; an unknown certificate is rejected", async () => {
-  const steps: string[] = [];
-  const plain = await httpServer();
-  await deliver(receiverOf({ type: "webhook", url: plain.url }, { onStep: (step) => steps.push(step) }));
-  const port = plain.host.split(":")[1];
-  expect(steps).toEqual([`connected to 127.0.0.1 port ${port}`, "answered 200 OK"]);
-
-  const { cert, key } = makeAuthority(folder).sign("localhost");
-  const { readFileSync } = await import("node:fs");
-  const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }).listen(0, "127.0.0.1");
-  await new Promise((resolve) => server.once("listening", resolve));
-  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const { deferred } = await deliver(receiverOf({ type: "webhook", url }));
-  expect(deferred[0]?.reason).toContain("certificate");
-  server.close();
 });

@@ -1,16 +1,5 @@
 /** Updating a file with many samples at once gives the same bytes as single updates from text. */
-import {
-  chmodSync,
-  constants,
-  copyFileSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -159,21 +148,6 @@ describe("updates of a file", () => {
     utimesSync(path("x.rrd"), 1_000_000_000, 1_700_000_000);
     update("x.rrd", [START + 15], [1]);
     expect(statSync(path("x.rrd")).atimeMs).toBe(1_000_000_000_000);
-  });
-
-  test.skipIf(process.geteuid?.() !== 0)("a writable file of another user is updated", () => {
-    answer(`create x.rrd --start ${START} --step 15 DS:sum:GAUGE:120:U:U ${GMETAD}`);
-    const { update } = fleetOf("x.rrd");
-    chmodSync(directory, 0o755);
-    chmodSync(path("x.rrd"), 0o666);
-    process.seteuid?.(65_534);
-    try {
-      expect(() => openSync(path("x.rrd"), constants.O_RDWR | constants.O_NOATIME)).toThrow("EPERM");
-      expect(update("x.rrd", [START + 15], [1])).toBe(1);
-    } finally {
-      process.seteuid?.(0);
-    }
-    expect(update("x.rrd", [START + 30], [2])).toBe(1);
   });
 });
 

@@ -1,9 +1,5 @@
-/** Authors of other programs rely on the page that describes the format, so its examples must be correct. */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
 import {
   alertsAnswer,
   DTD,
@@ -16,7 +12,6 @@ import {
   readSeriesNames,
 } from "../../../../core/wire/query-port/index.js";
 import { VERBS } from "../../../../core/wire/query-port/request.js";
-import { findProgram } from "../../../setup/peers.mjs";
 import { makeExtension } from "../../../support/extension-server.js";
 import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
 
@@ -58,19 +53,6 @@ test.each(answers)("%s can be read", (text) => {
   if (text.includes('"error"')) expect(() => alertsAnswer.read(text)).toThrow(RejectedError);
   else if (text.includes('"summary"')) expect(pickAnswer.read(text).hosts).toHaveLength(2);
   else expect(alertsAnswer.read(text).events).toHaveLength(1);
-});
-
-const xmllint = findProgram("xmllint");
-const folder = mkdtempSync(join(tmpdir(), "grate-dtd-"));
-afterAll(() => rmSync(folder, { recursive: true }));
-const dtdFile = join(folder, "grate.dtd");
-writeFileSync(dtdFile, DTD);
-
-describe.skipIf(xmllint === undefined)("each document is valid according to the DTD (needs xmllint)", () => {
-  test.each(documents.map((text, i) => [i + 1, text] as const))("number %i", (_number, text) => {
-    const args = ["--noout", "--nonet", "--dtdvalid", dtdFile, "-"];
-    expect(spawnSync(xmllint ?? "", args, { input: text, encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
-  });
 });
 
 test("each line is answered by a collector", async () => {

@@ -1,7 +1,6 @@
 /** RRD files in gmetad's layout: the contract of all stores, and what is specific to this one. */
 
 import {
-  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -16,17 +15,13 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../../core/model/history/archive.js";
 import { MINUTE_MS } from "../../../../core/model/util/duration.js";
 import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
 import { RrdArchive, type RrdArchiveOptions } from "../../../../storage/gmetad/archive/rrd-archive.js";
 import { ourPipe } from "../../../../storage/rrd-ts/test/support/our-pipe.js";
 import { archiveContract } from "../../../contract/archive-contract.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
-
-const STEP_S = 15;
-/** Like gmetad's, with fewer rows in the coarser archives. */
-const RRAS = ["RRA:AVERAGE:0.5:1:5856", "RRA:AVERAGE:0.5:4:2016", "RRA:AVERAGE:0.5:40:600"];
+import { batch, KEY, RRAS, START_S, STEP_S } from "./rrd-samples.js";
 
 const clock = new VirtualClock();
 let warnings: string[] = [];
@@ -53,26 +48,6 @@ archiveContract("rrd", async () => {
   };
 }, ["text", "exact times", "readMany", "bucketMany"]);
 
-const START_S = 1_700_000_100 - (1_700_000_100 % 600);
-const KEY = { cluster: "khab", host: "Node1", metric: "load_one" };
-
-function batch(
-  pairs: readonly (readonly [timeS: number, value: number])[],
-  more: Partial<SeriesBatch> = {},
-): SeriesBatch {
-  return {
-    key: KEY,
-    type: "float",
-    units: "",
-    series: {
-      kind: "number",
-      timesMs: Float64Array.from(pairs, ([timeS]) => timeS * 1_000),
-      values: Float64Array.from(pairs, ([, value]) => value),
-    },
-    ...more,
-  };
-}
-
 test("at the size limit, no files are created, but existing ones are updated", async () => {
   const directory = mkdtempSync(join(tmpdir(), "grate-rrd-limit-"));
   const archive = open(directory, { roomFault: (heldBytes) => (heldBytes > 0 ? "the limit is reached" : "") });
@@ -85,15 +60,6 @@ test("at the size limit, no files are created, but existing ones are updated", a
   await archive.close();
   rmSync(directory, { recursive: true });
 });
-
-async function asNobody<T>(work: () => Promise<T>): Promise<T> {
-  process.seteuid?.(65_534);
-  try {
-    return await work();
-  } finally {
-    process.seteuid?.(0);
-  }
-}
 
 describe("gmetad's layout", () => {
   let directory: string;
@@ -440,54 +406,6 @@ describe("gmetad's layout", () => {
     await archive.endSpill([]);
     expect(archive.health()).toMatchObject({ message: "", counters: { fileFaultsTotal: 2 } });
     expect(rows(30, 45)).toBe("45:4");
-  });
-
-  describe.skipIf(process.geteuid?.() !== 0)("permissions", () => {
-    test("if no file is writable, the append fails and can be repeated", async () => {
-      await open(directory).append([batch([[START_S, 1]])]);
-      const archive = open(directory);
-      chmodSync(directory, 0o755);
-      const more = [batch([[START_S + 15, 2]]), batch([[START_S + 15, 2]], { key: { ...KEY, host: "Node2" } })];
-      await expect(asNobody(() => archive.append(more))).rejects.toMatchObject({
-        code: "storage-io",
-        message: expect.stringMatching(
-          /^cannot append, no file is writable: load_one of Node2 is not stored: .*EACCES/,
-        ),
-      });
-      await archive.append(more);
-      expect(rows(-15, 15)).toBe("0:1 15:2");
-      expect(existsSync(join(directory, "khab/Node2/load_one.rrd"))).toBe(true);
-    });
-
-    test("a directory that is not writable, with writable files, is reported by name", async () => {
-      const archive = open(directory);
-      await archive.append([batch([[START_S, 1]])]);
-      chmodSync(directory, 0o755);
-      chmodSync(join(directory, FILE), 0o666);
-      const more = [batch([[START_S + 15, 2]])];
-      await expect(asNobody(() => archive.append(more))).rejects.toMatchObject({
-        code: "storage-io",
-        message: expect.stringMatching(
-          /^cannot write the time range of the files to \S+\/\.grate-coverage\.json: EACCES/,
-        ),
-      });
-      await archive.append(more);
-      expect(rows(-15, 15)).toBe("0:1 15:2");
-    });
-
-    test("a file of another user affects only its own metric, even if it is alone in an append", async () => {
-      const archive = open(directory);
-      const other = { key: { ...KEY, metric: "load_five" } };
-      await archive.append([batch([[START_S, 1]]), batch([[START_S, 1]], other)]);
-      chmodSync(directory, 0o777);
-      chmodSync(join(directory, "khab/Node1/load_five.rrd"), 0o666);
-      await asNobody(() => archive.append([batch([[START_S + 15, 2]]), batch([[START_S + 15, 2]], other)]));
-      expect(archive.health().message).toContain("load_one of Node1 is not stored");
-      expect(answer("lastupdate khab/Node1/load_five.rrd").output).toContain(`${START_S + 15}: 2\n`);
-      expect(rows(-15, 15)).toBe("0:1 15:-");
-      await asNobody(() => archive.append([batch([[START_S + 30, 3]])]));
-      expect(archive.health()).toMatchObject({ counters: { fileFaultsTotal: 2 } });
-    });
   });
 
   test("folders and files are readable by everyone, whatever the umask", async () => {

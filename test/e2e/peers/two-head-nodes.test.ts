@@ -4,13 +4,13 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { alertsAnswer } from "../../core/wire/query-port/json-responses.js";
-import { type RunningGrate, startGrate } from "../cli/entry-point.js";
-import { missing, type Server, startAlertmanager } from "../storage/remote/support/servers.js";
-import { cluster, document, grid, host, metric } from "../support/ganglia-documents.js";
-import { httpServer } from "../support/http-server.js";
-import { ask, freePort } from "../support/loopback.js";
-import { eventually } from "../support/rig/eventually.js";
+import { alertsAnswer } from "../../../core/wire/query-port/json-responses.js";
+import { type RunningGrate, startGrate } from "../../cli/entry-point.js";
+import { missing, type Server, startAlertmanager } from "../../storage/remote/support/servers.js";
+import { cluster, document, grid, host, metric } from "../../support/ganglia-documents.js";
+import { httpServer } from "../../support/http-server.js";
+import { ask, freePort } from "../../support/loopback.js";
+import { eventually } from "../../support/rig/eventually.js";
 
 const PAGE = readFileSync("deploy/two-head-nodes.md", "utf8");
 

@@ -1,9 +1,9 @@
 /** The archive contract with a real VictoriaMetrics. */
 import { afterAll, describe, expect, test } from "vitest";
 import { archiveContract } from "../../contract/archive-contract.js";
-import { temporaryDirectory } from "../support/temporary.js";
-import { openRemote, remoteConfig } from "./support/remote.js";
-import { missing, type Server, startVictoriaMetrics } from "./support/servers.js";
+import { openRemote, remoteConfig } from "../../storage/remote/support/remote.js";
+import { missing, type Server, startVictoriaMetrics } from "../../storage/remote/support/servers.js";
+import { temporaryDirectory } from "../../storage/support/temporary.js";
 
 const fault = missing("victoria-metrics");
 

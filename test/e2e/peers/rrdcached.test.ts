@@ -5,17 +5,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { lastUpdateS, liveView, withRrdFile } from "rrd-ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { systemClock } from "../../../../core/base/clock.js";
-import type { SeriesBatch } from "../../../../core/model/history/archive.js";
-import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
-import { parseDaemonAddress } from "../../../../storage/gmetad/archive/daemon/daemon-address.js";
-import { DaemonFiles } from "../../../../storage/gmetad/archive/daemon/daemon-files.js";
-import { updateLines } from "../../../../storage/gmetad/archive/daemon/update-lines.js";
-import { RrdArchive } from "../../../../storage/gmetad/archive/rrd-archive.js";
-import { findProgram } from "../../../setup/peers.mjs";
-import { describeWithPeers } from "../../../support/peer-test.js";
-import { eventually } from "../../../support/rig/eventually.js";
-import { type Running, startProcess } from "../../../support/rig/process.js";
+import { systemClock } from "../../../core/base/clock.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import { archivesOf } from "../../../storage/gmetad/archive/archives.js";
+import { parseDaemonAddress } from "../../../storage/gmetad/archive/daemon/daemon-address.js";
+import { DaemonFiles } from "../../../storage/gmetad/archive/daemon/daemon-files.js";
+import { updateLines } from "../../../storage/gmetad/archive/daemon/update-lines.js";
+import { RrdArchive } from "../../../storage/gmetad/archive/rrd-archive.js";
+import { findProgram } from "../../setup/peers.mjs";
+import { describeWithPeers } from "../../support/peer-test.js";
+import { eventually } from "../../support/rig/eventually.js";
+import { type Running, startProcess } from "../../support/rig/process.js";
 
 const START_S = 1_700_000_100 - (1_700_000_100 % 600);
 

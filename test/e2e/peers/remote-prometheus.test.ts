@@ -3,9 +3,9 @@ import { afterAll, describe, expect, test } from "vitest";
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import type { Series } from "../../../core/model/history/series.js";
 import type { RemoteArchive } from "../../../storage/remote/remote-archive.js";
-import { temporaryDirectory } from "../support/temporary.js";
-import { openRemote, remoteConfig } from "./support/remote.js";
-import { missing, type Server, startPrometheus, startVictoriaMetrics } from "./support/servers.js";
+import { openRemote, remoteConfig } from "../../storage/remote/support/remote.js";
+import { missing, type Server, startPrometheus, startVictoriaMetrics } from "../../storage/remote/support/servers.js";
+import { temporaryDirectory } from "../../storage/support/temporary.js";
 
 /** Prometheus accepts only samples within an hour of the newest. */
 const START_MS = 1_700_000_000_000;

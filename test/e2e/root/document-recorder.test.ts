@@ -9,10 +9,10 @@ import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { filesOf, readDocuments } from "../../../sensors/replay/documents.js";
 import { xmlSchema } from "../../../storage/xml/config.js";
 import { DocumentRecorder } from "../../../storage/xml/document-recorder.js";
+import { temporaryDirectory } from "../../storage/support/temporary.js";
+import { mountTmpfs } from "../../storage/support/tmpfs.js";
 import { until } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { temporaryDirectory } from "../support/temporary.js";
-import { mountTmpfs } from "../support/tmpfs.js";
 
 const START_MS = Date.parse("2026-11-22T01:59:30Z");
 const documentOf = (number: number) => `<GANGLIA_XML>${number}</GANGLIA_XML>\n`;

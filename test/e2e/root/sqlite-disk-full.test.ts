@@ -6,9 +6,9 @@ import { afterAll, afterEach, describe, expect, test } from "vitest";
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { closeDatabase } from "../../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
-import { KeptLog, openTestDatabase } from "../support/sqlite.js";
-import { temporaryDirectory } from "../support/temporary.js";
-import { mountTmpfs } from "../support/tmpfs.js";
+import { KeptLog, openTestDatabase } from "../../storage/support/sqlite.js";
+import { temporaryDirectory } from "../../storage/support/temporary.js";
+import { mountTmpfs } from "../../storage/support/tmpfs.js";
 
 const SIZE_BYTES = 2 * 2 ** 20;
 const tmpfs = mountTmpfs(SIZE_BYTES);

@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import type { SeriesBatch } from "../../../../core/model/history/archive.js";
-import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
-import { RrdArchive } from "../../../../storage/gmetad/archive/rrd-archive.js";
-import { difference } from "../../../../storage/rrd-ts/test/support/rrd-file.js";
-import { VirtualClock } from "../../../support/virtual-clock.js";
-import { mountTmpfs } from "../../support/tmpfs.js";
+import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import { archivesOf } from "../../../storage/gmetad/archive/archives.js";
+import { RrdArchive } from "../../../storage/gmetad/archive/rrd-archive.js";
+import { difference } from "../../../storage/rrd-ts/test/support/rrd-file.js";
+import { mountTmpfs } from "../../storage/support/tmpfs.js";
+import { VirtualClock } from "../../support/virtual-clock.js";
 
 const START_S = 1_700_000_100;
 /** A file has 8 * 40,000 + 744 bytes: there is space for two, and for the beginning of a third. */

@@ -2,11 +2,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { systemClock } from "../../../../core/base/clock.js";
-import { QueryClient } from "../../../../viewer/client/query-client.js";
-import { findProgram } from "../../../setup/peers.mjs";
-import { SERVER_NOW_MS, startExtensionServer } from "../../../support/extension-server.js";
-import { makeViewerApp, type ViewerApp } from "../../support/viewer-app.js";
+import { systemClock } from "../../../core/base/clock.js";
+import { QueryClient } from "../../../viewer/client/query-client.js";
+import { findProgram } from "../../setup/peers.mjs";
+import { SERVER_NOW_MS, startExtensionServer } from "../../support/extension-server.js";
+import { makeViewerApp, type ViewerApp } from "../../viewer/support/viewer-app.js";
 
 const NOW_S = SERVER_NOW_MS / 1_000;
 const RANGE = [`--start=${NOW_S - 120}`, `--end=${NOW_S}`];

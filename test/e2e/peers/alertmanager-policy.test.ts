@@ -16,7 +16,7 @@ import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { missing, startAlertmanager } from "../../storage/remote/support/servers.js";
 import { httpServer } from "../../support/http-server.js";
-import { Harness, START_MS } from "../support/harness.js";
+import { Harness, START_MS } from "../../triggers/support/harness.js";
 
 const FASTER = 300;
 const FRAME_S = 15;

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { rootsOf } from "../probes/support.js";
-import { compile, describeCompiled } from "./compile.js";
+import { compile, describeCompiled } from "../../sensors/node/compile.js";
+import { rootsOf } from "../../sensors/probes/support.js";
 
 const canMount = process.getuid?.() === 0 && existsSync("/dev/fuse");
 

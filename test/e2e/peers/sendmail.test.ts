@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { findProgram } from "../../setup/peers.mjs";
-import { MailServer, plain, stopMailServers } from "./mail-server.js";
-import { fired, receiverOf } from "./notifications.js";
+import { MailServer, plain, stopMailServers } from "../../triggers/notify/mail-server.js";
+import { fired, receiverOf } from "../../triggers/notify/notifications.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-sendmail-"));
 afterEach(async () => {

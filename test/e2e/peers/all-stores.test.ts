@@ -13,12 +13,12 @@ import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { storageSchema } from "../../../storage/config.js";
 import { openStorage, type Storage } from "../../../storage/open.js";
+import { makeFrame } from "../../collector/support.js";
 import { openRemote, remoteConfig } from "../../storage/remote/support/remote.js";
 import { missing, type Server, startVictoriaMetrics } from "../../storage/remote/support/servers.js";
 import { type Compiled, compile } from "../../storage/support/compiled.js";
 import { temporaryDirectory } from "../../storage/support/temporary.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
-import { makeFrame } from "../support.js";
 
 /** The start of a step in the RRD files, 2023-11-14. */
 const START_MS = 1_700_000_100_000;

@@ -1,0 +1,23 @@
+/** Validates the documents that we write with xmllint. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { describe, expect, it } from "vitest";
+import { documents } from "./xml-writer-support.js";
+
+const XMLLINT = "xmllint";
+const hasXmllint = spawnSync(XMLLINT, ["--version"]).status === 0;
+
+function validate(xml: string): void {
+  execFileSync(XMLLINT, ["--valid", "--noout", "-"], {
+    input: Buffer.from(xml, "latin1"),
+    stdio: ["pipe", "pipe", "pipe"],
+  });
+}
+
+describe("whole documents", () => {
+  // xmllint is only missing on machines that do not run all tests.
+  it.skipIf(!hasXmllint).each(documents)("are valid according to their own DTD: %s", (_name, make) => {
+    const xml = make();
+    expect(() => validate(xml)).not.toThrow();
+    expect(() => validate(xml.replace("</GANGLIA_XML>", "<NOPE/></GANGLIA_XML>"))).toThrow();
+  });
+});

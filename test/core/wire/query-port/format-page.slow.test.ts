@@ -1,0 +1,25 @@
+/** Validates the examples of the query port's specification with xmllint. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { DTD } from "../../../../core/wire/query-port/index.js";
+import { findProgram } from "../../../setup/peers.mjs";
+
+const page = readFileSync("core/wire/query-port/FORMAT.md", "utf8");
+const blocks = [...page.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(([, kind, text]) => ({ kind, text: text ?? "" }));
+const documents = blocks.filter(({ kind }) => kind === "xml").map(({ text }) => text);
+
+const xmllint = findProgram("xmllint");
+const folder = mkdtempSync(join(tmpdir(), "grate-dtd-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const dtdFile = join(folder, "grate.dtd");
+writeFileSync(dtdFile, DTD);
+
+describe.skipIf(xmllint === undefined)("each document is valid according to the DTD (needs xmllint)", () => {
+  test.each(documents.map((text, i) => [i + 1, text] as const))("number %i", (_number, text) => {
+    const args = ["--noout", "--nonet", "--dtdvalid", dtdFile, "-"];
+    expect(spawnSync(xmllint ?? "", args, { input: text, encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
+  });
+});

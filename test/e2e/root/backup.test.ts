@@ -1,0 +1,34 @@
+/** A backup to a file system that is too small. Needs root. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { makeBackup } from "../../../storage/backup/make-backup.js";
+import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
+import { KeptLog, openTestDatabase } from "../../storage/support/sqlite.js";
+import { temporaryDirectory } from "../../storage/support/temporary.js";
+import { mountTmpfs } from "../../storage/support/tmpfs.js";
+
+const directory = temporaryDirectory();
+const tmpfs = mountTmpfs(8 * 2 ** 20);
+afterAll(() => {
+  tmpfs?.remove();
+  directory.remove();
+});
+
+test.skipIf(tmpfs === undefined)("reports missing space before anything is copied (needs root)", async () => {
+  const historyFile = join(directory.path, "history.db");
+  await new SqliteArchive(openTestDatabase(historyFile, new KeptLog()), historyFile).close();
+  const backup = makeBackup({
+    stateDir: directory.path,
+    historyFile,
+    configuration: [],
+    to: join(tmpfs?.path ?? "", "backup"),
+    force: false,
+    nowMs: Date.UTC(2026, 10, 22),
+    pid: process.pid,
+    signal: new AbortController().signal,
+    progress() {},
+  });
+  await expect(backup).rejects.toThrow(/it needs \d+ bytes in .*, \d+ are free; nothing was written/);
+  expect(readdirSync(tmpfs?.path ?? "")).toEqual([]);
+});

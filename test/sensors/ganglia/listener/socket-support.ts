@@ -1,0 +1,35 @@
+import type { Address } from "../../../../core/net/address.js";
+import { type Channel, openChannel } from "../../../../sensors/ganglia/listener/socket.js";
+export const cleanUp: (() => Promise<unknown> | unknown)[] = [];
+
+export interface Listening {
+  readonly channel: Channel;
+  readonly received: string[];
+  /** Resolves at the next datagram. */
+  next(): Promise<string>;
+}
+
+export async function listen(address: Address, onInterface?: string, receiveBufferBytes = 65_536): Promise<Listening> {
+  const received: string[] = [];
+  let wake: (text: string) => void = () => {};
+  const channel = await openChannel(
+    { listen: address, interface: onInterface, receiveBufferBytes },
+    {
+      onDatagram: (bytes, from) => {
+        const text = `${from} ${Buffer.from(bytes)}`;
+        received.push(text);
+        wake(text);
+      },
+      onError: (error) => wake(String(error)),
+    },
+  );
+  cleanUp.push(() => channel.close());
+  return {
+    channel,
+    received,
+    next: () =>
+      new Promise((resolve) => {
+        wake = resolve;
+      }),
+  };
+}

@@ -1,0 +1,77 @@
+/** Access to exporters over TLS. Needs openssl. */
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { systemClock } from "../../../core/base/clock.js";
+import { type AccessConfig, createAccess } from "../../../sensors/openmetrics/access.js";
+import { createScrape } from "../../../sensors/openmetrics/scrape.js";
+import { findProgram } from "../../setup/peers.mjs";
+import { type Authority, makeAuthority } from "../../support/certificates.js";
+
+const never = new AbortController().signal;
+const scrapeWith = (config: AccessConfig) =>
+  createScrape({
+    clock: systemClock,
+    timeoutMs: 5_000,
+    sizeLimitBytes: 1_000,
+    tls: undefined,
+    access: createAccess(config),
+  });
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "grate-access-"));
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function file(name: string, text: string): string {
+  const path = join(folder, name);
+  writeFileSync(path, text);
+  return path;
+}
+
+describe.skipIf(findProgram("openssl") === undefined)("an exporter that requires no client certificate", () => {
+  let authority: Authority;
+  let url: string;
+
+  beforeAll(async () => {
+    authority = makeAuthority(folder);
+    const { cert, key } = authority.sign("exporter");
+    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (_request, response) =>
+      response.end("a 1\n"),
+    );
+    server.listen(0, "127.0.0.1");
+    await once(server, "listening");
+    url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
+    return () => {
+      server.close();
+      server.closeAllConnections();
+    };
+  });
+
+  test("is verified by its CA and its name", async () => {
+    const { bytes } = await scrapeWith({ ca: authority.ca, "server-name": "exporter" })(url, never);
+    expect(Buffer.from(bytes).toString()).toBe("a 1\n");
+  });
+
+  test.each<[string, () => AccessConfig, RegExp]>([
+    ["another name", () => ({ ca: authority.ca, "server-name": "another" }), /does not match certificate's altnames/],
+    ["its address instead of a name", () => ({ ca: authority.ca }), /does not match certificate's altnames/],
+    ["another CA", () => ({ ca: makeAuthority(folder, "other").ca, "server-name": "exporter" }), /certificate/],
+    ["the system's CAs", () => ({}), /certificate/],
+  ])("is rejected by %s", async (_what, config, reason) => {
+    await expect(scrapeWith(config())(url, never)).rejects.toThrow(reason);
+  });
+
+  test("a new CA in the same file is used at once", async () => {
+    const ca = file("ca-of-exporters.pem", readFileSync(makeAuthority(folder, "old").ca, "latin1"));
+    const scrape = scrapeWith({ ca, "server-name": "exporter" });
+    await expect(scrape(url, never)).rejects.toThrow("certificate");
+    writeFileSync(ca, readFileSync(authority.ca));
+    expect(await scrape(url, never)).toMatchObject({ receivedBytes: 4 });
+  });
+});

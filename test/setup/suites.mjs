@@ -1,0 +1,52 @@
+/** The kinds of test files. The name of a file says what it needs, and decides which Vitest project runs it. */
+import { readdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+const ROOT = resolve(import.meta.dirname, "../..");
+
+const TEST_FOLDERS = ["test", "storage/rrd-ts/test"];
+
+/**
+ * The suites of `npm test -- --all`. Plain `npm test` runs only `unit`.
+ * @type {Readonly<Record<Suite, { pattern: string, needs: string }>>}
+ */
+export const SUITES = Object.freeze({
+  unit: { pattern: "*.test.ts", needs: "nothing but Node.js" },
+  slow: { pattern: "*.slow.test.ts", needs: "processes, a C compiler or simulated days" },
+  browser: { pattern: "*.browser.test.ts", needs: "Chromium" },
+  e2e: { pattern: "test/e2e/", needs: "real peers or root" },
+});
+
+/** @typedef {"unit" | "slow" | "browser" | "e2e"} Suite */
+
+/**
+ * Finds the suite that a file belongs to.
+ * @param {string} file path from the root of the project
+ * @returns {Suite | undefined} undefined for helpers, fixtures, benchmarks and torture tests
+ */
+export function findSuite(file) {
+  if (!file.endsWith(".test.ts")) return undefined;
+  if (file.startsWith("test/e2e/")) return "e2e";
+  if (file.endsWith(".browser.test.ts")) return "browser";
+  return file.endsWith(".slow.test.ts") ? "slow" : "unit";
+}
+
+/**
+ * Lists the files below some folders, without following symbolic links or entering build output.
+ * @param {readonly string[]} folders paths from the root of the project
+ * @returns {string[]} paths from the root of the project
+ */
+export function listFiles(folders) {
+  return folders.flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+      if (entry.name === "node_modules" || entry.name === "dist") return [];
+      const path = `${folder}/${entry.name}`;
+      return entry.isDirectory() ? listFiles([path]) : [path];
+    }),
+  );
+}
+
+/** Lists all files in the test folders, including helpers and fixtures. */
+export function listTestFiles() {
+  return listFiles(TEST_FOLDERS);
+}
