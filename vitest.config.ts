@@ -2,9 +2,10 @@ import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { withoutLeadingSpreads } from "./scripts/vite.program.config.js";
+import { listSuite } from "./test/setup/suites.mjs";
 
 /** Small files that take long. Where no earlier run is known, the largest begin, and these would be left over at the end. */
-const LONG = /\/(?:kill|built-in-triggers)\.test\.ts$/;
+const LONG = /\/(?:kill\.slow|built-in-triggers)\.test\.ts$/;
 
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -18,9 +19,32 @@ class LongFirst extends BaseSequencer {
 const env = { NODE_EXTRA_CA_CERTS: "" };
 
 /**
- * unit: no peers needed. e2e: real gmond, gmetad, Chromium ... in namespaces of
- * their own, several files at a time because they mostly wait. bench: run by name, prints figures, asserts no time.
- * torture: the unit tests' hostile input and kills many times over, run by name.
+ * How long `expect.poll` waits. A developer wants to see a failure soon, but on an overloaded machine correct tests need longer.
+ * GRATE_PATIENT is set for benchmarks, torture tests and the complete `npm test -- --all`.
+ */
+const PATIENT_POLL_MS = 120_000;
+const POLL_MS = process.env["CI"] || process.env["GRATE_PATIENT"] ? PATIENT_POLL_MS : 10_000;
+
+/** Defines the project of a suite that needs no real peers. */
+function defineLocalProject(name: "unit" | "slow" | "browser") {
+  return {
+    extends: true as const,
+    test: {
+      name,
+      env,
+      include: listSuite(name),
+      // Importing a module has no effect, so files can share what a worker has loaded: a third less CPU time.
+      isolate: false,
+      // Some build pages, start browsers or read the whole tree, on a machine that is busy with the other files.
+      testTimeout: 180_000,
+      hookTimeout: 180_000,
+    },
+  };
+}
+
+/**
+ * test/setup/suites.mjs describes the projects unit, slow, browser and e2e. End-to-end tests run several files at a time, because
+ * they mostly wait. Benchmarks and torture tests are run by name: see test/setup/workloads.mjs.
  */
 export default defineConfig({
   plugins: [
@@ -39,32 +63,22 @@ export default defineConfig({
   test: {
     // Vitest would leave one core to itself, which is half of a machine with two.
     maxWorkers: "100%",
-    // What is waited for comes later on a machine that is busy with the other files.
-    expect: { poll: { timeout: 120_000 } },
+    expect: { poll: { timeout: POLL_MS } },
     // What a command printed is in the message of a failure, which may be all that a log of CI keeps.
     chaiConfig: { truncateThreshold: 1_000 },
     sequence: { sequencer: LongFirst },
     projects: [
-      {
-        extends: true,
-        test: {
-          name: "unit",
-          env,
-          include: ["test/**/*.test.ts", "storage/rrd-ts/test/**/*.test.ts"],
-          exclude: ["test/e2e/**"],
-          // Importing a module has no effect, so files can share what a worker has loaded: a third less CPU time.
-          isolate: false,
-          // Some build pages, start browsers or read the whole tree, on a machine that is busy with the other files.
-          testTimeout: 180_000,
-          hookTimeout: 180_000,
-        },
-      },
+      defineLocalProject("unit"),
+      defineLocalProject("slow"),
+      defineLocalProject("browser"),
       {
         extends: true,
         test: {
           name: "e2e",
           env,
-          include: ["test/e2e/**/*.test.ts"],
+          include: listSuite("e2e"),
+          // Real peers report at their own pace, which is often slower than every 10 s.
+          expect: { poll: { timeout: PATIENT_POLL_MS } },
           testTimeout: 300_000,
           hookTimeout: 300_000,
           maxWorkers: 4,

@@ -1,6 +1,6 @@
 /**
- * Takes the pictures of docs/tour.md from a running demo: `npm run docs:pictures`, after a build. Needs Debian's Chromium;
- * CHROMIUM names another one.
+ * Takes the screenshots of docs/tour.md from a running demo. Run it with `npm run build && node scripts/make-screenshots.mjs`.
+ * It needs Debian's Chromium; set CHROMIUM to use another one.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";

@@ -1,105 +1,88 @@
 #!/usr/bin/env node
-/**
- * `npm test`: gets the peers, builds, runs every check and every test, and ends
- * with the line "N passed, N failed". Plain JavaScript because it builds the rest.
- */
-import { execFile, spawn, spawnSync } from "node:child_process";
+/** `npm test`: builds if necessary, runs the selected tests and prints a summary. Plain JavaScript, because it builds the rest. */
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, statfsSync } from "node:fs";
-import { availableParallelism, freemem, tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import pLimit from "p-limit";
-import { chromium } from "playwright-core";
+import { existsSync, readFileSync, statfsSync } from "node:fs";
+import { freemem } from "node:os";
+import { relative, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { parseArgs, stripVTControlCharacters } from "node:util";
+import { buildIfStale } from "./setup/build.mjs";
+import { runChecks } from "./setup/checks.mjs";
 import { CHROMIUM_FLAGS, canInstall, findProgram, installPackages, missingPackages } from "./setup/peers.mjs";
+import { formatFiles, Progress } from "./setup/progress.mjs";
+import { findSuite, listTestFiles, SUITES, selectFiles } from "./setup/suites.mjs";
 
-const HELP = `usage: npm test -- [options] [file filter ...]
+const HELP = `Usage: npm test -- [options] [filter ...]
 
-  --no-install   do not install missing Debian packages
-  --no-e2e       leave out the tests against real peers
-  --only-tests   leave out build and static checks
-  --strict       a skipped test is a failure (CI)
-  --help         this text
+Runs the tests that need nothing but Node.js. Builds first if dist/ is out of date.
 
-examples:
-  npm test
-  npm test -- --no-install
-  npm test -- --only-tests test/triggers`;
+Options:
+  --all               run every kind of test and, without a filter, the static checks
+  --install           install missing Debian packages first (needs root; starts no daemon)
+  --strict            count a skipped test as a failure
+  -t, --name PATTERN  run only the tests whose name matches
+  -u, --update        rewrite snapshots
+  -h, --help          show this help
 
-/** @typedef {{ name: string, ok: boolean }} Outcome */
+A filter is part of a file's path. If it matches no test of the first kind below,
+the files that it does match are run, even without --all.
 
-/** The next run checks only what has changed since. @param {string} name */
-function incremental(name) {
-  return ["--incremental", "--tsBuildInfoFile", `node_modules/.cache/types-${name}.tsbuildinfo`];
-}
+The name of a test file says what it needs:
+${Object.values(SUITES)
+  .map(({ pattern, needs }) => `  ${pattern.padEnd(20)}${needs}`)
+  .join("\n")}
 
-/** It also checks the types of portable folders. `npm ci` builds too, so often nothing has changed since. */
-const BUILD = ["npm", "run", "--silent", "build"];
-const BUILT = "dist/cli/grate.js";
-const BUILT_FROM = [
-  "cli",
-  "app",
-  "core",
-  "sensors",
-  "collector",
-  "viewer",
-  "triggers",
-  "storage",
-  "scripts/vite.pages.config.ts",
-  "scripts/vite.program.config.ts",
-];
+Examples:
+  npm test                               the short suite
+  npm test -- test/triggers              its tests in one folder
+  npm test -- --all test/triggers        all tests in that folder
+  npm test -- test/e2e/slurm.test.ts     one file, of any kind
+  npm test -- --all                      everything that this machine can run
+  npm test -- --all --install --strict   everything, as in CI`;
 
-const TSC = ["npm", "run", "--silent", "tsc", "--"];
-
-/** Static checks, each one line of the result. test/arch tests the import rules. */
-const CHECKS = Object.freeze({
-  "types, tests": [...TSC, "-p", "tsconfig.json", ...incremental("test")],
-  "types, browser": [...TSC, "-p", "viewer/web/tsconfig.json", ...incremental("browser")],
-  lint: ["npx", "biome", "check", "."],
-  "dead code": ["npx", "knip"],
+const OPTIONS = /** @type {const} */ ({
+  all: { type: "boolean", default: false },
+  install: { type: "boolean", default: false },
+  strict: { type: "boolean", default: false },
+  name: { type: "string", short: "t" },
+  update: { type: "boolean", short: "u", default: false },
+  help: { type: "boolean", short: "h", default: false },
 });
 
-/** @param {string[]} argv */
-function parseArguments(argv) {
-  const flags = new Set(argv.filter((arg) => arg.startsWith("--")));
-  const known = ["--no-install", "--no-e2e", "--only-tests", "--strict", "--help"];
-  const unknown = [...flags].find((flag) => !known.includes(flag));
-  if (unknown !== undefined || flags.has("--help")) {
-    process.stdout.write(`${unknown === undefined ? "" : `unknown option ${unknown}\n`}${HELP}\n`);
-    process.exit(unknown === undefined ? 0 : 2);
-  }
-  return { flags, filters: argv.filter((arg) => !arg.startsWith("--")) };
+/** Prints text, with its colors only on a terminal. @param {string} text */
+function print(text) {
+  process.stdout.write(`${process.stdout.isTTY ? text : stripVTControlCharacters(text)}\n`);
 }
 
-/** @param {boolean} mayInstall */
-function getPeers(mayInstall) {
+/** @param {string} message @returns {never} */
+function exitWithUsageError(message) {
+  process.stderr.write(`${message}\nSee: npm test -- --help\n`);
+  process.exit(2);
+}
+
+function parseArguments() {
+  try {
+    const { values, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
+    // Shells complete paths as "./test/..." or as absolute ones.
+    const filters = positionals.map((filter) => (/^\.?\//.test(filter) ? relative(".", filter) : filter));
+    return { ...values, filters };
+  } catch (error) {
+    return exitWithUsageError(/** @type {Error} */ (error).message.replace(/\. To specify .*/s, ""));
+  }
+}
+
+/** Installs the missing Debian packages, or only names them. @param {boolean} install */
+function preparePeers(install) {
   const missing = missingPackages();
   if (missing.length === 0) return;
-  if (mayInstall && canInstall()) {
-    process.stdout.write(`Installing missing Debian packages (no daemon is started): ${missing.join(" ")}\n`);
-    if (!installPackages(missing))
-      process.stdout.write("Some packages could not be installed; their tests will be skipped.\n");
+  if (install && canInstall()) {
+    print(`Installing missing Debian packages (no daemon is started): ${missing.join(" ")}`);
+    if (!installPackages(missing)) print("Some packages could not be installed; their tests will be skipped.");
   } else {
-    process.stdout.write(`Not installed here, tests that need them will be skipped: ${missing.join(" ")}\n`);
+    print(`Tests that need these Debian packages will be skipped: ${missing.join(" ")}`);
+    print("To install them, run this as root on Debian, with --install.");
   }
-}
-
-/** @param {string} name @param {readonly string[]} command @returns {Promise<Outcome>} */
-function runCheck(name, command) {
-  const [program, ...args] = command;
-  return new Promise((resolve) => {
-    execFile(/** @type {string} */ (program), args, { maxBuffer: 64 * 2 ** 20 }, (error, stdout, stderr) => {
-      const ok = error === null;
-      process.stdout.write(`${ok ? "ok  " : "FAIL"}  ${name}\n`);
-      if (!ok) process.stdout.write(`${stdout}${stderr}\n`);
-      resolve({ name, ok });
-    });
-  });
-}
-
-function isBuilt() {
-  // Folders are newer too if a file in them was removed.
-  const { stdout } = spawnSync("find", [...BUILT_FROM, "-newer", BUILT, "-print", "-quit"], { encoding: "utf8" });
-  return existsSync(BUILT) && stdout === "";
 }
 
 const MEMORY = "/dev/shm";
@@ -115,65 +98,116 @@ function keepFilesInMemory() {
   if (mayRun && freeBytes >= MEMORY_BYTES_MIN) process.env["TMPDIR"] = MEMORY;
 }
 
-/** One for each core at a time. */
-function runChecks() {
-  const limit = pLimit(availableParallelism());
-  return Promise.all(Object.entries(CHECKS).map(([name, command]) => limit(() => runCheck(name, command))));
+/** Starts one Chromium for all browser tests, because each start takes a second. */
+async function startSharedBrowser() {
+  const executablePath = findProgram("chromium-headless-shell");
+  if (executablePath === undefined) return undefined;
+  const { chromium } = await import("playwright-core");
+  const browser = await chromium.launchServer({ executablePath, args: CHROMIUM_FLAGS });
+  process.env["GRATE_BROWSER"] = browser.wsEndpoint();
+  return browser;
 }
 
 /**
- * Its output is shown as it comes, or as a whole at the end where others run too.
- * @param {string} project @param {string[]} filters @param {string} folder @param {boolean} isAlone
- * @returns {Promise<import("./setup/reporter.mjs").Report>}
+ * Runs test files in one Vitest process. Its own output is shown only if it stops without reporting why.
+ * @param {string[]} files @param {string[]} options for Vitest @param {Progress} progress
  */
-async function runTests(project, filters, folder, isAlone) {
-  const report = join(folder, `${project}.json`);
-  const log = join(folder, `${project}.log`);
-  const output = isAlone ? "inherit" : openSync(log, "w");
-  const args = ["vitest", "run", "--project", project, "--passWithNoTests"];
-  const run = spawn("npx", [...args, "--reporter=default", "--reporter=./test/setup/reporter.mjs", ...filters], {
-    stdio: ["ignore", output, output],
-    env: { ...process.env, GRATE_TEST_REPORT: report },
+async function runVitest(files, options, progress) {
+  if (files.length === 0) return;
+  const projects = [...new Set(files.map(findSuite))].map((suite) => `--project=${suite}`);
+  const args = ["run", "--reporter=./test/setup/reporter.mjs", ...projects, ...files, ...options];
+  const vitest = spawn(process.execPath, ["node_modules/vitest/vitest.mjs", ...args], {
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
   });
-  const [status] = await once(run, "exit");
-  if (!isAlone) process.stdout.write(readFileSync(log, "utf8"));
-  if (!existsSync(report))
-    return { passed: 0, failed: 1, skipped: [], failures: [`${project}: ended without a report`] };
-  const { failed, ...others } = JSON.parse(readFileSync(report, "utf8"));
-  return { ...others, failed: status === 0 ? failed : Math.max(failed, 1) };
+  let output = "";
+  for (const stream of [vitest.stdout, vitest.stderr]) stream?.on("data", (text) => (output += text));
+  const exited = once(vitest, "exit");
+  let reportedFiles = 0;
+  let hasFailures = false;
+  for await (const line of createInterface(/** @type {import("node:stream").Readable} */ (vitest.stdio[3]))) {
+    const report = JSON.parse(line);
+    reportedFiles += report.files;
+    hasFailures ||= report.failures.length > 0;
+    progress.add(report);
+  }
+  const [code, signal] = await exited;
+  // A process that a test left behind may still hold these pipes open.
+  for (const stream of [vitest.stdout, vitest.stderr]) stream?.destroy();
+  if (reportedFiles >= files.length && (code === 0 || hasFailures)) return;
+  const name = `Vitest exited with ${signal ?? `code ${code}`} after ${reportedFiles} of ${formatFiles(files.length)}`;
+  progress.add({ files: 0, passed: 0, skipped: [], failures: [{ name, details: output }] });
+}
+
+/** Runs the static checks, each of which counts as one test. @param {Progress} progress */
+function runStaticChecks(progress) {
+  return runChecks(({ name, ok, output }) => {
+    const failures = ok ? [] : [{ name: `static check: ${name}`, details: output }];
+    progress.add({ files: 0, passed: ok ? 1 : 0, skipped: [], failures });
+  });
+}
+
+/** Formats the elapsed time and, on Linux, the CPU time of this process and all its finished descendants. */
+function formatTimes() {
+  const elapsed = `${Math.round(process.uptime())} s elapsed`;
+  if (!existsSync("/proc/self/stat")) return elapsed;
+  // Fields 14 to 17 of proc_pid_stat(5), in hundredths of a second. The first field after the name is number 3.
+  const fields = readFileSync("/proc/self/stat", "utf8")
+    .replace(/^.*\) /s, "")
+    .split(" ");
+  const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
+  return `${elapsed}, ${Math.round(ticks / 100)} s of CPU time`;
+}
+
+/** @param {string[]} files @param {string[]} filters */
+function printLeftOut(files, filters) {
+  print("\nLeft out:");
+  for (const [suite, { pattern, needs }] of Object.entries(SUITES)) {
+    const count = files.filter((file) => findSuite(file) === suite).length;
+    if (count > 0) print(`  ${formatFiles(count)} that ${count === 1 ? "needs" : "need"} ${needs} (${pattern})`);
+  }
+  if (filters.length === 0) print("  the static checks (npm run check)");
+  print(`To run these too: ${["npm test -- --all", ...filters].join(" ")}`);
 }
 
 async function main() {
-  const { flags, filters } = parseArguments(process.argv.slice(2));
-  const folder = mkdtempSync(join(tmpdir(), "grate-test-"));
-  if (!flags.has("--no-e2e")) getPeers(!flags.has("--no-install"));
-  keepFilesInMemory();
-  const hasChecks = !flags.has("--only-tests");
-  const build = hasChecks && !isBuilt() ? [await runCheck("build", BUILD)] : [];
-  // Tests in a browser need not build them again.
-  if (isBuilt()) process.env["GRATE_PAGES"] = resolve("dist/viewer/public");
-  // And share one browser: each start takes a second.
-  const executablePath = findProgram("chromium-headless-shell");
-  const browser = executablePath && (await chromium.launchServer({ executablePath, args: CHROMIUM_FLAGS }));
-  if (browser) process.env["GRATE_BROWSER"] = browser.wsEndpoint();
-  // Tests against real peers mostly wait, and leave the processor to the checks and the other tests.
-  const withPeers = flags.has("--no-e2e") ? [] : [runTests("e2e", filters, folder, false)];
-  const checks = [...build, ...(hasChecks ? await runChecks() : [])];
-  const runs = [await runTests("unit", filters, folder, true), ...(await Promise.all(withPeers))];
-  if (browser) await browser.close();
-  rmSync(folder, { recursive: true });
+  const { all, install, strict, name, update, help, filters } = parseArguments();
+  if (help) return print(HELP);
+  const { selected, leftOut, unmatched } = selectFiles(listTestFiles().filter(findSuite), filters, all);
+  if (unmatched.length > 0) exitWithUsageError(`No test file matches ${unmatched.join(" or ")}.`);
+  const isEverything = all && filters.length === 0;
 
-  for (const failure of runs.flatMap((run) => run.failures)) process.stdout.write(`\nfailed: ${failure}\n`);
-  for (const check of checks.filter(({ ok }) => !ok)) process.stdout.write(`\nfailed: ${check.name} (see above)\n`);
-  const skipped = runs.flatMap((run) => run.skipped);
-  for (const name of skipped) process.stdout.write(`skipped: ${name}\n`);
-  const sum = (/** @type {number[]} */ counts) => counts.reduce((total, count) => total + count, 0);
-  const passed = sum(runs.map((run) => run.passed)) + checks.filter((check) => check.ok).length;
-  const failedTests = sum(runs.map((run) => run.failed)) + checks.filter((check) => !check.ok).length;
-  const failed = failedTests + (flags.has("--strict") ? skipped.length : 0);
-  const tail = flags.has("--strict") || skipped.length === 0 ? "" : `, ${skipped.length} skipped`;
-  process.stdout.write(`\n${passed} passed, ${failed} failed${tail}\n`);
-  process.exitCode = failed === 0 && passed > 0 ? 0 : 1;
+  if (install || selected.some((file) => findSuite(file) !== "unit")) preparePeers(install);
+  if (!buildIfStale()) {
+    print("\nThe build failed, so no test was run.\n0 passed, 1 failed");
+    process.exit(1);
+  }
+  keepFilesInMemory();
+  process.env["GRATE_PAGES"] = resolve("dist/viewer/public");
+  // The complete run overloads the machine on purpose, so correct tests need the time limits of CI.
+  if (isEverything) process.env["GRATE_PATIENT"] = "1";
+  const browser = selected.some((file) => findSuite(file) === "browser") ? await startSharedBrowser() : undefined;
+
+  const options = [...(name === undefined ? [] : [`--testNamePattern=${name}`]), ...(update ? ["--update"] : [])];
+  const progress = new Progress(selected.length);
+  const e2eFiles = selected.filter((file) => findSuite(file) === "e2e");
+  const otherFiles = selected.filter((file) => findSuite(file) !== "e2e");
+  // Tests against real peers mostly wait, and leave the processor to the checks and the other tests.
+  const e2eRun = runVitest(e2eFiles, options, progress);
+  if (isEverything) await runStaticChecks(progress);
+  await runVitest(otherFiles, options, progress);
+  await e2eRun;
+  await browser?.close();
+  progress.clear();
+
+  // Vitest reports tests that do not match --name as skipped.
+  const skipped = name === undefined ? progress.skipped : [];
+  for (const test of skipped) print(`skipped: ${test}`);
+  for (const failure of progress.failures) print(`\nFAIL  ${failure.name}\n${failure.details}`);
+  const failed = progress.failures.length + (strict ? skipped.length : 0);
+  const tail = strict || skipped.length === 0 ? "" : `, ${skipped.length} skipped`;
+  print(`\n${progress.passed} passed, ${failed} failed${tail}\n${formatTimes()}`);
+  if (leftOut.length > 0) printLeftOut(leftOut, filters);
+  process.exitCode = failed === 0 && progress.passed > 0 ? 0 : 1;
 }
 
 await main();

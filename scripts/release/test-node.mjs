@@ -1,6 +1,6 @@
 /**
- * `npm run test:node`: runs `npm test` on the Node.js of releases, with the same arguments. It works in a copy of this tree,
- * because the SQLite module fits only one version of Node.js.
+ * `npm run torture -- node`: runs `npm test -- --all` on the Node.js of releases, with the same arguments. It works in a copy
+ * of this tree, because the SQLite module fits only one version of Node.js.
  */
 import { spawnSync } from "node:child_process";
 import { homedir } from "node:os";
@@ -17,11 +17,11 @@ echo "Node.js $(node --version) in $copy"
 if cmp -s package-lock.json node_modules/.installed; then npm run --silent build
 else npm ci --no-audit --no-fund; cp package-lock.json node_modules/.installed
 fi
-exec npm test -- "$@"`;
+exec npm test -- --all "$@"`;
 
 const folder = runtime();
 // Not in ~/.cache: below a folder of that name, Biome skips the rules that need types.
 const copy = join(homedir(), ".local/share/grate-release", `tests-on-node-${RUNTIME.version}`);
 const env = { ...process.env, copy, PATH: `${folder}/bin:${process.env["PATH"]}`, npm_config_nodedir: folder };
-const args = ["-euo", "pipefail", "-c", SCRIPT, "test:node", ...process.argv.slice(2)];
+const args = ["-euo", "pipefail", "-c", SCRIPT, "test-node", ...process.argv.slice(2)];
 process.exitCode = spawnSync("bash", args, { env, stdio: "inherit" }).status ?? 1;

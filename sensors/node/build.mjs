@@ -4,8 +4,17 @@
  *
  * `--all` is for releases and their tests, on Debian: every architecture, and warnings are errors.
  */
-import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join, resolve } from "node:path";
 import { runnerImport } from "vite";
 
@@ -26,7 +35,7 @@ const FLAGS = [
   "-Wl,-z,noseparate-code",
 ];
 
-/** musl's programs are a tenth of the size of glibc's. */
+/** With musl, the program is about 150 kB; with glibc, about 1 MB. */
 const COMPILERS = ["musl-gcc", "cc"];
 
 const CACHE = resolve(import.meta.dirname, "../../node_modules/.cache");
@@ -34,6 +43,12 @@ const GENERATED = join(CACHE, "sensor");
 
 /** Discards musl's tables for debuggers and C++ exceptions, 8 kB. glibc needs them. */
 const LINKER_SCRIPT = "SECTIONS { /DISCARD/ : { *(.eh_frame) *(.comment) } } INSERT AFTER .text;\n";
+
+/**
+ * glibc makes the linker print this for every static program that resolves host names, after a line that names the caller.
+ * The build reports the use of glibc in its own words instead.
+ */
+const GLIBC_WARNING = /^(?:.*in function .*\n)?.*warning: Using 'getaddrinfo' in statically linked applications.*\n/gim;
 
 /** Generates tables and texts that are compiled into the program. */
 async function generate() {
@@ -62,7 +77,15 @@ function compile([compiler = "", ...options], output) {
   const small =
     compiler === "cc" ? [] : ["-flto", "-flto-partition=one", "-fno-pie", "-T", join(GENERATED, "small.ld")];
   const files = [...sources, join(GENERATED, "specs.c"), "-lm", "-o", output];
-  execFileSync(compiler, [...options, ...FLAGS, ...small, "-I", GENERATED, ...files], { stdio: "inherit" });
+  const args = [...options, ...FLAGS, ...small, "-I", GENERATED, ...files];
+  const { status, stderr, error } = spawnSync(compiler, args, {
+    stdio: ["ignore", "inherit", "pipe"],
+    encoding: "utf8",
+    env: { ...process.env, LC_ALL: "C" },
+  });
+  if (error !== undefined) throw error;
+  process.stderr.write(stderr.replace(GLIBC_WARNING, ""));
+  if (status !== 0) throw new Error(`${compiler} failed`);
 }
 
 /** @returns a compiler that can also link: many machines have no static libc */
@@ -112,12 +135,18 @@ function buildHere(output) {
   const compiler = findCompiler();
   if (compiler === undefined) return "No C compiler";
   const machine = execFileSync("uname", ["-m"], { encoding: "utf8" }).trim();
+  const program = join(output, `grate-sensor-${machine}`);
   try {
-    compile([compiler], join(output, `grate-sensor-${machine}`));
+    compile([compiler], program);
   } catch {
     // The compiler has printed the reason.
     return `${compiler} failed`;
   }
+  if (compiler === "musl-gcc") return;
+  const sizeMb = (statSync(program).size / 1e6).toFixed(1);
+  process.stdout.write(
+    `grate-sensor was built without musl, so it is ${sizeMb} MB instead of 150 kB and may need this machine's glibc to resolve host names (Debian: apt install musl-tools).\n`,
+  );
 }
 
 const args = process.argv.slice(2);

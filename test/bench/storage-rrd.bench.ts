@@ -1,6 +1,6 @@
 /**
  * The cost of RRD files, with alternating rounds of ours, rrdtool's pipe and rrdcached: updates in a spill of 40 samples per
- * file (budget: 0.5 us each), new files, and memory per file. npm run bench:storage
+ * file (budget: 0.5 us each), new files, and memory per file. npm run bench -- storage
  *
  * HOSTS=30           of 35 files of gmetad's layout each, 630,760 bytes a file, three times
  * ROUNDS=9           spills of 40 samples; figures are the median of all but the first

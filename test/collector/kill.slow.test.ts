@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { killRounds } from "./kill/rounds.js";
 
-/** `npm run torture:storage` does this a thousand times. */
+/** `npm run torture -- storage` does this a thousand times. */
 const KILLS = 5;
 
 test("five kills of a collector under load: every acknowledged sample is there, and no file is broken", {

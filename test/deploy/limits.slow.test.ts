@@ -1,6 +1,6 @@
 /**
  * docs/limits.md lists every way to reach Grate from outside. It is written by this test: after a change run
- * `npm run build && npx vitest run --project unit test/deploy/limits.slow.test.ts -u`. Entry points without a row in entry-points.ts fail here.
+ * `npm test -- -u test/deploy/limits`. Entry points without a row in entry-points.ts fail here.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** What `npm run release` generates. The packages themselves are tested by `npm run test:release`. */
+/** What `npm run release` generates. The packages themselves are tested by `npm run torture -- release`. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";

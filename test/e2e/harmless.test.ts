@@ -1,6 +1,6 @@
 /**
  * Checks what we send, as counted by the kernel of a separate machine on the cluster's network: TCP to the polled gmond, and
- * the IGMP reports for joining and leaving the group, but never a datagram. `npm run bench:harmless` does the same for longer,
+ * the IGMP reports for joining and leaving the group, but never a datagram. `npm run bench -- harmless` does the same for longer,
  * and also measures what a poll costs the gmond.
  */
 import { mkdtempSync, rmSync } from "node:fs";

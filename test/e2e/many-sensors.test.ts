@@ -1,6 +1,6 @@
 /**
  * Many nodes that are switched on together: every metric of each must reach a gmond with its usual buffer, and a collector.
- * `npm run torture:many-sensors` has 200 nodes with the usual interval, and looks only once, after a minute.
+ * `npm run torture -- many-sensors` has 200 nodes with the usual interval, and looks only once, after a minute.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants, setPriority, tmpdir } from "node:os";

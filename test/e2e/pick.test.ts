@@ -1,5 +1,5 @@
 /**
- * A real collector sends people to real sshds, and maintains a name in a real BIND. `npm run torture:pick` adds what takes
+ * A real collector sends people to real sshds, and maintains a name in a real BIND. `npm run torture -- pick` adds what takes
  * minutes, and what needs the packages openmpi-bin and rsync.
  */
 import { execFileSync } from "node:child_process";

@@ -52,9 +52,9 @@ export const PEERS = Object.freeze({
   // Its build for aarch64.
   "aarch64-linux-gnu-gcc": "gcc-aarch64-linux-gnu",
   "qemu-aarch64-static": "qemu-user-static",
-  // How long a poll holds gmond's lock, in bench:harmless.
+  // How long a poll holds gmond's lock, in `npm run bench -- harmless`.
   strace: "strace",
-  // Measures nodes beside our sensor in bench:sensor.
+  // Measures nodes beside our sensor in `npm run bench -- sensor`.
   collectd: "collectd-core",
 });
 

@@ -1,52 +1,63 @@
-/** What `npm test` has to know of a run of Vitest, written as JSON to the file that GRATE_TEST_REPORT names. */
+/** A Vitest reporter that sends results to test/run.mjs, as one line of JSON per test file on file descriptor 3. */
 import { writeFileSync } from "node:fs";
+import { relative } from "node:path";
 
-/** Enough to tell the reason when only the end of the output is at hand. */
-const MESSAGE_LINES = 12;
+const REPORT_FD = 3;
 
 /**
- * @typedef {{ passed: number, failed: number, skipped: string[], failures: string[] }} Report
+ * @typedef {{ name: string, details: string }} Failure
+ * @typedef {{ files: number, passed: number, skipped: string[], failures: Failure[] }} Report
  * @typedef {import("vitest/node").TestModule} TestModule
  * @typedef {import("vitest/node").SerializedError} SerializedError
  */
 
-/** @param {string} name @param {readonly SerializedError[]} errors @returns {string} */
-function describeFailure(name, errors) {
-  const lines = errors.flatMap(({ message, stack = "" }) => {
-    const places = stack
-      .split("\n")
-      .filter((line) => /^\s+at /.test(line) && !/node_modules|node:internal|<anonymous>/.test(line));
-    return [...message.split("\n"), ...places];
-  });
-  return [name, ...lines.slice(0, MESSAGE_LINES).map((line) => `    ${line.slice(0, 300)}`)].join("\n");
+/** @param {SerializedError} error @returns {string} its message, difference, stack and causes */
+function formatError({ name = "Error", message, diff, stacks = [], cause }) {
+  const frames = stacks.map(({ file, line, column }) => `  at ${relative(".", file)}:${line}:${column}`);
+  const causes = cause?.message === undefined ? [] : [`Caused by ${formatError(cause)}`];
+  return [`${name}: ${message}`, ...(diff ? [diff] : []), ...frames, ...causes].join("\n");
+}
+
+/** @param {Report} report */
+function send(report) {
+  writeFileSync(REPORT_FD, `${JSON.stringify(report)}\n`);
 }
 
 /** @implements {import("vitest/node").Reporter} */
 export default class {
-  /** @param {readonly TestModule[]} modules @param {readonly SerializedError[]} unhandled */
-  onTestRunEnd(modules, unhandled) {
-    const tests = modules.flatMap((module) => [...module.children.allTests()]);
-    const named = (/** @type {"failed" | "skipped"} */ state) => tests.filter((test) => test.result().state === state);
-    // A hook that failed, or a file that could not even be loaded, has failed no test: it skips them.
-    const groups = modules.flatMap((module) => [module, ...module.children.allSuites()]);
-    const failures = [
-      ...named("failed").map((test) =>
-        describeFailure(`${test.module.relativeModuleId}: ${test.fullName}`, test.result().errors ?? []),
-      ),
-      ...groups.flatMap((group) => {
-        const { relativeModuleId } = group.type === "module" ? group : group.module;
-        const name = group.type === "module" ? relativeModuleId : `${relativeModuleId}: ${group.fullName}`;
-        return group.errors().length === 0 ? [] : [describeFailure(name, group.errors())];
-      }),
-      ...unhandled.map((error) => describeFailure("outside of any test", [error])),
-    ];
-    /** @type {Report} */
-    const report = {
-      passed: tests.filter((test) => test.result().state === "passed").length,
-      failed: failures.length,
-      skipped: named("skipped").map((test) => test.fullName),
-      failures,
-    };
-    writeFileSync(/** @type {string} */ (process.env["GRATE_TEST_REPORT"]), JSON.stringify(report));
+  /** Console output by the ID of the test, suite or file that wrote it. It is shown only with a failure. */
+  #output = new Map();
+
+  /** @param {import("vitest").UserConsoleLog} log */
+  onUserConsoleLog({ taskId, content }) {
+    this.#output.set(taskId, (this.#output.get(taskId) ?? "") + content);
+  }
+
+  /** @param {TestModule} module */
+  onTestModuleEnd(module) {
+    const file = module.relativeModuleId;
+    const tests = [...module.children.allTests()];
+    const findTests = (/** @type {string} */ state) => tests.filter((test) => test.result().state === state);
+    // A hook that fails, or a file that cannot be loaded, fails no test: its tests are skipped.
+    const failedGroups = [module, ...module.children.allSuites()].filter((group) => group.errors().length > 0);
+    const failures = [...findTests("failed"), ...failedGroups].map((task) => {
+      const errors = task.type === "test" ? (task.result().errors ?? []) : task.errors();
+      const output = this.#output.has(task.id) ? [`Console output:\n${this.#output.get(task.id)}`] : [];
+      return {
+        name: task.type === "module" ? file : `${file} > ${task.fullName}`,
+        details: [...errors.map(formatError), ...output].join("\n"),
+      };
+    });
+    const skipped = findTests("skipped").map((test) => `${file} > ${test.fullName}`);
+    send({ files: 1, passed: findTests("passed").length, skipped, failures });
+  }
+
+  /** @param {readonly TestModule[]} _modules @param {readonly SerializedError[]} unhandled */
+  onTestRunEnd(_modules, unhandled) {
+    const failures = unhandled.map((error) => ({
+      name: `unhandled error in ${error["VITEST_TEST_PATH"] ?? "Vitest"}`,
+      details: formatError(error),
+    }));
+    send({ files: 0, passed: 0, skipped: [], failures });
   }
 }

@@ -50,3 +50,35 @@ export function listFiles(folders) {
 export function listTestFiles() {
   return listFiles(TEST_FOLDERS);
 }
+
+/**
+ * Lists the test files of a suite.
+ * @param {Suite} suite
+ */
+export function listSuite(suite) {
+  return listTestFiles().filter((file) => findSuite(file) === suite);
+}
+
+/**
+ * Selects the test files that `npm test` runs. Without `all`, a filter selects only unit tests, unless it matches none of them.
+ * @param {readonly string[]} files all test files
+ * @param {readonly string[]} filters parts of paths; without any, every file matches
+ * @param {boolean} all
+ * @returns {{ selected: string[], leftOut: string[], unmatched: string[] }} `leftOut` are files that match but need `all`;
+ *   `unmatched` are filters that match no file
+ */
+export function selectFiles(files, filters, all) {
+  const findMatches = (/** @type {string} */ filter) => files.filter((file) => file.includes(filter));
+  const matches = filters.length === 0 ? [[...files]] : filters.map(findMatches);
+  const selected = new Set(
+    matches.flatMap((matching) => {
+      const unit = matching.filter((file) => findSuite(file) === "unit");
+      return all || unit.length === 0 ? matching : unit;
+    }),
+  );
+  return {
+    selected: [...selected],
+    leftOut: [...new Set(matches.flat())].filter((file) => !selected.has(file)),
+    unmatched: filters.filter((filter) => findMatches(filter).length === 0),
+  };
+}

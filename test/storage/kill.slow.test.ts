@@ -15,7 +15,7 @@ import { keyOf, numberedBatch, SAMPLES, SERIES } from "./support/numbered-batch.
 import { openTestDatabase } from "./support/sqlite.js";
 import { temporaryDirectory } from "./support/temporary.js";
 
-/** `npm run torture:storage` kills the whole collector a thousand times. */
+/** `npm run torture -- storage` kills the whole collector a thousand times. */
 const ROUNDS = 4;
 
 const directory = temporaryDirectory();

@@ -1,5 +1,5 @@
 /**
- * npm run torture:hostile: sends 100,000 hostile inputs to all entry points of a collector and a viewer that run as installed.
+ * npm run torture -- hostile: sends 100,000 hostile inputs to all entry points of a collector and a viewer that run as installed.
  * COUNT=10000 sends fewer, SEED=17 sends the same ones again, and after MINUTES=60 it stops early.
  *
  * Neither process may exit or leak memory, alerts of a well-behaved cluster must be on time meanwhile, and afterwards

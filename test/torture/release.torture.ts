@@ -1,4 +1,4 @@
-/** `npm run test:release`: the files of `npm run release` in fresh Debian roots without a network. Needs root. */
+/** `npm run torture -- release`: the files of `npm run release` in fresh Debian roots without a network. Needs root. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * npm run torture:wire: feeds a million mutated documents, and as many mutated packets, to readers that process all of them.
+ * npm run torture -- wire: feeds a million mutated documents, and as many mutated packets, to readers that process all of them.
  * COUNT=100000 takes fewer, SEED=17 repeats the same ones.
  *
  * For each document, the reader must return the same as a fresh one, must still know earlier documents, and must take time in

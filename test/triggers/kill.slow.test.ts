@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { killRounds } from "./kill/rounds.js";
 
-/** `npm run torture:triggers` does this 500 times. */
+/** `npm run torture -- triggers` does this 500 times. */
 const KILLS = 5;
 
 test("five kills of a collector: no change by people is lost, and nothing happens twice", {

@@ -54,7 +54,7 @@ const COMMANDS = commandsSchema.parse({
     verify: "x < 95",
   },
 });
-/** By default only some writes and a few sequences are tested; torture:triggers sets THOROUGH=1. */
+/** By default only some writes and a few sequences are tested; `npm run torture -- triggers` sets THOROUGH=1. */
 const WRITES_STEP = IS_THOROUGH ? 1 : 9;
 const SEQUENCES = IS_THOROUGH ? 500 : 5;
 

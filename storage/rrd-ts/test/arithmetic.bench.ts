@@ -1,4 +1,4 @@
-/** Measures the CPU time of an update's arithmetic, without files: npm run bench:storage */
+/** Measures the CPU time of an update's arithmetic, without files: npm run bench -- storage */
 import { expect, test } from "vitest";
 import { RrdMachine } from "../arithmetic/machine.js";
 import { PendingRows } from "../arithmetic/pending-rows.js";

@@ -1,6 +1,6 @@
 /**
  * Compares rrd-ts with the installed rrdtool, in many random cases:
- *   npx vitest run --project torture rrd
+ *   npm run torture -- rrd
  * SEED, CASES and UPDATES can be set in the environment. It stops at the first difference and prints the seed.
  */
 import { expect, test } from "vitest";

@@ -1,9 +1,11 @@
 /** How `npm run build` handles the node sensor. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { findProgram } from "../../setup/peers.mjs";
+import { describeCompiled } from "./compile.js";
 
 const SOURCES = resolve(import.meta.dirname, "../../../sensors/node");
 const folder = mkdtempSync(join(tmpdir(), "grate-build-"));
@@ -21,6 +23,29 @@ test("without a C compiler, there is only a line that says so", () => {
     stdout: expect.stringMatching(/^No C compiler: .*musl-tools.*\n$/),
   });
   expect(existsSync(output)).toBe(false);
+});
+
+describeCompiled("without musl", () => {
+  /** Builds the sensor with a `cc` that runs gcc with additional options. */
+  function buildWithGcc(options: string) {
+    const bin = mkdtempSync(join(folder, "bin-"));
+    for (const name of ["as", "ld", "uname"]) symlinkSync(findProgram(name) ?? name, join(bin, name));
+    writeFileSync(join(bin, "cc"), `#!/bin/sh\nexec ${findProgram("gcc")} "$@" ${options}\n`, { mode: 0o755 });
+    const args = [join(SOURCES, "build.mjs"), join(bin, "sensor")];
+    return spawnSync(process.execPath, args, { env: { PATH: bin }, encoding: "utf8" });
+  }
+
+  test("the build reports the larger size, and prints no linker warning", () => {
+    expect(buildWithGcc("")).toMatchObject({
+      status: 0,
+      stderr: "",
+      stdout: expect.stringMatching(/^grate-sensor was built without musl, so it is \d\.\d MB .*musl-tools.*\n$/),
+    });
+  });
+
+  test("other warnings are still printed", () => {
+    expect(buildWithGcc("-O0 -DTWICE=1 -DTWICE=2").stderr).toMatch(/warning: .TWICE. redefined/);
+  });
 });
 
 describe.runIf(spawnSync("systemd-analyze", ["--version"]).status === 0)("systemd accepts its services", () => {

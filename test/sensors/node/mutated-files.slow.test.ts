@@ -1,4 +1,4 @@
-/** The node sensor survives whatever its files and the network contain. `npm run torture:sensor` reads a million of them. */
+/** The node sensor survives whatever its files and the network contain. `npm run torture -- sensor` reads a million of them. */
 import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

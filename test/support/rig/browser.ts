@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { CHROMIUM_FLAGS } from "../../setup/peers.mjs";
 
-/** Its pages wait as long as `expect.poll` does: Playwright's 30 s are too short on a busy machine. */
+/** Makes its pages wait as long as `expect.poll` does in CI: Playwright's 30 s are too short on a busy machine. */
 export function patient(browser: Browser): Browser {
   return browser.on("context", (context) => context.setDefaultTimeout(120_000));
 }

@@ -27,7 +27,7 @@ export const HOSTILE_NAMES = ['"><img src=x onerror=document.title="hacked">', "
 export const DESKTOP = { width: 1_440, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 
-/** `npm run torture:late-answers` sets it, to find tests that pass only if the collector is faster than they are. */
+/** `npm run torture -- late-answers` sets it, to find tests that pass only if the collector is faster than they are. */
 const DELAY_MS = Number(process.env["ANSWER_DELAY_MS"] ?? 0);
 
 function delayed<T extends object>(client: T): T {

@@ -1,4 +1,4 @@
-/** Truncates documents of all versions at every byte; large ones only with THOROUGH=1, as in torture:wire. */
+/** Truncates documents of all versions at every byte; large ones only with THOROUGH=1, as in `npm run torture -- wire`. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-/** Randomly damaged documents. `npm run torture:wire` reads more than a million. */
+/** Randomly damaged documents. `npm run torture -- wire` reads more than a million. */
 import { describe, expect, it } from "vitest";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import { DigestSink } from "../../../support/digest-sink.js";
