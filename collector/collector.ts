@@ -52,8 +52,6 @@ export interface CollectorOptions {
   readonly forgotten?: TextStore;
   /** On a clean stop, archives what is not archived yet, as far as time allows, because other programs read the files. */
   readonly spillAtStop?: boolean;
-  /** Active alerts, for queries. */
-  readonly alerts?: () => readonly Alert[];
   /** Whether only a recording rule may write series of this name. */
   readonly isReservedForRule?: (metric: string) => boolean;
   /** Labels of hosts; by default those in the configuration. */
@@ -92,6 +90,7 @@ export class Collector implements FrameSink, Component {
   #log: FrameLog | undefined;
   #report: FrameLogReport | undefined;
   #stopped = false;
+  #alertSource: () => readonly Alert[] = () => [];
 
   constructor(options: CollectorOptions) {
     const { config, clock, logger, archive } = options;
@@ -118,7 +117,8 @@ export class Collector implements FrameSink, Component {
       archiving: archive !== undefined,
     });
     const labels = options.labels ?? new HostLabels(config.labels);
-    this.series = pastOf({ clusters: this.#clusters, window: this.#window, archive, labels, alerts: options.alerts });
+    const alerts = () => this.#alertSource();
+    this.series = pastOf({ clusters: this.#clusters, window: this.#window, archive, labels, alerts });
     const summariesEveryMs = archive?.traits.summariesEveryMs;
     this.#summaryRecorder = summariesEveryMs === undefined ? undefined : new SummaryRecorder(summariesEveryMs);
     this.#spill = archive === undefined ? undefined : this.#makeSpill(archive);
@@ -152,6 +152,11 @@ export class Collector implements FrameSink, Component {
   /** Number of the newest frame that came from the log. */
   get lastReplayed(): number {
     return this.#clusters.lastReplayed;
+  }
+
+  /** Sets where queries get the active alerts; until then, there are none. */
+  setAlertSource(source: () => readonly Alert[]): void {
+    this.#alertSource = source;
   }
 
   /** Called after each frame. */

@@ -2,7 +2,8 @@
 import { startAll, stopAll } from "../../core/base/component.js";
 import type { Reporting } from "../../triggers/engine/reporting.js";
 import type { Service } from "../process/service.js";
-import { type CollectorParts, Composition } from "./composition.js";
+import { composeCollector } from "./composition.js";
+import { type CollectorParts, createContext } from "./context.js";
 import { reloader } from "./reload.js";
 
 export interface RunningCollector extends Service {
@@ -11,18 +12,19 @@ export interface RunningCollector extends Service {
   requestSpill(): void;
 }
 
-/** Resolves when the collector is ready. */
+/** Starts a collector, and resolves when it is ready. */
 export async function startCollector(parts: CollectorParts): Promise<RunningCollector> {
   const { config, loaded, stateDir, logger } = parts;
-  const composition = new Composition(parts);
-  const { collector, triggers, names, components } = composition;
+  const context = createContext(parts);
+  const composition = composeCollector(context);
+  const { components, samples, alerting, health } = composition;
   await startAll(components);
-  if (loaded !== undefined) names.watch(loaded, true);
+  if (loaded !== undefined) health.names.watch(loaded, true);
   logger.info({ stateDir, sources: config.sources.length, triggers: config.triggers.length }, "collector started");
   return {
-    reporting: () => triggers.current.reporting,
-    requestSpill: () => collector.requestSpill(),
+    reporting: () => alerting.current.reporting,
+    requestSpill: () => samples.collector.requestSpill(),
     stop: () => stopAll(components),
-    reload: reloader(composition),
+    reload: reloader(context, composition),
   };
 }

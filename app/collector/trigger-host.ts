@@ -1,7 +1,4 @@
-/**
- * Holds the alerting of the current configuration. When triggers, receivers or commands change, the old one stops and the new
- * one continues from its journal. Frames that come in between are evaluated by the new one, as after a restart.
- */
+import pLimit from "p-limit";
 import type { Component } from "../../core/base/component.js";
 import { messageOf } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
@@ -14,12 +11,22 @@ export interface TriggerHostOptions {
   readonly logger: Logger;
 }
 
+/**
+ * Runs alerting, and lets it be stopped, started again and reconfigured while the rest of the collector runs.
+ *
+ * An Alerting runs only once, so each further start creates a new one, which continues from the journal. Frames that arrive in
+ * between are evaluated by the new one, as after a restart of the process.
+ */
 export class TriggerHost implements Component {
   readonly #options: TriggerHostOptions;
+  /** Starts, stops and replacements run one at a time, so that the journal never has two writers. */
+  readonly #inTurn = pLimit(1);
   #current: Alerting;
   #config: TriggersConfig;
-  #fault = "";
-  #stopped = false;
+  #state: "new" | "running" | "failed" | "stopped" = "new";
+  /** Whether start() was called more recently than stop(). */
+  #shouldRun = false;
+  #startError = "";
 
   constructor(options: TriggerHostOptions) {
     this.#options = options;
@@ -27,44 +34,65 @@ export class TriggerHost implements Component {
     this.#current = options.create(options.config);
   }
 
-  /** Do not keep a reference: a reload replaces it. */
+  /** The newest Alerting; while stopped, it shows its last state and rejects changes. Do not keep a reference to it. */
   get current(): Alerting {
     return this.#current;
   }
 
-  /** The configuration of the current alerting. */
-  get config(): TriggersConfig {
-    return this.#config;
+  /** Whether alerting was stopped and has not been started again. A replacement does not count as a stop. */
+  get isStopped(): boolean {
+    return this.#state === "stopped";
   }
 
   /** Why nothing is evaluated; "" while all is well. */
   get fault(): string {
-    return this.#fault;
+    if (this.#state === "failed") return `triggers are not evaluated: ${this.#startError}`;
+    return this.isStopped ? "triggers are not evaluated: alerting is stopped" : "";
   }
 
+  /** Starts alerting unless it is running. Rejects if the journal cannot be read. */
   start(): Promise<void> {
-    return this.#current.start();
+    this.#shouldRun = true;
+    return this.#inTurn(async () => {
+      if (this.#shouldRun && this.#state !== "running") await this.#startAlerting();
+    });
   }
 
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    await this.#current.stop();
+  /** Stops alerting until the next start(). */
+  stop(): Promise<void> {
+    this.#shouldRun = false;
+    return this.#inTurn(async () => {
+      await this.#current.stop();
+      this.#state = "stopped";
+    });
   }
 
-  async replace(config: TriggersConfig): Promise<void> {
-    await this.#current.stop();
-    if (this.#stopped) return;
-    const next = this.#options.create(config);
-    this.#current = next;
-    this.#config = config;
+  /** Switches to a new configuration; while stopped, it is kept for the next start. A failure is reported in `fault`. */
+  replace(config: TriggersConfig): Promise<void> {
+    return this.#inTurn(async () => {
+      this.#config = config;
+      if (this.#state === "running") await this.#current.stop();
+      if (!this.#shouldRun) return;
+      try {
+        await this.#startAlerting();
+      } catch (error) {
+        this.#options.logger.error({ err: error }, this.fault);
+      }
+    });
+  }
+
+  async #startAlerting(): Promise<void> {
+    const isFirst = this.#state === "new" && this.#config === this.#options.config;
     try {
-      await next.start();
-      this.#fault = "";
+      if (!isFirst) this.#current = this.#options.create(this.#config);
+      await this.#current.start();
     } catch (error) {
-      this.#fault = `triggers are not evaluated: ${messageOf(error)}`;
-      this.#options.logger.error({ err: error }, this.#fault);
-      return;
+      this.#state = "failed";
+      this.#startError = messageOf(error);
+      throw error;
     }
-    next.engine.evaluate();
+    this.#state = "running";
+    // At the first start, the sources have not been polled yet. Later, current data is already there.
+    if (!isFirst) this.#current.engine.evaluate();
   }
 }

@@ -79,6 +79,13 @@ export const RELOAD_TABLE = {
 /** A key of the table, with a dot between a section and a key within it. */
 export type ConfigurationKey = keyof typeof RELOAD_TABLE;
 
+type ReloadableKey = {
+  [Key in ConfigurationKey]: (typeof RELOAD_TABLE)[Key] extends { collector: "applied" | "alerting" } ? Key : never;
+}[ConfigurationKey];
+
+/** The part of the configuration that the collector applies on reload. */
+export type ReloadableConfiguration = Pick<Configuration, ReloadableKey>;
+
 /**
  * Finds the changed keys that have the given effect on a process.
  * @returns keys in the order of the table

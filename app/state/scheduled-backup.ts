@@ -40,18 +40,34 @@ export class ScheduledBackup implements Component {
   #timer: { stop(): void } | undefined;
   #running: RunningProcess | undefined;
   #fault = "";
+  #timezone: string;
 
   constructor(options: ScheduledBackupOptions) {
     this.#options = options;
+    this.#timezone = options.timezone;
   }
 
   async start(): Promise<void> {
-    const { config, timezone, schedule = byCron } = this.#options;
-    if (config !== undefined) this.#timer = schedule(config.at, () => this.#make(config), timezone);
+    this.#schedule();
+  }
+
+  /** Moves the schedule to another time zone. A backup in progress continues. */
+  setTimezone(timezone: string): void {
+    if (timezone === this.#timezone) return;
+    this.#timezone = timezone;
+    if (this.#timer === undefined) return;
+    this.#timer.stop();
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    const { config, schedule = byCron } = this.#options;
+    if (config !== undefined) this.#timer = schedule(config.at, () => this.#make(config), this.#timezone);
   }
 
   async stop(): Promise<void> {
     this.#timer?.stop();
+    this.#timer = undefined;
     this.#running?.terminate(STOP_GRACE_MS);
     await this.#running?.result;
   }

@@ -1,6 +1,6 @@
 /** The life cycle of everything that runs. The creator of a component stops it; components are stopped in reverse order. */
 export interface Component {
-  /** Resolves when the component is working, rejects if it cannot. Called once. */
+  /** Resolves when the component is working, rejects if it cannot. Called once, unless the component allows more. */
   start(): Promise<void>;
   /** Idempotent. Nothing is emitted after it resolves. Never rejects. */
   stop(): Promise<void>;

@@ -32,17 +32,21 @@ export interface HostPlaces {
 export class HostLabels {
   /** Increases when labels of hosts change. */
   version = 0;
-  readonly #places: HostPlaces | undefined;
+  #places: HostPlaces | undefined;
   readonly #rules: readonly { readonly label: string; readonly value: string; isFor(host: string): boolean }[];
   /** Works because facts are replaced, never modified. */
   #known = new WeakMap<HostFacts, Labels>();
 
-  /** @param places the configuration has precedence over them */
-  constructor(configured: ConfiguredLabels = {}, places?: HostPlaces) {
-    this.#places = places;
+  constructor(configured: ConfiguredLabels = {}) {
     this.#rules = Object.entries(configured).flatMap(([label, values]) =>
       Object.entries(values).map(([value, hosts]) => ({ label, value, isFor: hostTest(hosts) })),
     );
+  }
+
+  /** Sets the source of labels that change at runtime. Configured labels take precedence over them. */
+  setPlaces(places: HostPlaces): void {
+    this.#places = places;
+    this.changed();
   }
 
   /** Call when places have changed. */

@@ -441,7 +441,7 @@ export const PROCESSES: readonly Row[] = [
     time: time(UPDATE_LIMIT_MS),
     places: `1 for each of ${POOLS_MAX} pools`,
     left: "everything, including other pools",
-    code: ["app/collector/composition.ts"],
+    code: ["app/collector/pick.ts"],
   },
   {
     entry: "`grate ssh` and `grate pick --connect`, in the user's own process",

@@ -19,8 +19,8 @@ interface Entry {
 
 export interface SourceSetOptions {
   readonly configs: readonly SourceConfig[];
-  /** Must not start the source. */
-  readonly create: (config: SourceConfig) => Source;
+  /** Must not start the source. The source calls `onStateChange` when its health changes to another state. */
+  readonly create: (config: SourceConfig, onStateChange: () => void) => Source;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -36,15 +36,21 @@ export class SourceSet implements Component {
   #retry: Timer | undefined;
   /** One change at a time. */
   readonly #inTurn = pLimit(1);
+  readonly #listeners: (() => void)[] = [];
 
   constructor(options: SourceSetOptions) {
     this.#options = options;
   }
 
+  /** Calls the listener whenever a source changes its state, for example when it begins to fail. */
+  onStateChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
   /** Rejects with the first error, after stopping all sources. */
   async start(): Promise<void> {
     for (const config of this.#options.configs) {
-      const source = this.#options.create(config);
+      const source = this.#create(config);
       this.#entries.set(config.name, { config, source, fault: "" });
       try {
         await source.start();
@@ -138,8 +144,14 @@ export class SourceSet implements Component {
     if (this.#stopped) await this.stop();
   }
 
+  #create(config: SourceConfig): Source {
+    return this.#options.create(config, () => {
+      for (const listener of this.#listeners) listener();
+    });
+  }
+
   async #begin(config: SourceConfig): Promise<Entry> {
-    const source = this.#options.create(config);
+    const source = this.#create(config);
     if (this.#stopped) return { config, source, fault: "" };
     try {
       await source.start();

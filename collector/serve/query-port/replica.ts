@@ -51,7 +51,8 @@ export class Replica {
   constructor(options: ReplicaOptions) {
     this.#options = options;
     const placeOf = (cluster: string, host: string) => this.#context.places?.get(hostKey({ cluster, host }));
-    this.#labels = new HostLabels(options.config.labels, { placeOf });
+    this.#labels = new HostLabels(options.config.labels);
+    this.#labels.setPlaces({ placeOf });
     const { instance, clock, logger } = options;
     this.questions = new QuestionAnswers({
       sources: () => {

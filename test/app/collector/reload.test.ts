@@ -189,6 +189,46 @@ describe("triggers", () => {
     expect(host.fault).toBe("");
   });
 
+  test("each start after a stop creates a new engine, and repeated calls change nothing", async () => {
+    const { host, log, made } = setUp();
+    await host.start();
+    await host.start();
+    await host.stop();
+    expect(host.fault).toBe("triggers are not evaluated: alerting is stopped");
+    await host.start();
+    expect([log, made.length, host.fault]).toEqual([["+old", "-old", "+old", "old evaluates"], 2, ""]);
+  });
+
+  test("a reload while stopped starts nothing, and the next start uses its configuration", async () => {
+    const { host, log } = setUp();
+    await host.start();
+    await host.stop();
+    await host.replace(config("new"));
+    expect(log).not.toContain("+new");
+    await host.start();
+    expect(log.slice(-2)).toEqual(["+new", "new evaluates"]);
+  });
+
+  test("a start that fails rejects, is reported, and can be repeated", async () => {
+    const bad: string[] = [];
+    const { host } = setUp(bad);
+    await host.start();
+    await host.stop();
+    bad.push("old");
+    await expect(host.start()).rejects.toThrow("the journal cannot be read");
+    expect(host.fault).toBe("triggers are not evaluated: the journal cannot be read");
+    bad.length = 0;
+    await host.start();
+    expect(host.fault).toBe("");
+  });
+
+  test("a start during a stop waits for the old engine", async () => {
+    const { host, log } = setUp();
+    await host.start();
+    await Promise.all([host.stop(), host.start()]);
+    expect([log, host.isStopped]).toEqual([["+old", "-old", "+old", "old evaluates"], false]);
+  });
+
   test("after a stop during a reload, no new engine starts", async () => {
     const { host, log } = setUp();
     await host.start();

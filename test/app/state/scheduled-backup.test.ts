@@ -63,6 +63,19 @@ test("the command gets the configuration, the state directory and the target", a
   expect(backup.messages()).toEqual([]);
 });
 
+test("a new time zone replaces the schedule, but not after a stop", async () => {
+  const { backup, timer, schedule } = started();
+  await backup.start();
+  backup.setTimezone("Europe/Berlin");
+  expect(timer.stop).not.toHaveBeenCalled();
+  backup.setTimezone("Asia/Tokyo");
+  expect(timer.stop).toHaveBeenCalledOnce();
+  expect(schedule).toHaveBeenLastCalledWith("0 3 * * *", expect.any(Function), "Asia/Tokyo");
+  await backup.stop();
+  backup.setTimezone("UTC");
+  expect(schedule).toHaveBeenCalledTimes(2);
+});
+
 test("without the key nothing is scheduled", async () => {
   const schedule = vi.fn();
   const backup = new ScheduledBackup({ ...optionsWithout(), schedule });

@@ -71,6 +71,7 @@ export class ScheduledCluster {
     this.kept = kept;
     this.#triggers = triggers;
     const { clock, table, files, ops, written } = kept;
+    const labels = new HostLabels();
     this.state = new SchedulerState({
       hosts: () => new Map([["khab", hostsOf(table)]]),
       names: hostNamesSchema.parse({}),
@@ -83,7 +84,7 @@ export class ScheduledCluster {
       onPlaces: () => labels.changed(),
       clock,
     });
-    const labels = new HostLabels({}, this.state);
+    labels.setPlaces(this.state);
     this.alerting = new Alerting({
       config: {
         ...policySchema.parse({ notifications: AT_ONCE }),

@@ -1,0 +1,49 @@
+/** The part of the collector that knows what schedulers report: nodes, running jobs and past jobs. */
+import { join } from "node:path";
+import { JobHistory } from "../../collector/jobs/job-history.js";
+import { JobVisibility } from "../../collector/jobs/job-visibility.js";
+import { SchedulerState } from "../../collector/jobs/scheduler-state.js";
+import { systemClock } from "../../core/base/clock.js";
+import { SqliteJobStore } from "../../storage/jobs/sqlite-job-store.js";
+import { IdleExplainer } from "../../triggers/jobs/idle-explainer.js";
+import type { CollectorContext } from "./context.js";
+import type { Samples } from "./samples.js";
+
+/** The components that know about jobs. Only `history` has to be started. */
+export interface Jobs {
+  readonly scheduler: SchedulerState;
+  readonly history: JobHistory;
+  readonly visibility: JobVisibility;
+  readonly explainer: IdleExplainer;
+}
+
+/** Creates the components that know about jobs, and adds the schedulers' labels to the hosts of `samples`. */
+export function createJobs(context: CollectorContext, samples: Samples): Jobs {
+  const { config, stateDir, stateFile, clock, logger } = context;
+  const { collector, labels, queries } = samples;
+  const sourceNames = config.sources.map(({ name }) => name);
+  const scheduler = new SchedulerState({
+    hosts: samples.listHosts,
+    names: config["host-names"],
+    store: stateFile.part("scheduler-hosts"),
+    onPlaces: () => labels.changed(),
+    clock,
+  });
+  scheduler.setSources(sourceNames);
+  labels.setPlaces(scheduler);
+  const history = new JobHistory({
+    store: new SqliteJobStore({ file: join(stateDir, "jobs.sqlite"), clock, log: logger }),
+    keepMs: config.jobs.keep,
+    views: () => collector.views(),
+    sources: sourceNames,
+    clock,
+    logger,
+  });
+  scheduler.onReport((view, jobs) => history.report(view, jobs));
+  return {
+    scheduler,
+    history,
+    visibility: new JobVisibility(scheduler, history),
+    explainer: new IdleExplainer({ queries, allocation: scheduler, clock: systemClock }),
+  };
+}

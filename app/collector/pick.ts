@@ -1,0 +1,52 @@
+/** The part of the collector that finds free hosts, for `grate pick` and for DNS pools. */
+import { Pools } from "../../collector/pick/pools.js";
+import { scheduledHosts } from "../../collector/pick/scheduled.js";
+import type { PickSite } from "../../collector/pick/survey.js";
+import { processRunner } from "../../core/process/process-runner.js";
+import { nsupdatePath } from "../config/pool-warnings.js";
+import type { CollectorContext } from "./context.js";
+import type { Jobs } from "./jobs.js";
+import type { Samples } from "./samples.js";
+import type { Sources } from "./sources/sources.js";
+import type { TriggerHost } from "./trigger-host.js";
+
+/** The parts that know whether a host is free and usable. */
+export interface PickerDependencies {
+  readonly samples: Samples;
+  readonly jobs: Jobs;
+  readonly sources: Sources;
+  readonly alerting: TriggerHost;
+}
+
+/** The hosts to choose from, and the component that keeps DNS pools up to date. */
+export interface Picker {
+  readonly site: PickSite;
+  readonly pools: Pools;
+}
+
+/** Creates the components that find free hosts. */
+export function createPicker(context: CollectorContext, dependencies: PickerDependencies): Picker {
+  const { live, clock, logger } = context;
+  const { samples, jobs, sources, alerting } = dependencies;
+  const { collector } = samples;
+  const site: PickSite = {
+    views: () => collector.views(),
+    answerOf: (view) => collector.answerOf(view),
+    infra: () => live.config.infra ?? [],
+    exclusions: (cluster) => [
+      ...scheduledHosts(jobs.scheduler, sources.listSchedulers(), cluster),
+      alerting.current.outOfService(cluster),
+    ],
+    alerts: () => alerting.current.engine.alerts(),
+  };
+  const pools = new Pools({
+    pools: () => live.config.pools,
+    hosts: () => [...samples.listHosts().values()].flat(),
+    site,
+    runProcess: processRunner(clock),
+    path: nsupdatePath(),
+    clock,
+    logger,
+  });
+  return { site, pools };
+}

@@ -1,0 +1,131 @@
+/** The part of the collector that serves clients: the dump, query and control ports. */
+import type { PeoplePorts } from "../../collector/people/people.js";
+import { UserNames } from "../../collector/people/user-names.js";
+import type { PickSite } from "../../collector/pick/survey.js";
+import { processReads } from "../../collector/serve/control-port/process-reads.js";
+import { schedulerReads, visibleJob } from "../../collector/serve/control-port/scheduler-reads.js";
+import type { AlertsPort, SelfPort } from "../../collector/serve/ports.js";
+import { CollectorServers } from "../../collector/serve/servers.js";
+import { systemClock } from "../../core/base/clock.js";
+import type { Component } from "../../core/base/component.js";
+import type { Reads } from "../../core/control-port/handlers.js";
+import { privateSocketDirectories } from "../../core/net/private-socket.js";
+import { triggersInForce } from "../../triggers/config.js";
+import { IdleAnswers } from "../../triggers/jobs/idle-handlers.js";
+import type { QueryProcess } from "../query-process/parent.js";
+import { listening } from "../state/listening.js";
+import type { CollectorContext } from "./context.js";
+import { eventHistory } from "./event-history.js";
+import { forgeryOf } from "./forgery.js";
+import type { Jobs } from "./jobs.js";
+import type { Samples } from "./samples.js";
+import type { Sources } from "./sources/sources.js";
+import type { TriggerHost } from "./trigger-host.js";
+
+/** The parts whose data is served. */
+export interface ServersDependencies {
+  readonly samples: Samples;
+  readonly jobs: Jobs;
+  readonly sources: Sources;
+  readonly alerting: TriggerHost;
+  readonly queryProcess: QueryProcess;
+  readonly pickSite: PickSite;
+  readonly people: PeoplePorts;
+  readonly self: SelfPort;
+}
+
+/** The components that serve clients. */
+export interface Servers {
+  readonly ports: CollectorServers;
+  /** Records the addresses of the open ports in the state directory. */
+  readonly addressFile: Component;
+}
+
+/** Creates the servers. No other part depends on them. */
+export function createServers(context: CollectorContext, dependencies: ServersDependencies): Servers {
+  const { config, stateDir, clock, logger } = context;
+  const { samples, jobs, alerting, queryProcess, pickSite, people, self } = dependencies;
+  const { collector } = samples;
+  const servers = new CollectorServers({
+    config: config.serve,
+    stateDir,
+    clock,
+    logger,
+    current: collector,
+    questions: queryProcess,
+    pickSite,
+    privateSocketDirectories: privateSocketDirectories(),
+    alerts: createAlertsPort(context, alerting),
+    operations: () => alerting.current.reporting.operations,
+    byHand: () => alerting.current.byHand,
+    forget: (isNamed, isPreview) => collector.forget(isNamed, isPreview),
+    eraseUser: (user) => jobs.history.eraseUser(user),
+    reads: createReads(context, dependencies),
+    self,
+    people,
+  });
+  const addresses = () => ({
+    query: { ...config.serve.query, port: servers.ports.query },
+    control: { ...config.serve.control, port: servers.ports.control },
+  });
+  return { ports: servers, addressFile: listening(stateDir, addresses, logger) };
+}
+
+function createAlertsPort({ storage }: CollectorContext, alerting: TriggerHost): AlertsPort {
+  return {
+    alerts: () => alerting.current.alerts(),
+    incidents: () => alerting.current.reporting.incidents(),
+    silences: () => alerting.current.reporting.silences(),
+    notes: () => alerting.current.reporting.operations.notes.all(),
+    triggers: (withNearest) => alerting.current.triggers(withNearest),
+    events: eventHistory((limit, before) => alerting.current.store.states.events.newest(limit, before), storage.events),
+  };
+}
+
+/** Creates the handlers for data that only the control port serves. */
+function createReads(context: CollectorContext, dependencies: ServersDependencies): Reads {
+  const { jobs, sources, alerting } = dependencies;
+  const { scheduler, history, visibility } = jobs;
+  const userNames = new UserNames(systemClock);
+  return {
+    ...schedulerReads(scheduler, history, visibility),
+    ...processReads({
+      processesOf: (cluster, host) => sources.running.processesOf(cluster, host),
+      names: (uids) => userNames.of(uids),
+      scheduler,
+      visibility,
+    }),
+    ...createIdleHandlers(context, dependencies).reads,
+    "/notes": { permission: "read", read: () => ({ notes: alerting.current.reporting.operations.notes.all() }) },
+    "/forgery": {
+      permission: "output",
+      read: () => forgeryOf(sources.running.configs, triggersInForce(context.live.config)),
+    },
+    "/duty": { permission: "read", read: () => alerting.current.duty.answer() },
+  };
+}
+
+function createIdleHandlers({ config, clock }: CollectorContext, { samples, jobs, alerting }: ServersDependencies) {
+  const { collector, queries } = samples;
+  const { scheduler, history, visibility, explainer } = jobs;
+  return new IdleAnswers({
+    allocation: scheduler,
+    explainer,
+    queries,
+    clock,
+    names: config["host-names"],
+    shownTo: (caller) => {
+      const owners = visibility.ownersFor(caller);
+      return (job) => visibility.shown(job, owners);
+    },
+    jobOf: (parameters, caller) => visibleJob(history, parameters, visibility.ownersFor(caller)),
+    hosts: samples.listHosts,
+    alerts: () => alerting.current.alerts(),
+    triggers: () => alerting.current.triggers(false).triggers.map(({ name }) => name),
+    notes: () => alerting.current.store.states.openNotes.values(),
+    answerOf: (cluster) => {
+      const view = collector.views().find(({ index }) => index.name === cluster);
+      return view === undefined ? {} : collector.answerOf(view);
+    },
+  });
+}

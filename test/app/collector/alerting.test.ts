@@ -1,0 +1,77 @@
+/** Alerting is stopped and started again while the rest of a collector keeps running. */
+import { expect, test } from "vitest";
+import { MINUTE_MS } from "../../../core/model/util/duration.js";
+import { startSite } from "./emulated-site.js";
+
+const STOPPED = "triggers are not evaluated: alerting is stopped";
+const SILENCE = { hosts: ["nosuch"], forMs: 60 * MINUTE_MS, why: "test", isConfirmed: true };
+
+const alwaysFiring = (name: string) => ({ name, when: "count(cpu_num) > 0", severity: "critical" });
+
+test("alerting stops and restarts repeatedly, keeps its state, and notifies only once", async () => {
+  const { alerting, samples, health, clock, notifications } = await startSite({ triggers: [alwaysFiring("always")] });
+  const findAlert = () => alerting.current.alerts().find(({ trigger }) => trigger === "always");
+  const countNotifications = () => notifications.filter((text) => text.includes('"always"')).length;
+  await clock.advance(MINUTE_MS);
+  const activeAtMs = findAlert()?.activeAtMs;
+  expect([findAlert()?.state, countNotifications()]).toEqual(["firing", 1]);
+  alerting.current.reporting.operations.silence(SILENCE, "eva");
+
+  for (let round = 0; round < 3; round++) {
+    await alerting.stop();
+    const { evaluations } = alerting.current.health();
+    const { frameNumber } = samples.collector;
+    await clock.advance(MINUTE_MS);
+    expect(samples.collector.frameNumber).toBeGreaterThan(frameNumber);
+    expect(alerting.current.health().evaluations).toBe(evaluations);
+    expect(health.self.health()).toMatchObject({ ready: false, messages: expect.arrayContaining([STOPPED]) });
+    expect(() => alerting.current.reporting.operations.silence(SILENCE, "eva")).toThrow("nothing was changed");
+
+    await alerting.start();
+    await clock.advance(MINUTE_MS);
+    // Without frames, a minute has only three evaluations.
+    expect(alerting.current.health().evaluations).toBeGreaterThan(10);
+    expect(health.self.health().ready).toBe(true);
+    expect(findAlert()).toMatchObject({ state: "firing", activeAtMs });
+    expect(alerting.current.reporting.silences()).toHaveLength(1);
+  }
+  expect(countNotifications()).toBe(1);
+});
+
+test("a trigger that is added while alerting is stopped fires only after the next start", async () => {
+  const { alerting, clock, notifications, reload } = await startSite();
+  const isNotified = () => notifications.some((text) => text.includes('"added"'));
+  await alerting.stop();
+  await reload({ triggers: [alwaysFiring("added")] });
+  await clock.advance(MINUTE_MS);
+  expect([alerting.fault, isNotified()]).toEqual([STOPPED, false]);
+  await alerting.start();
+  await clock.advance(MINUTE_MS);
+  expect([alerting.fault, isNotified()]).toEqual(["", true]);
+});
+
+test("queries see the alerts of a restarted alerting, and recorded series only while it runs", async () => {
+  const groups = [{ name: "totals", rules: [{ record: "lab:cores", expr: "sum(cpu_num)" }] }];
+  const { alerting, samples, clock, reload } = await startSite({ groups });
+  const listRecentRecordings = () => {
+    const view = samples.collector.allViews().at(-1);
+    const column = view?.index.column("lab:cores", "number") ?? -1;
+    return view?.column(column)?.timesMs.filter((timeMs) => timeMs > clock.nowMs() - 6 * MINUTE_MS) ?? [];
+  };
+  const countAlertSeries = () => {
+    const matchers = [
+      { label: "__name__", operator: "=", value: "ALERTS" },
+      { label: "alertname", operator: "=", value: "added" },
+    ] as const;
+    return [...samples.collector.series.names(matchers)].filter((series) => series !== undefined).length;
+  };
+  await clock.advance(2 * MINUTE_MS);
+  expect([listRecentRecordings().length, countAlertSeries()]).toEqual([1, 0]);
+  await alerting.stop();
+  await clock.advance(7 * MINUTE_MS);
+  expect(listRecentRecordings()).toHaveLength(0);
+  await reload({ groups, triggers: [alwaysFiring("added")] });
+  await alerting.start();
+  await clock.advance(2 * MINUTE_MS);
+  expect([listRecentRecordings().length, countAlertSeries()]).toEqual([1, 1]);
+});
