@@ -7,6 +7,7 @@ const PORTABLE = [
   "^core/(model|chart|runbooks)/",
   "^core/config/(glob|host-pattern)\\.ts$",
   "^core/difference/summary\\.ts$",
+  "^core/jobs/(allocation|diagnosis|failed-hosts)\\.ts$",
   "^core/promql/(labels|parse/literals)\\.ts$",
 ];
 const RRD_ENGINE = "^storage/rrd-ts/";

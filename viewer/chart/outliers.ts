@@ -1,6 +1,8 @@
 /** Decides which of many lines matter: those that differ most from the others. The rest are drawn as a band. Pure. */
+
+import type { MetricColumn } from "../../core/chart/column.js";
 import type { Values } from "../../core/chart/paths.js";
-import type { Layer, MetricColumn } from "./strips.js";
+import type { Layer } from "./strips.js";
 
 export interface Ranked<Line> {
   readonly line: Line;

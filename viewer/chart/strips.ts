@@ -2,6 +2,7 @@
  * Which metrics belong together in one chart, for hosts, clusters and pictures. Names are gmond's. A chart is shown if its
  * first metric exists.
  */
+import { type MetricColumn, newestOf } from "../../core/chart/column.js";
 import type { Values } from "../../core/chart/paths.js";
 import type { Merge } from "../../core/model/hosts/cluster-totals.js";
 
@@ -111,12 +112,6 @@ export const STRIPS: readonly StripKind[] = [
   },
 ];
 
-/** A metric over time, and its newest value. */
-export interface MetricColumn {
-  readonly values: Values;
-  readonly now?: number | null | undefined;
-}
-
 export type MetricColumns = ReadonlyMap<string, MetricColumn>;
 
 export interface Layer extends MetricColumn, Pick<Part, "label" | "colour" | "shape"> {
@@ -170,8 +165,4 @@ export function stripOf(kind: StripKind, metrics: MetricColumns): Strip | undefi
   if (layers[0]?.label !== kind.parts[0]?.label) return undefined;
   const whole = typeof kind.whole === "string" ? newestOf(metrics.get(kind.whole)) : kind.whole;
   return { kind, layers, whole };
-}
-
-export function newestOf(column: MetricColumn | undefined): number | undefined {
-  return column?.now ?? column?.values.findLast((value) => value !== null) ?? undefined;
 }

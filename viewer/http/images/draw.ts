@@ -1,9 +1,11 @@
 /** Draws a chart as SVG without style sheets, for pages of other sites. */
+
+import { newestOf } from "../../../core/chart/column.js";
 import { TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
 import { formatValue, SPACE } from "../../../core/chart/units.js";
 import { escapeXml } from "../../../core/wire/xml/escape.js";
 import { type Drawing, type DrawOptions, drawLayers } from "../../chart/draw.js";
-import { type Layer, newestOf } from "../../chart/strips.js";
+import type { Layer } from "../../chart/strips.js";
 import { COLOURS, type Colours, type Theme } from "./colours.js";
 
 /** Size and look of a picture, independent of its contents. */

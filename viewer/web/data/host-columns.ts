@@ -1,10 +1,12 @@
 /** All numeric metrics of a host: history from one answer, current values from another. */
+
+import type { MetricColumn } from "../../../core/chart/column.js";
 import type { Values } from "../../../core/chart/paths.js";
 import { DEFAULT_HOST_TMAX_S } from "../../../core/model/hosts/host.js";
 import { TMAX_FACTOR } from "../../../core/model/hosts/liveness.js";
 import type { HostHistoryAnswer } from "../../api/chart.js";
 import type { HostAnswer, HostMetric } from "../../api/responses.js";
-import type { MetricColumn, MetricColumns } from "../../chart/strips.js";
+import type { MetricColumns } from "../../chart/strips.js";
 
 /** A silent host counts as up for this long: gmond's usual 4 x 20 s. */
 const SILENCE_MS_MAX = DEFAULT_HOST_TMAX_S * 1_000 * TMAX_FACTOR;

@@ -1,6 +1,8 @@
 /** The line below the name of a strip, such as the total that is available. */
+
+import { newestOf } from "../../../core/chart/column.js";
 import { formatValue } from "../../../core/chart/units.js";
-import { type MetricColumns, newestOf, type StripKind } from "../../chart/strips.js";
+import type { MetricColumns, StripKind } from "../../chart/strips.js";
 import { plural } from "../text/numbers.js";
 
 /** @returns undefined if there is nothing to add */

@@ -3,13 +3,14 @@
 import { computed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
+import { type MetricColumn, newestOf } from "../../../core/chart/column.js";
 import { formatValue, NO_VALUE, readingOf, SPACE } from "../../../core/chart/units.js";
 import type { ValueAxis } from "../../../core/chart/value-axis.js";
 import type { Severity } from "../../../core/model/alerts/alert.js";
 import type { Steps } from "../../api/chart.js";
 import { type Drawing, drawLayers } from "../../chart/draw.js";
 import { mostDifferent } from "../../chart/outliers.js";
-import { type MetricColumn, newestOf, type Strip } from "../../chart/strips.js";
+import type { Strip } from "../../chart/strips.js";
 import { now } from "../data/clock.js";
 import { figuresOf, valueNear } from "../data/figures.js";
 import { ChartTools } from "../pins/pin-button.jsx";

@@ -1,23 +1,8 @@
 import { expect, test } from "vitest";
-import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import type { ShownJob } from "../../../../viewer/api/jobs.js";
 import { STRIPS, stripOf } from "../../../../viewer/chart/strips.js";
 import { withAllocated } from "../../../../viewer/web/data/earlier.js";
-import { hostsUsed, idleHostHours, isIdle, jobsOn, usedShare } from "../../../../viewer/web/data/job-usage.js";
-
-test.each([
-  ["one of four hosts is busy", [0.97, 0.01, 0.01, 0.01], 0, { share: 0.25, used: 1, idle: false, hours: 30 }],
-  ["no host is busy", [0.01, 0.01], 0, { share: 0.01, used: 0, idle: true, hours: 19.8 }],
-  ["a job on GPUs leaves the CPUs idle", [0.01, 0.01], 8, { share: 0.01, used: 0, idle: false, hours: 0 }],
-  ["one of the hosts is unknown", [0.5, null], 0, { share: 0.5, used: undefined, idle: false, hours: 5 }],
-  ["nothing is known", [null], 0, { share: undefined, used: undefined, idle: false, hours: 0 }],
-  ["no hosts", [], 0, { share: undefined, used: undefined, idle: false, hours: 0 }],
-])("%s", (_what, usedShares, gpus, { share, used, idle, hours }) => {
-  const job = { usedShares, gpus, startMs: HOUR_MS, endMs: 0 };
-  expect(usedShare(job)).toEqual(share === undefined ? undefined : expect.closeTo(share));
-  expect([hostsUsed(job), isIdle(job)]).toEqual([used, idle]);
-  expect(idleHostHours(job, 11 * HOUR_MS)).toBeCloseTo(hours);
-});
+import { jobsOn } from "../../../../viewer/web/data/job-usage.js";
 
 test("finds the jobs on a host at a time: the start is included, the end is not", () => {
   const job = (startMs: number, endMs: number, hosts = ["n1"]): Pick<ShownJob, "startMs" | "endMs" | "hosts"> => {

@@ -2,12 +2,13 @@
  * All metrics of the host: those that changed as small charts, the others as text. Long lists are cut and can be searched.
  */
 import { useMemo, useState } from "preact/hooks";
+import { type MetricColumn, newestOf } from "../../../../core/chart/column.js";
 import { formatValue } from "../../../../core/chart/units.js";
 import type { HostHistoryAnswer } from "../../../api/chart.js";
 import type { HostAnswer, HostMetric } from "../../../api/responses.js";
 import { valuesCsv } from "../../../chart/csv.js";
 import { drawLayers } from "../../../chart/draw.js";
-import { type MetricColumn, type MetricColumns, newestOf } from "../../../chart/strips.js";
+import type { MetricColumns } from "../../../chart/strips.js";
 import { isCounter, isInstant, isOwn, ratesOf, shownUnits } from "../../data/host-columns.js";
 import { linkHere, parameter } from "../../frame/address.js";
 import { CsvButton } from "../../parts/csv-button.jsx";

@@ -1,7 +1,8 @@
 /** The jobs of a host over time. */
 import { useMemo } from "preact/hooks";
+import { lengthMs } from "../../../../core/jobs/allocation.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { jobsOn, lengthMs, timeOf } from "../../data/job-usage.js";
+import { jobsOn, timeOf } from "../../data/job-usage.js";
 import { linkTo } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";
 import { formatCount, plural } from "../../text/numbers.js";

@@ -1,12 +1,14 @@
 /** How much of its allocation a job uses: CPU, memory, network, disk and time. Pure. */
+
+import { meanOf } from "../../../../core/chart/column.js";
 import { formatValue, NO_VALUE } from "../../../../core/chart/units.js";
+import { lengthMs, mostMemoryMb, usedShare } from "../../../../core/jobs/allocation.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import type { Colour } from "../../../chart/strips.js";
-import { lengthMs, mostMemoryMb, usedShare } from "../../data/job-usage.js";
 import { plural } from "../../text/numbers.js";
 import { formatAge } from "../../time/age.js";
 import { shareText } from "../jobs/job-text.js";
-import { type Measured, meanOf, type Spread } from "./job-metrics.js";
+import type { Measured, Spread } from "./job-metrics.js";
 
 export interface Bar {
   readonly title: string;

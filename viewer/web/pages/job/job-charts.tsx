@@ -2,10 +2,11 @@
 import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
+import type { MetricColumn } from "../../../../core/chart/column.js";
 import { formatValue, readingOf } from "../../../../core/chart/units.js";
 import type { JobAnswer, ShownJob } from "../../../api/jobs.js";
 import { bandOf } from "../../../chart/outliers.js";
-import { type Layer, type MetricColumn, plainStrip } from "../../../chart/strips.js";
+import { type Layer, plainStrip } from "../../../chart/strips.js";
 import { onSteps } from "../../data/join.js";
 import { linkTo, linkToHost } from "../../frame/address.js";
 import { type MarkedSpan, StripRow, valueAt } from "../../parts/strip-row.jsx";

@@ -1,7 +1,8 @@
 /** A mail to the owner of a job, for the reader's own mail program. */
+
+import { idleHostHours } from "../../../../core/jobs/allocation.js";
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { idleHostHours } from "../../data/job-usage.js";
 import { mailLink } from "../../text/mail-link.js";
 import { plural } from "../../text/numbers.js";
 import type { Verdict } from "./verdict.js";

@@ -1,10 +1,12 @@
 /** The metrics on a job's page: their queries, and the job's hosts as a band with its outlier. Pure. */
+
+import { type MetricColumn, meanOf, newestOf } from "../../../../core/chart/column.js";
 import type { Values } from "../../../../core/chart/paths.js";
 import type { ChartAnswer, Steps } from "../../../api/chart.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { bandOf, byDifference } from "../../../chart/outliers.js";
 import { selector } from "../../../chart/strip-query.js";
-import { type Colour, type MetricColumn, newestOf } from "../../../chart/strips.js";
+import type { Colour } from "../../../chart/strips.js";
 import { hostExpressions } from "../compare/chosen-hosts.js";
 
 export interface JobMetric {
@@ -130,10 +132,4 @@ function whileItRan(values: Values, { startMs, stepMs }: Steps, job: Timed): (nu
     const timeMs = startMs + i * stepMs;
     return timeMs >= job.startMs && (job.endMs === 0 || timeMs < job.endMs) ? value : null;
   });
-}
-
-/** @returns undefined if there are no values */
-export function meanOf(values: Values): number | undefined {
-  const known = values.filter((value) => value !== null);
-  return known.length === 0 ? undefined : known.reduce((sum, value) => sum + value, 0) / known.length;
 }

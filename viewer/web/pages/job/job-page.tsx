@@ -1,13 +1,16 @@
 /** One job for the person who wrote its script: what it uses, what is wrong, and what helps. */
+
 import { useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
+import { isIdle } from "../../../../core/jobs/allocation.js";
+import { diagnoseJob } from "../../../../core/jobs/diagnosis.js";
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import { isEnded, parseRunName } from "../../../../core/model/jobs/scheduler.js";
 import type { JobAnswer, ShownJob } from "../../../api/jobs.js";
 import type { FiringIncident } from "../../../api/responses.js";
 import { valuesCsv } from "../../../chart/csv.js";
 import { getJob } from "../../data/api.js";
-import { isIdle, lifeOf } from "../../data/job-usage.js";
+import { lifeOf } from "../../data/job-usage.js";
 import { overview } from "../../data/live.js";
 import { canSignIn, me } from "../../data/me.js";
 import { useTimeline } from "../../data/timeline.js";
@@ -29,13 +32,12 @@ import { STARTING_MS } from "../cluster/carpet/job-pieces.js";
 import { formatHosts } from "../compare/chosen-hosts.js";
 import { STATE_WORDS } from "../jobs/job-text.js";
 import { barsOf, isShared } from "./bars.js";
-import { failedHosts } from "./failed-hosts.js";
 import { JobCharts } from "./job-charts.jsx";
 import { mailTo } from "./job-mail.js";
 import type { Measured } from "./job-metrics.js";
 import { coreHoursOf, JobRuns, useEnergy } from "./job-runs.jsx";
 import { useMeasured } from "./use-measured.js";
-import { type Verdict, verdictOf } from "./verdict.js";
+import { describeDiagnosis, type Verdict } from "./verdict.js";
 import "./job.css";
 
 export function JobPage() {
@@ -79,7 +81,11 @@ function Job({ answer }: { answer: JobAnswer }) {
   const { shown, life, silences } = charts;
   const firing = useComputed(() => overview.value?.firing).value ?? [];
   const alerts = firing.filter((one) => !isEnded(job) && one.cluster === job.cluster && job.hosts.includes(one.host));
-  const verdict = verdictOf(answer, life, failedHosts(job, silences), alerts.length > 0, nowMs());
+  const diagnosis = diagnoseJob(
+    { ...answer, history: life, downtimes: silences, hasAlerts: alerts.length > 0 },
+    nowMs(),
+  );
+  const verdict = describeDiagnosis(diagnosis, job);
   // The axis shows the alerts of the host that matters most.
   useTimeline(job.cluster || undefined, verdict.hosts?.[0] ?? job.hosts[0]);
   const hasEnergy = life !== undefined && !isShared(job, life);

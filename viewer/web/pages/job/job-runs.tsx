@@ -1,11 +1,12 @@
 /** Other runs of a job next to it: how long they took, and what they used. */
 
+import { meanOf } from "../../../../core/chart/column.js";
 import { stepFor } from "../../../../core/chart/step-for.js";
 import { formatValue, NO_VALUE } from "../../../../core/chart/units.js";
+import { lengthMs, usedShare } from "../../../../core/jobs/allocation.js";
 import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import type { JobAnswer, JobList, ShownJob } from "../../../api/jobs.js";
 import { getChart } from "../../data/api.js";
-import { lengthMs, usedShare } from "../../data/job-usage.js";
 import { useAnswer } from "../../data/use-response.js";
 import { VALUES_EVERY_MS } from "../../data/use-steps.js";
 import { linkTo } from "../../frame/address.js";
@@ -14,7 +15,7 @@ import { formatCount } from "../../text/numbers.js";
 import { formatAge, formatTime } from "../../time/format.js";
 import { nowMs } from "../../time/time.js";
 import { STATE_WORDS, shareText } from "../jobs/job-text.js";
-import { meanOf, patternOf, selectorOf } from "./job-metrics.js";
+import { patternOf, selectorOf } from "./job-metrics.js";
 
 const ENERGY_STEPS = 60;
 /** Energy is only stated if the power is known for this share of the job's time. */

@@ -1,10 +1,10 @@
 /** Loads the metrics of a job's hosts. */
 import { useMemo } from "preact/hooks";
 import { stepFor } from "../../../../core/chart/step-for.js";
+import { lengthMs } from "../../../../core/jobs/allocation.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { getChart } from "../../data/api.js";
 import { clusters } from "../../data/clusters.js";
-import { lengthMs } from "../../data/job-usage.js";
 import { useAnswer } from "../../data/use-response.js";
 import { type Loaded, useChart, VALUES_EVERY_MS } from "../../data/use-steps.js";
 import { isDefaultRange, nowMs, view } from "../../time/time.js";

@@ -1,6 +1,8 @@
 /** Allocated and used cores of a cluster as a strip. Pure. */
-import type { MetricColumn, MetricColumns, Strip } from "../../../chart/strips.js";
-import { newestOf } from "../../../chart/strips.js";
+
+import type { MetricColumn } from "../../../../core/chart/column.js";
+import { newestOf } from "../../../../core/chart/column.js";
+import type { MetricColumns, Strip } from "../../../chart/strips.js";
 
 /** Waiting for disks does not count as work. */
 const BUSY = ["cpu_user", "cpu_nice", "cpu_system", "cpu_intr", "cpu_sintr"];

@@ -1,7 +1,8 @@
 /** Filters jobs by state and text. Pure. */
+
+import { isIdle } from "../../../../core/jobs/allocation.js";
 import { isEnded, isFound } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { isIdle } from "../../data/job-usage.js";
 
 export const FILTERS = {
   running: (job: ShownJob) => !isEnded(job),

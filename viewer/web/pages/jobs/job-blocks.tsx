@@ -1,8 +1,9 @@
 /** A block for each job on its hosts: a click opens it. The largest are links with names; the rest are painted. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { isIdle, usedShare } from "../../../../core/jobs/allocation.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { isIdle, timeOf, usedShare } from "../../data/job-usage.js";
+import { timeOf } from "../../data/job-usage.js";
 import { JobLink } from "../../parts/job-link.jsx";
 import { useTextWidth } from "../../parts/use-text-width.js";
 import { plural } from "../../text/numbers.js";

@@ -2,11 +2,11 @@
 import { computed, type ReadonlySignal, useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { formatValue } from "../../../../core/chart/units.js";
+import { IDLE_SHARE, idleHostHours, usedShare } from "../../../../core/jobs/allocation.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import type { ClusterColumns } from "../../../api/responses.js";
 import { selector } from "../../../chart/strip-query.js";
 import { clusters, useServers } from "../../data/clusters.js";
-import { IDLE_SHARE, idleHostHours, usedShare } from "../../data/job-usage.js";
 import { usePlaces } from "../../data/use-places.js";
 import { useChart } from "../../data/use-steps.js";
 import { JobLink } from "../../parts/job-link.jsx";

@@ -2,11 +2,11 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { formatValue } from "../../../../core/chart/units.js";
+import { idleHostHours, isIdle, lengthMs, mostMemoryMb, usedShare } from "../../../../core/jobs/allocation.js";
 import { isEnded } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { selector } from "../../../chart/strip-query.js";
 import { getNow } from "../../data/api.js";
-import { idleHostHours, isIdle, lengthMs, mostMemoryMb, usedShare } from "../../data/job-usage.js";
 import { useAnswer } from "../../data/use-response.js";
 import { choose, go, linkHere, linkToJob, parameter } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";

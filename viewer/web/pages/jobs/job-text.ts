@@ -1,8 +1,9 @@
 /** Descriptions of jobs. */
 import { formatValue } from "../../../../core/chart/units.js";
+import { hostsUsed, lengthMs } from "../../../../core/jobs/allocation.js";
 import type { JobState } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { hostsUsed, hostsUsedText, lengthMs } from "../../data/job-usage.js";
+import { hostsUsedText } from "../../data/job-usage.js";
 import { formatAge } from "../../time/age.js";
 
 export const STATE_WORDS: Readonly<Record<JobState, string>> = {
@@ -17,6 +18,9 @@ export const STATE_WORDS: Readonly<Record<JobState, string>> = {
   ended: "ended",
 };
 
+export const NO_USAGE_TEXT = "No usage data for this job.";
+export const GPU_UNKNOWN_TEXT = "The CPUs are mostly idle; GPU usage is unknown.";
+
 /** "13 %"; a dash if unknown */
 export function shareText(share: number | null | undefined): string {
   return formatValue(typeof share === "number" ? Math.round(100 * share) : undefined, "%");
@@ -25,15 +29,8 @@ export function shareText(share: number | null | undefined): string {
 /** "1 of 8 hosts in use" */
 export function usageText(job: ShownJob): string {
   const used = hostsUsed(job);
-  if (used === undefined) return "No usage data for this job.";
-  return used < job.hosts.length && job.gpus > 0
-    ? "The CPUs are mostly idle; GPU usage is unknown."
-    : hostsUsedText(used, job);
-}
-
-/** Whether some of its hosts are idle. */
-export function isWasteful(job: ShownJob): boolean {
-  return job.gpus === 0 && (hostsUsed(job) ?? job.hosts.length) < job.hosts.length;
+  if (used === undefined) return NO_USAGE_TEXT;
+  return used < job.hosts.length && job.gpus > 0 ? GPU_UNKNOWN_TEXT : hostsUsedText(used, job);
 }
 
 /** "14 h 15 min of 24 h" */

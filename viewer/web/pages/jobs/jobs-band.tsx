@@ -1,7 +1,8 @@
 /** The head of the jobs page: counts and filters. */
+
+import { usedShare } from "../../../../core/jobs/allocation.js";
 import type { JobsAnswer, ShownJob } from "../../../api/jobs.js";
 import { csvOf } from "../../../chart/csv.js";
-import { usedShare } from "../../data/job-usage.js";
 import { choose, parameter } from "../../frame/address.js";
 import { CsvButton } from "../../parts/csv-button.jsx";
 import { chosenState, SearchField, StateChoice } from "../../parts/filters.jsx";

@@ -1,9 +1,10 @@
 /** Each core on its own line: one busy core of eight is only 12 % of the total, which is easily overlooked. */
 import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
+import { type MetricColumn, newestOf } from "../../../../core/chart/column.js";
 import { formatValue } from "../../../../core/chart/units.js";
 import type { Steps } from "../../../api/chart.js";
-import { type MetricColumn, type MetricColumns, newestOf } from "../../../chart/strips.js";
+import type { MetricColumns } from "../../../chart/strips.js";
 import { valueAt } from "../../parts/strip-row.jsx";
 import { formatCount } from "../../text/numbers.js";
 import { past, Row } from "../../time/columns.jsx";

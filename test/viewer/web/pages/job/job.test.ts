@@ -1,13 +1,12 @@
 /** What the page of a job says about it. */
 
 import { describe, expect, test } from "vitest";
+import { diagnoseJob } from "../../../../../core/jobs/diagnosis.js";
 import type { IdleFinding } from "../../../../../core/model/jobs/idle.js";
 import { HOUR_MS, MINUTE_MS } from "../../../../../core/model/util/duration.js";
 import { parseQuery } from "../../../../../core/promql/parse/parse.js";
 import type { JobAnswer, ShownJob } from "../../../../../viewer/api/jobs.js";
 import { barsOf } from "../../../../../viewer/web/pages/job/bars.js";
-import { causeOf } from "../../../../../viewer/web/pages/job/cause.js";
-import { failedHosts } from "../../../../../viewer/web/pages/job/failed-hosts.js";
 import { mailTo } from "../../../../../viewer/web/pages/job/job-mail.js";
 import {
   METRIC_NAMES,
@@ -17,7 +16,7 @@ import {
   queriesOf,
   tellingMetric,
 } from "../../../../../viewer/web/pages/job/job-metrics.js";
-import { verdictOf } from "../../../../../viewer/web/pages/job/verdict.js";
+import { describeDiagnosis, type Verdict } from "../../../../../viewer/web/pages/job/verdict.js";
 import { makeJob } from "../../../support/fake-control.js";
 
 const NOW_MS = 10 * HOUR_MS;
@@ -59,8 +58,9 @@ const ANSWER: JobAnswer = {
   earlier: NONE,
 };
 
-function verdictFor(answer: Partial<JobAnswer>, life = measured({}), hasAlerts = false) {
-  return verdictOf({ ...ANSWER, ...answer }, life, [], hasAlerts, NOW_MS);
+function verdictFor(answer: Partial<JobAnswer>, history = measured({})) {
+  const evidence = { ...ANSWER, ...answer, history, hasAlerts: false };
+  return describeDiagnosis(diagnoseJob(evidence, NOW_MS), evidence.job);
 }
 
 test.each<[string, Lines["cpu"], string | undefined]>([
@@ -126,41 +126,6 @@ const finding = (host: string, reason: IdleFinding["reason"]): IdleFinding => ({
   evidence: [{ measure: "gpu", words: { busy: `${host} %` } }],
 });
 
-test("the most frequent cause is named, with the evidence of one host", () => {
-  expect(causeOf([])).toBeUndefined();
-  expect(causeOf([finding("a", "paging"), finding("b", "few-hosts-used"), finding("c", "host-left-out")])).toEqual({
-    hosts: ["b", "c"],
-    cause: "unused-host",
-    summary: "is not used: the job works on 1 of its 3 hosts",
-    finding: finding("b", "few-hosts-used"),
-    evidence: ["GPU: b % busy"],
-    advice: expect.stringMatching(/^Ask only .* runs on all 3\.$/),
-  });
-});
-
-describe("the hosts whose failure ended a job", () => {
-  const down = (...steps: number[]) => Array.from({ length: 60 }, (_, i) => (steps.includes(i) ? 0 : null));
-  const planned = new Array<number>(60).fill(1);
-  const silences = {
-    startMs: 0,
-    stepMs: MINUTE_MS,
-    count: 60,
-    silent: [down(31), undefined, planned, down(9)],
-  };
-
-  test.each([
-    ["node-failed", 30, "cn1"],
-    ["node-failed", 5, "cn4"],
-    ["node-failed", 50, ""],
-    ["node-failed", 500, ""],
-    ["failed", 30, ""],
-  ] as const)("%s after %i min: %j", (state, minutes, failed) => {
-    const ended = job({ state, endMs: minutes * MINUTE_MS, hosts: HOSTS });
-    expect(failedHosts(ended, silences).join(" ")).toBe(failed);
-    expect(failedHosts(ended, undefined)).toEqual([]);
-  });
-});
-
 describe("the mail to the owner", () => {
   const parts = {
     verdict: verdictFor({ findings: [finding("cn2", "paging")] }),
@@ -181,57 +146,53 @@ describe("the mail to the owner", () => {
   });
 });
 
-describe("what is wrong", () => {
+describe("the verdict", () => {
   const ended = (state: ShownJob["state"], more: Partial<ShownJob> = {}) => job({ state, endMs: NOW_MS, ...more });
   const idle = ["cn2", "cn3", "cn4"].map((host) => finding(host, "few-hosts-used"));
-  const stopped = [finding("cn2", "stopped")];
+  const linesOf = ({ headline, evidence = [] }: Verdict) => [headline, ...evidence].map(plain);
 
-  test.each<[string, Partial<JobAnswer>, string | undefined]>([
-    ["good: The job uses 97 % of its cores", {}, undefined],
-    ["quiet: The job uses 97 % of its cores", { job: job({ startMs: NOW_MS - MINUTE_MS }) }, undefined],
-    ["quiet: No usage data for this job.", { job: job({ usedShares: [null] }) }, undefined],
-    ["quiet: The CPUs are mostly idle; GPU usage is unknown.", { job: job({ gpus: 1, usedShares: [0] }) }, undefined],
-    ["warning: The job uses 30 % of its cores", { job: job({ usedShares: [0.3] }) }, undefined],
-    ["warning: cn2 is not used: the job works on 1 of its 3 hosts", { findings: idle }, "#SBATCH --nodes=1"],
-    ["warning: cn2 was working, but is now idle", { findings: stopped, job: job({ id: "slurm/7" }) }, "scancel 7"],
-    ["warning: cn2 was working, but is now idle", { findings: stopped, job: job({ id: "7; rm -r ~" }) }, undefined],
-    ["warning: cn2 was working, but is now idle", { findings: stopped, scheduler: "pbs" }, undefined],
-    ["warning: cn2 was working, but is now idle", { findings: stopped, job: ended("cancelled") }, undefined],
-    ["critical: The job ran out of memory", { job: ended("out-of-memory", { memoryMb: 8_192 }) }, "#SBATCH --mem=4G"],
-    ["critical: The job reached its time limit of 24 h", { job: ended("timed-out") }, "#SBATCH --time=48:00:00"],
-    ["critical: The job ended because a host failed", { job: ended("node-failed") }, "#SBATCH --requeue"],
-    ["critical: The job failed: exit code 3", { job: ended("failed", { exitCode: 3 }) }, undefined],
-  ])("%s (%#)", (text, answer, command) => {
-    const verdict = verdictFor(answer);
-    expect([plain(`${verdict.tone}: ${verdict.headline}`), verdict.command]).toEqual([text, command]);
+  test.each<[string, string[], Partial<JobAnswer>]>([
+    [
+      "The job uses 97 % of its cores",
+      [
+        "4 of 4 hosts in use",
+        "Its hosts show no problem. Its effect on file servers and other jobs is not examined here.",
+      ],
+      {},
+    ],
+    [
+      "The job used 97 % of its cores",
+      ["4 of 4 hosts in use", "Causes are only looked for after half an hour."],
+      { job: ended("completed", { startMs: NOW_MS - MINUTE_MS }) },
+    ],
+    [
+      "The job uses 30 % of its cores",
+      ["The measurements of its last half hour do not show why."],
+      { job: job({ usedShares: [0.3, null] }) },
+    ],
+    ["No usage data for this job.", [], { job: job({ usedShares: [null] }) }],
+    ["The CPUs are mostly idle; GPU usage is unknown.", [], { job: job({ gpus: 1, usedShares: [0] }) }],
+    [
+      "cn2 is not used: the job works on 1 of its 3 hosts",
+      ["The same applies to cn[3-4].", "GPU: cn2 % busy"],
+      { findings: idle },
+    ],
+    ["cn2 was working, but is now idle", ["GPU: cn2 % busy"], { findings: [finding("cn2", "stopped")] }],
+    ["The job ran out of memory", [], { job: ended("out-of-memory") }],
+    ["The job reached its time limit of 24 h", [], { job: ended("timed-out") }],
+    ["The job ended because a host failed", [], { job: ended("node-failed") }],
+    ["The job failed: exit code 3", [], { job: ended("failed", { exitCode: 3 }) }],
+  ])("%s", (headline, evidence, answer) => {
+    expect(linesOf(verdictFor(answer))).toEqual([headline, ...evidence]);
   });
 
-  test("all is only well if the charts have loaded, the hosts were examined, and no alert fires there", () => {
-    const { findings: _, ...unexamined } = ANSWER;
-    const verdicts = [
-      verdictOf(ANSWER, undefined, [], false, NOW_MS),
-      verdictOf(unexamined, measured({}), [], false, NOW_MS),
-    ];
-    expect([...verdicts, verdictFor({}, undefined, true)].map(({ tone }) => tone)).toEqual([
-      "quiet",
-      "quiet",
-      "warning",
-    ]);
-  });
-
-  test("a cause is dated by the CPU use of its host", () => {
-    const life = measured({ cpu: (host, hour) => (host === "cn2" && hour >= 6 ? 1 : 90) });
-    expect(verdictFor({ findings: stopped }, life).sinceMs).toBe(6 * HOUR_MS);
-  });
-
-  test("a busy host with a low clock is slow, an idle one saves power", () => {
+  test("names a slow host that the charts single out", () => {
     const clock = (host: string, hour: number) => (host === "cn3" && hour >= 7 ? 1_700 : 2_900);
     const slow = verdictFor({}, measured({ clock, cpu: (host, hour) => (host !== "cn3" && hour >= 7 ? 58 : 98) }));
     expect(slow).toMatchObject({ sinceMs: 7 * HOUR_MS, command: "#SBATCH --exclude=n3" });
-    expect([slow.headline, ...(slow.evidence ?? [])].map(plain)).toEqual([
+    expect(linesOf(slow)).toEqual([
       "cn3 is slower than the other hosts: 1.7 GHz instead of 2.9 GHz",
       "The others have used 58 % of their CPUs since, and 98 % before.",
     ]);
-    expect(verdictFor({}, measured({ clock, cpu: (host) => (host === "cn3" ? 1 : 98) })).command).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 /** What the carpet shows for a host at one time, as one byte. A line of several hosts shows the highest. */
 import type { Values } from "../../../../../core/chart/paths.js";
+import { IDLE_SHARE } from "../../../../../core/jobs/allocation.js";
 import type { Steps } from "../../../../api/chart.js";
-import { IDLE_SHARE } from "../../../data/job-usage.js";
 import type { Span } from "../../../time/range.js";
 import type { Scale } from "./scale.js";
 

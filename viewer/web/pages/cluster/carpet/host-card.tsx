@@ -1,8 +1,9 @@
 /** Details of the host under the pointer. */
 import { useEffect } from "preact/hooks";
+import { hostsUsed } from "../../../../../core/jobs/allocation.js";
 import { foldHosts } from "../../../../../core/model/hosts/host-list.js";
 import type { ShownJob } from "../../../../api/jobs.js";
-import { hostsUsed, hostsUsedText, jobsOn } from "../../../data/job-usage.js";
+import { hostsUsedText, jobsOn } from "../../../data/job-usage.js";
 import { may } from "../../../data/me.js";
 import { linkTo, linkToHost } from "../../../frame/address.js";
 import { formatCount, plural } from "../../../text/numbers.js";

@@ -1,7 +1,8 @@
 /** Jobs among the lines of their hosts: a fine line where one begins or meets another, its name where it fits. */
 import "./job-marks.css";
 import { useMemo } from "preact/hooks";
-import { isIdle, jobsOn, timeOf } from "../../../data/job-usage.js";
+import { isIdle } from "../../../../../core/jobs/allocation.js";
+import { jobsOn, timeOf } from "../../../data/job-usage.js";
 import { JobLink } from "../../../parts/job-link.jsx";
 import { useTextWidth } from "../../../parts/use-text-width.js";
 import { type Edges, edgesOf, past, px } from "../../../time/columns.jsx";

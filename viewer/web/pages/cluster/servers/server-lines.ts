@@ -1,8 +1,10 @@
 /** What the line of each server shows, and which servers get one. Pure. */
+
+import type { MetricColumn } from "../../../../../core/chart/column.js";
 import { groupBy } from "../../../../../core/model/util/group-by.js";
 import type { ChartSeries } from "../../../../api/chart.js";
 import { metricColumns } from "../../../../chart/strip-query.js";
-import { type Layer, type MetricColumn, type Part, stripOf } from "../../../../chart/strips.js";
+import { type Layer, type Part, stripOf } from "../../../../chart/strips.js";
 
 export interface Measure extends Part {
   readonly units: string;
