@@ -71,7 +71,8 @@ const serveSchema = z
     tls: tlsServer().optional().describe("Mutual TLS on all three ports, except for this machine"),
   })
   .superRefine(requireControlTls("serve"))
-  .prefault({});
+  .prefault({})
+  .describe("The collector's ports");
 
 /** Enough for 10,000 hosts with 200 metrics, plus half. Takes 150 MB, or up to 500 MB in a thousand small clusters. */
 const CELLS = 3_000_000;
@@ -91,7 +92,7 @@ const queryLimitsSchema = z
       "Maximum number of points in time; Prometheus's API never accepts more than 11000",
     ),
     time: duration({ minMs: 1_000, maxMs: QUERY_TIME_MAX_MS })
-      .prefault(`${DEFAULT_QUERY_LIMITS.timeoutMs}ms`)
+      .prefault(`${DEFAULT_QUERY_LIMITS.timeoutMs / 1_000}s`)
       .describe("Maximum duration of a query"),
   })
   .prefault({})
@@ -107,7 +108,8 @@ const limitsSchema = z
     ),
     queries: queryLimitsSchema,
   })
-  .prefault({});
+  .prefault({})
+  .describe("Upper limits on what the collector keeps and on what a query may use");
 
 /** Spread into the schema of the whole file. */
 export const collectorShape = {

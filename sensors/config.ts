@@ -91,7 +91,10 @@ const addresses = () =>
         return [];
       });
     })
-    .meta({ description: "host:port or a list; the others are used if the first one fails" });
+    .meta({
+      title: "address or list of addresses",
+      description: "The XML port; further addresses are used if the first one fails",
+    });
 
 /** 65,536 hosts with 50 metrics make 1 GB, so nothing larger is a cluster. Below 64 KiB not even three hosts fit. */
 const documentLimit = () =>
@@ -107,24 +110,34 @@ const CLUSTERS_MAX = 1_000;
 
 export const gangliaXmlSchema = z
   .strictObject({
-    name: name(),
-    type: z.literal("ganglia-xml"),
+    name: name().describe("A unique name, shown in the status, logs and alerts"),
+    type: z.literal("ganglia-xml").describe("Polls the XML port of a gmond, a gmetad or another Grate"),
     address: addresses(),
-    every: every(),
-    /** Default: 5s, or timeout if that is shorter. */
-    "connect-timeout": duration({ minMs: 100, maxMs: 60_000 }).optional(),
-    /** From the start of connecting to the last byte. */
-    timeout: duration({ minMs: 1_000, maxMs: 600_000 }).prefault("30s"),
-    /** Size of the unpacked document. 10,000 hosts with 39 metrics make 120 MB. */
-    "size-limit": documentLimit(),
-    /** detail: the whole document. summary: only summaries, requested on a query port such as 8652 or 8662. */
-    take: z.enum(["detail", "summary"], "expected detail or summary").default("detail"),
+    every: every().describe("Time between two polls"),
+    "connect-timeout": duration({ minMs: 100, maxMs: 60_000 })
+      .optional()
+      .describe("Time limit for connecting; by default 5s, or `timeout` if that is shorter"),
+    timeout: duration({ minMs: 1_000, maxMs: 600_000 })
+      .prefault("30s")
+      .describe("Time limit for a poll, from connecting to the last byte"),
+    "size-limit": documentLimit().describe(
+      "Maximum size of the uncompressed document; 10,000 hosts with 39 metrics take 120 MB",
+    ),
+    take: z
+      .enum(["detail", "summary"], "expected detail or summary")
+      .default("detail")
+      .describe(
+        "`detail` reads the whole document; `summary` requests only summaries, from a query port such as 8652 or 8662",
+      ),
     rename: renameKey().optional(),
-    /**
-     * The only clusters that the source may report, by their names after rename. Default: those of its first document, even if
-     * another source reports them too. With a list, a compromised gmond cannot report hosts of other clusters.
-     */
-    clusters: z.array(shownName()).min(1).max(CLUSTERS_MAX).optional(),
+    clusters: z
+      .array(shownName())
+      .min(1)
+      .max(CLUSTERS_MAX)
+      .optional()
+      .describe(
+        "The only clusters that the source may report, by their names after `rename`; by default those of its first document. With a list, a compromised gmond cannot report hosts of other clusters",
+      ),
     expected: expected().optional(),
     tls: tlsClient().optional(),
   })
@@ -157,38 +170,53 @@ const RECEIVE_BUFFER_MAX = 2 ** 30;
 
 const gangliaUdpSchema = z
   .strictObject({
-    name: name(),
-    type: z.literal("ganglia-udp"),
-    /** Datagrams do not say which cluster they come from. */
-    cluster: shownName(),
+    name: name().describe("A unique name, shown in the status, logs and alerts"),
+    type: z.literal("ganglia-udp").describe("Receives the datagrams that gmond, gmetric and grate-sensor send"),
+    cluster: shownName().describe("The cluster of these hosts; datagrams do not name one"),
     expected: expected().optional(),
-    listen: address().refine(
-      (listen) => isIP(listen.host) !== 0,
-      'expected a numeric address such as "239.2.11.71:8649": a name could mean several',
-    ),
-    /** Where to join the group: "eth0", or an address of the interface. Default: the kernel chooses. */
+    listen: address()
+      .refine(
+        (listen) => isIP(listen.host) !== 0,
+        'expected a numeric address such as "239.2.11.71:8649": a name could mean several',
+      )
+      .describe('The numeric unicast address or multicast group to listen on, such as "239.2.11.71:8649"'),
     interface: z
       .string()
       .regex(/^[A-Za-z0-9_.:@-]{1,45}$/, "expected the name or an address of a network interface")
-      .optional(),
+      .optional()
+      .describe(
+        "The network interface on which to join a multicast group, by name or address; by default the kernel chooses",
+      ),
     "metadata-from": address()
       .refine((from) => from.port > 0, "expected a port that a gmond answers on, 8649 by default")
-      .optional(),
-    /** Show hosts by the names that reverse DNS gives, as gmond does; false: by address. */
-    resolve: z.boolean("expected true or false").default(true),
+      .optional()
+      .describe("The XML port of a gmond, which is polled for the types and units of unknown metrics"),
+    resolve: z
+      .boolean("expected true or false")
+      .default(true)
+      .describe("Name hosts by reverse DNS, as gmond does; `false` names them by address"),
     "receive-buffer": size()
       .refine((bytes) => bytes >= 4096 && bytes <= RECEIVE_BUFFER_MAX, "out of range, expected 4K to 1G")
-      .optional(),
-    /** Senders whose packets are accepted; everyone if the list is absent or empty. */
-    allow: senders(),
-    /** Accept only packets sent by root, and only about the sending host. gmond and gmetric use unprivileged ports. */
-    "require-privileged-port": z.boolean("expected true or false").default(false),
-    /** Senders that may nevertheless report other hosts. */
-    relays: senders(),
-    /** Request missing metadata on the channel. This makes this machine appear as a host in every gmond. */
-    "request-metadata": z.boolean("expected true or false").default(false),
-    /** Operating system of any gmond 2.5 among the senders: its packets do not say. */
-    "legacy-os": z.enum(LEGACY_SYSTEMS, `expected ${LEGACY_SYSTEMS.join(", ")}`).default("linux"),
+      .optional()
+      .describe("Size of the socket's receive buffer; by default 4M"),
+    allow: senders().describe("Addresses or networks whose datagrams are accepted; by default all"),
+    "require-privileged-port": z
+      .boolean("expected true or false")
+      .default(false)
+      .describe(
+        "Accept only datagrams that root sent, and only about the sending host. gmond and gmetric use unprivileged ports",
+      ),
+    relays: senders().describe("With `require-privileged-port`: addresses or networks that may report other hosts"),
+    "request-metadata": z
+      .boolean("expected true or false")
+      .default(false)
+      .describe(
+        "Request missing metadata on the multicast channel. This machine then appears as a host in every gmond",
+      ),
+    "legacy-os": z
+      .enum(LEGACY_SYSTEMS, `expected ${LEGACY_SYSTEMS.join(", ")}`)
+      .default("linux")
+      .describe("Operating system of any gmond 2.5 among the senders, whose datagrams do not name it"),
   })
   .refine((source) => !source["request-metadata"] || isMulticast(source.listen.host), {
     message: "on a unicast address there is nobody to ask; use metadata-from instead",
@@ -204,16 +232,22 @@ const gangliaUdpSchema = z
   });
 
 const sensorSchema = z.strictObject({
-  name: name(),
-  type: z.literal("sensor"),
-  cluster: shownName(),
-  every: every(),
-  /** One more metric for each CPU. */
-  "each-core": z.boolean("expected true or false").optional(),
-  /** Name of this machine; default: its host name. */
-  host: shownName().optional(),
-  procfs: z.string().startsWith("/", "expected an absolute path").prefault("/proc"),
-  sysfs: z.string().startsWith("/", "expected an absolute path").prefault("/sys"),
+  name: name().describe("A unique name, shown in the status, logs and alerts"),
+  type: z.literal("sensor").describe("Measures the collector's own machine"),
+  cluster: shownName().describe("The cluster in which this machine is shown"),
+  every: every().describe("Time between two measurements"),
+  "each-core": z.boolean("expected true or false").optional().describe("Also report the idle time of each CPU"),
+  host: shownName().optional().describe("The name under which this machine is shown; by default its host name"),
+  procfs: z
+    .string()
+    .startsWith("/", "expected an absolute path")
+    .prefault("/proc")
+    .describe("Where the proc file system is mounted"),
+  sysfs: z
+    .string()
+    .startsWith("/", "expected an absolute path")
+    .prefault("/sys")
+    .describe("Where the sys file system is mounted"),
 });
 
 /** More can only be the mistake of a script; each costs a timer and a line on the status page. */
@@ -249,7 +283,8 @@ export const sourcesSchema = z
       }
       seen.add(source.name);
     }
-  });
+  })
+  .describe("Where metrics and jobs come from; a collector needs at least one source");
 
 export type SourceConfig = z.output<typeof sourcesSchema>[number];
 export type GangliaXmlConfig = Extract<SourceConfig, { type: "ganglia-xml" }>;

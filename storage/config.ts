@@ -7,10 +7,10 @@ import { xmlSchema } from "./xml/config.js";
 
 export const storageSchema = z
   .strictObject({
-    sqlite: sqliteSchema.prefault({}),
-    rrd: rrdSchema.optional(),
-    remote: remoteSchema.optional(),
-    xml: xmlSchema.optional(),
+    sqlite: sqliteSchema.prefault({}).describe("Grate's own database of history, which is always on"),
+    rrd: rrdSchema.optional().describe("RRD files in gmetad's layout"),
+    remote: remoteSchema.optional().describe("A store that accepts Prometheus remote write, such as VictoriaMetrics"),
+    xml: xmlSchema.optional().describe("Documents of Ganglia's XML, written to files"),
   })
   .prefault({})
   .meta({ description: "Storage for history older than the window" });

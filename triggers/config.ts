@@ -89,50 +89,67 @@ const names = () =>
 
 export const receiversSchema = z
   .record(name(), z.discriminatedUnion("type", [...RECEIVER_SCHEMAS, dutySchema]))
-  .default({});
+  .default({})
+  .describe("Where notifications are sent, by a name of your choice");
 
 const heldFor = () => duration({ maxMs: 366 * DAY_MS });
 const severity = () => z.enum(SEVERITIES);
 
 const triggerFields = z.strictObject({
-  name: name(),
-  enabled: z.boolean("expected true or false").default(true),
+  name: name().describe(
+    "A unique name. With the name of a built-in trigger and no `when`, the entry changes that trigger",
+  ),
+  enabled: z.boolean("expected true or false").default(true).describe("`false` turns the trigger off"),
   when: triggerCondition().optional(),
-  for: heldFor().optional(),
-  recover: triggerCondition().optional(),
+  for: heldFor()
+    .optional()
+    .describe("How long the condition must hold before the alert fires; by default it fires at once"),
+  recover: triggerCondition()
+    .optional()
+    .describe("PromQL that must also be true before a firing alert resolves, for example cpu_temp < 85"),
   limits: limits().optional(),
-  severity: severity().optional(),
+  severity: severity()
+    .optional()
+    .describe(
+      "By default `warning`. Unless `notify`, `send` or a route decides otherwise, critical alerts are sent at once, warnings in the weekly report, and info alerts never",
+    ),
   "small-clusters": z
-    .strictObject({ for: heldFor().optional(), severity: severity().optional() })
+    .strictObject({
+      for: heldFor().optional().describe("Replaces `for` in these clusters"),
+      severity: severity().optional().describe("Replaces `severity` in these clusters"),
+    })
     .optional()
     .describe("What differs in clusters of up to 64 hosts"),
   overdue: z
     .enum(["unknown", "missing", "paused"])
     .optional()
     .describe(
-      "How to treat a value that a host no longer sends, although it sends others; paused: unknown, and `for` resumes afterwards",
+      "How to treat a value that a host no longer sends, although it sends others. `unknown`, the default: the alert neither fires nor resolves. `missing`: the metric counts as absent. `paused`: as unknown, but `for` resumes afterwards",
     ),
   "despite-absence": z
     .boolean("expected true or false")
     .optional()
-    .describe("Also notifies of hosts that are absent on purpose"),
+    .describe("Also notify about hosts that are absent on purpose"),
   on: z
     .strictObject({
-      cluster: hostPatterns().prefault("*"),
-      host: hostPatterns().prefault("*"),
+      cluster: hostPatterns().prefault("*").describe("Clusters to cover"),
+      host: hostPatterns().prefault("*").describe("Hosts to cover"),
       except: hostPatterns(0).prefault([]).describe("Hosts to exclude"),
     })
-    .optional(),
+    .optional()
+    .describe("Which hosts the trigger covers; by default all"),
   description: template().optional(),
   runbook: runbook().optional(),
-  notify: names().optional().describe("Receivers; without it, routes and the severity decide"),
-  send: sending().optional(),
+  notify: names()
+    .optional()
+    .describe("Receivers that are notified at once, whatever the severity; without it, routes and the severity decide"),
+  send: sending().optional().describe("When to notify, instead of what the severity implies"),
   "group-by": z
     .array(z.string().min(1).max(200))
     .max(20)
     .optional()
     .describe("Labels that alerts of one incident have in common, [cluster] by default; job: hosts of one job"),
-  run: names().default([]),
+  run: names().default([]).describe("Names of `commands` to run for each alert when it fires"),
 });
 
 type TriggerFields = z.output<typeof triggerFields>;
@@ -208,13 +225,17 @@ function limitFaults(when: Condition, recover: Condition | undefined, limits: ob
   return [{ path, message: 'limits are by host, but the result of "when" has no label "host"' }];
 }
 
-export const triggersSchema = z.array(triggerSchema).max(TRIGGERS_MAX).default([]);
+export const triggersSchema = z
+  .array(triggerSchema)
+  .max(TRIGGERS_MAX)
+  .default([])
+  .describe("Your own triggers, and changes to built-in ones");
 
 export const triggerPacksSchema = z
   .array(z.enum(Object.keys(PACKS) as (keyof typeof PACKS)[]))
   .max(100)
   .default([])
-  .describe("Sets of triggers to enable");
+  .describe("Sets of built-in triggers to enable");
 
 export const infraSchema = hostPatterns()
   .optional()
@@ -229,7 +250,7 @@ export const triggerFilesSchema = z
       [
         pathPattern(),
         z.strictObject({
-          path: pathPattern(),
+          path: pathPattern().describe('A path or a pattern such as "triggers/*.yaml", relative to this file'),
           description: template().optional(),
           runbook: runbook().optional(),
           notify: names().optional().describe("Receivers for triggers that name none"),

@@ -8,7 +8,7 @@ export const viewerSchema = z
     listen: address().prefault("127.0.0.1:8660").describe("Where the web pages are served"),
     collector: address().prefault("127.0.0.1:8662").describe("The collector's query port"),
     control: address().prefault("127.0.0.1:8663").describe("The collector's control port"),
-    tls: tlsClient().optional().describe("For a collector on another machine"),
+    tls: tlsClient().optional().describe("Mutual TLS, for a collector on another machine"),
     processes: z
       .boolean("expected true or false")
       .default(true)
@@ -16,6 +16,7 @@ export const viewerSchema = z
     names: ownNames().describe("More names under which browsers reach the viewer, for example behind a proxy"),
   })
   .superRefine(requireControlTls("viewer"))
-  .prefault({});
+  .prefault({})
+  .describe("The process that serves the web pages");
 
 export type ViewerConfig = z.output<typeof viewerSchema>;

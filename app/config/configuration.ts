@@ -41,7 +41,7 @@ export const configurationSchema = z
     infra: infraSchema,
     ...policyShape,
     "trigger-files": triggerFilesSchema,
-    groups: ruleGroupsSchema.describe("Rules of Prometheus"),
+    groups: ruleGroupsSchema.describe("Prometheus rule groups, written as in a rule file"),
     viewer: viewerSchema,
     backup: backupSchema,
   })

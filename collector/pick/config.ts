@@ -23,7 +23,8 @@ const poolSchema = z.strictObject({
       /^(?:[A-Za-z0-9][A-Za-z0-9-]{0,62}\.)+[A-Za-z][A-Za-z0-9-]{0,62}\.?$/,
       "expected a full name such as free.cluster.example",
     )
-    .transform((name) => name.replace(/\.$/, "").toLowerCase()),
+    .transform((name) => name.replace(/\.$/, "").toLowerCase())
+    .describe("The full DNS name, such as free.cluster.example"),
   hosts: hostPatterns().prefault("*").describe("The hosts to choose from; by default all except those in infra"),
   best: z.number().int().min(1).max(20).default(5).describe("How many hosts the name points to"),
   server: z
@@ -31,7 +32,10 @@ const poolSchema = z.strictObject({
     .transform(parsedWith(parseServer, (text) => `${JSON.stringify(text)}, expected ${SERVER_EXPECTED}`))
     .describe("The primary DNS server of the zone"),
   key: z
-    .strictObject({ file: z.string().regex(/^\//, "expected an absolute path") }, 'expected { file: "/path" }')
+    .strictObject(
+      { file: z.string().regex(/^\//, "expected an absolute path").describe("Absolute path of the key file") },
+      'expected { file: "/path" }',
+    )
     .describe("A key made by tsig-keygen, which should be allowed to change only this name"),
   ttl: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("30s").describe("How long clients may cache the name"),
 });

@@ -1,4 +1,7 @@
-/** Field types shared by the configuration schemas of all programs. */
+/**
+ * Field types shared by the configuration schemas of all programs. A `title` is the name of the type in
+ * docs/reference/configuration.md.
+ */
 import { z } from "zod";
 import { nameFault } from "../model/hosts/names.js";
 import { DURATION_EXPECTED, parseDuration } from "../model/util/duration.js";
@@ -42,7 +45,7 @@ export function duration({ minMs = 0, maxMs = Number.POSITIVE_INFINITY } = {}) {
             : `${text} is out of range, expected ${minMs} ms to ${maxMs} ms`,
       ),
     )
-    .meta({ description: "A duration: 500ms, 15s, 10m, 1h30m, 7d" });
+    .meta({ title: "duration" });
 }
 
 /** Converts text to { host, port }. */
@@ -52,7 +55,7 @@ export function address() {
     .transform(
       parsedWith(parseAddress, (text) => `${JSON.stringify(text)} is not an address, expected ${ADDRESS_EXPECTED}`),
     )
-    .meta({ description: "host:port, brackets around IPv6" });
+    .meta({ title: "address" });
 }
 
 /** Maximum number of additional names for a port. */
@@ -74,7 +77,7 @@ export function hostPatterns(least = 1) {
       'expected a pattern such as "node[01-40]", or a list of them',
     )
     .transform((value) => (typeof value === "string" ? [value] : value))
-    .meta({ description: "Names; * is any text, ? one character, [01-40,45] numbers" });
+    .meta({ title: "patterns" });
 }
 
 const SIZE_UNITS: Readonly<Record<string, number>> = { "": 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30, t: 2 ** 40 };
@@ -90,20 +93,22 @@ export function size() {
   return z
     .union([z.string(), z.number().int().nonnegative()], `expected ${SIZE_EXPECTED}`)
     .transform(parsedWith(parseSize, (raw) => `${JSON.stringify(raw)} is not a size, expected ${SIZE_EXPECTED}`))
-    .meta({ description: "Bytes, or with a unit: 64M, 2G" });
+    .meta({ title: "size" });
 }
 
 export const SECRET_EXPECTED = 'a secret as { file: "/path" } or { env: "NAME" }';
 
 /** Secrets are stored in a separate file or in the environment, never in the configuration. */
 export const secret = () =>
-  z.union(
-    [
-      z.strictObject({ file: z.string().min(1).max(4_096) }),
-      z.strictObject({ env: z.string().regex(/^[A-Za-z_][A-Za-z0-9_]{0,199}$/) }),
-    ],
-    `expected ${SECRET_EXPECTED}`,
-  );
+  z
+    .union(
+      [
+        z.strictObject({ file: z.string().min(1).max(4_096) }),
+        z.strictObject({ env: z.string().regex(/^[A-Za-z_][A-Za-z0-9_]{0,199}$/) }),
+      ],
+      `expected ${SECRET_EXPECTED}`,
+    )
+    .meta({ title: "secret" });
 
 /** Displayed name of a cluster or host, with the same rules as for names from the network. */
 export const shownName = () =>
@@ -116,4 +121,7 @@ export const shownName = () =>
 
 /** Names of sources, triggers and receivers, which are also used as keys and in file names. */
 export const name = () =>
-  z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, "expected a name of letters, digits, dots, dashes, at most 64");
+  z
+    .string()
+    .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, "expected a name of letters, digits, dots, dashes, at most 64")
+    .meta({ title: "name" });

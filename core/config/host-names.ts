@@ -13,14 +13,15 @@ export const hostNamesSchema = z
       .array(z.string().min(1).max(64))
       .max(100)
       .default([])
-      .describe('Endings of names that still mean the same host: ["-ib", "-bmc"]'),
+      .describe('Suffixes that do not make a name another host: ["-ib", "-bmc"]'),
     aliases: z
       .record(z.string().min(1), z.array(z.string().min(1)).max(100))
       .refine((all) => Object.keys(all).length <= ALIASES_MAX, `expected at most ${ALIASES_MAX} hosts`)
       .default({})
       .describe("What schedulers and exporters call a host, by its name in Ganglia"),
   })
-  .prefault({});
+  .prefault({})
+  .describe("How to recognize a host that schedulers and exporters call by another name");
 
 export type HostNamesConfig = z.output<typeof hostNamesSchema>;
 

@@ -41,13 +41,19 @@ export const httpHeaders = (own: RegExp) =>
 export const basicAuth = () =>
   z.union([
     z.strictObject({
-      user: z.string().refine((user) => /^[^:\0-\x1f\x7f]{1,256}$/.test(user), 'expected a name without ":"'),
-      password: secret(),
+      user: z
+        .string()
+        .refine((user) => /^[^:\0-\x1f\x7f]{1,256}$/.test(user), 'expected a name without ":"')
+        .describe("The user name"),
+      password: secret().describe("The password"),
     }),
-    z.string().transform((_text, context) => {
-      context.addIssue({ code: "custom", message: 'expected { user: NAME, password: { file: "/path" } }' });
-      return z.NEVER;
-    }),
+    z
+      .string()
+      .transform((_text, context) => {
+        context.addIssue({ code: "custom", message: 'expected { user: NAME, password: { file: "/path" } }' });
+        return z.NEVER;
+      })
+      .meta({ not: {} }),
   ]);
 
 type Values = Readonly<Record<string, string | Secret>>;

@@ -13,7 +13,7 @@ const pemFile = (what: string) => {
 
 const files = {
   cert: pemFile("our certificate").describe("Grate's certificate, with any intermediate ones"),
-  key: pemFile("the key of our certificate").describe("Its key, readable only by Grate"),
+  key: pemFile("the key of our certificate").describe("The private key of that certificate, readable only by Grate"),
   ca: pemFile("the certificates that the peer's must be signed by").describe(
     "The authority that signs the peer's certificate",
   ),

@@ -15,17 +15,18 @@ const time = z.iso
   .optional();
 
 export const emulatedSchema = z.strictObject({
-  name: name(),
-  type: z.literal("emulated"),
-  cluster: name(),
+  name: name().describe("A unique name, shown in the status, logs and alerts"),
+  type: z.literal("emulated").describe("Emulates a cluster with jobs and failures, as `grate demo` does"),
+  cluster: name().describe("Name of the emulated cluster"),
   hosts: z
     .number(HOSTS_EXPECTED)
     .int(HOSTS_EXPECTED)
     .min(EMULATED_HOSTS.least, HOSTS_EXPECTED)
     .max(EMULATED_HOSTS.most, HOSTS_EXPECTED)
-    .default(EMULATED_HOSTS.usual),
+    .default(EMULATED_HOSTS.usual)
+    .describe("Number of hosts"),
   "short-jobs": z.boolean().default(false).describe("Small jobs run for minutes: about ten jobs per host and day"),
-  every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("5s"),
+  every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("5s").describe("Time between two frames"),
   seed: z.number().int().min(0).max(1e9).default(1).describe("Each number simulates a different day"),
   "slow-at": time.describe(
     "When a job begins to overload the file server for an hour; 16 hours before as-of by default",

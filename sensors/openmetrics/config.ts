@@ -32,9 +32,9 @@ const patterns = (standard: readonly string[]) =>
 
 export const openMetricsSchema = z
   .strictObject({
-    name: name(),
-    type: z.literal("openmetrics"),
-    cluster: shownName(),
+    name: name().describe("A unique name, shown in the status, logs and alerts"),
+    type: z.literal("openmetrics").describe("Scrapes Prometheus exporters"),
+    cluster: shownName().describe("The cluster of the hosts that the exporters measure"),
     job: shownName().optional().describe("The label job of all its series; the source's name by default"),
     targets: lists().optional().describe('Exporters that run on the host they measure: "node[01-40]:9100"'),
     path: z
@@ -46,8 +46,8 @@ export const openMetricsSchema = z
       .string()
       .optional()
       .describe('An exporter for other hosts: "http://gateway:9290/ipmi?target={{ host }}-bmc"'),
-    hosts: z.string().optional().describe('The hosts that it measures: "node[01-40]"'),
-    every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("15s"),
+    hosts: z.string().optional().describe('With `url`: the hosts that it measures, such as "node[01-40]"'),
+    every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("15s").describe("Time between two scrapes"),
     timeout: duration({ minMs: 100, maxMs: 600_000 })
       .prefault("10s")
       .describe("For one target, including its whole response"),

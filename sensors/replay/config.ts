@@ -7,8 +7,8 @@ import { HOUR_MS } from "../../core/model/util/duration.js";
 const FILES_MAX = 10_000;
 
 export const gangliaFilesSchema = z.strictObject({
-  name: name(),
-  type: z.literal("ganglia-files"),
+  name: name().describe("A unique name, shown in the status, logs and alerts"),
+  type: z.literal("ganglia-files").describe("Plays recorded documents of Ganglia's XML"),
   files: z
     .array(z.string().regex(/^[^\0]+$/, "expected the path of a file or directory"))
     .min(1)

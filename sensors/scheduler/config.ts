@@ -13,9 +13,11 @@ const ABSOLUTE = /^\/[^\0]*$/;
 
 export const schedulerSchema = z
   .strictObject({
-    name: name(),
-    type: z.literal("scheduler"),
-    scheduler: z.enum(SCHEDULERS, `expected ${SCHEDULERS.join(", ")}`),
+    name: name().describe("A unique name, shown in the status, logs and alerts"),
+    type: z.literal("scheduler").describe("Reads nodes and jobs from a batch scheduler"),
+    scheduler: z
+      .enum(SCHEDULERS, `expected ${SCHEDULERS.join(", ")}`)
+      .describe("Which scheduler; `pbs` includes Torque, and `file` reads a file that your site writes"),
     clusters: z
       .array(shownName())
       .max(CLUSTERS_MAX)
@@ -26,7 +28,7 @@ export const schedulerSchema = z
       .string()
       .regex(ABSOLUTE, "expected an absolute path")
       .optional()
-      .describe("Folder of its commands, if it is not a usual place"),
+      .describe("Directory of the scheduler's commands, if they are not in a usual place"),
     file: z
       .string()
       .regex(ABSOLUTE, "expected an absolute path")

@@ -37,11 +37,17 @@ export const remoteSchema = z
     labels: z.record(labelName, z.string().min(1).max(1_024)).default({}).meta({
       description: "Labels added to every series, and used in queries",
     }),
-    headers: httpHeaders(OWN_HEADERS).meta({ description: "For example X-Scope-OrgID" }),
-    "basic-auth": basicAuth().optional(),
-    "bearer-token": secret().optional(),
+    headers: httpHeaders(OWN_HEADERS).describe("Additional HTTP headers, such as X-Scope-OrgID"),
+    "basic-auth": basicAuth().optional().describe("For a store that requires a password"),
+    "bearer-token": secret().optional().describe("For a store that requires a token"),
     timeout: duration({ minMs: 1_000, maxMs: 600_000 }).prefault("30s").meta({ description: "Timeout of one request" }),
-    "samples-per-request": z.number().int().min(1).max(100_000).default(2_000),
+    "samples-per-request": z
+      .number()
+      .int()
+      .min(1)
+      .max(100_000)
+      .default(2_000)
+      .describe("Maximum number of samples in one write request"),
     since: z.iso
       .date("expected a day such as 2025-01-31")
       .optional()

@@ -83,13 +83,17 @@ const commandSchema = z
         "Runs right before `run` and `undo`: exit code 0 allows them, 1 does not, anything else is a failed check and is reported",
       ),
     verify: condition().optional().describe("PromQL that has to become true for the host"),
-    "verify-within": duration({ minMs: 1_000, maxMs: 7 * DAY_MS }).prefault("10m"),
+    "verify-within": duration({ minMs: 1_000, maxMs: 7 * DAY_MS })
+      .prefault("10m")
+      .describe("How long `verify` may take to become true"),
     "dry-run": z
       .boolean("expected true or false")
       .default(false)
       .describe("Runs nothing; the history shows what would run"),
-    timeout: duration({ minMs: 100, maxMs: DAY_MS }).prefault("30s"),
-    hosts: hostPatterns().prefault("*"),
+    timeout: duration({ minMs: 100, maxMs: DAY_MS })
+      .prefault("30s")
+      .describe("After this time the program gets SIGTERM, and five seconds later SIGKILL"),
+    hosts: hostPatterns().prefault("*").describe("The only hosts for which it may run"),
     needs: z
       .array(resourceName())
       .min(1)
@@ -109,7 +113,8 @@ const commandSchema = z
           .max(32_768)
           .refine((text) => !text.includes("\0"), "expected no NUL character"),
       )
-      .default({}),
+      .default({})
+      .describe("Additional environment variables"),
   })
   .superRefine((command, context) => {
     if (command.undo !== undefined && command["only-if"] === undefined) {
@@ -122,7 +127,10 @@ const commandSchema = z
     }
   });
 
-export const commandsSchema = z.record(name(), commandSchema).default({});
+export const commandsSchema = z
+  .record(name(), commandSchema)
+  .default({})
+  .describe("Programs that triggers and people can run for a host, by a name of your choice");
 
 export type CommandConfig = z.output<typeof commandSchema>;
 

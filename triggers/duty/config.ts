@@ -7,15 +7,15 @@ import { secretUrl } from "../notify/http.js";
 const EXAMPLE = "https://calendar.example.org/oncall.ics";
 
 export const dutySchema = z.strictObject({
-  type: z.literal("duty"),
+  type: z.literal("duty").describe("Notifies whoever is on duty according to a calendar"),
   calendar: z
     .union(
       [z.string().max(4_096).startsWith("/"), secretUrl(EXAMPLE)],
       `expected the full path of an iCalendar file, or a URL such as "${EXAMPLE}"`,
     )
     .describe("An iCalendar file or its URL: each event is a shift, and its title is the name of a receiver"),
-  "basic-auth": basicAuth().optional(),
-  "bearer-token": secret().optional(),
+  "basic-auth": basicAuth().optional().describe("For a calendar that requires a password"),
+  "bearer-token": secret().optional().describe("For a calendar that requires a token"),
   fallback: name()
     .optional()
     .describe('Notified while nobody is on duty; without it the receiver called "default", or else all'),

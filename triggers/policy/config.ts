@@ -40,10 +40,13 @@ export const sending = () => z.enum(SENDING, `expected one of ${SENDING.join(", 
 const reason = () => z.string().min(1).max(500);
 
 const filterShape = {
-  cluster: hostPatterns().optional(),
-  host: hostPatterns().optional(),
-  trigger: hostPatterns().optional(),
-  labels: z.record(z.string().min(1).max(200), z.string().max(500)).optional().describe("A pattern for each label"),
+  cluster: hostPatterns().optional().describe("Only alerts of these clusters"),
+  host: hostPatterns().optional().describe("Only alerts of these hosts"),
+  trigger: hostPatterns().optional().describe("Only alerts of these triggers"),
+  labels: z
+    .record(z.string().min(1).max(200), z.string().max(500))
+    .optional()
+    .describe("Only alerts with these labels: a pattern for each label"),
 };
 
 const filterSchema = z.strictObject(filterShape);
@@ -69,16 +72,22 @@ function isTimezone(text: string): boolean {
 
 /** A recurring time, such as `at` in maintenance. */
 export const cron = () =>
-  z.string().superRefine((text, context) => {
-    try {
-      new Calendar({ at: text, durationMs: 0, timezone: "UTC" });
-    } catch (error) {
-      const message = `expected minute, hour, day, month and weekday as in crontab, for example "0 22 * * *": ${String(error)}`;
-      context.addIssue({ code: "custom", message });
-    }
-  });
+  z
+    .string()
+    .superRefine((text, context) => {
+      try {
+        new Calendar({ at: text, durationMs: 0, timezone: "UTC" });
+      } catch (error) {
+        const message = `expected minute, hour, day, month and weekday as in crontab, for example "0 22 * * *": ${String(error)}`;
+        context.addIssue({ code: "custom", message });
+      }
+    })
+    .meta({ title: "schedule" });
 
-const recurrence = { at: cron(), for: duration({ minMs: MINUTE_MS, maxMs: 366 * DAY_MS }) };
+const recurrence = {
+  at: cron().describe("When it begins"),
+  for: duration({ minMs: MINUTE_MS, maxMs: 366 * DAY_MS }).describe("How long it lasts"),
+};
 
 export const notificationsSchema = z
   .strictObject({
@@ -87,14 +96,18 @@ export const notificationsSchema = z
       .url({ protocol: /^https?$/ })
       .optional()
       .describe("Address of the pages, for links in notifications"),
-    "group-wait": duration({ maxMs: DAY_MS }).prefault("30s"),
-    repeat: duration({ minMs: MINUTE_MS }).prefault("1d").describe("Critical incidents, until acknowledged"),
+    "group-wait": duration({ maxMs: DAY_MS })
+      .prefault("30s")
+      .describe("How long the first notification waits, so that alerts which begin together are sent together"),
+    repeat: duration({ minMs: MINUTE_MS })
+      .prefault("1d")
+      .describe("How often a critical incident is reported again until it is acknowledged"),
     "cleared-for": duration({ maxMs: DAY_MS })
       .prefault("5m")
       .describe("How long an incident must be quiet before its end is reported"),
     "calm-for": duration({ maxMs: 7 * DAY_MS })
       .prefault("1h")
-      .describe("The same for alerts that flap"),
+      .describe("As `cleared-for`, for alerts that flap"),
     "per-hour": z
       .number()
       .int()
@@ -102,28 +115,36 @@ export const notificationsSchema = z
       .max(10_000)
       .default(10)
       .describe(
-        "To each receiver; the last four are digests, 15 minutes apart. Critical news waits for a minute at most",
+        "Maximum number of notifications to each receiver in an hour; the last four are digests, 15 minutes apart. Critical news waits for a minute at most",
       ),
-    "longest-silence": duration({ minMs: MINUTE_MS, maxMs: 365 * DAY_MS }).prefault("30d"),
+    "longest-silence": duration({ minMs: MINUTE_MS, maxMs: 365 * DAY_MS })
+      .prefault("30d")
+      .describe("Maximum duration of a silence"),
     "largest-silence": z
       .number()
       .int()
       .min(1)
       .max(1_000_000)
       .default(100)
-      .describe("Number of hosts; larger silences have to be confirmed"),
+      .describe("A silence of more hosts than this has to be confirmed"),
     weekly: cron().default("0 8 * * 1").describe("When the weekly report is sent"),
-    "quiet-hours": z.strictObject(recurrence).optional().describe("Critical notifications are still sent"),
+    "quiet-hours": z
+      .strictObject(recurrence)
+      .optional()
+      .describe("A recurring time during which only critical notifications are sent; the others wait"),
   })
-  .prefault({});
+  .prefault({})
+  .describe("When and how often receivers are notified");
 
 const STEPS_MAX = 10;
 
 const escalateSchema = z
   .array(
     z.strictObject({
-      after: duration({ minMs: MINUTE_MS, maxMs: 7 * DAY_MS }).describe("Since the first notification was delivered"),
-      notify: z.array(name()).min(1).max(100),
+      after: duration({ minMs: MINUTE_MS, maxMs: 7 * DAY_MS }).describe(
+        "Time since the first notification was delivered",
+      ),
+      notify: z.array(name()).min(1).max(100).describe("Receivers to notify in addition"),
     }),
   )
   .min(1)
@@ -138,9 +159,15 @@ const escalateSchema = z
 export const routesSchema = z
   .array(
     z.strictObject({
-      match: z.strictObject({ severity: z.enum(SEVERITIES).optional(), ...filterShape }).prefault({}),
-      notify: z.array(name()).max(100).optional(),
-      send: sending().optional(),
+      match: z
+        .strictObject({
+          severity: z.enum(SEVERITIES).optional().describe("Only alerts of this severity"),
+          ...filterShape,
+        })
+        .prefault({})
+        .describe("Which alerts the route applies to; by default all"),
+      notify: z.array(name()).max(100).optional().describe("Receivers of these alerts"),
+      send: sending().optional().describe("When to notify, instead of what the severity implies"),
       escalate: escalateSchema,
       continue: z
         .boolean("expected true or false")
@@ -150,7 +177,9 @@ export const routesSchema = z
   )
   .max(1_000)
   .default([])
-  .describe("The first route that matches an alert decides, unless its trigger names receivers");
+  .describe(
+    "Who is notified of which alerts. The first route that matches an alert decides, unless its trigger names receivers",
+  );
 
 export const inhibitSchema = z
   .array(
@@ -161,10 +190,17 @@ export const inhibitSchema = z
     }),
   )
   .max(1_000)
-  .default([]);
+  .default([])
+  .describe("Rules that suppress notifications of alerts while their cause is firing");
 
 export const maintenanceSchema = z
-  .array(z.strictObject({ ...recurrence, on: filterSchema.prefault({}), why: reason() }))
+  .array(
+    z.strictObject({
+      ...recurrence,
+      on: filterSchema.prefault({}).describe("Which alerts it covers; by default all"),
+      why: reason().describe("The reason, shown to everybody"),
+    }),
+  )
   .max(1_000)
   .default([])
   .describe("Recurring times during which nobody is notified");
@@ -174,13 +210,20 @@ const fullPath = () => z.string().max(4_096).startsWith("/", "expected a full pa
 export const plannedAbsenceSchema = z
   .array(
     z.union([
-      z.strictObject({ file: fullPath(), cluster: z.string().max(512).optional() }),
       z.strictObject({
-        command: z.tuple([fullPath()], z.string().max(4_096)),
-        every: duration({ minMs: 10_000, maxMs: DAY_MS }).prefault("1m"),
-        cluster: z.string().max(512).optional(),
+        file: fullPath().describe("Absolute path of a file that lists the hosts"),
+        cluster: z.string().max(512).optional().describe("Only hosts of this cluster"),
       }),
-      z.strictObject({ metric: query().describe("PromQL: each host with a value above 0 is absent") }),
+      z.strictObject({
+        command: z
+          .tuple([fullPath()], z.string().max(4_096))
+          .describe("Instead of `file`: a program that prints the list, with its absolute path and arguments"),
+        every: duration({ minMs: 10_000, maxMs: DAY_MS }).prefault("1m").describe("How often `command` runs"),
+        cluster: z.string().max(512).optional().describe("Only hosts of this cluster"),
+      }),
+      z.strictObject({
+        metric: query().describe("Instead of `file`: PromQL; each host with a value above 0 is absent"),
+      }),
     ]),
   )
   .max(100)
@@ -192,7 +235,9 @@ export const plannedAbsenceSchema = z
 export const watchdogSchema = z
   .url({ protocol: /^https?$/ })
   .optional()
-  .describe("Requested every minute while polling, evaluation and delivery work");
+  .describe(
+    "A URL that Grate requests every minute while polling, evaluation and delivery work, so that another service can notice when they stop",
+  );
 
 export const policyShape = {
   notifications: notificationsSchema,

@@ -15,12 +15,14 @@ export const text = () => z.union([z.string(), z.number(), z.boolean()], "expect
 
 /** Turns text into milliseconds. */
 export const promDuration = () =>
-  text().transform(
-    parsedWith(
-      (written) => (written === "0" ? 0 : parsePromDuration(written)),
-      (written) => `${JSON.stringify(written)} is not a duration, expected one such as "5m" or "1h30m"`,
-    ),
-  );
+  text()
+    .transform(
+      parsedWith(
+        (written) => (written === "0" ? 0 : parsePromDuration(written)),
+        (written) => `${JSON.stringify(written)} is not a duration, expected one such as "5m" or "1h30m"`,
+      ),
+    )
+    .meta({ title: "duration" });
 
 const GROUPS_MAX = 10_000;
 
@@ -46,33 +48,61 @@ const labelName = () =>
     .refine((label) => label !== METRIC_NAME, `expected no ${METRIC_NAME}`);
 
 const alertSchema = z.strictObject({
-  alert: text().refine((name) => name !== "", "expected a name"),
-  expr: query(),
-  for: promDuration().prefault("0"),
-  keep_firing_for: promDuration().prefault("0"),
-  labels: z.record(labelName(), template()).nullish(),
-  annotations: z.record(labelName(), template()).nullish(),
+  alert: text()
+    .refine((name) => name !== "", "expected a name")
+    .describe("Name of an alerting rule"),
+  expr: query().describe("PromQL"),
+  for: promDuration().prefault("0").describe("With `alert`: how long the condition must hold before the alert fires"),
+  keep_firing_for: promDuration()
+    .prefault("0")
+    .describe("With `alert`: how long it keeps firing after the condition has become false"),
+  labels: z
+    .record(labelName(), template())
+    .nullish()
+    .describe("Labels to add; `severity` sets the severity of an alert"),
+  annotations: z
+    .record(labelName(), template())
+    .nullish()
+    .describe(
+      "With `alert`: `description` or `summary` appears in notifications, and `runbook_url` becomes the runbook",
+    ),
 });
 
 const recordSchema = z.strictObject({
-  record: z.string().regex(/^[A-Za-z_:][\w:]*$/, "expected the name of a metric, such as rack:load_one:avg"),
-  expr: query(),
-  labels: z.record(labelName(), text()).nullish(),
+  record: z
+    .string()
+    .regex(/^[A-Za-z_:][\w:]*$/, "expected the name of a metric, such as rack:load_one:avg")
+    .describe("Instead of `alert`: name of the metric that a recording rule writes"),
+  expr: query().describe("PromQL"),
+  labels: z.record(labelName(), text()).nullish().describe("Labels to add"),
 });
 
 const names = () => z.array(name()).max(100);
 
 const groupSchema = z
   .strictObject({
-    name: text().refine((name) => name !== "", "expected a name"),
-    interval: promDuration().optional(),
-    limit: z.int().min(0).default(0).describe("Series that a rule may yield; 0: any number, but 100000 recorded ones"),
-    query_offset: promDuration().optional().describe("How much earlier unit tests look; triggers look at the present"),
+    name: text()
+      .refine((name) => name !== "", "expected a name")
+      .describe("Name of the group"),
+    interval: promDuration()
+      .optional()
+      .describe(
+        "How often its recording rules are stored; by default 1m. Alerting rules are evaluated whenever values arrive",
+      ),
+    limit: z
+      .int()
+      .min(0)
+      .default(0)
+      .describe("Maximum number of series that a rule may yield; with 0, a recording rule may yield 100,000"),
+    query_offset: promDuration()
+      .optional()
+      .describe("Applies only in unit tests; triggers always evaluate the present"),
     labels: z.record(labelName(), template()).nullish().describe("Labels of all its rules"),
     rules: z
       .array(z.union([alertSchema, recordSchema]))
       .nullish()
-      .transform((rules) => rules ?? []),
+      .transform((rules) => rules ?? [])
+      .describe("Alerting and recording rules"),
     notify: names().optional().describe("Receivers of all its alerts"),
     run: names().optional().describe("Commands that its alerts run"),
   })

@@ -7,7 +7,8 @@ interface CommandHelp {
   readonly examples: readonly string[];
 }
 
-const HELP: Readonly<Record<string, CommandHelp>> = {
+/** The help of each command, by its name. */
+export const RRD_HELP: Readonly<Record<string, CommandHelp>> = {
   create: {
     usage: "FILE [--start T] [--step S] [--no-overwrite] DS:NAME:TYPE:HEARTBEAT:MIN:MAX... RRA:CF:XFF:STEPS:ROWS...",
     about: `Creates a file. An existing one is replaced unless there is --no-overwrite. TYPE is GAUGE, COUNTER, DERIVE, ABSOLUTE,
@@ -77,14 +78,14 @@ expected format, and they are writable. Prints the configuration to use. --wait:
 
 /** @param name of a command; without it, or if it is unknown, the help covers all of them */
 export function rrdHelp(name?: string): string {
-  const one = name !== undefined && Object.hasOwn(HELP, name) ? HELP[name] : undefined;
+  const one = name !== undefined && Object.hasOwn(RRD_HELP, name) ? RRD_HELP[name] : undefined;
   if (one === undefined) return helpOfAll();
   return `Usage: grate rrd ${`${name} ${one.usage}`.trim()}\n\n${one.about}\n\nExamples:\n${examples(one)}`;
 }
 
 function helpOfAll(): string {
-  const commands = Object.entries(HELP).map(([name, { usage }]) => `  ${`${name} ${usage}`.trim()}\n`);
-  const some = ["create", "update", "fetch", "takeover"].map((name) => (HELP[name] as CommandHelp).examples[0]);
+  const commands = Object.entries(RRD_HELP).map(([name, { usage }]) => `  ${`${name} ${usage}`.trim()}\n`);
+  const some = ["create", "update", "fetch", "takeover"].map((name) => (RRD_HELP[name] as CommandHelp).examples[0]);
   return `Usage: grate rrd <command> [arguments]
        grate rrd <command> --help
 

@@ -23,6 +23,7 @@ const FORMATS = {
 } satisfies Record<string, (hosts: readonly PickedHost[]) => string[]>;
 
 export const command: CommandDefinition = {
+  details: "Exits with 1 if too few hosts are suitable, and with 3 if no collector responds.",
   define: (command) =>
     needOptions(command)
       .argument("[hosts...]", "only these: names, lists or patterns; hosts in infra are offered only if named here")
@@ -39,8 +40,7 @@ export const command: CommandDefinition = {
         new Option("--connect <port>", "connect stdin and stdout to this port of the best host, for ssh's ProxyCommand")
           .argParser(asNumberUpTo(65_535))
           .conflicts(["count", "format", "json"]),
-      )
-      .addHelpText("after", "\nExit codes: 1 too few suitable hosts, 2 invalid arguments, 3 no collector responds."),
+      ),
   examples: [
     "grate pick -v -n 3",
     "ssh $(grate pick --gpus 1)",

@@ -16,7 +16,7 @@ import { type MakeReceiver, NOTHING_SENT } from "../receiver.js";
 const url = () => httpUrl("http://alertmanager:9093");
 
 export const alertmanagerSchema = z.strictObject({
-  type: z.literal("alertmanager"),
+  type: z.literal("alertmanager").describe("Forwards alerts to Prometheus Alertmanager"),
   url: z
     .union(
       [url(), z.array(url()).min(1).max(10)],
@@ -24,7 +24,7 @@ export const alertmanagerSchema = z.strictObject({
     )
     .transform((value) => (typeof value === "string" ? [value] : value))
     .refine((list) => new Set(list.map(recipientOf)).size === list.length, "expected each address once")
-    .meta({ description: "As a browser opens it; of a cluster, every member" }),
+    .describe("The URL of Alertmanager; for a cluster, that of every member"),
   headers: furtherHeaders(),
 });
 

@@ -45,12 +45,12 @@ export const mailbox = () =>
 
 export const emailSchema = z
   .strictObject({
-    type: z.literal("email"),
+    type: z.literal("email").describe("Sends email through an SMTP server"),
     smtp: server(),
-    user: z.string().min(1).optional(),
-    password: secret().optional(),
-    from: mailbox(),
-    to: z.array(mailbox()).min(1).max(50),
+    user: z.string().min(1).optional().describe("User name, if the server requires one"),
+    password: secret().optional().describe("The password of `user`"),
+    from: mailbox().describe("The sender's address"),
+    to: z.array(mailbox()).min(1).max(50).describe("The recipients' addresses"),
     template: ownText(),
     /** Some servers accept mail only from a name that they can look up. */
     helo: z

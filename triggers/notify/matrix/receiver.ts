@@ -13,12 +13,13 @@ import type { MakeReceiver } from "../receiver.js";
 import { closingLines, newsOf, notificationText } from "../text.js";
 
 export const matrixSchema = z.strictObject({
-  type: z.literal("matrix"),
-  url: httpUrl("https://matrix.example.org").describe("The homeserver"),
+  type: z.literal("matrix").describe("Posts to a Matrix room"),
+  url: httpUrl("https://matrix.example.org").describe("The URL of the homeserver"),
   room: z
     .string()
     .max(255)
-    .regex(/^![^\s/]+$/, 'expected the internal ID of a room such as "!abcdef:example.org"'),
+    .regex(/^![^\s/]+$/, 'expected the internal ID of a room such as "!abcdef:example.org"')
+    .describe('The internal ID of the room, such as "!abcdef:example.org"'),
   token: secret().describe("Access token of a user who has joined the room"),
   template: ownText(),
 });

@@ -10,11 +10,12 @@ import type { MakeReceiver } from "../receiver.js";
 import { slackMessage, slackNews } from "../slack/receiver.js";
 
 export const mattermostSchema = z.strictObject({
-  type: z.literal("mattermost"),
-  url: httpUrl("https://chat.example.org").describe("The server"),
+  type: z.literal("mattermost").describe("Posts to Mattermost as a bot"),
+  url: httpUrl("https://chat.example.org").describe("The URL of the server"),
   channel: z
     .string()
-    .regex(/^[a-z0-9]{26}$/, 'expected the ID of a channel, 26 letters and digits, shown in "View Info"'),
+    .regex(/^[a-z0-9]{26}$/, 'expected the ID of a channel, 26 letters and digits, shown in "View Info"')
+    .describe('The ID of the channel, shown in "View Info"'),
   token: secret().describe("Access token of a bot that is a member of the channel"),
   template: ownText(),
 });

@@ -81,10 +81,15 @@ const template = (part: keyof OwnText) =>
 
 export const ownText = () =>
   z
-    .strictObject({ subject: template("subject").optional(), text: template("text").optional() })
+    .strictObject({
+      subject: template("subject").optional().describe("Template for the subject"),
+      text: template("text").optional().describe("Template for the body"),
+    })
     .transform(({ subject, text }): OwnText => ({ subject, text }))
     .optional()
-    .describe('Own texts, for example subject: "{{ range .incidents }}{{ .trigger }} {{ end }}"');
+    .describe(
+      'Templates that replace the usual text, for example subject: "{{ range .incidents }}{{ .trigger }} {{ end }}"',
+    );
 
 /** Notifications to try templates with. */
 const item: NotificationItem = {

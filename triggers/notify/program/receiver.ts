@@ -28,9 +28,11 @@ export const argv = () =>
     .refine((list) => list.length <= 100, "expected at most 100 arguments");
 
 export const programSchema = z.strictObject({
-  type: z.literal("program"),
-  run: argv().describe("Gets the notification as JSON on standard input; started without a shell"),
-  timeout: duration({ minMs: 100, maxMs: 600_000 }).prefault("30s"),
+  type: z.literal("program").describe("Runs a program of your own"),
+  run: argv().describe(
+    "The program and its arguments, started without a shell; it gets the notification as JSON on standard input",
+  ),
+  timeout: duration({ minMs: 100, maxMs: 600_000 }).prefault("30s").describe("Time limit for the program"),
 });
 
 export const programReceiver: MakeReceiver<typeof programSchema> = ({ run, timeout }, context) => {

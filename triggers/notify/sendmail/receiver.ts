@@ -7,9 +7,9 @@ import { argv, runProgram } from "../program/receiver.js";
 import { deliverTogether, type MakeReceiver } from "../receiver.js";
 
 export const sendmailSchema = z.strictObject({
-  type: z.literal("sendmail"),
-  from: mailbox(),
-  to: z.array(mailbox()).min(1).max(50),
+  type: z.literal("sendmail").describe("Sends email with this machine's sendmail program"),
+  from: mailbox().describe("The sender's address"),
+  to: z.array(mailbox()).min(1).max(50).describe("The recipients' addresses"),
   template: ownText(),
   run: argv()
     .default(["/usr/sbin/sendmail"])

@@ -91,12 +91,11 @@ const escaped = (text: string) => text.replaceAll("&", "&amp;").replaceAll("<", 
 
 export const slackSchema = z
   .strictObject({
-    type: z.literal("slack"),
+    type: z.literal("slack").describe("Posts to Slack, or to an incoming webhook of Mattermost"),
     url: secretUrl("https://hooks.slack.com/services/T000/B000/XXXX")
       .optional()
       .describe(
-        "Of an incoming webhook of Slack or Mattermost. Anyone who knows it can write there: better kept as a secret. " +
-          "With a token: of the API, https://slack.com/api by default",
+        "The URL of an incoming webhook, best kept as a secret because anyone who knows it can post. With `token`: the URL of the API, by default https://slack.com/api",
       ),
     token: secret()
       .optional()
@@ -105,7 +104,7 @@ export const slackSchema = z
       .string()
       .regex(/^[CDG][A-Z0-9]{5,30}$/, 'expected the ID of a channel such as "C0123456789", the end of its link')
       .optional()
-      .describe("Where the bot posts; it has to be invited"),
+      .describe("With `token`: the ID of a channel to which the bot was invited"),
     template: ownText(),
   })
   .superRefine(({ url, token, channel }, context) => {

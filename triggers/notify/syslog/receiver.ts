@@ -52,9 +52,12 @@ export const FACILITIES = {
 export type Facility = keyof typeof FACILITIES;
 
 export const syslogSchema = z.strictObject({
-  type: z.literal("syslog"),
+  type: z.literal("syslog").describe("Writes to syslog"),
   server: server().prefault("/dev/log").describe("udp://host:port, tcp://host:port, or the socket of this machine"),
-  facility: z.enum(Object.keys(FACILITIES) as [Facility, ...Facility[]]).default("daemon"),
+  facility: z
+    .enum(Object.keys(FACILITIES) as [Facility, ...Facility[]])
+    .default("daemon")
+    .describe("The syslog facility"),
 });
 
 type SyslogConfig = z.output<typeof syslogSchema>;

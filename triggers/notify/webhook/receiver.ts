@@ -19,7 +19,7 @@ import { notificationText } from "../text.js";
 
 export const webhookSchema = z
   .strictObject({
-    type: z.literal("webhook"),
+    type: z.literal("webhook").describe("Posts JSON, or a body of your own, to a URL"),
     url: secretUrl("https://example.org/hook").describe("Receives a POST request"),
     secret: secret()
       .optional()
@@ -31,9 +31,7 @@ export const webhookSchema = z
       .max(20_000)
       .transform(parsedBy(parseTemplate))
       .optional()
-      .describe(
-        'The body, for example { "text": {{ .subject | toJson }} }; without it, the whole notification as JSON',
-      ),
+      .describe('The body, for example { "text": {{ .subject | toJson }} }; by default the whole notification as JSON'),
     "content-type": z
       .string()
       .regex(/^[\w.+-]+\/[\w.+-]+(; ?charset=[\w-]+)?$/, "expected a media type such as text/plain")
