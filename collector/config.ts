@@ -51,17 +51,25 @@ const authority = () =>
 
 const serveSchema = z
   .strictObject({
-    dump: address().prefault("127.0.0.1:8661").describe("Full XML document on connect, like gmetad's port 8651"),
+    dump: address()
+      .prefault("127.0.0.1:8661")
+      .describe("The port that sends the whole XML document to each client, like gmetad's port 8651"),
     query: address()
       .prefault("127.0.0.1:8662")
-      .describe("XML in response to a request line, like gmetad's port 8652; the viewer and commands connect here too"),
-    control: address().prefault("127.0.0.1:8663").describe("Health and control over HTTP"),
+      .describe(
+        "The query port, which sends XML in response to a request line, like gmetad's port 8652; the viewer and commands connect here too",
+      ),
+    control: address()
+      .prefault("127.0.0.1:8663")
+      .describe("The control port: health checks, metrics and changes, over HTTP"),
     allow: z
       .array(network())
       .max(ALLOW_MAX)
       .default([])
-      .describe("Who may connect to dump and query; loopback always may"),
-    names: ownNames().describe("More names under which browsers reach query; any address and localhost always work"),
+      .describe("Addresses or networks that may connect to `dump` and `query`; loopback always may"),
+    names: ownNames().describe(
+      "More names under which browsers reach the query port; any address and localhost always work",
+    ),
     grid: gridName().describe("Name of the grid, like gmetad's gridname"),
     authority: authority()
       .optional()
@@ -115,7 +123,7 @@ const limitsSchema = z
 export const collectorShape = {
   window: duration({ minMs: 60_000, maxMs: 30 * DAY_MS })
     .optional()
-    .describe("How much history is kept in memory; by default 10m, or 1h without storage"),
+    .describe("How much history is kept in memory; by default 10m"),
   "window-memory": size()
     .refine(
       (bytes) => bytes >= MEMORY_LIMITS.minBytes && bytes <= MEMORY_LIMITS.maxBytes,

@@ -172,7 +172,8 @@ export class SensorSource extends PeriodicSource<SensorConfig> {
 /** Metrics that the runner reports about each probe. */
 const shared = { slope: "both", tmaxS: 60, group: "grate" } as const;
 
-function probeOkSpec(probe: string): MetricSpec {
+/** Describes the metric that says whether a probe works. */
+export function probeOkSpec(probe: string): MetricSpec {
   return {
     ...shared,
     name: `grate_probe_ok_${probe}`,
@@ -184,7 +185,8 @@ function probeOkSpec(probe: string): MetricSpec {
   };
 }
 
-function probeSecondsSpec(probe: string): MetricSpec {
+/** Describes the metric with the duration of a probe's last reading. */
+export function probeSecondsSpec(probe: string): MetricSpec {
   return {
     ...shared,
     name: `grate_probe_seconds_${probe}`,

@@ -148,7 +148,7 @@ const triggerFields = z.strictObject({
     .array(z.string().min(1).max(200))
     .max(20)
     .optional()
-    .describe("Labels that alerts of one incident have in common, [cluster] by default; job: hosts of one job"),
+    .describe("Labels that the alerts of one incident share, by default [cluster]; `job` groups the hosts of one job"),
   run: names().default([]).describe("Names of `commands` to run for each alert when it fires"),
 });
 

@@ -17,4 +17,4 @@ export const jobsSchema = z
       .describe("How long jobs that ended are remembered, with their users; 0: not at all"),
   })
   .prefault({})
-  .describe("Jobs of the schedulers among the sources");
+  .describe("What is kept about the jobs that schedulers report");

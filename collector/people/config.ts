@@ -23,8 +23,10 @@ const people = () =>
 
 const accessSchema = z
   .strictObject({
-    admins: people().default([]).describe('Names, or groups with %: [root, "%hpc-admin"]'),
-    operators: people().default([]).describe("May acknowledge, silence, write notes and run commands"),
+    admins: people()
+      .default([])
+      .describe('Who may do everything: user names, or groups with %, such as [root, "%hpc-admin"]'),
+    operators: people().default([]).describe("Who may acknowledge, silence, write notes and run commands"),
     users: people().default([EVERYBODY]).describe('Who else may sign in; "*": everybody with an account'),
     anonymous: z.enum(["read", "none"]).default("read").describe("What people who have not signed in may do"),
     jobs: z
@@ -48,7 +50,7 @@ const proxySchema = z
     "sign-out": httpUrl("https://sso.example.org/logout").optional().describe("The page that signs people out"),
   })
   .optional()
-  .describe("People are signed in by a proxy in front of the pages");
+  .describe("Sign-in through a proxy in front of the web pages");
 
 /** Spread into the schema of the whole file. */
 export const peopleShape = { access: accessSchema, proxy: proxySchema, ...signInShape };

@@ -41,11 +41,18 @@ const OWN_SPECS: readonly MetricSpec[] = [
 
 const { version } = JSON.parse(readFileSync(join(import.meta.dirname, "../../package.json"), "utf8"));
 
-const SPECS = [...PROBE_SPECS, ...OWN_SPECS];
+/** All metrics in the node sensor's table. */
+export const NODE_SPECS: readonly MetricSpec[] = [...PROBE_SPECS, ...OWN_SPECS];
+
+/** What gpu.c reports in addition. These are sent as custom metrics, so they are not in the table. */
+export const NVIDIA_SPECS: readonly Pick<MetricSpec, "name" | "type" | "units" | "tmaxS">[] = [
+  { name: "gpu*_temp", type: "double", units: "Celsius", tmaxS: 60 },
+  { name: "gpu_throttled", type: "double", units: "GPUs", tmaxS: 60 },
+];
 
 /** @returns the text of specs.c */
 export function specsTable(): string {
-  const rows = SPECS.map(({ name, type, units, slope, tmaxS, decimals, group, title, description }) => {
+  const rows = NODE_SPECS.map(({ name, type, units, slope, tmaxS, decimals, group, title, description }) => {
     const texts = [name, units, group, title, description].map((text) => JSON.stringify(text)).join(", ");
     return `    [${constant(name)}] = {${texts}, ${constant(`type ${type}`)}, ${constant(`slope ${slope}`)}, ${tmaxS}, ${decimals}},`;
   });
@@ -85,7 +92,7 @@ struct spec {
 };
 
 enum metric {
-${SPECS.map(({ name }) => `  ${constant(name)},`).join("\n")}
+${NODE_SPECS.map(({ name }) => `  ${constant(name)},`).join("\n")}
   METRIC_COUNT
 };
 

@@ -50,7 +50,7 @@ export const openMetricsSchema = z
     every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("15s").describe("Time between two scrapes"),
     timeout: duration({ minMs: 100, maxMs: 600_000 })
       .prefault("10s")
-      .describe("For one target, including its whole response"),
+      .describe("Time limit for one target, including its whole response"),
     "size-limit": size()
       .refine((bytes) => bytes >= 2 ** 16 && bytes <= 2 ** 30, SIZE_EXPECTED)
       .prefault("16M")

@@ -134,3 +134,9 @@ export const GPU_SPECS = {
   memoryUsed:  { ...gpu, name: "gpu*_mem_used",  type: "float",  units: "KB",      title: "GPU * Used Memory",       description: "Memory of GPU * that is in use" },
   memory:      { ...gpu, name: "gpu*_mem_total", type: "float",  units: "KB",      title: "GPU * Total Memory",      description: "Memory of GPU *" },
 } satisfies Record<string, MetricSpec>;
+
+/** All metrics of this file. */
+export const NODE_ONLY_SPECS: readonly MetricSpec[] = [
+  JOBS_SPEC,
+  ...[LINK_SPECS, FAULT_SPECS, CLOCK_SPECS, GPU_SPECS].flatMap((specs) => Object.values<MetricSpec>(specs)),
+];

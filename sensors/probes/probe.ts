@@ -1,8 +1,12 @@
 /**
  * A probe is a small module that reads one aspect of this machine.
  *
- * A probe folder holds `index.ts` (its metrics as data, a pure parser, and the factory) and a README. `load/` is the model to
- * copy. The runner reports success and duration and enforces the timeout: a probe that cannot do its work throws.
+ * Each has a folder with an `index.ts`: its metrics as data, a pure parser, and the factory. It reads only the kernel's file
+ * systems, needs no root, starts no processes, and keeps its state in the object that its factory returns. The runner reports
+ * success and duration and enforces the timeout: a probe that cannot do its work throws.
+ *
+ * To add one, copy `load/`, list it in ../list.ts and specs.ts, and explain its metrics in explanations.ts. Add fixtures to
+ * test/fixtures/probes: a set from a real machine, and one for each way in which the files can be broken.
  */
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";

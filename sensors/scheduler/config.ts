@@ -33,7 +33,7 @@ export const schedulerSchema = z
       .string()
       .regex(ABSOLUTE, "expected an absolute path")
       .optional()
-      .describe("With scheduler: file, the path of the file that lists nodes and jobs"),
+      .describe("With `scheduler: file`: the path of the file that lists nodes and jobs"),
   })
   .refine((source) => (source.scheduler === "file") === (source.file !== undefined), {
     message: 'expected together with "scheduler: file"',

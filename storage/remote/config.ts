@@ -27,7 +27,7 @@ export const remoteSchema = z
       description: "URL that accepts Prometheus remote write 1.0",
     }),
     query: url("http://victoria:8428").optional().meta({
-      description: "URL of the Prometheus API without /api/v1/query; absent: nothing is read back",
+      description: "URL of the Prometheus API without /api/v1/query; without it, nothing is read back",
     }),
     prefix: z
       .string()
@@ -51,7 +51,7 @@ export const remoteSchema = z
     since: z.iso
       .date("expected a day such as 2025-01-31")
       .optional()
-      .meta({ description: "The store's history begins on this day (UTC); absent: queries go back 400 days" }),
+      .meta({ description: "The store's history begins on this day (UTC); by default, queries go back 400 days" }),
   })
   .refine((config) => config["basic-auth"] === undefined || config["bearer-token"] === undefined, {
     path: ["bearer-token"],

@@ -18,9 +18,11 @@ export const sqliteSchema = z.strictObject({
     .meta({ description: "The database file, relative to the state directory" }),
   keep: duration({ minMs: KEEP_MS_MIN })
     .optional()
-    .meta({ description: "Samples and events older than this are deleted; absent: kept forever" }),
+    .meta({ description: "Samples and events older than this are deleted; by default they are kept forever" }),
   "size-limit": size()
     .refine((bytes) => bytes >= SIZE_BYTES_MIN, "expected at least 64M")
     .optional()
-    .meta({ description: "Above this, the oldest samples are deleted, whatever their age; absent: no limit" }),
+    .meta({
+      description: "Above this, the oldest samples are deleted, whatever their age; by default there is no limit",
+    }),
 });

@@ -1,4 +1,4 @@
-/** Compares the registry with the folders, their READMEs and gmond's own metrics. */
+/** Compares the registry with the folders, the list of all metrics and gmond's own metrics. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -7,8 +7,9 @@ import { GangliaXmlReader } from "../../core/wire/ganglia/xml-reader.js";
 import { sourcesSchema } from "../../sensors/config.js";
 import { createSource, PROBES } from "../../sensors/list.js";
 import { createDiskProbe } from "../../sensors/probes/disk/index.js";
-import { CLOCK_SPECS, FAULT_SPECS, GPU_SPECS, JOBS_SPEC, LINK_SPECS } from "../../sensors/probes/node-only-specs.js";
+import { NODE_ONLY_SPECS } from "../../sensors/probes/node-only-specs.js";
 import type { MetricSpec, ProbeFactory, Reading } from "../../sensors/probes/probe.js";
+import { PROBE_SPECS } from "../../sensors/probes/specs.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { instant, switchableProbe } from "./probes/support.js";
 import { RecordingSink } from "./support/recording-sink.js";
@@ -52,27 +53,15 @@ describe("PROBES", () => {
     expect(names.toSorted()).toEqual(folders.toSorted());
   });
 
-  it.each(folders)("%s has its files", (folder) => {
-    const missing = ["index.ts", "README.md"].filter((file) => !existsSync(join(FOLDER, folder, file)));
-    expect(missing).toEqual([]);
-  });
-
-  it.each(folders)("the README of %s describes its metrics", async (folder) => {
-    const readme = readFileSync(join(FOLDER, folder, "README.md"), "utf8");
+  it.each(folders)("%s measures only metrics of the list from which the reference is generated", async (folder) => {
     const specs = await specsOf(folder);
     expect(specs.length).toBeGreaterThan(0);
-    const rows = specs.map((spec) => [
-      spec.name,
-      new RegExp(`^\\| \`${spec.name}\` +\\| ${spec.type} +\\|.* ${spec.tmaxS} s +\\|`, "m"),
-    ]);
-    const missing = rows.filter(([, row]) => !(row as RegExp).test(readme)).map(([name]) => name);
-    expect(missing).toEqual([]);
+    expect(PROBE_SPECS).toEqual(expect.arrayContaining(specs));
   });
 
   it("never uses one metric name in two probes", async () => {
     const measured = (await Promise.all(folders.map(specsOf))).flat();
-    const nodeOnly = [JOBS_SPEC, ...[LINK_SPECS, FAULT_SPECS, CLOCK_SPECS, GPU_SPECS].flatMap(Object.values)];
-    const names = [...measured, ...nodeOnly].map((spec) => spec.name);
+    const names = [...measured, ...NODE_ONLY_SPECS].map((spec) => spec.name);
     expect(names.length).toBeGreaterThan(35);
     expect(names.toSorted()).toEqual([...new Set(names)].toSorted());
   });

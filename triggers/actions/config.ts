@@ -24,21 +24,23 @@ const resourceName = () =>
 const CAPACITY_EXPECTED = 'expected a number of hosts, or a percentage such as "2%"';
 
 const capacity = () =>
-  z.union(
-    [
-      z.number().int().min(1).max(1_000_000),
-      z
-        .string()
-        .regex(/^\d{1,3}(?:\.\d{1,3})?%$/)
-        .refine((text) => Number.parseFloat(text) <= 100),
-    ],
-    CAPACITY_EXPECTED,
-  );
+  z
+    .union(
+      [
+        z.number().int().min(1).max(1_000_000),
+        z
+          .string()
+          .regex(/^\d{1,3}(?:\.\d{1,3})?%$/)
+          .refine((text) => Number.parseFloat(text) <= 100),
+      ],
+      CAPACITY_EXPECTED,
+    )
+    .meta({ title: "number or percentage" });
 
 export const resourcesSchema = z
   .record(resourceName(), capacity())
   .default({})
-  .describe("How many hosts commands may have in use at the same time, by name of the resource");
+  .describe("How many hosts commands may have in use at the same time, by name of the resource: { drain: 2% }");
 
 const argument = () =>
   z

@@ -21,7 +21,7 @@ const OWN_HEADERS = /^(content-(type|length)|host|connection|transfer-encoding|w
 /** Headers sent with each notification. */
 export const furtherHeaders = () =>
   httpHeaders(OWN_HEADERS).describe(
-    'Further headers; those with a secret from a file, for example Authorization with "Bearer ..."',
+    'Additional HTTP headers. Give a value such as the "Bearer ..." of Authorization as a secret',
   );
 
 export interface HttpRequest {

@@ -15,10 +15,9 @@ export const command: CommandDefinition = {
       .addOption(
         new Option(
           "--wait [service]",
-          "print nothing, and wait until the service is ready; exit with 1 if it is not ready in time",
+          "print nothing, and wait until the service, by default the collector, is ready; exit with 1 if it is not ready in time",
         )
           .choices(["collector", "viewer"])
-          .preset("collector")
           .conflicts(["query", "json", "header"]),
       )
       .addOption(
@@ -36,12 +35,13 @@ export const command: CommandDefinition = {
 };
 
 interface StatusOptions extends WaitOptions {
-  readonly wait?: "collector" | "viewer";
+  readonly wait?: true | "collector" | "viewer";
 }
 
 /** Prints the collector's status, or waits for a service. */
 export async function status(options: StatusOptions): Promise<void> {
-  const { wait, timeout, ignoreSources, control } = options;
+  const { timeout, ignoreSources, control } = options;
+  const wait = options.wait === true ? "collector" : options.wait;
   if (timeout !== undefined && wait === undefined) throw new UsageError("status: --timeout needs --wait");
   if (ignoreSources && wait !== "collector") throw new UsageError("status: --ignore-sources needs --wait collector");
   if (control && wait === "viewer") throw new UsageError("status: --control cannot be used with --wait viewer");

@@ -20,7 +20,7 @@ const mungeSchema = z
     "expected false, or settings such as { roles: true }",
   )
   .prefault({})
-  .describe("Users sign in from login nodes, if munged runs; false: they cannot");
+  .describe("Lets users sign in from login nodes if munged is running; `false` turns this off");
 
 /** Spread into the schema of the whole file. */
 export const signInShape = {

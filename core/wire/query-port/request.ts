@@ -88,7 +88,7 @@ const PATH: Field<readonly string[]> = {
   },
   write: (path) => Object.fromEntries(path.map((name, i) => [LEVELS[i], name])),
 };
-/** All verbs. New ones need a row in docs/limits.md, see test/deploy/limits.slow.test.ts. */
+/** All verbs. New ones need a row in docs/reference/limits.md, see test/deploy/limits.slow.test.ts. */
 const FIELDS = {
   changes: {
     /** Absent: the whole current state. */

@@ -1,4 +1,4 @@
-/** The load averages of this machine. The model for other probes: see README.md. */
+/** The load averages of this machine. It is the model for other probes; see ../probe.ts. */
 import { parseNumber } from "../../../core/model/hosts/number-text.js";
 import { cannotParse, gmondSpec, type ProbeFactory, readProc, words } from "../probe.js";
 

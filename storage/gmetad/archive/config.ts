@@ -23,7 +23,7 @@ export const rrdSchema = z
       .meta({ description: "write: Grate writes the files; read: use the history that a running gmetad writes" }),
     every: duration({ minMs: 10_000, maxMs: HOUR_MS }).optional().meta({
       description:
-        "How often the files and the other stores are written; absent: as spill-every. Use 1m if ganglia-web reads them, which takes 0.5 to 0.85 of gmetad's CPU and disk writes",
+        "How often the files and the other stores are written; by default as `spill-every`. Use 1m if ganglia-web reads them, which takes 0.5 to 0.85 of gmetad's CPU and disk writes",
     }),
     step: duration({ minMs: 1_000, maxMs: HOUR_MS })
       .refine((stepMs) => stepMs % 1_000 === 0, "expected whole seconds")
@@ -36,7 +36,8 @@ export const rrdSchema = z
       .default(GMETAD_RRAS)
       .meta({ description: "Archives of new files, as in gmetad.conf: RRA:CF:xff:steps:rows" }),
     "size-limit": size().optional().meta({
-      description: "Above this, no new files are created; absent: until less than a tenth of the file system is free",
+      description:
+        "Above this, no new files are created; by default, they are created until less than a tenth of the file system is free",
     }),
     rrdcached: z
       .string()

@@ -20,7 +20,7 @@ import { notificationText } from "../text.js";
 export const webhookSchema = z
   .strictObject({
     type: z.literal("webhook").describe("Posts JSON, or a body of your own, to a URL"),
-    url: secretUrl("https://example.org/hook").describe("Receives a POST request"),
+    url: secretUrl("https://example.org/hook").describe("The URL to which each notification is posted"),
     secret: secret()
       .optional()
       .describe('Signs each request; made by "openssl rand -base64 32". Any library for Standard Webhooks checks it'),

@@ -1,6 +1,6 @@
 /**
- * Every way to reach Grate from outside, and how much one client or source can use. docs/limits.md is generated from it, and
- * limits.test.ts compares it with what the program opens. Figures are the program's own constants.
+ * Every way to reach Grate from outside, and how much one client or source can use. docs/reference/limits.md is generated from
+ * it, and test/deploy/limits.slow.test.ts compares it with what the program opens. Figures are the program's own constants.
  */
 
 import { RESPONSE_GRACE_MS } from "../../app/query-process/parent.js";
@@ -79,6 +79,12 @@ export interface Row {
   readonly code?: readonly string[];
 }
 
+export interface RequestRow extends Row {
+  /** The routes, verbs or paths to which these limits apply. */
+  readonly names: readonly string[];
+}
+
+/** Formats a number of bytes in KiB or MiB. */
 export function size(bytes: number): string {
   return bytes >= 2 ** 20 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${Math.round(bytes / 2 ** 10)} KiB`;
 }
@@ -92,10 +98,46 @@ const SHARE = "a tenth of all clusters, metrics and values (`limits`)";
 const exporter = openMetricsSchema.parse({ name: "a", type: "openmetrics", cluster: "a", targets: "a:1" });
 const xml = gangliaXmlSchema.parse({ name: "a", type: "ganglia-xml", address: "a:1" });
 
-/** Requests to the viewer, grouped by the limits that apply to them; see limits.test.ts. */
+/** Requests to the viewer, grouped by the limits that apply to them; see limits.slow.test.ts. */
 export const ROUTES = {
   none: {
     entry: "pages and current state",
+    names: [
+      "/",
+      "/alerts",
+      "/api/v1/hosts/:cluster/:host",
+      "/api/v1/me",
+      "/api/v1/overview",
+      "/api/v1/runbooks",
+      "/api/v1/status",
+      "/assets/*",
+      "/compare",
+      "/explore",
+      "/host/:cluster/:host",
+      "/job/:cluster/:id",
+      "/job/:id",
+      "/jobs",
+      "/people",
+      "/prometheus",
+      "/prometheus/",
+      "/prometheus/-/healthy",
+      "/prometheus/-/ready",
+      "/prometheus/api/v1/alerts",
+      "/prometheus/api/v1/format_query",
+      "/prometheus/api/v1/metadata",
+      "/prometheus/api/v1/query_exemplars",
+      "/prometheus/api/v1/rules",
+      "/prometheus/api/v1/status/buildinfo",
+      "/prometheus/api/v1/targets",
+      "/prometheus/graph",
+      "/prometheus/query",
+      "/run",
+      "/runbooks",
+      "/runbooks/:trigger",
+      "/sign-in",
+      "/status",
+      "/view",
+    ],
     memory: `${size(UNREAD_BYTES_MAX * 0.9)} of ${size(UNREAD_BYTES_MAX)} for answers that have not been read yet`,
     time: "a few ms to create it",
     places: "as for the port",
@@ -103,6 +145,23 @@ export const ROUTES = {
   },
   questions: {
     entry: "values over time, jobs",
+    names: [
+      "/api/v1/chart",
+      "/api/v1/chart.svg",
+      "/api/v1/clusters/:cluster/places",
+      "/api/v1/clusters/:cluster/totals",
+      "/api/v1/difference",
+      "/api/v1/disagreements",
+      "/api/v1/history",
+      "/api/v1/hosts/:cluster/:host/history",
+      "/api/v1/job",
+      "/api/v1/jobs",
+      "/prometheus/api/v1/label/:name/values",
+      "/prometheus/api/v1/labels",
+      "/prometheus/api/v1/query",
+      "/prometheus/api/v1/query_range",
+      "/prometheus/api/v1/series",
+    ],
     memory: size(REQUEST_BYTES),
     time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} for each query (\`limits.queries.time\`), ${time(asker.SENDING_MS_MAX)} to read the answer`,
     places: `${mostOf(asker.REQUESTS_AT_ONCE)}; ${asker.WAITING_MAX} more wait`,
@@ -110,6 +169,13 @@ export const ROUTES = {
   },
   alerts: {
     entry: "past alerts, triggers",
+    names: [
+      "/api/v1/alerts",
+      "/api/v1/incidents",
+      "/api/v1/incidents/:id/history",
+      "/api/v1/timeline",
+      "/api/v1/triggers",
+    ],
     memory: "as for pages, plus a few MiB while it is created",
     time: "as above",
     places: `${mostOf(asker.REQUESTS_AT_ONCE)}, separate from those above; ${asker.WAITING_MAX} more wait`,
@@ -117,6 +183,16 @@ export const ROUTES = {
   },
   changes: {
     entry: "changes, what people have changed, and processes of hosts",
+    names: [
+      "/api/v1/commands",
+      "/api/v1/do/*",
+      "/api/v1/notes",
+      "/api/v1/people/audit",
+      "/api/v1/people/sessions",
+      "/api/v1/people/tokens",
+      "/api/v1/processes",
+      "/api/v1/runs",
+    ],
     memory: size(people.CHANGE_BYTES_MAX),
     time: `${time(jobs.ANSWER_LIMIT_MS)}`,
     places: `${mostOf(people.CHANGES_AT_ONCE)}; ${asker.WAITING_MAX} more wait`,
@@ -124,6 +200,7 @@ export const ROUTES = {
   },
   "signing in": {
     entry: "signing in and out",
+    names: ["/api/v1/sign-in/link", "/api/v1/sign-in/munge", "/api/v1/sign-in/password", "/api/v1/sign-out"],
     memory: size(people.SIGN_IN_BYTES_MAX),
     time: "as above",
     places: "as above, separate from changes",
@@ -131,6 +208,7 @@ export const ROUTES = {
   },
   "questions, drawing": {
     entry: "charts as pictures",
+    names: ["/api/v1/chart.png", "/ganglia/graph.php", "/graph.php"],
     memory: `${size(REQUEST_BYTES)}, plus ${size(PICTURE_BYTES)} in a separate process`,
     time: `as above, plus ${time(picture.TIMEOUT_MS)} to draw`,
     places: `as above; ${mostOf(pictures.RENDERED_AT_ONCE)} for drawing, and ${pictures.WAITING_MAX} more wait`,
@@ -139,17 +217,19 @@ export const ROUTES = {
   },
   stream: {
     entry: "live updates of pages",
+    names: ["/api/v1/events"],
     memory: `${size(hub.PENDING_BYTES_MAX)} for each page`,
     time: "while the page is open",
     places: `${hub.LISTENERS_MAX}`,
     left: "a new page replaces one of the client with the most pages",
   },
-} as const satisfies Record<string, Row>;
+} as const satisfies Record<string, RequestRow>;
 
 /** Lines of the query port that begin with `grate:2/`, grouped by the limits that apply to them. */
 export const VERBS = {
   none: {
     entry: "`serve.query`, current state",
+    names: ["changes", "metadata", "alerts", "triggers", "status", "ganglia", "dtd", "schema"],
     memory: `${size(LIVE_BYTES_MAX * 0.9)} of ${size(LIVE_BYTES_MAX)} for answers, shared with \`serve.dump\``,
     time: `${time(WRITE_LIMITS.totalMs)} to read it; \`changes\` waits up to ${time(WAIT_MS_MAX)} for changes`,
     places: `as for the port; ${WAITERS_MAX} wait for changes`,
@@ -157,6 +237,7 @@ export const VERBS = {
   },
   pick: {
     entry: "`serve.query`, free hosts",
+    names: ["pick"],
     memory: `${PER_CLIENT_MAX} of ${RECOMMENDATIONS_MAX} recommended hosts, for ${time(REMEMBERED_MS)}; the answer as for the current state`,
     time: `a few ms; patterns of up to ${HOST_LIST_CHARS_MAX} characters in slices of 10 ms; \`where\` as for values over time`,
     places: `as for the port; patterns: ${mostOf(picks.MATCHING_AT_ONCE)}, and ${picks.MATCHING_WAITING_MAX} more wait`,
@@ -164,22 +245,45 @@ export const VERBS = {
   },
   questions: {
     entry: "`serve.query`, values over time",
+    names: ["history", "query", "series", "difference"],
     memory: size(QUESTION_BYTES),
     time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} (\`limits.queries.time\`), in slices of 10 ms`,
     places: `${mostOf(questions.QUESTIONS_AT_ONCE)}; ${questions.WAITING_MAX} more wait`,
     left: `one slot; ${TURNS}`,
   },
-} as const satisfies Record<string, Row>;
+} as const satisfies Record<string, RequestRow>;
 
 export const CONTROL = {
   all: {
     entry: "`serve.control`",
+    names: [
+      "/livez",
+      "/readyz",
+      "/metrics",
+      "/status",
+      "/jobs",
+      "/scheduler",
+      "/processes",
+      "/idle",
+      "/explain",
+      "/explain-job",
+      "/notes",
+      "/forgery",
+      "/duty",
+      "/people/sessions",
+      "/people/tokens",
+      "/me",
+      "/people/audit",
+      "/commands",
+      "/runs",
+      "/events",
+    ],
     memory: "the answer until it is read, up to about 10 MiB of jobs. **No limit for all answers together**",
     time: "a few ms to create it, during which the collector does nothing else",
     places: "as for the port",
     left: "as for the port. Without the token, only `/livez` and the short form of `/readyz` are available",
   },
-} as const satisfies Record<string, Row>;
+} as const satisfies Record<string, RequestRow>;
 
 /** As in ClientLimit. */
 const NEWCOMER = "a new client replaces an idle one, or one of the client with the most connections";
