@@ -111,7 +111,7 @@ storage:
     file: history.db
 
 # Backups by the collector itself, including the configuration. "grate restore --from DIRECTORY" restores one.
-# The path is relative to the state directory. For another disk see "Backups" in deploy/README.md.
+# The path is relative to the state directory. For another disk, see docs/admin/backup.md.
 # backup: { at: "0 3 * * *", to: backups, keep: 14 }
 
 # DNS names that point to the hosts with the most free capacity. They need nsupdate, and a key from tsig-keygen.
@@ -170,7 +170,7 @@ viewer:
 #   secret: { file: /run/credentials/grate-collector.service/proxy-secret }
 #   user: X-Remote-User
 #   groups: X-Remote-Groups       # only if the proxy sets it; by default the account's on this machine
-# Passwords of the cluster, checked by saslauthd: README.md describes how to set it up.
+# Passwords of the cluster, checked by saslauthd. See docs/admin/sign-in.md.
 # pam: /run/saslauthd/mux
 # Users of login nodes sign in with munge, if it runs here. To disable that:
 # munge: false
@@ -242,7 +242,7 @@ viewer:
 #     # Shown before they do.
 #     description: Running jobs finish, and no new ones start.
 #     # Slurm shows a person's reason and name, or the trigger. The collector's user must be an administrator in Slurm;
-#     # otherwise see slurm/README.md.
+#     # otherwise see docs/admin/schedulers.md.
 #     run:
 #       - /bin/sh
 #       - -c

@@ -37,7 +37,7 @@ function assemble(tree, version) {
     mkdir -p "$tree"/{dist,runtime,share/man/man1,share/bash-completion/completions}
     cp -r dist/{cli,viewer} "$tree/dist"
     node sensors/node/build.mjs --all "$tree/dist/sensor"
-    git ls-files -z '*.md' LICENSE deploy docs/images ':!test' ':!scripts/release/tarball' | xargs -0 cp --parents -t "$tree"
+    git ls-files -z '*.md' LICENSE deploy docs ':!test' ':!scripts/release/tarball' | xargs -0 cp --parents -t "$tree"
     cp scripts/release/tarball/* "$tree"
     cp "$runtime"/{bin/node,LICENSE} "$tree/runtime"
     tar -c --exclude={build,deps,src} ${MODULES.map((name) => `node_modules/${name}`).join(" ")} | tar -xC "$tree" --no-same-owner
@@ -101,7 +101,7 @@ function layOut(tree, work) {
       install -D "$tree/dist/sensor/grate-sensor-$machine" "$root/usr/sbin/grate-sensor"
       mkdir -p "$root"/usr/share/{doc/grate-sensor,man/man1}
       gzip -9n < "$tree/share/man/man1/grate-sensor.1" > "$root/usr/share/man/man1/grate-sensor.1.gz"
-      cp deploy/sensor.md "$root/usr/share/doc/grate-sensor/README.md"
+      cp docs/admin/node-sensor.md "$root/usr/share/doc/grate-sensor/README.md"
       cat LICENSE sensors/node/LICENSES.md > "$root/usr/share/doc/grate-sensor/copyright"
     done
     chmod -R go=u-w "$work"/{grate,x86_64,aarch64}`,

@@ -33,7 +33,7 @@ describe.runIf(hasAnalyze)("as systemd reads them", () => {
     expect(result.status).toBe(0);
   });
 
-  test("their exposure is below the limit that the README gives", () => {
+  test("their exposure is below the limit that the manual gives", () => {
     for (const file of files) {
       const text = execFileSync("systemd-analyze", ["security", "--offline=true", "--no-pager", file], {
         encoding: "utf8",

@@ -121,7 +121,7 @@ describe("the package", () => {
           : name,
       )
       .filter((file) => /\.(?:json|md|mjs|service|tsx?|yaml)$/.test(file));
-    expect(files).toEqual(expect.arrayContaining(["README.md", "deploy/README.md", "cli/grate.ts"]));
+    expect(files).toEqual(expect.arrayContaining(["README.md", "docs/admin/install.md", "cli/grate.ts"]));
     const stranger = /(?:npx|npm\s+(?:exec|i|install))(?:\s+-\S+)*\s+grate(?![-\w./])/;
     expect(files.filter((file) => stranger.test(readFileSync(file, "utf8")))).toEqual([]);
   });

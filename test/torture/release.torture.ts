@@ -278,8 +278,8 @@ test("services from another tree are not touched, not even by a purge, until the
   );
   await expectVersion(debian, VERSION);
   expect(await pids(debian)).toBe(before);
-  const readme = readFileSync("deploy/README.md", "utf8");
-  await debian.run(/From a source tree to a package.*?```sh\n(.*?)```/s.exec(readme)?.[1] ?? "false");
+  const manual = readFileSync("docs/admin/install.md", "utf8");
+  await debian.run(/From a source tree to a package.*?```sh\n(.*?)```/s.exec(manual)?.[1] ?? "false");
   await expectVersion(debian, "9.0.0");
 });
 

@@ -1,4 +1,4 @@
-/** Parses the nodes and jobs that a site writes to a file. The README of the parent folder describes the format. */
+/** Parses the nodes and jobs that a site writes to a file. docs/admin/schedulers.md describes the format. */
 import { parse as parseYaml } from "yaml";
 import { messageOf } from "../../../core/base/errors.js";
 import { printable } from "../../../core/base/printable.js";

@@ -289,7 +289,7 @@ export class RrdArchive implements Archive {
 
   /**
    * Two concurrent writers damage files: rrdtool maps the state of a file into memory. If Grate changes it meanwhile,
-   * rrdtool computes a negative number of steps and overwrites a whole archive (../README.md).
+   * rrdtool computes a negative number of steps and overwrites a whole archive (storage/rrd-ts/README.md).
    */
   #requireOnlyWriter(): void {
     this.#checkForWriters();

@@ -1,4 +1,4 @@
-/** The setup of deploy/two-head-nodes.md: two real collectors, two real Alertmanagers, and a fake gmetad. */
+/** The setup of docs/admin/two-head-nodes.md: two real collectors, two real Alertmanagers, and a fake gmetad. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -12,7 +12,7 @@ import { httpServer } from "../../support/http-server.js";
 import { ask, freePort } from "../../support/loopback.js";
 import { eventually } from "../../support/rig/eventually.js";
 
-const PAGE = readFileSync("deploy/two-head-nodes.md", "utf8");
+const PAGE = readFileSync("docs/admin/two-head-nodes.md", "utf8");
 
 /** A file from the page, by the name in its first line. */
 function written(file: string): string {

@@ -112,11 +112,11 @@ async function startServices(machine: Machine): Promise<HeadNode> {
   daemon("faketime", `-f -10m ${findProgram("munged")} ${munged("late")}`);
   daemon("saslauthd", "-d -a pam -m /run/saslauthd -n 5");
 
-  const [authorities = "", ofMachine = "", ofPerson = ""] = commandsOf("certificates.md");
+  const [authorities = "", ofMachine = "", ofPerson = ""] = readCommands("Certificates");
   const ofMachines = ["grate", "web"].map((name) => ofMachine.replace("head.example.org", `${name}.example.org`));
   const certificates = [authorities, ...ofMachines, ofPerson.replace("pkcs12", "pkcs12 -passout pass:x")];
   await checked(machine, `cd /etc/grate\n${certificates.join("\n")}`);
-  await checked(machine, commandsOf("proxy/README.md").join("\n"));
+  await checked(machine, readCommands("Behind a reverse proxy").join("\n"));
   await checked(
     machine,
     `cd /etc/grate
@@ -158,9 +158,11 @@ cp /opt/grate/deploy/proxy/nginx-certificates.conf /etc/nginx/sites-enabled/`,
   return { ...machine, curl };
 }
 
-/** The commands that a page of deploy/ shows, by block. */
-function commandsOf(page: string): string[] {
-  const text = readFileSync(join(ROOT, "deploy", page), "utf8");
+/** Returns the blocks of shell commands in a section of the manual's page on signing in. */
+function readCommands(heading: string): string[] {
+  const page = readFileSync(join(ROOT, "docs/admin/sign-in.md"), "utf8");
+  const text = page.split(/^## /m).find((section) => section.startsWith(`${heading}\n`));
+  if (text === undefined) throw new Error(`docs/admin/sign-in.md has no section "${heading}"`);
   return [...text.matchAll(/^ *```sh\n(.*?)^ *```$/gms)].map(([, commands = ""]) => commands);
 }
 

@@ -9,7 +9,7 @@ import { readWithDeadline } from "../../../sensors/scheduler/reader.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { configOf, FakeCommands } from "./fake-commands.js";
 
-const README = readFileSync(join(import.meta.dirname, "../../../sensors/scheduler/README.md"), "utf8");
+const MANUAL = readFileSync(join(import.meta.dirname, "../../../docs/admin/schedulers.md"), "utf8");
 
 function parse(report: object | string) {
   const entries = new EntryReader();
@@ -17,8 +17,8 @@ function parse(report: object | string) {
   return { ...parseReport(text, entries), warning: entries.warning };
 }
 
-test("the example of the README", () => {
-  const example = /```yaml\n(# Written by .*?)```/s.exec(README)?.[1] ?? "";
+test("the example in the manual", () => {
+  const example = /```yml\n(# Written by .*?)```/s.exec(MANUAL)?.[1] ?? "";
   const { nodes, jobs, writtenMs, warning } = parse(example);
   expect(warning).toBe("");
   expect(writtenMs).toBe(Date.UTC(2026, 11, 22, 5, 30));
