@@ -117,7 +117,9 @@ describe("collector", () => {
       stderr: "",
     });
     expect((await grate(["status", "--state", state()])).stdout).toMatch(/triggers\.unreadable-\w+:\s+unreadable/);
-    await expect.poll(() => alertsOf(query)).toContainEqual(expect.objectContaining({ trigger: "collector-history" }));
+    await eventually("the alert about the journal", async () => {
+      expect(await alertsOf(query)).toContainEqual(expect.objectContaining({ trigger: "collector-history" }));
+    });
   });
 
   test.each(["collector", "viewer"])("grate status --wait fails if the %s does not run", async (service) => {
