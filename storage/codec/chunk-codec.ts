@@ -1,5 +1,5 @@
 /**
- * Encodes samples of a series as a blob, and decodes them without losing a bit. Pure. SCHEMA.md describes the bytes.
+ * Encodes samples of a series as a blob, and decodes them without losing a bit. Pure. ../sqlite/SCHEMA.md describes the bytes.
  * Changes need a new format number, and released formats remain readable. Texts have format 1, numbers format 2.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";

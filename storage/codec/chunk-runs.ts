@@ -1,6 +1,6 @@
 /**
- * Encodes numbers in chunk format 2 (SCHEMA.md): runs of equal values at regular times. They are decoded into runs instead
- * of samples, so that callers can summarize a whole run at once. Not deflated, because inflating would take longer than the
+ * Encodes numbers in chunk format 2 (../sqlite/SCHEMA.md): runs of equal values at regular times. They are decoded into runs
+ * instead of samples, so that callers can summarize a whole run at once. Not deflated, because inflating would take longer than the
  * rest of a read.
  */
 import { firstIndex } from "../../core/base/first-index.js";

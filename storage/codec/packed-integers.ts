@@ -1,7 +1,7 @@
 /**
  * Encodes integers that can mostly be predicted from the previous ones. Only wrong predictions are written: the number of
  * correct ones before it, and the deviation. Repeated values and constant steps therefore take no space. Both numbers are
- * Rice codes with parameters chosen for each chunk. SCHEMA.md describes the bits.
+ * Rice codes with parameters chosen for each chunk. ../sqlite/SCHEMA.md describes the bits.
  */
 import { resized } from "../../core/model/util/resized.js";
 import { type ByteReader, BytesError, type ByteWriter } from "./bytes.js";

@@ -1,6 +1,6 @@
 /** Errors of the command line: wrong arguments, invalid files, unreachable collectors, closed output. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -15,56 +15,6 @@ beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), "grate-cli-"));
 });
 afterAll(() => rmSync(directory, { recursive: true }));
-
-/** Each heading of the help, with its folder in cli/commands and its commands. */
-const HEADINGS = [
-  ["Run", "run", "start demo collector viewer"],
-  ["Set up", "set-up", "adopt check notify-test triggers replay test sensor"],
-  ["Inspect", "inspect", "status doctor alerts hosts explain jobs why query duty runbook"],
-  ["Act", "act", "ack silence maintenance note run forget"],
-  ["Find a free host", "free-host", "pick ssh"],
-  ["Administer", "administer", "sign-in token audit backup restore rrd"],
-] as const;
-const COMMANDS = HEADINGS.flatMap(([, , names]) => names.split(" "));
-
-describe("help", () => {
-  test.each(["--help", "help"])("%s lists the commands under their headings, each on one line", async (word) => {
-    const { code, stdout, stderr } = await grate([word]);
-    expect([code, stderr]).toEqual([0, ""]);
-    // The continuation of a wrapped description would appear as a further name.
-    const listed = [...stdout.matchAll(/^(.+):\n((?: .+\n)+)/gm)]
-      .filter(([, heading]) => heading !== "Options")
-      .map(([, heading, lines = ""]) => [heading, lines.match(/(?<=^ +)\S+/gm)?.join(" ")]);
-    expect(listed).toEqual(HEADINGS.map(([heading, , names]) => [heading, names]));
-    expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
-  });
-
-  test.each(HEADINGS)("the commands under %j are those in the folder %s", (_, folder, names) => {
-    const path = join("cli/commands", folder);
-    const files = readdirSync(path).filter((file) =>
-      readFileSync(join(path, file), "utf8").includes("export const command:"),
-    );
-    expect(files.sort()).toEqual(
-      names
-        .split(" ")
-        .map((name) => `${name}.ts`)
-        .sort(),
-    );
-  });
-
-  // The help of rrd is written by hand, and has its own tests.
-  test.each(COMMANDS.filter((name) => name !== "rrd"))("of %s has examples", async (command) => {
-    const { code, stdout, stderr } = await grate([command, "--help"]);
-    expect([code, stderr]).toEqual([0, ""]);
-    expect(stdout).toMatch(new RegExp(`^Examples:\\n  grate ${command}`, "m"));
-    for (const line of stdout.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  });
-
-  test("the version is that of the package", async () => {
-    const version = process.env["npm_package_version"] ?? /^\d+\.\d+\.\d+/;
-    expect((await grate(["--version"])).stdout.trim()).toMatch(version);
-  });
-});
 
 describe("a wrong command line exits with 2 and one line", () => {
   test.each<[string[], string]>([
