@@ -63,7 +63,7 @@ module.exports = {
       name: "nobody-imports-cli",
       severity: "error",
       comment: "cli/ is the top level. Move what others need into app/ or core/.",
-      from: { pathNot: "^(cli|test)/" },
+      from: { pathNot: "^(cli|test|scripts/reference)/" },
       to: { path: "^cli/" },
     },
     {

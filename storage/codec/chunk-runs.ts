@@ -1,7 +1,7 @@
 /**
  * Encodes numbers in chunk format 2 (../sqlite/SCHEMA.md): runs of equal values at regular times. They are decoded into runs
- * instead of samples, so that callers can summarize a whole run at once. Not deflated, because inflating would take longer than the
- * rest of a read.
+ * instead of samples, so that callers can summarize a whole run at once. Not deflated, because inflating would take longer
+ * than the rest of a read.
  */
 import { firstIndex } from "../../core/base/first-index.js";
 import { type ByteReader, BytesError, type ByteWriter } from "./bytes.js";
