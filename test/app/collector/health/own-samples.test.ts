@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
-import { collectorSamples, missingSamples, sourceSamples, summarySamples } from "../../../../app/collector/health/own-samples.js";
+import {
+  collectorSamples,
+  missingSamples,
+  sourceSamples,
+  summarySamples,
+} from "../../../../app/collector/health/own-samples.js";
 import type { OwnSample } from "../../../../collector/ingest/own-series.js";
 import type { SourceHealth } from "../../../../core/model/hosts/source.js";
 import { sourcesSchema } from "../../../../sensors/config.js";

@@ -1,4 +1,4 @@
-/** How each answer of unmunge is handled; test/e2e/sign-in.test.ts uses the real one. */
+/** How each answer of unmunge is handled; test/e2e/sign-in/sign-in.test.ts uses the real one. */
 import { describe, expect, test } from "vitest";
 import type { SignInConfig } from "../../../../collector/people/sign-in/config.js";
 import { signInMethods } from "../../../../collector/people/sign-in/methods.js";

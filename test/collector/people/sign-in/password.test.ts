@@ -1,4 +1,4 @@
-/** With a fake saslauthd; test/e2e/sign-in.test.ts uses the real one. */
+/** With a fake saslauthd; test/e2e/sign-in/sign-in.test.ts uses the real one. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
