@@ -1,8 +1,8 @@
-// What each folder may import, and what to do when a rule fires. test/arch proves that each rule can fire.
+// Defines what each directory may import, and what to do when a rule fires. test/arch proves that each rule can fire.
 const TIERS = "sensors|collector|viewer|triggers|storage";
 const BASE_PACKAGES = "^node_modules/pino/";
 const BROWSER_PACKAGES = "^node_modules/(preact|@preact|@codemirror|@lezer|@prometheus-io)/";
-/** Runs in a browser too. */
+/** Modules that also run in a browser. */
 const PORTABLE = [
   "^core/(model|chart|runbooks)/",
   "^core/config/(glob|host-pattern)\\.ts$",
@@ -27,21 +27,22 @@ module.exports = {
     {
       name: "model-is-leaf",
       severity: "error",
-      comment: "The vocabulary imports only itself. What needs more belongs into core/wire, core/base or a tier.",
+      comment: "core/model imports only itself. Code that needs more belongs in core/wire, core/base or a tier.",
       from: { path: "^core/model/" },
       to: { pathNot: "^core/model/" },
     },
     {
       name: "wire-sees-only-model",
       severity: "error",
-      comment: "Bytes to model and back, nothing else. Sockets and files belong to the tier that owns them.",
+      comment:
+        "core/wire only converts between bytes and the model. Sockets and files belong to the tier that owns them.",
       from: { path: "^core/wire/" },
       to: { pathNot: "^(core/(wire|model)|node_modules/(fast-xml-parser|zod))/" },
     },
     {
       name: "core-sees-no-tier",
       severity: "error",
-      comment: "What all tiers share knows none of them.",
+      comment: "Code that all tiers share must not depend on any of them.",
       from: { path: "^core/" },
       to: { path: `^(cli|app|${TIERS})/` },
     },
@@ -83,7 +84,7 @@ module.exports = {
     {
       name: "people-and-jobs-see-no-server",
       severity: "error",
-      comment: "Servers call people and jobs, not the reverse. The types of handlers are in core/control-port.",
+      comment: "Servers call people and jobs, not the reverse. Handler types are in core/control-port.",
       from: { path: "^collector/(people|jobs)/" },
       to: { path: "^collector/serve/" },
     },
@@ -97,14 +98,14 @@ module.exports = {
     {
       name: "rrd-engine-stands-alone",
       severity: "error",
-      comment: "The package rrd-ts is of use to others: what needs the project belongs into storage/gmetad.",
+      comment: "rrd-ts is a standalone package. Code that depends on the project belongs in storage/gmetad.",
       from: { path: RRD_ENGINE, pathNot: `${RRD_ENGINE}test/` },
       to: { pathNot: [RRD_ENGINE], dependencyTypesNot: ["core"] },
     },
     {
       name: "rrd-engine-by-its-name",
       severity: "error",
-      comment: 'Import from "rrd-ts"; what is missing there is exported by storage/rrd-ts/index.ts.',
+      comment: 'Import from "rrd-ts"; if something is missing, export it from storage/rrd-ts/index.ts.',
       from: { pathNot: RRD_ENGINE },
       to: { path: RRD_ENGINE, pathNot: `${RRD_ENGINE}test/`, dependencyTypesNot: ["aliased"] },
     },
@@ -126,7 +127,7 @@ module.exports = {
       name: "web-sees-no-node",
       severity: "error",
       comment:
-        "viewer/web runs in a browser, viewer/api and viewer/chart on both sides: only types of code that needs Node.",
+        "viewer/web, viewer/api and viewer/chart run in a browser, so they may import only types from code that needs Node.",
       from: { path: "^viewer/(web|api|chart)/" },
       to: { pathNot: ["^viewer/(web|api|chart)/", ...PORTABLE, BROWSER_PACKAGES], dependencyTypesNot: ["type-only"] },
     },
@@ -147,7 +148,7 @@ module.exports = {
     {
       name: "not-to-unresolvable",
       severity: "error",
-      comment: "The import points to nothing.",
+      comment: "The import cannot be resolved.",
       from: {},
       to: { couldNotResolve: true },
     },

@@ -4,28 +4,34 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { withoutLeadingSpreads } from "./scripts/vite.program.config.js";
 import { listSuite } from "./test/setup/suites.mjs";
 
-/** Small files that take long. Where no earlier run is known, the largest begin, and these would be left over at the end. */
-const LONG = /\/(?:kill\.slow|built-in-triggers)\.test\.ts$/;
+/**
+ * Matches test files that are small but slow, so that they can be started early. Without timings from an earlier run,
+ * Vitest starts the largest files first.
+ */
+const SLOW_FILES_PATTERN = /\/(?:kill\.slow|built-in-triggers)\.test\.ts$/;
 
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification) => LONG.test(moduleId);
+    const isLong = ({ moduleId }: TestSpecification) => SLOW_FILES_PATTERN.test(moduleId);
     return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
   }
 }
 
-/** Tests only talk to local peers, and Node.js reads these certificates at each start, which takes longer than the start itself. */
+/**
+ * Skip loading extra CA certificates. Tests talk only to local peers, and reading the certificates takes Node.js longer
+ * than the rest of its startup.
+ */
 const env = { NODE_EXTRA_CA_CERTS: "" };
 
 /**
- * How long `expect.poll` waits. A developer wants to see a failure soon, but on an overloaded machine correct tests need longer.
- * GRATE_PATIENT is set for benchmarks, torture tests and the complete `npm test -- --all`.
+ * The `expect.poll` timeout. Developers want to see failures quickly, but passing tests need more time on an overloaded
+ * machine. GRATE_PATIENT is set for benchmarks, torture tests and the full `npm test -- --all`.
  */
 const PATIENT_POLL_MS = 120_000;
 const POLL_MS = process.env["CI"] || process.env["GRATE_PATIENT"] ? PATIENT_POLL_MS : 10_000;
 
-/** Defines the project of a suite that needs no real peers. */
+/** Defines the Vitest project for a suite that does not need real peers. */
 function defineLocalProject(name: "unit" | "slow" | "browser") {
   return {
     extends: true as const,
@@ -33,9 +39,11 @@ function defineLocalProject(name: "unit" | "slow" | "browser") {
       name,
       env,
       include: listSuite(name),
-      // Importing a module has no effect, so files can share what a worker has loaded: a third less CPU time.
+      // Importing a module has no side effects, so test files can share a worker's loaded modules. This saves a third
+      // of the CPU time.
       isolate: false,
-      // Some build pages, start browsers or read the whole tree, on a machine that is busy with the other files.
+      // Some tests build pages, start browsers or read the whole source tree while the machine is busy running other
+      // test files.
       testTimeout: 180_000,
       hookTimeout: 180_000,
     },
@@ -43,12 +51,13 @@ function defineLocalProject(name: "unit" | "slow" | "browser") {
 }
 
 /**
- * test/setup/suites.mjs describes the projects unit, slow, browser and e2e. End-to-end tests run several files at a time, because
- * they mostly wait. Benchmarks and torture tests are run by name: see test/setup/workloads.mjs.
+ * The unit, slow, browser and e2e projects are described in test/setup/suites.mjs. End-to-end tests run several files
+ * at a time, because they spend most of their time waiting. Benchmarks and torture tests are run by name; see
+ * test/setup/workloads.mjs.
  */
 export default defineConfig({
   plugins: [
-    // As in the program. After TypeScript has been removed.
+    // Apply the same rewrite as the production build, after TypeScript syntax has been stripped.
     {
       name: "leading-spreads",
       enforce: "post",
@@ -58,13 +67,13 @@ export default defineConfig({
       },
     },
   ],
-  // From its sources, so that no test needs a build of it.
+  // Resolve rrd-ts to its sources, so that tests do not require it to be built.
   resolve: { alias: { "rrd-ts": resolve(import.meta.dirname, "storage/rrd-ts/index.ts") } },
   test: {
-    // Vitest would leave one core to itself, which is half of a machine with two.
+    // By default, Vitest leaves one core unused, which is half of a two-core machine.
     maxWorkers: "100%",
     expect: { poll: { timeout: POLL_MS } },
-    // What a command printed is in the message of a failure, which may be all that a log of CI keeps.
+    // Truncate less, because failure messages include command output and may be the only record in a CI log.
     chaiConfig: { truncateThreshold: 1_000 },
     sequence: { sequencer: LongFirst },
     projects: [
@@ -77,7 +86,7 @@ export default defineConfig({
           name: "e2e",
           env,
           include: listSuite("e2e"),
-          // Real peers report at their own pace, which is often slower than every 10 s.
+          // Use the long timeout, because real peers often report less frequently than every 10 s.
           expect: { poll: { timeout: PATIENT_POLL_MS } },
           testTimeout: 300_000,
           hookTimeout: 300_000,

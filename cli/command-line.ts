@@ -1,4 +1,3 @@
-/** Parses the command line, runs the command, and turns its errors into messages and exit codes. */
 import { Command, CommanderError } from "commander";
 import { readVersion } from "../app/process/version.js";
 import { ConfigError, EXIT, GrateError } from "../core/base/errors.js";
@@ -6,24 +5,27 @@ import { printableLines } from "../core/base/printable.js";
 import { COMMANDS_BY_HEADING, type ListedCommand } from "./commands/list.js";
 
 const COMMANDS = new Map(
-  Object.values(COMMANDS_BY_HEADING).flatMap((commands) => commands.map((listed) => [listed.name, listed])),
+  Object.values(COMMANDS_BY_HEADING).flatMap((commands) => commands.map((entry) => [entry.name, entry])),
 );
 
-/** @returns the exit code when the command has ended; errors have been printed to stderr */
+/**
+ * Parses the command line, runs the command, and turns its errors into messages and exit codes.
+ * @returns the exit code once the command has finished; errors have been printed to stderr
+ */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
   let exitCode: number = EXIT.ok;
   const program = new Command("grate")
-    .description("Cluster monitoring on top of Ganglia, or alone: triggers, history and a fast web view.")
+    .description("Cluster monitoring on top of Ganglia or standalone: triggers, history and a fast web view.")
     .version(readVersion(), "-V, --version", "print the version")
     .helpOption("-h, --help", "print this help")
     .helpCommand(false)
-    .addHelpText("after", '\nRun "grate COMMAND --help" for the options of a command, and examples.')
+    .addHelpText("after", '\nRun "grate COMMAND --help" for the options and examples of a command.')
     .allowExcessArguments(false)
     .exitOverride()
     .configureOutput({
       writeOut: (text) => void process.stdout.write(text),
       writeErr: (text) => void process.stderr.write(text),
-      // Always one line: commander puts its suggestion on a second one.
+      // Keep errors on one line; Commander would put its suggestion on a second one.
       outputError: (text, write) =>
         write(
           `grate: ${text
@@ -32,14 +34,14 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
             .replaceAll(/\s*\n\s*/g, " ")}\n`,
         ),
     })
-    .hook("preSubcommand", async (_, given) => {
-      const { summary, load } = COMMANDS.get(given.name()) as ListedCommand;
+    .hook("preSubcommand", async (_, subcommand) => {
+      const { summary, load } = COMMANDS.get(subcommand.name()) as ListedCommand;
       const { command } = await load();
-      if (command.details) given.description(`${summary} ${command.details}`);
-      command.define(given);
+      if (command.details) subcommand.description(`${summary} ${command.details}`);
+      command.define(subcommand);
       const examples = command.examples?.map((line) => `  ${line}\n`).join("");
-      if (examples) given.addHelpText("after", `\nExamples:\n${examples}`);
-      given.action(async (...values) => {
+      if (examples) subcommand.addHelpText("after", `\nExamples:\n${examples}`);
+      subcommand.action(async (...values) => {
         exitCode = (await command.run(...(values as never[]))) ?? EXIT.ok;
       });
     });
@@ -47,25 +49,26 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     program.commandsGroup(`${heading}:`);
     for (const { name, summary } of commands) program.command(name).description(summary);
   }
-  // Commander's own "help NAME" would not load the command.
+  // Commander's built-in "help NAME" would not load the command's module.
   const [first, name] = args;
   const words = first !== "help" ? args : name === undefined ? ["--help"] : [name, "--help"];
   try {
     await program.parseAsync(words, { from: "user" });
     return exitCode;
   } catch (error) {
-    return reported(error);
+    return reportError(error);
   }
 }
 
-/** @returns the exit code */
-function reported(error: unknown): number {
+/** Prints an error to stderr, unless Commander has already printed it, and returns the corresponding exit code. */
+function reportError(error: unknown): number {
   if (error instanceof CommanderError) {
-    // Help or the version was requested.
+    // Exit code 0 means that --help or --version was requested.
     return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
   }
   if (error instanceof GrateError) {
-    // Errors in a file begin with file and line, as compilers print them, so that editors can jump there.
+    // Errors in a file start with the file name and line number, like compiler errors, so that editors can jump to the
+    // location.
     const message = printableLines(error.message);
     process.stderr.write(error instanceof ConfigError ? `${message}\n` : `grate: ${message}\n`);
     return error.exitCode;

@@ -1,15 +1,15 @@
 #!/usr/bin/env node
-/** The entry point: the command line as a process. */
-import { codeOf, EXIT, messageOf } from "../core/base/errors.js";
+/** The entry point of the `grate` executable. */
+import { EXIT, getErrorCode, getErrorMessage } from "../core/base/errors.js";
 import { runCommandLine } from "./command-line.js";
 
-/** The reader of our output may stop reading (`grate hosts | head`); this is not an error. */
+/** The reader may close the pipe early (`grate hosts | head`), which is not an error. */
 process.stdout.on("error", (error) => {
-  if (codeOf(error) === "EPIPE") process.exit(EXIT.ok);
-  process.stderr.write(`grate: cannot write the output: ${messageOf(error)}\n`);
+  if (getErrorCode(error) === "EPIPE") process.exit(EXIT.ok);
+  process.stderr.write(`grate: cannot write the output: ${getErrorMessage(error)}\n`);
   process.exit(EXIT.runtime);
 });
 
 const exitCode = await runCommandLine(process.argv.slice(2));
-// Waits until output to a pipe is written, but not for open sockets, timers or threads.
+// Exit once piped output has been flushed, without waiting for open sockets, timers or threads.
 process.stderr.write("", () => process.stdout.write("", () => process.exit(exitCode)));

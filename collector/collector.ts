@@ -1,28 +1,24 @@
-/**
- * The collector: replays the frame log, runs and stops. Frames are processed in ingest.ts, hosts expire in expiry.ts, and
- * regular work between frames is in housekeeping.ts.
- */
 import type { Clock } from "../core/base/clock.js";
 import type { Component } from "../core/base/component.js";
-import { type Logger, rateLimited } from "../core/base/log.js";
+import { createRateLimitedLog, type Logger } from "../core/base/log.js";
 import type { TextStore } from "../core/base/text-store.js";
 import { type Alert, SELF_CLUSTER } from "../core/model/alerts/alert.js";
 import type { Archive } from "../core/model/history/archive.js";
 import type { ClusterIndex } from "../core/model/hosts/cluster-index.js";
 import type { ClusterView } from "../core/model/hosts/columns.js";
 import type { Frame, FrameSink } from "../core/model/hosts/frame.js";
-import type { ClusterAnswer } from "../core/model/hosts/liveness.js";
+import type { ClusterReachability } from "../core/model/hosts/liveness.js";
 import type { ClusterSummary, ReportedSummary } from "../core/model/hosts/summary.js";
 import { HostLabels } from "../core/promql/host-labels.js";
 import type { LogFiles } from "../core/record-log/record-log.js";
 import type { CollectorConfig } from "./config.js";
 import { type CollectorHealth, describeHealth } from "./health.js";
-import { pastOf } from "./history/history-sources.js";
+import { createSeriesSource } from "./history/history-sources.js";
 import type { SeriesSource } from "./history/series-source.js";
 import { Housekeeping } from "./housekeeping.js";
 import { Expiry, type ForgetResult } from "./ingest/expiry.js";
 import { Ingest } from "./ingest/ingest.js";
-import { type AskHost, SilentHosts } from "./ingest/silent-hosts.js";
+import { type HostProber, SilentHosts } from "./ingest/silent-hosts.js";
 import { FrameFeed } from "./samples/log/frame-feed.js";
 import { FrameLog, type FrameLogReport, SEGMENT_BYTES_MAX } from "./samples/log/frame-log.js";
 import { Replay } from "./samples/log/replay.js";
@@ -34,7 +30,7 @@ import { Clusters } from "./state/clusters.js";
 import { ForgottenHosts } from "./state/forgotten-hosts.js";
 import { ReportedSummaries } from "./state/reported-summaries.js";
 import { type SourceClaim, SourceClusters } from "./state/source-clusters.js";
-import { Summaries } from "./state/summary.js";
+import { SummaryCache } from "./state/summary.js";
 
 export interface CollectorOptions {
   readonly config: Omit<CollectorConfig, "serve">;
@@ -42,45 +38,58 @@ export interface CollectorOptions {
   readonly instance: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Where the frame log lives. */
+  /** The files that store the frame log. */
   readonly files: LogFiles;
-  /** If absent, history is limited to the window. The caller closes it after the collector has stopped. */
+  /**
+   * The long-term archive. If absent, history is limited to the window. The caller must close it after the collector
+   * has stopped.
+   */
   readonly archive?: Archive | undefined;
-  /** Remembers across restarts which source reports which clusters. */
+  /** Persists which source reports which clusters. */
   readonly claims?: TextStore;
-  /** Remembers across restarts which hosts were forgotten on request. */
+  /** Persists which hosts were explicitly forgotten. */
   readonly forgotten?: TextStore;
-  /** On a clean stop, archives what is not archived yet, as far as time allows, because other programs read the files. */
+  /**
+   * Whether to archive pending frames on a clean shutdown, if time permits. Enable this if other programs read the
+   * archive files.
+   */
   readonly spillAtStop?: boolean;
-  /** Whether only a recording rule may write series of this name. */
+  /** Returns whether the metric name is reserved for a recording rule. */
   readonly isReservedForRule?: (metric: string) => boolean;
-  /** Labels of hosts; by default those in the configuration. */
+  /** Host labels; defaults to those in the configuration. */
   readonly labels?: HostLabels;
-  /** See SilentHostsOptions; without one, no host is asked. */
-  readonly hostAsker?: (() => AskHost) | undefined;
-  /** Sizes that only tests change. */
+  /** Creates the host prober; see SilentHostsOptions. If absent, hosts are not probed. */
+  readonly createProber?: (() => HostProber) | undefined;
+  /** Size overrides for tests. */
   readonly tuning?: { readonly samplesPerPart?: number; readonly segmentBytesMax?: number };
 }
 
-/** If there is an archive, which has everything older. */
+/** Default window length when there is an archive to hold older data. */
 const WINDOW_MS = 10 * 60_000;
-/** Without an archive, this is all the history there is. */
+/** Default window length when there is no archive, in which case the window is the only history. */
 const WINDOW_WITHOUT_ARCHIVE_MS = 60 * 60_000;
 
-/** Part of the five seconds allowed for a stop; the stores need the rest to close. */
-const LAST_SPILL_MS_MAX = 2_500;
+/**
+ * Time limit for the final spill. Shutdown may take up to five seconds, and the stores need the remaining time to
+ * close.
+ */
+const FINAL_SPILL_TIMEOUT_MS = 2_500;
 
+/**
+ * The core of the collector: replays the frame log, then runs until it is stopped. Frames are processed in ingest.ts,
+ * hosts expire in expiry.ts, and periodic work between frames is done in housekeeping.ts.
+ */
 export class Collector implements FrameSink, Component {
   readonly instance: string;
-  /** Recent and stored values, for conditions, charts in emails and the causes of idle hosts. */
+  /** Recent and stored values, used to evaluate conditions, draw charts in emails and explain why hosts are idle. */
   readonly series: SeriesSource;
   readonly #options: CollectorOptions;
   readonly #clusters: Clusters;
   readonly #claims: SourceClusters;
   readonly #reportedSummaries: ReportedSummaries;
-  readonly #summaries: Summaries;
+  readonly #summaries: SummaryCache;
   readonly #window: RecentWindow;
-  /** Only for archives that keep summaries. */
+  /** Present only if the archive stores summaries. */
   readonly #summaryRecorder: SummaryRecorder | undefined;
   readonly #spill: Spill | undefined;
   readonly #ingest: Ingest;
@@ -96,7 +105,7 @@ export class Collector implements FrameSink, Component {
     const { config, clock, logger, archive } = options;
     this.instance = options.instance;
     this.#options = options;
-    const limitedLog = rateLimited(logger, clock);
+    const limitedLog = createRateLimitedLog(logger, clock);
     this.#clusters = new Clusters(
       { ...config.limits, silenceMsMax: config["forget-after"], isReservedForRule: options.isReservedForRule },
       logger,
@@ -110,7 +119,7 @@ export class Collector implements FrameSink, Component {
       drop: (cluster) => this.#expiry.drop(cluster),
     });
     this.#reportedSummaries = new ReportedSummaries(config.limits.clusters);
-    this.#summaries = new Summaries(clock);
+    this.#summaries = new SummaryCache(clock);
     this.#window = new RecentWindow({
       windowMs: config.window ?? (archive === undefined ? WINDOW_WITHOUT_ARCHIVE_MS : WINDOW_MS),
       bytesMax: config["window-memory"],
@@ -118,10 +127,10 @@ export class Collector implements FrameSink, Component {
     });
     const labels = options.labels ?? new HostLabels(config.labels);
     const alerts = () => this.#alertSource();
-    this.series = pastOf({ clusters: this.#clusters, window: this.#window, archive, labels, alerts });
+    this.series = createSeriesSource({ clusters: this.#clusters, window: this.#window, archive, labels, alerts });
     const summariesEveryMs = archive?.traits.summariesEveryMs;
     this.#summaryRecorder = summariesEveryMs === undefined ? undefined : new SummaryRecorder(summariesEveryMs);
-    this.#spill = archive === undefined ? undefined : this.#makeSpill(archive);
+    this.#spill = archive === undefined ? undefined : this.#createSpill(archive);
     const parts = {
       clusters: this.#clusters,
       claims: this.#claims,
@@ -140,41 +149,44 @@ export class Collector implements FrameSink, Component {
       spill: this.#spill,
       expiry: this.#expiry,
     });
-    const { hostAsker } = options;
-    this.#silentHosts = hostAsker && this.#makeSilentHosts(hostAsker);
+    const { createProber } = options;
+    this.#silentHosts = createProber && this.#createSilentHosts(createProber);
   }
 
-  /** Number of the newest frame; keeps growing across restarts. */
+  /** Sequence number of the newest frame. It keeps increasing across restarts. */
   get frameNumber(): number {
     return this.#clusters.frameNumber;
   }
 
-  /** Number of the newest frame that came from the log. */
+  /** Sequence number of the last frame replayed from the log. */
   get lastReplayed(): number {
     return this.#clusters.lastReplayed;
   }
 
-  /** Sets where queries get the active alerts; until then, there are none. */
+  /** Sets the function that supplies active alerts to queries. Until this is called, queries see no alerts. */
   setAlertSource(source: () => readonly Alert[]): void {
     this.#alertSource = source;
   }
 
-  /** Called after each frame. */
+  /** Registers a listener that is called after each frame. */
   onFrame(listener: (view: ClusterView, frame: Frame) => void): void {
     this.#ingest.listeners.add(listener);
   }
 
-  /** Called when a host leaves: it expired, was forgotten on request, or no source reports its cluster any more. */
+  /**
+   * Registers a listener that is called when a host is removed. Hosts are removed when they expire, when they are
+   * explicitly forgotten, or when their cluster is no longer reported.
+   */
   onExpired(listener: (cluster: string, host: string) => void): void {
     this.#expiry.listeners.add(listener);
   }
 
-  /** All current clusters, in the order in which they first appeared. */
+  /** Returns all current clusters, in the order in which they first appeared. */
   views(): readonly ClusterView[] {
     return this.#clusters.current();
   }
 
-  /** Includes the cluster with our own series, see OwnSeries. */
+  /** Like views(), but includes the cluster that holds our own series (see OwnSeries). */
   allViews(): readonly ClusterView[] {
     const own = this.#clusters.get(SELF_CLUSTER);
     return own === undefined ? this.views() : [...this.views(), own];
@@ -184,69 +196,69 @@ export class Collector implements FrameSink, Component {
     return this.#clusters.currentTable(clusterName);
   }
 
-  /** @returns undefined for an unknown cluster */
+  /** Returns the summary of a cluster, or undefined if the cluster is unknown. */
   summary(clusterName: string): ClusterSummary | undefined {
     const view = this.view(clusterName);
-    return view === undefined ? undefined : this.#summaries.of(view);
+    return view === undefined ? undefined : this.#summaries.get(view);
   }
 
-  /** Grids and clusters known only from summaries, live or not (isSummaryLive). */
+  /** Returns all summary-only grids and clusters, including those that are not live (see isSummaryLive). */
   reportedSummaries(): readonly ReportedSummary[] {
     return this.#reportedSummaries.entries(this.#options.clock.nowMs());
   }
 
   /**
-   * Sets the current sources. Call it before the first sources start, and after each change of the sources. Clusters that only
-   * removed sources reported leave, see SourceClusters.
+   * Sets the current sources. Call it before the first sources start, and whenever the sources change. Clusters that
+   * were reported only by removed sources are dropped (see SourceClusters).
    */
   setSources(claims: readonly SourceClaim[]): void {
-    const isKept = this.#claims.replace(claims);
-    this.#reportedSummaries.forget((source) => !isKept(source));
-    this.#housekeeping.changed();
+    const isUnchanged = this.#claims.replace(claims);
+    this.#reportedSummaries.forget((source) => !isUnchanged(source));
+    this.#housekeeping.notifyChanged();
   }
 
-  /** Clusters that the source reports, as far as is known. */
-  clustersOf(source: string): readonly string[] {
-    return this.#claims.clustersOf(source);
+  /** Returns the clusters that the source is known to report. */
+  listSourceClusters(source: string): readonly string[] {
+    return this.#claims.listSourceClusters(source);
   }
 
-  /** Whether its sources answer, and which of its silent hosts are running. */
-  answerOf(view: ClusterView): ClusterAnswer {
-    const runningRows = this.#silentHosts?.runningRows(view.index.name);
-    return { ...this.#sourcesAnswer(view), ...(runningRows && { runningRows }) };
+  /** Returns whether the cluster's sources are responding, and which of its silent hosts are running. */
+  getReachability(view: ClusterView): ClusterReachability {
+    const runningRows = this.#silentHosts?.getRunningRows(view.index.name);
+    return { ...this.#getSourceReachability(view), ...(runningRows && { runningRows }) };
   }
 
-  #sourcesAnswer({ index, frameTimeMs }: ClusterView): ClusterAnswer {
-    return this.#claims.answerOf(index.name, this.#options.clock.nowMs(), frameTimeMs);
+  #getSourceReachability({ index, frameTimeMs }: ClusterView): ClusterReachability {
+    return this.#claims.getReachability(index.name, this.#options.clock.nowMs(), frameTimeMs);
   }
 
-  /** Whether the host is silent, and it is being found out whether it is running. */
-  isBeingAsked({ index }: ClusterView, row: number): boolean {
-    return this.#silentHosts?.isWaiting(index.name, row) ?? false;
+  /** Whether the host is silent and its first probe is still pending. */
+  isBeingProbed({ index }: ClusterView, row: number): boolean {
+    return this.#silentHosts?.isAwaitingProbe(index.name, row) ?? false;
   }
 
-  /** See OwnSeries. */
-  endOwn(names: readonly string[]): void {
-    this.#expiry.endOwn(names);
-    this.#housekeeping.changed();
+  /** Marks the named internal series as ended (see OwnSeries). */
+  endOwnSeries(names: readonly string[]): void {
+    this.#expiry.endOwnSeries(names);
+    this.#housekeeping.notifyChanged();
   }
 
-  /** See Expiry.forget. */
-  forget(isNamed: (cluster: string, host: string) => boolean, isPreview = false): ForgetResult {
-    const result = this.#expiry.forget(isNamed, isPreview);
-    this.#housekeeping.changed();
+  /** Removes hosts that are out of service (see Expiry.forget). */
+  forget(isSelected: (cluster: string, host: string) => boolean, isPreview = false): ForgetResult {
+    const result = this.#expiry.forget(isSelected, isPreview);
+    this.#housekeeping.notifyChanged();
     return result;
   }
 
-  /** Archives everything that is still waiting now instead of at the next spill. */
+  /** Archives all pending frames now instead of at the next scheduled spill. */
   requestSpill(): void {
     this.#spill?.request();
-    this.#housekeeping.changed();
+    this.#housekeeping.notifyChanged();
   }
 
   /**
-   * Replays the frame log and starts.
-   * @throws LogFormatError if the log's path has a file of another program; the system's read errors
+   * Replays the frame log and starts the collector.
+   * @throws LogFormatError if the log path contains a third-party file, or a system error if reading fails
    */
   async start(): Promise<void> {
     if (this.#log !== undefined) throw new Error("BUG: the collector was started twice");
@@ -255,13 +267,14 @@ export class Collector implements FrameSink, Component {
     const replay = new Replay(
       clusters,
       this.#window,
-      (cluster) => this.#claims.ownerOf(cluster),
-      (table, frame) => this.#summaryRecorder?.frame(table, frame.timeMs),
+      (cluster) => this.#claims.findOwner(cluster),
+      (table, frame) => this.#summaryRecorder?.recordFrame(table, frame.timeMs),
     );
     const state = {
       frameNumber: () => clusters.frameNumber,
-      // Includes clusters that left, as long as older segments may mention their hosts: newer ones must record that they left.
-      views: () => this.#expiry.held(),
+      // Include removed clusters while older segments may still refer to their hosts. Newer segments must record that
+      // those hosts were removed.
+      views: () => this.#expiry.listRetained(),
       nextFrame: (after: number) => this.#window.nextFrame(after),
     };
     const segmentBytesMax = tuning?.segmentBytesMax ?? SEGMENT_BYTES_MAX;
@@ -269,8 +282,9 @@ export class Collector implements FrameSink, Component {
     this.#log = log;
     this.#report = report;
     replay.finish();
-    // Perhaps no source reports these any more; otherwise they return with their next frame.
-    for (const table of clusters.tables()) if (table.isSilent) clusters.leave(table.index.name);
+    // Drop silent clusters, because their source may have been removed. A cluster that still has a source reappears
+    // with its next frame.
+    for (const table of clusters.tables()) if (table.isSilent) clusters.markAbsent(table.index.name);
     clusters.frameNumber = report.frameNumber;
     clusters.lastReplayed = report.frameNumber;
     this.#logReport(report);
@@ -279,13 +293,16 @@ export class Collector implements FrameSink, Component {
     this.#ingest.start(log);
     this.#expiry.start(log);
     this.#expiry.trim();
-    const { frames: waiting, oldestMs } = this.#window.unarchived();
-    if (waiting > 0) this.#spill?.resume(clock.nowMs() - oldestMs);
+    const { frames: pendingFrames, oldestMs } = this.#window.getUnarchivedStats();
+    if (pendingFrames > 0) this.#spill?.resume(clock.nowMs() - oldestMs);
     this.#housekeeping.start(log);
     this.#silentHosts?.start();
   }
 
-  /** Syncs the log. What is not archived stays in it for the next start; see CollectorOptions.spillAtStop. */
+  /**
+   * Stops the collector and syncs the log. Unarchived frames stay in the log for the next start; see
+   * CollectorOptions.spillAtStop.
+   */
   async stop(): Promise<void> {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -293,18 +310,18 @@ export class Collector implements FrameSink, Component {
     this.#silentHosts?.stop();
     this.#housekeeping.stop();
     if (this.#options.spillAtStop === true && this.#log !== undefined) {
-      await this.#spill?.finish(this.frameNumber, LAST_SPILL_MS_MAX);
+      await this.#spill?.finish(this.frameNumber, FINAL_SPILL_TIMEOUT_MS);
     }
     this.#spill?.stop();
-    this.#housekeeping.cutArchived();
+    this.#housekeeping.truncateArchived();
     this.#log?.close();
     this.#claims.save();
     const failure = this.#log?.failure;
-    if (failure !== undefined) this.#options.logger.error(`frame log not complete at the end: ${failure.message}`);
+    if (failure !== undefined) this.#options.logger.error(`frame log incomplete at shutdown: ${failure.message}`);
   }
 
-  /** Copies what this process has in memory to another process. */
-  feed(sink: RecordSink): FrameFeed {
+  /** Creates a feed that copies this process's in-memory data to another process. */
+  createFeed(sink: RecordSink): FrameFeed {
     return new FrameFeed(this.#clusters, this.#window, sink);
   }
 
@@ -312,10 +329,10 @@ export class Collector implements FrameSink, Component {
     return this.#ingest.index(clusterName, source);
   }
 
-  /** Frames are ignored after the stop. */
+  /** Processes a frame. Frames are ignored once the collector has stopped. */
   accept(frame: Frame): void {
     this.#ingest.accept(frame);
-    this.#housekeeping.changed();
+    this.#housekeeping.notifyChanged();
   }
 
   acceptSummary(summaries: ReportedSummary): void {
@@ -326,7 +343,7 @@ export class Collector implements FrameSink, Component {
     return this.#ingest.endDocument(source);
   }
 
-  /** Only what alerts need, because this is read every few seconds. */
+  /** The subset of the health status that alerting needs. It is kept small because it is read every few seconds. */
   get problems(): { readonly logFailing: boolean; readonly archiveFailing: boolean; readonly framesLost: number } {
     return {
       logFailing: this.#log?.failure !== undefined || this.#log?.stalledMs !== undefined,
@@ -343,7 +360,7 @@ export class Collector implements FrameSink, Component {
       report: this.#report,
       window: this.#window,
       spill: this.#spill,
-      clusterFaults: [...this.#clusters.cells.messages(), ...this.#claims.shared()],
+      clusterProblems: [...this.#clusters.cells.messages(), ...this.#claims.describeSharedClusters()],
       counts: {
         ...this.#ingest.counts,
         ...this.#expiry.counts,
@@ -356,7 +373,7 @@ export class Collector implements FrameSink, Component {
     });
   }
 
-  #makeSpill(archive: Archive): Spill {
+  #createSpill(archive: Archive): Spill {
     const { config, clock, logger, tuning } = this.#options;
     return new Spill({
       archive,
@@ -367,17 +384,17 @@ export class Collector implements FrameSink, Component {
       logger,
       endSegment: () => this.#log?.endSegment(),
       takeSummaries: () => this.#summaryRecorder?.tables() ?? [],
-      onSummariesTaken: (tables) => this.#summaryRecorder?.written(tables),
-      onArchived: (through) => this.#housekeeping.archived(through),
+      onSummariesTaken: (tables) => this.#summaryRecorder?.markWritten(tables),
+      onArchived: (through) => this.#housekeeping.markArchived(through),
     });
   }
 
-  #makeSilentHosts(asker: () => AskHost): SilentHosts {
+  #createSilentHosts(createProber: () => HostProber): SilentHosts {
     return new SilentHosts({
       views: () => this.views(),
-      answerOf: (view) => this.#sourcesAnswer(view),
+      getReachability: (view) => this.#getSourceReachability(view),
       isReal: (cluster) => this.#claims.isReal(cluster),
-      asker,
+      createProber,
       clock: this.#options.clock,
     });
   }
@@ -386,7 +403,7 @@ export class Collector implements FrameSink, Component {
     const { logger } = this.#options;
     if (segments > 0) logger.info({ frames, segments, bytes }, "frame log replayed");
     if (faults.length > 0 || unknownCells > 0) {
-      logger.warn({ faults, tornBytes, unknownCells }, "frame log: part of it is unreadable");
+      logger.warn({ faults, tornBytes, unknownCells }, "frame log is partially unreadable");
     }
   }
 }

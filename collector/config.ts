@@ -1,53 +1,59 @@
 /**
- * The collector's part of the configuration: the top-level keys `window`, `window-memory`, `spill-every`, `forget-after`,
- * `sync`, `limits` and `serve`. Keys are named as in the file; values are parsed: durations in ms, sizes in bytes.
+ * Schema for the collector's top-level configuration keys: `window`, `window-memory`, `spill-every`, `forget-after`,
+ * `sync`, `limits` and `serve`. Keys have the same names as in the file. Durations are parsed to ms and sizes to bytes.
  */
 
 import { z } from "zod";
-import { address, duration, hostPatterns, ownNames, size } from "../core/config/fields.js";
+import { address, allowedHostNames, duration, hostPatterns, size } from "../core/config/fields.js";
 import { hostNamesSchema } from "../core/config/host-names.js";
 import { requireControlTls, tlsServer } from "../core/config/tls.js";
 import { DEFAULT_INDEX_LIMITS } from "../core/model/hosts/cluster-index.js";
 import { UNSPECIFIED } from "../core/model/hosts/host.js";
-import { nameFault } from "../core/model/hosts/names.js";
+import { findNameProblem } from "../core/model/hosts/names.js";
 import { DAY_MS } from "../core/model/util/duration.js";
 import { DEFAULT_QUERY_LIMITS } from "../core/promql/run.js";
 import { jobsSchema } from "./jobs/config.js";
 import { peopleShape } from "./people/config.js";
 import { poolsSchema } from "./pick/config.js";
 
-/** Nobody maintains more networks by hand, and each one is compared for every connection. */
-const ALLOW_MAX = 256;
+/**
+ * Maximum length of an allowlist. A longer list would be impractical to maintain, and every entry is checked on every
+ * connection.
+ */
+const ALLOWLIST_LENGTH_MAX = 256;
 
-/** Below 16 MiB not even one frame of a large cluster fits; more than a terabyte is a typing mistake. */
+/**
+ * Allowed range for memory settings. Less than 16 MiB cannot hold even one frame of a large cluster, and more than a
+ * terabyte must be a typo.
+ */
 const MEMORY_LIMITS = { minBytes: 2 ** 24, maxBytes: 2 ** 40 } as const;
 
-const network = () =>
+const createNetworkSchema = () =>
   z.union(
     [z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()],
     'expected an address or a network such as "10.0.0.7", "10.0.0.0/16" or "fd00::/8"',
   );
 
-const limit = (max: number, standard: number) => z.number().int().min(1).max(max).default(standard);
+const createLimitSchema = (max: number, defaultValue: number) => z.number().int().min(1).max(max).default(defaultValue);
 
-/** Like gmetad's gridname: any text that can be a name. */
-const gridName = () =>
+/** Creates the schema for the equivalent of gmetad's gridname, which accepts any valid name. */
+const createGridNameSchema = () =>
   z
     .string()
     .superRefine((text, context) => {
-      const fault = nameFault(text);
-      if (fault !== undefined)
-        context.addIssue({ code: "custom", message: `${fault}, expected a name such as "Physics"` });
+      const problem = findNameProblem(text);
+      if (problem !== undefined)
+        context.addIssue({ code: "custom", message: `${problem}, expected a name such as "Physics"` });
     })
     .prefault(UNSPECIFIED);
 
-const AUTHORITY_EXPECTED = 'expected the URL of a web front-end such as "http://monitor.example.org/ganglia/"';
+const INVALID_AUTHORITY_MESSAGE = 'expected the URL of a web front-end such as "http://monitor.example.org/ganglia/"';
 
-const authority = () =>
+const createAuthoritySchema = () =>
   z
     .string()
     .max(1_024)
-    .regex(/^https?:\/\/[^\s/]+(\/\S*)?$/, AUTHORITY_EXPECTED);
+    .regex(/^https?:\/\/[^\s/]+(\/\S*)?$/, INVALID_AUTHORITY_MESSAGE);
 
 const serveSchema = z
   .strictObject({
@@ -61,43 +67,46 @@ const serveSchema = z
       ),
     control: address()
       .prefault("127.0.0.1:8663")
-      .describe("The control port: health checks, metrics and changes, over HTTP"),
+      .describe("The control port, which handles health checks, metrics and change requests over HTTP"),
     allow: z
-      .array(network())
-      .max(ALLOW_MAX)
+      .array(createNetworkSchema())
+      .max(ALLOWLIST_LENGTH_MAX)
       .default([])
-      .describe("Addresses or networks that may connect to `dump` and `query`; loopback always may"),
-    names: ownNames().describe(
-      "More names under which browsers reach the query port; any address and localhost always work",
+      .describe("Addresses or networks that may connect to `dump` and `query`; loopback is always allowed"),
+    names: allowedHostNames().describe(
+      "Additional host names that browsers use to reach the query port; IP addresses and localhost always work",
     ),
-    grid: gridName().describe("Name of the grid, like gmetad's gridname"),
-    authority: authority()
+    grid: createGridNameSchema().describe("Name of the grid, like gmetad's gridname"),
+    authority: createAuthoritySchema()
       .optional()
       .describe(
-        "URL of the web front-end of this grid, like gmetad's authority; by default http://<host name>/ganglia/",
+        "URL of this grid's web front-end, like gmetad's authority setting; defaults to http://<host name>/ganglia/",
       ),
-    tls: tlsServer().optional().describe("Mutual TLS on all three ports, except for this machine"),
+    tls: tlsServer().optional().describe("Mutual TLS on all three ports, except for connections from this machine"),
   })
   .superRefine(requireControlTls("serve"))
   .prefault({})
   .describe("The collector's ports");
 
-/** Enough for 10,000 hosts with 200 metrics, plus half. Takes 150 MB, or up to 500 MB in a thousand small clusters. */
-const CELLS = 3_000_000;
+/**
+ * Default cell limit: enough for 10,000 hosts with 200 metrics each, plus 50% headroom. That many cells use 150 MB of
+ * memory, or up to 500 MB if they are spread over a thousand small clusters.
+ */
+const DEFAULT_CELL_LIMIT = 3_000_000;
 
-/** The longest that the client waits for the answer to a query, see viewer/client/query-client.ts. */
+/** Maximum time that the client waits for a query response (see viewer/client/query-client.ts). */
 const QUERY_TIME_MAX_MS = 10 * 60_000;
 
 const queryLimitsSchema = z
   .strictObject({
-    series: limit(10_000_000, DEFAULT_QUERY_LIMITS.seriesMax).describe(
+    series: createLimitSchema(10_000_000, DEFAULT_QUERY_LIMITS.seriesMax).describe(
       "Maximum number of series that a selector may match",
     ),
-    samples: limit(10_000_000_000, DEFAULT_QUERY_LIMITS.samplesMax).describe(
-      "Maximum number of samples read and calculated; each takes 16 bytes of memory",
+    samples: createLimitSchema(10_000_000_000, DEFAULT_QUERY_LIMITS.samplesMax).describe(
+      "Maximum number of samples that a query may read or compute; each sample uses 16 bytes of memory",
     ),
-    steps: limit(1_000_000, DEFAULT_QUERY_LIMITS.stepsMax).describe(
-      "Maximum number of points in time; Prometheus's API never accepts more than 11000",
+    steps: createLimitSchema(1_000_000, DEFAULT_QUERY_LIMITS.stepsMax).describe(
+      "Maximum number of evaluation steps; the Prometheus API never accepts more than 11000",
     ),
     time: duration({ minMs: 1_000, maxMs: QUERY_TIME_MAX_MS })
       .prefault(`${DEFAULT_QUERY_LIMITS.timeoutMs / 1_000}s`)
@@ -108,18 +117,22 @@ const queryLimitsSchema = z
 
 const limitsSchema = z
   .strictObject({
-    clusters: limit(100_000, 1_000).describe("Maximum number of clusters; others are rejected"),
-    hosts: limit(1_000_000, DEFAULT_INDEX_LIMITS.hostsMax).describe("Maximum number of hosts per cluster"),
-    metrics: limit(65_536, DEFAULT_INDEX_LIMITS.columnsMax).describe("Maximum number of metrics per cluster"),
-    cells: limit(1_000_000_000, CELLS).describe(
-      "Maximum number of values in all clusters together: hosts x metrics of each",
+    clusters: createLimitSchema(100_000, 1_000).describe(
+      "Maximum number of clusters; additional clusters are rejected",
+    ),
+    hosts: createLimitSchema(1_000_000, DEFAULT_INDEX_LIMITS.hostsMax).describe("Maximum number of hosts per cluster"),
+    metrics: createLimitSchema(65_536, DEFAULT_INDEX_LIMITS.columnsMax).describe(
+      "Maximum number of metrics per cluster",
+    ),
+    cells: createLimitSchema(1_000_000_000, DEFAULT_CELL_LIMIT).describe(
+      "Maximum number of values (hosts x metrics), summed over all clusters",
     ),
     queries: queryLimitsSchema,
   })
   .prefault({})
-  .describe("Upper limits on what the collector keeps and on what a query may use");
+  .describe("Limits on the data that the collector retains and the resources that a query may use");
 
-/** Spread into the schema of the whole file. */
+/** The collector's configuration keys, which are spread into the top-level schema. */
 export const collectorShape = {
   window: duration({ minMs: 60_000, maxMs: 30 * DAY_MS })
     .optional()
@@ -130,30 +143,32 @@ export const collectorShape = {
       "out of range, expected 16M to 1T",
     )
     .prefault("256M")
-    .describe("Maximum memory for history; when nearly full, history is stored early"),
+    .describe("Memory limit for history; when usage nears the limit, history is written to the stores early"),
   "spill-every": duration({ minMs: 10_000, maxMs: DAY_MS })
     .prefault("10m")
     .describe("How often history in memory is written to the stores"),
   "forget-after": duration({ minMs: DAY_MS, maxMs: 3650 * DAY_MS })
     .prefault("7d")
-    .describe("How long a host or cluster is shown after it falls silent or sources no longer list it"),
+    .describe(
+      "How long to keep showing a host or cluster that has stopped reporting or is no longer listed by any source",
+    ),
   "ask-silent-hosts": z
     .boolean("expected true or false")
     .default(true)
-    .describe("Send an empty datagram to hosts that fall silent, to find out whether they are running"),
+    .describe("Send an empty datagram to hosts that stop reporting, to check whether they are still running"),
   sync: duration({ minMs: 100, maxMs: 60_000 })
     .prefault("1s")
-    .describe("How much recent data a power failure may cost"),
+    .describe("How much recent data may be lost in a power failure"),
   limits: limitsSchema,
   labels: z
     .record(
       z
         .string()
-        .regex(/^(?!(?:cluster|host|value|__name__)$)[A-Za-z_][A-Za-z0-9_]*$/, "expected a label's name such as rack"),
+        .regex(/^(?!(?:cluster|host|value|__name__)$)[A-Za-z_][A-Za-z0-9_]*$/, "expected a label name such as rack"),
       z.record(z.string().min(1).max(512), hostPatterns()),
     )
     .default({})
-    .describe('Labels of hosts in queries and triggers, for example rack: { r1: "node[001-040]" }'),
+    .describe('Host labels for queries and triggers, for example rack: { r1: "node[001-040]" }'),
   "host-names": hostNamesSchema,
   jobs: jobsSchema,
   pools: poolsSchema,

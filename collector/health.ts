@@ -1,13 +1,13 @@
-/** The health of the collector, in words for people and in numbers for monitoring. */
+/** Reports the collector's health as human-readable messages and as counters for monitoring. */
 
 import type { FrameLog, FrameLogReport } from "./samples/log/frame-log.js";
 import type { Spill } from "./samples/spill/spill.js";
 import type { RecentWindow } from "./samples/window/recent-window.js";
 
 export interface CollectorHealth {
-  /** Frames are accepted, and survive a restart of the process. */
+  /** Whether frames are being accepted and would survive a process restart. */
   readonly ready: boolean;
-  /** What is wrong, one line each; empty while all is well. */
+  /** Current problems, one per line; empty if the collector is healthy. */
   readonly messages: readonly string[];
   readonly counters: Readonly<Record<string, number>>;
 }
@@ -18,52 +18,61 @@ export interface HealthParts {
   readonly report: FrameLogReport | undefined;
   readonly window: RecentWindow;
   readonly spill: Spill | undefined;
-  /** Clusters that exceed a limit, or that several sources report and may mean different ones; one line each. */
-  readonly clusterFaults: readonly string[];
+  /**
+   * One message for each cluster with a problem: either it exceeds a limit, or several sources appear to use its name
+   * for different clusters.
+   */
+  readonly clusterProblems: readonly string[];
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** There may be many, because names of clusters come from the network; a few are enough to show what to do. */
-const FAULTS_SHOWN_MAX = 10;
+/**
+ * Maximum number of cluster problems to show. The limit is needed because cluster names come from the network, so there
+ * may be any number of problems.
+ */
+const PROBLEMS_SHOWN_MAX = 10;
 
+/** Builds the collector's readiness, problem messages and counters from the state of its parts. */
 export function describeHealth(parts: HealthParts): CollectorHealth {
-  const { started, log, report, window, spill, clusterFaults, counts } = parts;
+  const { started, log, report, window, spill, clusterProblems, counts } = parts;
   const messages: string[] = [];
-  const waiting = window.unarchived();
+  const pending = window.getUnarchivedStats();
   if (!started) messages.push("collector: not running");
   if (log?.failure !== undefined) {
-    messages.push(`log: ${log.failure.message}; frames since ${clockTime(log.failure.sinceMs)} are only in memory`);
+    messages.push(
+      `log: ${log.failure.message}; frames since ${formatClockTime(log.failure.sinceMs)} exist only in memory`,
+    );
   }
   const stalledMs = log?.stalledMs;
   if (stalledMs !== undefined) {
     const seconds = Math.floor(stalledMs / 1_000);
     messages.push(
-      `log: the disk has not answered for ${seconds} s; a power failure would lose the data received since then`,
+      `log: the disk has not responded for ${seconds} s; a power failure would lose the data received since then`,
     );
   }
   if (window.loss !== undefined) {
     const { frames, samples, fromMs, toMs } = window.loss;
     messages.push(
-      `window: memory is full, ${frames} frames (${samples} samples) from ${clockTime(fromMs)} to ${clockTime(toMs)} were dropped before they were archived`,
+      `window: memory is full, ${frames} frames (${samples} samples) from ${formatClockTime(fromMs)} to ${formatClockTime(toMs)} were dropped before they were archived`,
     );
   }
-  // Lost or endangered data makes the collector not ready; a backlog does not.
+  // Data loss, or the risk of it, makes the collector not ready; a backlog does not.
   const ready = messages.length === 0;
   if (spill?.failure !== undefined) {
     const { message, sinceMs } = spill.failure;
-    messages.push(`${message}; ${waiting.frames} frames are waiting, retrying since ${clockTime(sinceMs)}`);
+    messages.push(`${message}; ${pending.frames} frames are waiting, retrying since ${formatClockTime(sinceMs)}`);
   }
-  // A single early spill only catches up.
+  // Ignore a single early spill, which only means that the archive is catching up.
   if ((spill?.earlySpills ?? 0) > 1) {
     messages.push(
-      "window: memory fills before spill-every has passed, so history is stored more often, which takes more CPU; " +
-        "a larger window-memory prevents this",
+      "window: memory is filling up before spill-every has elapsed, so history is being stored more often, which uses more CPU; " +
+        "increase window-memory to prevent this",
     );
   }
-  messages.push(...clusterFaults.slice(0, FAULTS_SHOWN_MAX));
-  if (clusterFaults.length > FAULTS_SHOWN_MAX)
-    messages.push(`${clusterFaults.length - FAULTS_SHOWN_MAX} more clusters like these`);
-  if (log !== undefined && log.cutFault !== "") messages.push(`log: ${log.cutFault}; the log grows`);
+  messages.push(...clusterProblems.slice(0, PROBLEMS_SHOWN_MAX));
+  if (clusterProblems.length > PROBLEMS_SHOWN_MAX)
+    messages.push(`${clusterProblems.length - PROBLEMS_SHOWN_MAX} more clusters have similar problems`);
+  if (log !== undefined && log.truncateError !== "") messages.push(`log: ${log.truncateError}; the log keeps growing`);
   return {
     ready,
     messages,
@@ -71,8 +80,8 @@ export function describeHealth(parts: HealthParts): CollectorHealth {
       ...counts,
       windowFrames: window.frames,
       windowBytes: window.bytes,
-      unarchivedFrames: waiting.frames,
-      unarchivedSinceMs: waiting.frames === 0 ? 0 : waiting.oldestMs,
+      unarchivedFrames: pending.frames,
+      unarchivedSinceMs: pending.frames === 0 ? 0 : pending.oldestMs,
       shortenedFrames: window.shortenedFrames,
       lostFrames: window.lostFrames,
       lostSamples: window.lostSamples,
@@ -90,7 +99,10 @@ export function describeHealth(parts: HealthParts): CollectorHealth {
   };
 }
 
-/** "21:40 UTC": the messages concern the last few hours, and their readers may be in any time zone. */
-function clockTime(timeMs: number): string {
+/**
+ * Formats a time as "21:40 UTC". The date is omitted because the messages refer to the last few hours, and UTC is used
+ * because readers may be in any time zone.
+ */
+function formatClockTime(timeMs: number): string {
   return `${new Date(timeMs).toISOString().slice(11, 16)} UTC`;
 }

@@ -1,10 +1,5 @@
-/**
- * Work between frames: syncs the log, continues its copy of the current state, starts spills, cuts archived frames from the
- * log, and removes expired hosts. A single timer fires when the earliest of these is due: each timer wakes a thread that could
- * sleep, and a collector with few hosts spends most of its CPU time on timers.
- */
 import type { Clock, Timer } from "../core/base/clock.js";
-import { messageOf } from "../core/base/errors.js";
+import { getErrorMessage } from "../core/base/errors.js";
 import type { Logger, RateLimitedLog } from "../core/base/log.js";
 import type { Expiry } from "./ingest/expiry.js";
 import type { FrameLog } from "./samples/log/frame-log.js";
@@ -17,42 +12,56 @@ export interface HousekeepingOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limitedLog: RateLimitedLog;
-  /** A power cut loses at most the frames of this period. */
+  /** The sync interval. A power failure can lose only the frames received within this interval. */
   readonly syncMs: number;
   readonly spillEveryMs: number;
   readonly window: RecentWindow;
-  /** undefined without an archive. */
+  /** The spill component; undefined if there is no archive. */
   readonly spill: Spill | undefined;
   readonly clusters: Clusters;
   readonly claims: SourceClusters;
   readonly expiry: Expiry;
 }
 
-/** Least time between two checks for expired hosts. gmetad checks every 180 s, but ours costs little. */
-const EXPIRY_MS_MIN = 10_000;
+/** Minimum time between checks for expired hosts. gmetad checks every 180 s, but our check is cheap. */
+const EXPIRY_INTERVAL_MS_MIN = 10_000;
 
-/** Without frames. Longer than the usual polling interval of 15 s, because frames wake us anyway. */
-const EXPIRY_MS_MAX = 20_000;
+/**
+ * Time between expiry checks when no frames arrive. It is longer than the usual 15 s polling interval because incoming
+ * frames trigger checks anyway.
+ */
+const EXPIRY_INTERVAL_MS_MAX = 20_000;
 
-/** Pause while the log catches up on what it missed; leaves two thirds of the time to others. */
+/**
+ * Pause between writes while the log is catching up, chosen so that two thirds of the time is available for other work.
+ */
 const CATCH_UP_PAUSE_MS = 10;
 
-/** Time per turn for writing the state to a new segment; a piece that has begun is always finished. */
-const STATE_MS = 1;
+/**
+ * Time budget per event-loop turn for writing the state to a new segment. Once started, a chunk is always written in
+ * full.
+ */
+const STATE_SLICE_MS = 1;
 
+/**
+ * Performs background work between frames: syncs the log, continues writing the current state to it, starts spills,
+ * deletes archived frames from the log, and removes expired hosts. All tasks share a single timer, which fires when the
+ * earliest task is due. This minimizes thread wakeups, which account for most of the CPU time of a collector with few
+ * hosts.
+ */
 export class Housekeeping {
   readonly #options: HousekeepingOptions;
   #timer: Timer | undefined;
   #timerMs = 0;
   #log: FrameLog | undefined;
   #isStopped = false;
-  #expiredMs = 0;
-  /** When the disk was last asked to sync everything. */
+  #lastExpiryMs = 0;
+  /** When the last full flush to disk was requested. */
   #flushedMs = Number.NEGATIVE_INFINITY;
   #segmentEndedMs = 0;
   #loggedFailure: string | undefined;
-  /** Frames up to this one are archived, but still in the log; 0: none. */
-  #cutThrough = 0;
+  /** The newest frame that has been archived but is still in the log; 0 if there is none. */
+  #truncateThrough = 0;
 
   constructor(options: HousekeepingOptions) {
     this.#options = options;
@@ -62,41 +71,42 @@ export class Housekeeping {
     const nowMs = this.#options.clock.monotonicMs();
     this.#log = log;
     this.#segmentEndedMs = nowMs;
-    this.#expiredMs = nowMs;
-    this.#planTick();
+    this.#lastExpiryMs = nowMs;
+    this.#scheduleTick();
   }
 
-  /** Cancels the timer for good. Idempotent. */
+  /** Cancels the timer permanently. Idempotent. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
   }
 
-  /** Something has changed and should be on disk soon. */
-  changed(): void {
+  /** Signals that something has changed and should be synced to disk soon. */
+  notifyChanged(): void {
     this.#wakeWithin(this.#options.syncMs);
   }
 
-  /** Frames up to this one are safe in the archive. */
-  archived(through: number): void {
+  /** Signals that all frames up to and including `through` have been safely archived. */
+  markArchived(through: number): void {
     const { window, logger, expiry } = this.#options;
     if (window.loss !== undefined)
       logger.error(window.loss, "memory was full: frames were dropped before they were archived");
-    window.archived(through);
+    window.markArchived(through);
     expiry.trim();
-    // Cutting the log also syncs it. In the tick, another thread flushes the log first.
-    this.#cutThrough = through;
+    // Defer truncation to the next tick, because truncating the log involves a blocking sync. The tick first flushes
+    // the log on another thread.
+    this.#truncateThrough = through;
     this.#wakeWithin(0);
   }
 
   /** Deletes archived frames from the log. */
-  cutArchived(): void {
-    if (this.#cutThrough === 0) return;
-    this.#log?.cut(this.#cutThrough);
-    this.#cutThrough = 0;
+  truncateArchived(): void {
+    if (this.#truncateThrough === 0) return;
+    this.#log?.truncate(this.#truncateThrough);
+    this.#truncateThrough = 0;
   }
 
-  /** @param delayMs at the latest; Infinity does nothing */
+  /** Schedules a tick no later than `delayMs` from now. Does nothing if the delay is Infinity. */
   #wakeWithin(delayMs: number): void {
     if (this.#isStopped || delayMs === Number.POSITIVE_INFINITY) return;
     const { clock } = this.#options;
@@ -106,27 +116,34 @@ export class Housekeeping {
     this.#timerMs = atMs;
     this.#timer = clock.setTimer(() => {
       this.#timer = undefined;
-      this.#guarded(() => this.#tick());
+      this.#runGuarded(() => this.#tick());
     }, delayMs);
   }
 
-  /** Flushes in another thread first, so that syncing does not block this one. */
+  /**
+   * Runs any work that is due. The log is first flushed on another thread so that syncing does not block the main
+   * thread.
+   */
   #tick(): void {
     const { clock, expiry } = this.#options;
-    if (clock.monotonicMs() - this.#expiredMs >= EXPIRY_MS_MIN) {
-      this.#expiredMs = clock.monotonicMs();
+    if (clock.monotonicMs() - this.#lastExpiryMs >= EXPIRY_INTERVAL_MS_MIN) {
+      this.#lastExpiryMs = clock.monotonicMs();
       expiry.expire();
     }
-    this.#log?.writeState(STATE_MS);
-    // A hanging disk must not stop hosts from expiring or the state from being written.
-    this.#wakeWithin(this.#log?.isOpening === true ? CATCH_UP_PAUSE_MS : EXPIRY_MS_MAX);
-    if (this.#isOnlyState(clock.monotonicMs())) return;
-    if (this.#log?.flush(() => this.#guarded(() => this.#afterFlush())) !== true) this.#afterFlush();
+    this.#log?.writeState(STATE_SLICE_MS);
+    // A hung disk must not prevent hosts from expiring or the state from being written.
+    this.#wakeWithin(this.#log?.isOpening === true ? CATCH_UP_PAUSE_MS : EXPIRY_INTERVAL_MS_MAX);
+    if (this.#hasOnlyStateWrites(clock.monotonicMs())) return;
+    if (this.#log?.flush(() => this.#runGuarded(() => this.#afterFlush())) !== true) this.#afterFlush();
   }
 
-  /** Whether only pieces of the state were written: these are not synced one by one. */
-  #isOnlyState(nowMs: number): boolean {
-    if (this.#log?.isOpening === true && this.#cutThrough === 0 && nowMs - this.#flushedMs < this.#options.syncMs) {
+  /** Whether the only unsynced writes are state chunks. State chunks do not need a sync of their own. */
+  #hasOnlyStateWrites(nowMs: number): boolean {
+    if (
+      this.#log?.isOpening === true &&
+      this.#truncateThrough === 0 &&
+      nowMs - this.#flushedMs < this.#options.syncMs
+    ) {
       return true;
     }
     this.#flushedMs = nowMs;
@@ -140,22 +157,22 @@ export class Housekeeping {
     this.#logFailure(log.failure?.message);
     log.sync();
     this.#logFailure(log.failure?.message);
-    this.cutArchived();
+    this.truncateArchived();
     expiry.trim();
     spill?.tick(clusters.frameNumber);
-    if (spill === undefined) this.#cutWithoutArchive(log);
+    if (spill === undefined) this.#truncateWithoutArchive(log);
     claims.save();
-    this.#planTick();
+    this.#scheduleTick();
   }
 
-  /** Plans the next tick in case there is no frame; each frame requests its own. */
-  #planTick(): void {
+  /** Schedules a fallback tick in case no frame arrives. Each frame requests its own tick. */
+  #scheduleTick(): void {
     const { clock, syncMs, spillEveryMs, spill } = this.#options;
-    const cutInMs = this.#segmentEndedMs + spillEveryMs - clock.monotonicMs();
-    const inMs = this.#log?.failure === undefined ? (spill?.dueInMs ?? cutInMs) : 0;
-    this.#wakeWithin(this.#expiredMs + EXPIRY_MS_MAX - clock.monotonicMs());
+    const truncateInMs = this.#segmentEndedMs + spillEveryMs - clock.monotonicMs();
+    const dueInMs = this.#log?.failure === undefined ? (spill?.dueInMs ?? truncateInMs) : 0;
+    this.#wakeWithin(this.#lastExpiryMs + EXPIRY_INTERVAL_MS_MAX - clock.monotonicMs());
     this.#wakeWithin(
-      this.#log?.isCatchingUp === true || this.#log?.isOpening === true ? CATCH_UP_PAUSE_MS : Math.max(syncMs, inMs),
+      this.#log?.isCatchingUp === true || this.#log?.isOpening === true ? CATCH_UP_PAUSE_MS : Math.max(syncMs, dueInMs),
     );
   }
 
@@ -163,25 +180,25 @@ export class Housekeeping {
     if (message === this.#loggedFailure) return;
     const { logger, syncMs } = this.#options;
     this.#loggedFailure = message;
-    if (message !== undefined) logger.error(`frame log: ${message}; trying again every ${syncMs} ms`);
-    else logger.info("frame log is written again, with all that memory had kept");
+    if (message !== undefined) logger.error(`frame log: ${message}; retrying every ${syncMs} ms`);
+    else logger.info("frame log recovered; all frames still in memory have been written");
   }
 
-  /** Without an archive, the log keeps only the frames in the window. */
-  #cutWithoutArchive(log: FrameLog): void {
+  /** Truncates the log when there is no archive, so that it keeps only the frames in the window. */
+  #truncateWithoutArchive(log: FrameLog): void {
     const { clock, spillEveryMs, clusters, window } = this.#options;
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#segmentEndedMs < spillEveryMs) return;
     this.#segmentEndedMs = nowMs;
     log.endSegment();
-    log.cut(Math.min(clusters.frameNumber, window.oldestNumber() - 1));
+    log.truncate(Math.min(clusters.frameNumber, window.getOldestFrameNumber() - 1));
   }
 
-  #guarded(action: () => void): void {
+  #runGuarded(action: () => void): void {
     try {
       action();
     } catch (error) {
-      this.#options.limitedLog.warn(`timer ${messageOf(error)}`, { err: error }, "BUG: a timer failed");
+      this.#options.limitedLog.warn(`timer ${getErrorMessage(error)}`, { err: error }, "BUG: a timer failed");
       this.#wakeWithin(this.#options.syncMs);
     }
   }

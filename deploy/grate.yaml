@@ -10,7 +10,7 @@
 # --- sources ------------------------------------------------------------------
 sources:
   # A running gmond or gmetad, which needs no changes. Given a list of addresses,
-  # Grate uses the first one that answers.
+  # Grate prefers the first, and falls back to the others in order if it fails.
   - name: local
     type: ganglia-xml
     address: 127.0.0.1:8649
@@ -30,9 +30,9 @@ sources:
   #   listen: 239.2.11.71:8649
   #   interface: eth0
   #   metadata-from: 10.0.0.1:8649
-  #   # Where grate-sensor runs instead of gmond: only packets sent by root, about the host that they come from.
+  #   # If grate-sensor runs instead of gmond, accept only packets that root sent about its own host.
   #   # require-privileged-port: true
-  #   # Hosts that may send packets about others all the same.
+  #   # Hosts that may still send packets about other hosts.
   #   # relays: [10.0.0.5]
 
   # Measures this machine without Ganglia: gmond's metrics, temperatures and file systems. GPUs, jobs, network
@@ -62,17 +62,17 @@ sources:
 # How much recent history stays in memory (it is on disk too). Without storage, this is the
 # whole history, and the default is 1h.
 # window: 10m
-# The maximum memory for it. Above half of this, history is moved to storage early.
+# The maximum memory for the window. Above half of this, history is moved to storage early.
 # window-memory: 256M
 # The maximum number of current values: hosts x metrics of each cluster, summed over all
 # clusters, at about 50 bytes each. Further hosts and metrics are rejected, which "grate status" reports.
 # limits:
 #   cells: 3000000
-#   # For a single query, from Grafana or a chart. Larger ones are rejected, and the error says what to change.
+#   # Limits for a single query from Grafana or a chart. Larger queries are rejected, and the error says what to change.
 #   queries: { series: 50000, samples: 7000000, steps: 11000, time: 30s }
 # How often history is moved from memory to storage.
 spill-every: 10m
-# Hosts and clusters are removed when their sources have answered without them for this long.
+# Hosts and clusters are removed when their sources have not listed them for this long.
 # A host's DMAX may remove it earlier.
 forget-after: 7d
 # Hosts that fall silent get an empty UDP datagram to the closed port 33434. If they refuse it, they are
@@ -85,13 +85,13 @@ sync: 1s
 # jobs: { keep: 90d }
 
 storage:
-  # gmetad's RRD files: their history, and updates for ganglia-web and scripts. Use "read" while
-  # gmetad is running. To replace gmetad: grate rrd takeover /var/lib/ganglia/rrds
+  # Grate reads history from gmetad's RRD files, and can update them for ganglia-web and scripts.
+  # Use "read" while gmetad is running. To replace gmetad: grate rrd takeover /var/lib/ganglia/rrds
   # rrd:
   #   dir: /var/lib/ganglia/rrds
   #   mode: read
   #   # How often "mode: write" updates the files, ten minutes by default. Set this if ganglia-web shows them.
-  #   # Updates every minute cost 0.5 to 0.85 of gmetad's CPU and disk writes, every ten minutes about a tenth.
+  #   # Updates every minute cost 0.5 to 0.85 of gmetad's CPU time and disk writes; the default costs about a tenth.
   #   # every: 1m
   # VictoriaMetrics, Prometheus, Mimir or Thanos. Grate writes to it, and reads older history from it.
   # remote:
@@ -110,7 +110,7 @@ storage:
     # Relative to the state directory, which must not be on a network file system.
     file: history.db
 
-# Backups by the collector itself, including the configuration. "grate restore --from DIRECTORY" restores one.
+# Backups made by the collector, including the configuration. "grate restore --from DIRECTORY" restores one.
 # The path is relative to the state directory. For another disk, see docs/admin/backup.md.
 # backup: { at: "0 3 * * *", to: backups, keep: 14 }
 
@@ -126,16 +126,16 @@ storage:
 serve:
   # Sends the whole XML on connect, like gmetad's port 8651. ganglia-web can use it.
   dump: 127.0.0.1:8661
-  # Answers one-line queries with XML, like gmetad's port 8652. The viewer uses it too.
+  # Responds to one-line requests with XML, like gmetad's port 8652. The viewer uses it too.
   query: 127.0.0.1:8662
-  # Health, metrics and control over HTTP, protected by tokens in the state directory. With
-  # another address than loopback, it requires tls below.
+  # Health, metrics and control over HTTP, protected by tokens in the state directory. Any
+  # address other than loopback requires tls (below).
   control: 127.0.0.1:8663
-  # Other machines that may use dump and query. To reach them, these ports must listen on
-  # more than the loopback address.
+  # Other machines that may use dump and query. These ports must then listen on
+  # an address other than loopback.
   # allow: [10.0.0.0/16]
-  # Requires TLS from other machines, with a client certificate signed by "ca". Only the
-  # service may be able to read the key.
+  # Requires TLS from other machines, with a client certificate signed by "ca". The key
+  # should be readable only by the service.
   # tls:
   #   cert: /etc/grate/server.pem
   #   key: /etc/grate/server.key
@@ -149,8 +149,8 @@ viewer:
   # If others share the network, put a reverse proxy with HTTPS in front of the pages, and
   # add its host name here.
   # names: [monitor.example.org]
-  # Hides from everybody which processes run on a host now, and who is logged in. Otherwise people
-  # see those of users whose jobs they may see.
+  # Hides each host's processes and logged-in users from everybody. Otherwise people see them
+  # for the users whose jobs they may see.
   # processes: false
   # For a collector on another machine.
   # tls: { cert: /etc/grate/viewer.pem, key: /etc/grate/viewer.key, ca: /etc/grate/ca.pem }
@@ -158,7 +158,7 @@ viewer:
 
 # --- people -------------------------------------------------------------------
 # Everybody who can open the pages may read them. "grate sign-in" on this machine prints a
-# link that signs you in as an admin. For others: names, or groups with %.
+# link that signs you in as an admin. For other people, list user names, or groups prefixed with %.
 # access:
 #   admins: [root, "%hpc-admin"]
 #   operators: ["%hpc-support"]   # acknowledge, silence, write notes, run commands
@@ -169,10 +169,10 @@ viewer:
 # proxy:
 #   secret: { file: /run/credentials/grate-collector.service/proxy-secret }
 #   user: X-Remote-User
-#   groups: X-Remote-Groups       # only if the proxy sets it; by default the account's on this machine
+#   groups: X-Remote-Groups       # only if the proxy sets it; by default, the account's groups on this machine
 # Passwords of the cluster, checked by saslauthd. See docs/admin/sign-in.md.
 # pam: /run/saslauthd/mux
-# Users of login nodes sign in with munge, if it runs here. To disable that:
+# Users on login nodes sign in with munge, if it runs here. To disable that:
 # munge: false
 
 # --- notifications ------------------------------------------------------------
@@ -190,7 +190,7 @@ viewer:
 #     # password: { file: /run/credentials/grate-collector.service/smtp-password }
 #   # Through this machine's mail system.
 #   local: { type: sendmail, from: grate@example.org, to: [root@example.org] }
-#   # A bot keeps one message for each incident up to date. An incoming webhook of Slack or Mattermost
+#   # A bot keeps one message for each incident up to date. An incoming Slack or Mattermost webhook
 #   # needs only a "url", but posts a new message each time.
 #   chat: { type: slack, channel: C0123456789, token: { file: /run/credentials/grate-collector.service/slack-token } }
 #   team:
@@ -206,7 +206,7 @@ viewer:
 #   # Prometheus's Alertmanager, which groups and routes by its own rules.
 #   alertmanager: { type: alertmanager, url: "http://alertmanager:9093" }
 #   log: { type: syslog, server: "udp://loghost.example.org:514" }
-#   # JSON, to a URL or program of your own. For phones (ntfy, Pushover), PagerDuty and Teams see receivers/.
+#   # Sends JSON to a URL or to your own program. For phones (ntfy, Pushover), PagerDuty and Teams, see receivers/.
 #   hook: { type: webhook, url: "https://example.org/hook" }
 #   sms: { type: program, run: [/usr/local/bin/send-sms, "+49301234567"] }
 #   # The person on duty, from a calendar whose event titles are names of receivers.
@@ -214,19 +214,19 @@ viewer:
 
 # notifications:
 #   timezone: Europe/Berlin
-#   # The address of the pages, for links in notifications.
+#   # The URL of the web pages, for links in notifications.
 #   link: https://monitor.example.org
 #   quiet-hours: { at: "0 22 * * *", for: 8h }
 # Who is notified, unless the trigger has "notify". The first match decides.
 # routes:
 #   - { match: { cluster: "lab*" }, notify: [local] }
-#   # Others are notified too while nobody acknowledges an alert.
+#   # Notifies more people if nobody acknowledges the alert.
 #   - { match: { severity: critical }, notify: [night], escalate: [{ after: 15m, notify: [ops] }] }
 # Links to other systems on pages and in notifications, with the host and the time.
 # links:
 #   Logs: https://logs.example.org/search?host={{host}}&from={{from}}&to={{to}}
 #   Inventory: https://inventory.example.org/hosts/{{host}}
-# Hosts that are absent on purpose. Nobody is notified of them.
+# Hosts that are absent on purpose. Nobody is notified about them.
 # planned-absence:
 #   - { command: [/usr/bin/sinfo, --noheader, "--states=drained,maint,powered_down", "--format=%N %T"] }
 # Requested every minute while Grate works, so that an external service notices if it stops.
@@ -237,10 +237,10 @@ viewer:
 # commands:
 #   drain:
 #     # Operators can run it on hosts of their choice: on the pages, or with "grate run drain node07 --why TEXT".
-#     # Or "admins". Without this line, only triggers run it.
+#     # Use "admins" to restrict it further. Without this line, only triggers run it.
 #     by-hand: operators
-#     # Shown before they do.
-#     description: Running jobs finish, and no new ones start.
+#     # Shown to the user before the command runs.
+#     description: Lets running jobs finish but prevents new jobs from starting.
 #     # Slurm shows a person's reason and name, or the trigger. The collector's user must be an administrator in Slurm;
 #     # otherwise see docs/admin/schedulers.md.
 #     run:
@@ -249,8 +249,8 @@ viewer:
 #       - 'exec scontrol update NodeName="$GRATE_NODE" State=DRAIN Reason="grate: ${GRATE_REASON:-$GRATE_TRIGGER}${GRATE_USER:+ ($GRATE_USER)}"'
 #     # Runs when the alert has cleared, or the person undoes it.
 #     undo: [/usr/bin/scontrol, update, "NodeName={{node}}", State=RESUME]
-#     # Runs before both, so that nodes that someone else drained or resumed are left alone. Exit code 0: go ahead,
-#     # 1: do not, others: the check failed.
+#     # Runs before both, so that nodes that someone else drained or resumed are left alone. Exit code 0 means
+#     # go ahead, 1 means skip the node, and any other code means that the check failed.
 #     only-if:
 #       - /bin/sh
 #       - -c
@@ -260,10 +260,10 @@ viewer:
 #     hosts: "node*"
 #     # Only records what it would run. Start with this.
 #     dry-run: true
-#   # Also for nodes that were drained without Grate.
+#   # This also works for nodes that were drained without Grate.
 #   resume:
 #     by-hand: operators
-#     description: Jobs can start there again.
+#     description: Allows jobs to start on the host again.
 #     run: [/usr/bin/scontrol, update, "NodeName={{node}}", State=RESUME]
 #     ends: [drain]
 #     only-if:
@@ -279,14 +279,14 @@ viewer:
 #     run: [/usr/bin/scontrol, reboot, ASAP, nextstate=RESUME, "{{node}}"]
 #     ends: [drain]
 # How many hosts triggers may drain at the same time, 5 by default. Beyond that the command does not run, and Grate
-# notifies you: if many hosts fail at once, they have a common cause.
+# notifies you: if many hosts fail at once, they probably have a common cause.
 # resources:
 #   drain: 2%
 
-# Triggers for hot CPUs, hanging file systems, full disks, unstable hosts, and nodes that swap or idle.
+# Triggers for hot CPUs, hung file systems, full disks, unstable hosts, and nodes that swap or idle.
 # docs/alerting/built-in.md lists them. Busy CPUs and full memory are normal in a cluster and raise no alerts.
 trigger-packs: [cluster]
-# Head, login and storage hosts. It is critical if one is down or its disk fills up.
+# Head, login and storage hosts. A critical alert fires if one is down or its disk fills up.
 infra: "head*,login*,nfs*"
 
 triggers:

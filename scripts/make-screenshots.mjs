@@ -1,6 +1,6 @@
 /**
- * Takes the screenshots of docs/tour.md from a running demo. Run it with `npm run build && node scripts/make-screenshots.mjs`.
- * It needs Debian's Chromium; set CHROMIUM to use another one.
+ * Takes the screenshots for docs/tour.md from a running demo. Run it with `npm run build && node
+ * scripts/make-screenshots.mjs`. It requires Debian's Chromium; set CHROMIUM to use a different binary.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -8,14 +8,17 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { chromium } from "playwright-core";
 
-const FOLDER = join(import.meta.dirname, "../docs/images");
+const OUTPUT_DIR = join(import.meta.dirname, "../docs/images");
 const GRATE = join(import.meta.dirname, "../dist/cli/grate.js");
 
 const DESKTOP = { width: 1_440, height: 900 };
 const PHONE = { width: 390, height: 844 };
 
-/** File name, address, what to wait for, and how it is looked at; what is to be clicked first. */
-const PICTURES = [
+/**
+ * For each screenshot: the file name, the path, the selector to wait for, and options for the viewport and what to
+ * click first.
+ */
+const SCREENSHOTS = [
   ["cluster", "/", "[data-kind=cpu] svg.strip", { scheme: "dark", height: 1_530 }],
   ["why", "/?SLOW_HOUR&why=1", "[data-testid=why-hosts] canvas[data-painted]", { scheme: "light", height: 1_100 }],
   ["host", "/host/khab/cn116", "[data-kind=cpu] svg.strip", { scheme: "light", height: 1_180 }],
@@ -26,10 +29,10 @@ const PICTURES = [
   ["explore", '/explore?query=avg by (rack) (cpu_temp{rack!=""})', "svg.strip", { scheme: "light" }],
   ["phone", "/", "[data-kind=cpu] svg.strip", { scheme: "dark", isPhone: true }],
 ];
-/** Charts further down come after the first one. */
+/** How long to wait for the remaining charts, which load after the first one. */
 const SETTLE_MS = 2_500;
 
-/** Resolves with the address of the pages. */
+/** Starts the demo, and resolves with its process and the URL of its pages. */
 function startDemo() {
   const demo = spawn(process.execPath, [GRATE, "demo", "--listen", "127.0.0.1:0"], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -38,11 +41,11 @@ function startDemo() {
     createInterface({ input: demo.stdout }).on("line", (line) => {
       if (line.startsWith("http")) resolve({ demo, base: line.trim().replace(/\/$/, "") });
     });
-    demo.once("exit", (code) => reject(new Error(`the demo ended with ${code}`)));
+    demo.once("exit", (code) => reject(new Error(`the demo exited with code ${code}`)));
   });
 }
 
-mkdirSync(FOLDER, { recursive: true });
+mkdirSync(OUTPUT_DIR, { recursive: true });
 const { demo, base } = await startDemo();
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
@@ -51,7 +54,7 @@ const browser = await chromium.launch({
 try {
   const [slow] = (await (await fetch(`${base}/api/v1/jobs?from=-24h&find=blast-db`)).json()).jobs;
   const slowHour = `from=${Math.floor(slow.startMs / 1_000)}&to=${Math.floor(slow.endMs / 1_000)}`;
-  for (const [name, path, ready, { scheme, height, click, isPhone = false }] of PICTURES) {
+  for (const [name, path, ready, { scheme, height, click, isPhone = false }] of SCREENSHOTS) {
     const viewport = isPhone ? PHONE : { ...DESKTOP, ...(height && { height }) };
     const options = { viewport, isMobile: isPhone, hasTouch: isPhone, deviceScaleFactor: isPhone ? 2 : 1 };
     const page = await browser.newPage({ ...options, colorScheme: scheme, locale: "en-GB", timezoneId: "UTC" });
@@ -59,7 +62,7 @@ try {
     if (click !== undefined) await page.locator(click).first().click();
     await page.locator(ready).first().waitFor();
     await page.waitForTimeout(SETTLE_MS);
-    await page.screenshot({ path: join(FOLDER, `${name}.png`) });
+    await page.screenshot({ path: join(OUTPUT_DIR, `${name}.png`) });
     await page.close();
     process.stdout.write(`docs/images/${name}.png\n`);
   }

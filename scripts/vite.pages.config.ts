@@ -6,17 +6,17 @@ import { brotliCompress, constants, gzip } from "node:zlib";
 import { defineConfig, type Plugin } from "vite";
 
 const OUT_DIR = join(import.meta.dirname, "../dist/viewer/public");
-const TEXT = /\.(?:html|js|css|svg)$/;
-/** Loaded only by those who write a query. */
-const OWN_FILE = /\/web\/pages\/explore\/editor\.ts$/;
-/** Pages that few people open. */
-const TOOLS = /\/web\/pages\/(?:explore|view|run|people|status)\//;
-const isOurs = (id: string) => id.includes("/viewer/web/") && !OWN_FILE.test(id);
+const TEXT_FILE = /\.(?:html|js|css|svg)$/;
+/** Matches the query editor, which is loaded only when a user writes a query. */
+const EDITOR_FILE = /\/web\/pages\/explore\/editor\.ts$/;
+/** Matches rarely visited pages. */
+const TOOL_PAGES = /\/web\/pages\/(?:explore|view|run|people|status)\//;
+const isPageModule = (id: string) => id.includes("/viewer/web/") && !EDITOR_FILE.test(id);
 
-/** Smaller files fit in one packet as they are. */
-const BYTES_MIN = 1_024;
+/** Minimum size of a file to compress. Smaller files already fit in a single packet. */
+const COMPRESS_BYTES_MIN = 1_024;
 
-/** Writes .gz and .br beside each text file, packed as tightly as it gets: it is done once. */
+/** Writes .gz and .br files next to each text file. It uses maximum compression, because this is done only once. */
 function precompress(): Plugin {
   let outDir = OUT_DIR;
   return {
@@ -27,14 +27,14 @@ function precompress(): Plugin {
     },
     async closeBundle() {
       const files = await readdir(outDir, { recursive: true });
-      await Promise.all(files.filter((file) => TEXT.test(file)).map((file) => pack(join(outDir, file))));
+      await Promise.all(files.filter((file) => TEXT_FILE.test(file)).map((file) => compress(join(outDir, file))));
     },
   };
 }
 
-async function pack(path: string): Promise<void> {
+async function compress(path: string): Promise<void> {
   const content = await readFile(path);
-  if (content.length < BYTES_MIN) return;
+  if (content.length < COMPRESS_BYTES_MIN) return;
   const quality = { params: { [constants.BROTLI_PARAM_QUALITY]: constants.BROTLI_MAX_QUALITY } };
   await writeFile(`${path}.gz`, await promisify(gzip)(content, { level: 9 }));
   await writeFile(`${path}.br`, await promisify(brotliCompress)(content, quality));
@@ -43,14 +43,14 @@ async function pack(path: string): Promise<void> {
 export default defineConfig({
   root: join(import.meta.dirname, "../viewer/web"),
   publicDir: false,
-  // The pages may stand below any path: assets find each other by their own address.
+  // The pages may be served under any path, so assets refer to each other by relative URLs.
   base: "./",
   oxc: { jsx: { runtime: "automatic", importSource: "preact", development: false } },
   build: {
     outDir: OUT_DIR,
     emptyOutDir: true,
     target: ["chrome120", "firefox120", "safari17"],
-    // An icon as data in the page would be one rule less strict for nothing.
+    // Inlining icons as data URLs would require a looser content security policy, for no benefit.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     license: { fileName: "LICENSES.md" },
@@ -58,11 +58,12 @@ export default defineConfig({
       checks: { bundlerTimings: false },
       output: {
         codeSplitting: {
-          // A file for each page would add 25 kB, because small files compress badly. A group includes what it imports.
+          // Group the pages, because small files compress poorly: one chunk per page would add 25 kB. Each group
+          // includes its imports.
           groups: [
             { name: "index", tags: ["$initial"] },
-            { name: "pages", test: (id) => isOurs(id) && !TOOLS.test(id) },
-            { name: "tools", test: isOurs },
+            { name: "pages", test: (id) => isPageModule(id) && !TOOL_PAGES.test(id) },
+            { name: "tools", test: isPageModule },
           ],
         },
       },

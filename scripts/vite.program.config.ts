@@ -1,14 +1,14 @@
 /**
- * Bundles the program with the packages that it uses, because it then starts in half the time: cli/grate.ts -> dist/cli.
- * Run by build.mjs.
+ * Bundles the program with its dependencies (cli/grate.ts -> dist/cli). Bundling halves the startup time. Run by
+ * build.mjs.
  */
 import { resolve } from "node:path";
 import { defineConfig, parseAst, Visitor } from "vite";
 
 /**
- * Rewrites `{ ...a, b }` as `{ ...null, ...a, b }`, which means the same. In Node.js 20, an object that begins with a spread and then
- * gets a new property has a hidden class of its own: creating it takes 15 times as long, and reading it is slow everywhere.
- * This rewrite can be removed, here and in vitest.config.ts, when support for Node.js 20 is dropped.
+ * Rewrites `{ ...a, b }` as the equivalent `{ ...null, ...a, b }`. In Node.js 20, an object that begins with a spread
+ * and then gains a new property gets its own hidden class, which makes creating it 15 times slower and slows down every
+ * read. This rewrite can be removed, here and in vitest.config.ts, when support for Node.js 20 is dropped.
  */
 export function withoutLeadingSpreads(code: string): string {
   const starts: number[] = [];
@@ -24,7 +24,7 @@ export default defineConfig({
   plugins: [
     {
       name: "leading-spreads",
-      // This hook runs last, so the bundler cannot simplify the empty spread away.
+      // This hook runs last, so the bundler cannot optimize away the empty spread.
       generateBundle(_, files) {
         for (const file of Object.values(files))
           if (file.type === "chunk") file.code = withoutLeadingSpreads(file.code);
@@ -33,7 +33,7 @@ export default defineConfig({
   ],
   publicDir: false,
   resolve: { alias: { "rrd-ts": resolve(import.meta.dirname, "../storage/rrd-ts/index.ts") } },
-  // Compiled code stays where its package has it.
+  // Native modules cannot be bundled.
   ssr: { noExternal: true, external: ["better-sqlite3"] },
   build: {
     ssr: true,
@@ -42,15 +42,15 @@ export default defineConfig({
     minify: false,
     license: { fileName: "cli/LICENSES.md" },
     rolldownOptions: {
-      // On a busy machine it would be said how long each part took.
+      // Suppress the timing warnings that the bundler prints on a busy machine.
       checks: { bundlerTimings: false },
       input: {
         "cli/grate": "cli/grate.ts",
-        // Where storage/open.ts, which becomes a part of a file in dist/cli, looks for it.
+        // storage/open.ts, which is bundled into a file in dist/cli, looks for the worker here.
         "cli/worker/worker": "storage/worker/worker.ts",
-        // Where triggers/duty/read-aside.ts looks for it.
+        // triggers/duty/threaded-reader.ts looks for the worker here.
         "cli/duty/worker": "triggers/duty/worker.ts",
-        // Where app/query-process/parent.ts looks for it.
+        // app/query-process/parent.ts looks for the child's script here.
         "cli/query-process/child": "app/query-process/child.ts",
       },
       output: { entryFileNames: "[name].js", chunkFileNames: "cli/[name].js" },

@@ -1,7 +1,3 @@
-/**
- * Keeps the health of a source, and counts the frames that it hands on.
- * Sources report events; what they mean for the health is decided only here.
- */
 import type { Clock } from "../core/base/clock.js";
 import { GrateError } from "../core/base/errors.js";
 import type { ClusterIndex } from "../core/model/hosts/cluster-index.js";
@@ -10,12 +6,16 @@ import type { SourceHealth, SourceState } from "../core/model/hosts/source.js";
 import type { ReportedSummary } from "../core/model/hosts/summary.js";
 import type { SourceDeps } from "./source.js";
 
+/**
+ * Tracks the health of a source and counts the frames that it forwards. Sources only report events; this class alone
+ * decides how they affect health.
+ */
 export class HealthRecord implements FrameSink {
   address = "";
   skewMs = 0;
-  /** Hosts, metrics or datagrams skipped since the start, including repetitions. */
+  /** Number of hosts, metrics or datagrams skipped since startup, including repeats. */
   malformed = 0;
-  /** Bytes received since the start; undefined if the source does not count them. */
+  /** Bytes received since startup; undefined if the source does not count them. */
   receivedBytes: number | undefined;
 
   readonly #name: string;
@@ -46,14 +46,18 @@ export class HealthRecord implements FrameSink {
     return this.#sink.index(clusterName, source);
   }
 
-  /** @throws GrateError if there is no room for the cluster */
-  requiredIndex(clusterName: string): ClusterIndex {
+  /**
+   * Returns the cluster's index.
+   * @throws GrateError if there is no room for the cluster
+   */
+  requireIndex(clusterName: string): ClusterIndex {
     const index = this.index(clusterName);
-    if (index === undefined) throw new GrateError(`There is no room for a cluster named ${clusterName}`);
+    if (index === undefined)
+      throw new GrateError(`Cannot add cluster ${clusterName}: the cluster limit has been reached`);
     return index;
   }
 
-  /** Hands the frame on, unless the source has been stopped. */
+  /** Forwards the frame, unless the source has been stopped. */
   accept(frame: Frame): void {
     if (this.#state === "stopped") return;
     this.#sink.accept(frame);
@@ -61,41 +65,49 @@ export class HealthRecord implements FrameSink {
     this.#lastFrameMs = this.#clock.nowMs();
   }
 
-  /** Hands the summary on, unless the source has been stopped. */
+  /** Forwards the summary, unless the source has been stopped. */
   acceptSummary(summaries: ReportedSummary): void {
     if (this.#state === "stopped") return;
     this.#sink.acceptSummary(summaries);
     this.#lastFrameMs = this.#clock.nowMs();
   }
 
-  /** An answer came that is not a frame. */
-  reported(): void {
+  /** Records the arrival of data that is not a frame. */
+  markReported(): void {
     this.#lastFrameMs = this.#clock.nowMs();
   }
 
-  /** Parts of a document that the sink rejects are reported until a document is accepted whole. */
+  /**
+   * Marks the end of a document. If the sink rejected any part of it, the health message shows the rejection until a
+   * later document is fully accepted.
+   */
   endDocument(source: string): undefined {
     if (this.#state !== "stopped") this.#rejection = this.#sink.endDocument?.(source) ?? "";
   }
 
-  ok(): void {
-    this.#become("ok", "");
+  markOk(): void {
+    this.#setState("ok", "");
   }
 
-  /** Data arrives, but some of it is missing. */
-  partly(message: string, failures: number): void {
+  /** Records that data is arriving, but some of it is missing. */
+  markPartial(message: string, failures: number): void {
     this.#failures += failures;
-    this.#become("ok", message);
+    this.#setState("ok", message);
   }
 
-  /** Counts a failure. @param message shown to users */
-  failed(message: string): void {
+  /**
+   * Records a failure.
+   * @param message shown to users
+   */
+  markFailed(message: string): void {
     this.#failures++;
-    this.#become("failing", message);
+    this.#setState("failing", message);
   }
 
-  /** Final: no frames are handed on from now on, and later reports do not change the state. */
-  stopped(): void {
+  /**
+   * Marks the source as permanently stopped: frames are no longer forwarded, and later reports do not change the state.
+   */
+  markStopped(): void {
     this.#state = "stopped";
   }
 
@@ -104,7 +116,7 @@ export class HealthRecord implements FrameSink {
       name: this.#name,
       type: this.#type,
       state: this.#state,
-      // A rejection by the sink explains why hosts are missing, so it takes precedence.
+      // A sink rejection takes precedence over other messages, because it explains why hosts are missing.
       message: this.#state === "ok" && this.#rejection !== "" ? this.#rejection : this.#message,
       lastFrameMs: this.#lastFrameMs,
       frames: this.#frames,
@@ -116,11 +128,11 @@ export class HealthRecord implements FrameSink {
     };
   }
 
-  #become(state: SourceState, message: string): void {
+  #setState(state: SourceState, message: string): void {
     if (this.#state === "stopped") return;
-    const isNew = this.#state !== state;
+    const hasChanged = this.#state !== state;
     this.#state = state;
     this.#message = message;
-    if (isNew) this.#onStateChange?.();
+    if (hasChanged) this.#onStateChange?.();
   }
 }

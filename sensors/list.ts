@@ -1,4 +1,4 @@
-/** The registry of probes and source types. A new one needs its own folder or file, and one line here. */
+/** The registry of probes and source types. To add one, create its own directory or file and add a line here. */
 import type { SourceConfig } from "./config.js";
 import { EmulatedSource } from "./emulated/emulated-source.js";
 import { GangliaMulticastListener } from "./ganglia/listener/multicast-listener.js";
@@ -17,11 +17,11 @@ import { createProcessesProbe } from "./probes/processes/index.js";
 import { createSystemProbe } from "./probes/system/index.js";
 import { createTemperatureProbe } from "./probes/temperature/index.js";
 import { RecordedSource } from "./replay/recorded-source.js";
-import { SensorSource, thisMachine } from "./runner.js";
+import { getLocalMachine, SensorSource } from "./runner.js";
 import { SchedulerSource } from "./scheduler/scheduler-source.js";
 import type { Source, SourceDeps } from "./source.js";
 
-/** What a source of type sensor measures, in the order of a frame. The node sensor has more: see probes/node-only-specs.ts. */
+/** The probes of a source of type `sensor`, in frame order. The node sensor has more; see probes/node-only-specs.ts. */
 export const PROBES: readonly ProbeFactory[] = [
   createLoadProbe,
   createCpuProbe,
@@ -49,14 +49,14 @@ export const SOURCE_TYPES: SourceTypes = {
     const withCores = (create: ProbeFactory) => (create === createCpuProbe ? createCoresProbe : create);
     const factories = config["each-core"] ? PROBES.map(withCores) : PROBES;
     const probes = factories.map((create) => create(roots, deps.clock));
-    return new SensorSource(config, deps, probes, thisMachine());
+    return new SensorSource(config, deps, probes, getLocalMachine());
   },
   openmetrics: (config, deps) => new OpenMetricsSource(config, deps),
   scheduler: (config, deps) => new SchedulerSource(config, deps),
   emulated: (config, deps) => new EmulatedSource(config, deps),
 };
 
-/** The source is not started yet. */
+/** Creates a source of the configured type, without starting it. */
 export function createSource(config: SourceConfig, deps: SourceDeps): Source {
   // The function matches the configuration's type, but the compiler cannot infer that.
   const create = SOURCE_TYPES[config.type] as (config: SourceConfig, deps: SourceDeps) => Source;

@@ -7,10 +7,10 @@ import { xmlSchema } from "./xml/config.js";
 
 export const storageSchema = z
   .strictObject({
-    sqlite: sqliteSchema.prefault({}).describe("Grate's own database of history, which is always on"),
+    sqlite: sqliteSchema.prefault({}).describe("Grate's own history database, which is always enabled"),
     rrd: rrdSchema.optional().describe("RRD files in gmetad's layout"),
     remote: remoteSchema.optional().describe("A store that accepts Prometheus remote write, such as VictoriaMetrics"),
-    xml: xmlSchema.optional().describe("Documents of Ganglia's XML, written to files"),
+    xml: xmlSchema.optional().describe("Ganglia XML documents, written to files"),
   })
   .prefault({})
   .meta({ description: "Storage for history older than the window" });
@@ -18,10 +18,11 @@ export const storageSchema = z
 export type StorageConfig = z.output<typeof storageSchema>;
 
 /**
- * How long frames may wait before they are written. All stores are written together, so the one with the shortest interval
- * determines it for all. The first frame arrives one step after the previous spill, so it may wait one step less than `every`.
+ * Returns how long frames may be buffered before they are written. All stores are written together, so the shortest
+ * interval applies to all of them. The result can be one step shorter than `every`, because the first frame arrives one
+ * step after the previous spill.
  */
-export function spillEveryMs(standardMs: number, { rrd }: StorageConfig): number {
-  if (rrd?.mode !== "write" || rrd.every === undefined) return standardMs;
-  return Math.min(standardMs, Math.max(rrd.every - rrd.step, rrd.every / 2));
+export function getSpillIntervalMs(defaultMs: number, { rrd }: StorageConfig): number {
+  if (rrd?.mode !== "write" || rrd.every === undefined) return defaultMs;
+  return Math.min(defaultMs, Math.max(rrd.every - rrd.step, rrd.every / 2));
 }

@@ -1,22 +1,22 @@
-/** Errors of stores, with codes for callers. */
-import { codeOf, GrateError } from "../core/base/errors.js";
+/** Storage errors, with codes that callers can check. */
+import { GrateError, getErrorCode } from "../core/base/errors.js";
 
 export type StorageErrorCode =
   /** The archive was closed before the call. */
   | "storage-closed"
-  /** Too many requests are waiting; nothing was done. */
+  /** The request was rejected because too many requests are pending. */
   | "storage-busy"
-  /** A batch breaks the rules of SeriesBatch; nothing of the append was written. */
+  /** A batch violates the rules of SeriesBatch; none of the batches were written. */
   | "storage-bad-batch"
-  /** The answer would be larger than the limit. */
+  /** The response would exceed the limit. */
   | "storage-too-much"
   /** The file, or a part of it, is damaged. */
   | "storage-corrupt"
-  /** The file belongs to another program. */
+  /** The file is not a Grate file. */
   | "storage-unrecognized"
   /** The file was written by another version of Grate. */
   | "storage-newer"
-  /** No space left; nothing was written. */
+  /** The disk is full, and nothing was written. */
   | "storage-full"
   /** Another program has locked the file. */
   | "storage-locked"
@@ -24,19 +24,19 @@ export type StorageErrorCode =
   | "storage-io"
   /** The directory is on a file system that the store cannot use. */
   | "storage-network-file-system"
-  /** The worker thread died. It is unknown whether a running append was written; repeating it is safe. */
+  /** The worker thread died. An append in progress may or may not have been written; it is safe to retry. */
   | "storage-crashed"
-  /** The remote store did not answer, or returned an error. */
+  /** The remote store did not respond, or returned an error. */
   | "storage-remote"
-  /** Anything else; most likely a bug. */
+  /** Any other error; most likely a bug. */
   | "storage-error";
 
-/** @param error a system error @returns the code for a disk error */
-export function diskCode(error: unknown): "storage-full" | "storage-io" {
-  return ["ENOSPC", "EDQUOT"].includes(codeOf(error)) ? "storage-full" : "storage-io";
+/** Maps a system error to a storage error code: "storage-full" for a full disk, and "storage-io" otherwise. */
+export function toDiskErrorCode(error: unknown): "storage-full" | "storage-io" {
+  return ["ENOSPC", "EDQUOT"].includes(getErrorCode(error)) ? "storage-full" : "storage-io";
 }
 
-/** Expected failures of stores: the message names the action, the file and what to do. */
+/** An expected storage failure. The message names the action and the file, and suggests a remedy. */
 export class StorageError extends GrateError {
   override readonly name = "StorageError";
   readonly code: StorageErrorCode;

@@ -1,23 +1,23 @@
-/** The interface of a store for alert events. */
+/** The interface for alert event stores. */
 import type { AlertEvent } from "../core/model/alerts/alert.js";
 
-/** Maximum number of events in one read; larger limits are reduced to it. */
+/** Maximum number of events in one read; larger limits are capped at this. */
 export const EVENTS_READ_MAX = 10_000;
 
 export interface EventQuery {
-  /** Maximum number of events, see EVENTS_READ_MAX. */
+  /** Maximum number of events; see EVENTS_READ_MAX. */
   readonly limit: number;
-  /** Only events with a lower sequence number; absent: the latest. */
+  /** Selects only events with a lower sequence number. If absent, the latest events are returned. */
   readonly beforeSequence?: number | undefined;
 }
 
 export interface EventStore {
   /**
-   * Resolves when the events survive the end of the process. All or nothing.
-   * Events whose sequence number exists already are skipped.
+   * Appends events atomically. Once the promise resolves, the events will survive a process exit. An event is skipped
+   * if its sequence number already exists.
    */
   append(events: readonly AlertEvent[]): Promise<void>;
 
-  /** Newest first. */
+  /** Returns the matching events, newest first. */
   read(query: EventQuery): Promise<AlertEvent[]>;
 }

@@ -1,18 +1,21 @@
 /** The health of a store, for the status page, /readyz and /metrics. */
 
 export interface StoreHealth {
-  /** Name in the configuration: sqlite, remote. */
+  /** The store's name in the configuration, such as sqlite or remote. */
   readonly store: string;
-  /** One line; "" if there is no fault. */
+  /** A one-line description of the problem, or "" if there is none. */
   readonly message: string;
-  /** Counters by name; those that end in Total only increase. */
+  /** Counters by name. Those whose name ends in "Total" never decrease. */
   readonly counters: Readonly<Record<string, number>>;
 }
 
-/** An output catches up within this time after a short fault. */
-const BEHIND_MAX_MS = 600_000;
+/**
+ * Maximum lag before an output is reported as lagging. This is long enough for an output to catch up after a brief
+ * outage.
+ */
+const LAG_MS_MAX = 600_000;
 
-/** @returns how many outputs lack samples that are older than ten minutes */
-export function storesBehind(stores: readonly StoreHealth[]): number {
-  return stores.filter(({ counters }) => (counters["behindMs"] ?? 0) > BEHIND_MAX_MS).length;
+/** Counts the outputs that are more than ten minutes behind. */
+export function countLaggingStores(stores: readonly StoreHealth[]): number {
+  return stores.filter(({ counters }) => (counters["behindMs"] ?? 0) > LAG_MS_MAX).length;
 }

@@ -1,6 +1,6 @@
 /**
- * All stores. To add one, create a folder and add a line here; see README.md. Each store is loaded only by the thread that
- * opens it, because the modules of all stores take about 10 MB per thread.
+ * The registry of stores. To add one, create a directory and add a line here; see README.md. Each store is loaded only
+ * by the thread that opens it, because loading the modules of all stores takes about 10 MB per thread.
  */
 import type { OpenStore } from "./store.js";
 
@@ -12,5 +12,5 @@ export const STORES = Object.freeze({
 
 export type StoreName = keyof typeof STORES;
 
-/** In the order in which they are queried for times that the history lacks. */
-export const BESIDE_HISTORY = ["rrd", "remote"] as const satisfies readonly StoreName[];
+/** Fallback stores for time ranges that are missing from the history, in the order in which they are queried. */
+export const SECONDARY_STORES = ["rrd", "remote"] as const satisfies readonly StoreName[];

@@ -1,4 +1,4 @@
-/** The interface of a store; list.ts lists all stores. */
+/** The store interface. See list.ts for the implementations. */
 import type { Clock } from "../core/base/clock.js";
 import type { Archive } from "../core/model/history/archive.js";
 import type { StorageConfig } from "./config.js";
@@ -6,34 +6,40 @@ import type { EventStore } from "./event-store.js";
 import type { StoreHealth } from "./health.js";
 import type { HistoryFeed } from "./history/history-feed.js";
 
-/** Log messages of a store, which runs in a worker thread without the logger. */
+/** Logging interface for stores, which run in a worker thread and cannot access the logger directly. */
 export interface StoreLog {
   info(message: string): void;
   warn(message: string): void;
 }
 
 export interface StoreContext {
-  /** Absolute. Paths in the configuration are relative to it. */
+  /** Absolute path of the state directory. Paths in the configuration are relative to it. */
   readonly stateDir: string;
   readonly config: StorageConfig;
   readonly clock: Clock;
   readonly log: StoreLog;
-  /** True: opens the store read-only, because another Grate process writes to it. */
+  /** Whether to open the store read-only, because another Grate process writes to it. */
   readonly isReader?: boolean;
 }
 
 export interface Store {
-  /** Closing it closes the event store too. */
+  /** The sample archive. Closing it also closes the event store. */
   readonly archive: Archive;
-  /** Absent: the store only accepts samples. */
+  /** The event store; absent if the store only accepts samples. */
   readonly events?: EventStore;
-  /** Absent: outputs cannot catch up from this store. */
+  /** The history feed; absent if outputs cannot catch up from this store. */
   readonly feed?: HistoryFeed;
-  /** Absent: the store does not report its health. */
+  /** Returns the store's current health. Absent if the store does not report it. */
   health?(): StoreHealth;
-  /** Its health can change without requests, even while there is no fault. Faults can always end by themselves. */
-  readonly worksAlone?: boolean;
+  /**
+   * Whether a healthy store can become unhealthy while idle. Recovery while idle is possible for every store,
+   * regardless of this flag.
+   */
+  readonly hasBackgroundWork?: boolean;
 }
 
-/** Runs in the worker thread. @throws StorageError */
+/**
+ * Opens a store. It runs in the worker thread.
+ * @throws StorageError
+ */
 export type OpenStore = (context: StoreContext) => Store;

@@ -1,4 +1,7 @@
-/** The traits of each store, known before it is opened: a store whose disk does not respond must not delay the others. */
+/**
+ * The traits of each store. Traits are available without opening the store, so that a store with an unresponsive disk
+ * does not delay the others.
+ */
 import type { ArchiveTraits } from "../core/model/history/archive.js";
 
 export const SQLITE_TRAITS: ArchiveTraits = Object.freeze({
@@ -11,17 +14,18 @@ export const SQLITE_TRAITS: ArchiveTraits = Object.freeze({
 
 export const REMOTE_TRAITS: ArchiveTraits = Object.freeze({
   name: "remote",
-  // Remote stores have times in whole milliseconds.
+  // Remote stores record times in whole milliseconds.
   resolutionMs: 1,
-  // VictoriaMetrics keeps about 15 digits of a value, others every bit, and the kind of store is unknown.
+  // VictoriaMetrics keeps only about 15 significant digits while other backends are lossless, and we cannot tell which
+  // backend is in use.
   exact: false,
   text: false,
-  // VictoriaMetrics shows samples after 30 s.
+  // VictoriaMetrics makes samples visible after 30 s.
   visibilityDelayMs: 30_000,
 });
 
-/** @param stepMs step of the files */
-export function rrdTraits(stepMs: number, mode: "read" | "write"): ArchiveTraits {
+/** Returns the traits of an RRD store whose files have the given step. It accepts summaries only in write mode. */
+export function createRrdTraits(stepMs: number, mode: "read" | "write"): ArchiveTraits {
   return Object.freeze({
     name: "rrd",
     resolutionMs: stepMs,

@@ -1,4 +1,7 @@
-/** `npm run check`: checks types, formatting, lint rules, import rules and dead code, without running any test. */
+/**
+ * Implements `npm run check`, which checks types, formatting, lint rules, import rules and dead code without running
+ * tests.
+ */
 import { runChecks } from "./setup/checks.mjs";
 
 await runChecks(({ name, ok, output }) => {

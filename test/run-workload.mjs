@@ -14,7 +14,12 @@ function formatUsage() {
   ].join("\n");
 }
 
-/** @param {import("./setup/workloads.mjs").Step} step @param {string[]} args @returns {number} its exit code */
+/**
+ * Runs one step of a workload.
+ * @param {import("./setup/workloads.mjs").Step} step
+ * @param {string[]} args
+ * @returns {number} its exit code
+ */
 function runStep({ files = [], testName, script, env }, args) {
   const selection = [...files, ...(testName === undefined ? [] : ["-t", testName])];
   const command = script === undefined ? ["node_modules/vitest/vitest.mjs", "run", ...selection] : [script];

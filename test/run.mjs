@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** `npm test`: builds if necessary, runs the selected tests and prints a summary. Plain JavaScript, because it builds the rest. */
+/**
+ * `npm test`: builds if necessary, runs the selected tests and prints a summary. This file is plain JavaScript because
+ * it runs before anything is built.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, statfsSync } from "node:fs";
@@ -9,7 +12,7 @@ import { createInterface } from "node:readline";
 import { parseArgs, stripVTControlCharacters } from "node:util";
 import { buildIfStale } from "./setup/build.mjs";
 import { runChecks } from "./setup/checks.mjs";
-import { CHROMIUM_FLAGS, canInstall, findProgram, installPackages, missingPackages } from "./setup/peers.mjs";
+import { CHROMIUM_FLAGS, canInstall, findProgram, installPackages, listMissingPackages } from "./setup/peers.mjs";
 import { formatFiles, Progress } from "./setup/progress.mjs";
 import { findSuite, listTestFiles, SUITES, selectFiles } from "./setup/suites.mjs";
 
@@ -50,12 +53,19 @@ const OPTIONS = /** @type {const} */ ({
   help: { type: "boolean", short: "h", default: false },
 });
 
-/** Prints text, with its colors only on a terminal. @param {string} text */
+/**
+ * Prints text, stripping colors unless the output is a terminal.
+ * @param {string} text
+ */
 function print(text) {
   process.stdout.write(`${process.stdout.isTTY ? text : stripVTControlCharacters(text)}\n`);
 }
 
-/** @param {string} message @returns {never} */
+/**
+ * Prints a usage error and exits.
+ * @param {string} message
+ * @returns {never}
+ */
 function exitWithUsageError(message) {
   process.stderr.write(`${message}\nSee: npm test -- --help\n`);
   process.exit(2);
@@ -64,7 +74,7 @@ function exitWithUsageError(message) {
 function parseArguments() {
   try {
     const { values, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
-    // Shells complete paths as "./test/..." or as absolute ones.
+    // Shell completion produces "./test/..." or absolute paths, so normalize both forms.
     const filters = positionals.map((filter) => (/^\.?\//.test(filter) ? relative(".", filter) : filter));
     return { ...values, filters };
   } catch (error) {
@@ -72,9 +82,12 @@ function parseArguments() {
   }
 }
 
-/** Installs the missing Debian packages, or only names them. @param {boolean} install */
+/**
+ * Installs the missing Debian packages, or just lists them if `install` is false.
+ * @param {boolean} install
+ */
 function preparePeers(install) {
-  const missing = missingPackages();
+  const missing = listMissingPackages();
   if (missing.length === 0) return;
   if (install && canInstall()) {
     print(`Installing missing Debian packages (no daemon is started): ${missing.join(" ")}`);
@@ -86,10 +99,12 @@ function preparePeers(install) {
 }
 
 const MEMORY = "/dev/shm";
-/** Most of it is RRD files of the tests against real peers. */
+/** Free space needed to keep test files in memory. Most of it is for RRD files in the tests against real peers. */
 const MEMORY_BYTES_MIN = 4 * 2 ** 30;
 
-/** Tests sync thousands of files, each of which takes milliseconds on a disk. */
+/**
+ * Keeps test files in memory if possible. Tests fsync thousands of files, and each fsync takes milliseconds on a disk.
+ */
 function keepFilesInMemory() {
   if (process.env["TMPDIR"] !== undefined || !existsSync(MEMORY)) return;
   const { bavail, bsize } = statfsSync(MEMORY);
@@ -98,7 +113,7 @@ function keepFilesInMemory() {
   if (mayRun && freeBytes >= MEMORY_BYTES_MIN) process.env["TMPDIR"] = MEMORY;
 }
 
-/** Starts one Chromium for all browser tests, because each start takes a second. */
+/** Starts one Chromium instance for all browser tests, because each launch takes a second. */
 async function startSharedBrowser() {
   const executablePath = findProgram("chromium-headless-shell");
   if (executablePath === undefined) return undefined;
@@ -158,8 +173,12 @@ function formatTimes() {
   return `${elapsed}, ${Math.round(ticks / 100)} s of CPU time`;
 }
 
-/** @param {string[]} files @param {string[]} filters */
-function printLeftOut(files, filters) {
+/**
+ * Reports which tests this run omitted.
+ * @param {string[]} files
+ * @param {string[]} filters
+ */
+function printOmitted(files, filters) {
   print("\nLeft out:");
   for (const [suite, { pattern, needs }] of Object.entries(SUITES)) {
     const count = files.filter((file) => findSuite(file) === suite).length;
@@ -183,7 +202,7 @@ async function main() {
   }
   keepFilesInMemory();
   process.env["GRATE_PAGES"] = resolve("dist/viewer/public");
-  // The complete run overloads the machine on purpose, so correct tests need the time limits of CI.
+  // A full run deliberately overloads the machine, so use the longer CI timeouts to avoid spurious failures.
   if (isEverything) process.env["GRATE_PATIENT"] = "1";
   const browser = selected.some((file) => findSuite(file) === "browser") ? await startSharedBrowser() : undefined;
 
@@ -191,7 +210,8 @@ async function main() {
   const progress = new Progress(selected.length);
   const e2eFiles = selected.filter((file) => findSuite(file) === "e2e");
   const otherFiles = selected.filter((file) => findSuite(file) !== "e2e");
-  // Tests against real peers mostly wait, and leave the processor to the checks and the other tests.
+  // Tests against real peers spend most of their time waiting, which leaves the CPU free for the checks and the other
+  // tests.
   const e2eRun = runVitest(e2eFiles, options, progress);
   if (isEverything) await runStaticChecks(progress);
   await runVitest(otherFiles, options, progress);
@@ -206,7 +226,7 @@ async function main() {
   const failed = progress.failures.length + (strict ? skipped.length : 0);
   const tail = strict || skipped.length === 0 ? "" : `, ${skipped.length} skipped`;
   print(`\n${progress.passed} passed, ${failed} failed${tail}\n${formatTimes()}`);
-  if (leftOut.length > 0) printLeftOut(leftOut, filters);
+  if (leftOut.length > 0) printOmitted(leftOut, filters);
   process.exitCode = failed === 0 && progress.passed > 0 ? 0 : 1;
 }
 

@@ -1,4 +1,7 @@
-/** The built product from end to end, with nothing but Node.js: from a gmond's document to the email and the chart. */
+/**
+ * Tests the built product end to end, from a gmond XML document to the alert email and the chart. Requires only
+ * Node.js.
+ */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
@@ -6,13 +9,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished, test } from "vitest";
 import { systemClock } from "../core/base/clock.js";
-import type { ChartAnswer } from "../viewer/api/chart.js";
+import type { ChartResponse } from "../viewer/api/chart.js";
 import { cluster, document, host, metric } from "./support/ganglia-documents.js";
-import { freePort } from "./support/loopback.js";
+import { findFreePort } from "./support/loopback.js";
 import { startGrate, writeConfig } from "./support/rig/grate.js";
-import { MailServer, plain, stopMailServers } from "./triggers/notify/mail-server.js";
+import { decodeQuotedPrintable, MailServer, stopMailServers } from "./triggers/notify/mail-server.js";
 
-/** Starts an emulated gmond that reports the current CPU temperatures, by host. @returns its port */
+/** Starts an emulated gmond that reports the given CPU temperature for each host, and returns its port. */
 async function startGmond(temperatures: Readonly<Record<string, number>>): Promise<number> {
   const server = createServer((socket) => {
     const nowS = Math.floor(systemClock.nowMs() / 1_000);
@@ -31,14 +34,14 @@ async function startGmond(temperatures: Readonly<Record<string, number>>): Promi
   return (server.address() as AddressInfo).port;
 }
 
-test("grate start sends an email about a hot host, and serves the page and its chart", async () => {
+test("grate start sends an email about an overheating host and serves the page and its chart", async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-smoke-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const temperatures = { node1: 45, node2: 50 };
   const gmondPort = await startGmond(temperatures);
   const smtp = await new MailServer().start();
   onTestFinished(stopMailServers);
-  const [queryPort, controlPort, webPort] = await Promise.all([freePort(), freePort(), freePort()]);
+  const [queryPort, controlPort, webPort] = await Promise.all([findFreePort(), findFreePort(), findFreePort()]);
   const config = writeConfig(
     folder,
     `sources:
@@ -54,16 +57,16 @@ triggers:
   );
 
   const grate = startGrate(["start", "-c", config, "--state", join(folder, "state")]);
-  onTestFinished(async () => void (await grate.end()));
+  onTestFinished(async () => void (await grate.stop()));
   onTestFailed(() => void process.stderr.write(grate.stderr()));
   const url = `http://127.0.0.1:${webPort}/`;
-  await Promise.race([once(grate.child.stdout as NodeJS.ReadableStream, "data"), grate.ended]);
+  await Promise.race([once(grate.child.stdout as NodeJS.ReadableStream, "data"), grate.exited]);
   expect(grate.stdout()).toContain(url);
 
   temperatures.node2 = 95;
   await expect.poll(() => smtp.mails).toHaveLength(1);
   expect(smtp.mails[0]?.to).toEqual(["root@lab.example"]);
-  const email = plain(smtp.mails[0]?.text ?? "");
+  const email = decodeQuotedPrintable(smtp.mails[0]?.text ?? "");
   expect(email).toContain("Subject: [grate] FIRING critical: hot on node2 (lab)");
 
   const page = await (await fetch(url)).text();
@@ -76,11 +79,11 @@ triggers:
   const fetchLastValues = async () => {
     const response = await fetch(`${url}api/v1/chart?query=cpu_temp&from=-1m&step=1s`);
     expect(response.status).toBe(200);
-    const { results } = (await response.json()) as ChartAnswer;
+    const { results } = (await response.json()) as ChartResponse;
     const series = results[0]?.series ?? [];
     return Object.fromEntries(series.map(({ labels, values }) => [labels["host"], values.findLast((v) => v !== null)]));
   };
   await expect.poll(fetchLastValues).toEqual({ node1: 45, node2: 95 });
 
-  expect(await grate.end()).toBe(0);
+  expect(await grate.stop()).toBe(0);
 });

@@ -1,12 +1,8 @@
-/**
- * Connects the collector's values with the people who are notified: the engine evaluates triggers, the store keeps alerts,
- * `reporting` notifies people, and commands run. After a restart, everything continues from the journal.
- */
 import { randomBytes } from "node:crypto";
 import { type Clock, sleep } from "../core/base/clock.js";
 import type { Component } from "../core/base/component.js";
-import { messageOf } from "../core/base/errors.js";
-import { type Logger, rateLimited } from "../core/base/log.js";
+import { getErrorMessage } from "../core/base/errors.js";
+import { createRateLimitedLog, type Logger } from "../core/base/log.js";
 import { readTextFile } from "../core/base/read-text-file.js";
 import type { TextStore } from "../core/base/text-store.js";
 import { ALLOCATED_BUT_IDLE } from "../core/jobs/conditions.js";
@@ -14,81 +10,81 @@ import type { Alert } from "../core/model/alerts/alert.js";
 import type { Note } from "../core/model/alerts/note.js";
 import type { NearestToLimit, TriggerList } from "../core/model/alerts/trigger-info.js";
 import type { ClusterView } from "../core/model/hosts/columns.js";
-import { DEFAULT_PATH, processRunner, type RunProcess } from "../core/process/process-runner.js";
+import { createProcessRunner, DEFAULT_PATH, type RunProcess } from "../core/process/process-runner.js";
 import { withSockets } from "../core/process/socket-runner.js";
 import type { Expression } from "../core/promql/ast.js";
 import type { QueryData } from "../core/promql/data.js";
 import { HostLabels } from "../core/promql/host-labels.js";
 import { Labels } from "../core/promql/labels.js";
 import { type CommandHealth, CommandRunner } from "./actions/command-runner.js";
-import { ByHand } from "./actions/manual-runs.js";
-import { mailReceiverOf, type TriggersConfig } from "./config.js";
+import { ManualRuns } from "./actions/manual-runs.js";
+import { findMailReceiver, type TriggersConfig } from "./config.js";
 import { DiskEstimates, withDiskEstimates } from "./disk/disk-estimates.js";
 import { DutyRosters } from "./duty/duty-rosters.js";
 import type { ReadShifts } from "./duty/shifts.js";
 import { BlindSpots } from "./engine/blind-spots.js";
-import { evaluateCondition, hostConditions } from "./engine/condition.js";
+import { createHostConditionTest, evaluateCondition } from "./engine/condition.js";
 import { type EngineHealth, SLICE_MS, TriggerEngine } from "./engine/engine.js";
-import { nearestOf } from "./engine/nearest.js";
+import { findNearestToLimit } from "./engine/nearest.js";
 import { Reporting } from "./engine/reporting.js";
-import { silentTogetherSamples } from "./engine/silent-together.js";
-import { infoOf, prepareTrigger, type Trigger, variantFor } from "./engine/trigger.js";
-import { type HostAllocation, type IdleExplainer, mainJob, withIdleCauses } from "./jobs/idle-explainer.js";
+import { generateSilentTogetherSamples } from "./engine/silent-together.js";
+import { findVariant, prepareTrigger, type Trigger, toTriggerInfo } from "./engine/trigger.js";
+import { findMainJob, type HostAllocation, type IdleExplainer, withIdleCauses } from "./jobs/idle-explainer.js";
 import { JobOwners } from "./jobs/job-owners/job-owners.js";
-import { recentValues } from "./notify/chart/recent-values.js";
-import { incidentMessages } from "./notify/chat.js";
-import { siteOf } from "./notify/facts.js";
-import { makeReceiver } from "./notify/list.js";
+import { createRecentValuesReader } from "./notify/chart/recent-values.js";
+import { createIncidentMessages } from "./notify/chat.js";
+import { getSite } from "./notify/facts.js";
+import { createReceiver } from "./notify/list.js";
 import type { QueueHealth } from "./notify/queue.js";
 import type { Receiver } from "./notify/receiver.js";
 import { type AbsenceOptions, PlannedAbsences } from "./policy/planned-absence.js";
-import { clusterTotals, type RecordedSample, Recorder } from "./rules/recorder.js";
+import { createClusterTotalRules, type RecordedSample, Recorder } from "./rules/recorder.js";
 import { CurrentSeries, EVERYTHING } from "./series/current-series.js";
-import { type KnownHost, knownHosts } from "./series/universe.js";
+import { type KnownHost, listKnownHosts } from "./series/universe.js";
 import { AlertStore, type JournalHealth } from "./state/alert-store.js";
 import { INCIDENT_TIMING, type IncidentTiming } from "./state/evaluation.js";
 import { EventFeed, type EventSink } from "./state/event-feed.js";
 import type { OpenJournal } from "./state/journal.js";
 
 export interface AlertingOptions {
-  /** Must have passed relationFaults. */
+  /** The configuration, which must already have been validated by findReferenceProblems. */
   readonly config: TriggersConfig;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** All clusters, including the collector's own. */
+  /** Returns all clusters, including the collector's own. */
   readonly views: () => readonly ClusterView[];
   readonly labels?: HostLabels;
-  /** Data from before the start, for conditions that look back. */
+  /** Data from before startup, for conditions that query a time range. */
   readonly history?: QueryData;
   readonly openJournal: OpenJournal;
-  /** Keeps events for longer than memory does. */
+  /** Long-term storage for events, beyond the in-memory buffer. */
   readonly eventSink?: EventSink;
-  /** Replaces those in the configuration; for tests. */
+  /** Overrides the configured receivers in tests. */
   readonly receivers?: ReadonlyMap<string, Receiver>;
   readonly runProcess?: RunProcess;
-  /** Environment of commands, in addition to their own `env`. Default: the usual PATH. */
+  /** Environment variables for commands, in addition to their own `env`. Defaults to the standard PATH. */
   readonly environment?: () => Readonly<Record<string, string>>;
   readonly readText?: AbsenceOptions["readText"];
-  /** Keeps duty rosters; without it, they are read again after each start. */
+  /** Persistent cache for duty rosters. If absent, rosters are fetched again after each restart. */
   readonly dutyShifts?: TextStore;
   readonly readShifts?: ReadShifts;
   readonly otherAbsenceReason?: AbsenceOptions["otherAbsenceReason"];
-  /** The scheduler's reasons for drained hosts, as notes. */
+  /** Returns the scheduler's reasons for drained hosts, as notes. */
   readonly drainReasons?: () => readonly Note[];
-  /** Only if there may be a scheduler. */
+  /** Options for idle job detection. Omitted if there can be no scheduler. */
   readonly idle?: {
     readonly allocation: HostAllocation;
     readonly explainer: Pick<IdleExplainer, "explain">;
-    /** Remembers which jobs' owners have been mailed. */
+    /** Records which jobs have already caused an email to their owner. */
     readonly mailed: TextStore;
-    /** Replaces the configured way; for tests. */
+    /** Overrides the configured mail transport in tests. */
     readonly mailTo?: (addresses: readonly string[]) => Receiver;
   };
-  /** The journal is rewritten once it is larger than this, and than three times what is needed. */
+  /** The journal is rewritten once it exceeds both this size and three times the size of its last snapshot. */
   readonly compactBytes?: number;
-  /** For tests. */
+  /** Overrides the incident timing in tests. */
   readonly timing?: Partial<IncidentTiming>;
-  /** Eight letters or digits, different after each start. */
+  /** An eight-character alphanumeric id that changes on every restart. */
   readonly run?: string;
 }
 
@@ -99,21 +95,28 @@ export interface TriggerHealth extends EngineHealth {
   readonly firing: number;
   readonly receivers: readonly QueueHealth[];
   readonly commands: CommandHealth;
-  /** Triggers that currently can never fire, one line each. */
+  /** Descriptions of the triggers that currently cannot fire, one line per trigger. */
   readonly blindSpots: readonly string[];
-  /** Other things worth knowing, one line each. */
+  /** Informational messages, one line each. */
   readonly notes: readonly string[];
 }
 
-/** A clean stop may take 5 s in all; running commands and pending emails get this much of it. */
-const STOP_MS = 3_000;
+/**
+ * Time allowed for running commands and pending emails to finish during shutdown. The whole shutdown must complete
+ * within 5 s.
+ */
+const STOP_TIMEOUT_MS = 3_000;
 
-const REACHES_NOBODY = "nobody is notified of alerts: no receivers are configured";
+const NO_RECEIVERS_MESSAGE = "nobody is notified of alerts: no receivers are configured";
 
+/**
+ * Turns the collector's values into notifications: the engine evaluates triggers, the store holds alerts, `reporting`
+ * sends notifications, and the runner executes commands. After a restart, everything resumes from the journal.
+ */
 export class Alerting implements Component {
   readonly engine: TriggerEngine;
   readonly store: AlertStore;
-  /** Incidents, silences, and what people change about them. */
+  /** Manages incidents, silences, and user-initiated changes to them. */
   readonly reporting: Reporting;
   /** Resolves duty rosters to the people on duty. */
   readonly duty: DutyRosters;
@@ -126,8 +129,8 @@ export class Alerting implements Component {
   readonly #disks: DiskEstimates;
   readonly #absences: PlannedAbsences;
   readonly #commands: CommandRunner;
-  /** Runs commands for people. */
-  readonly byHand: ByHand;
+  /** Runs commands that users request manually. */
+  readonly manualRuns: ManualRuns;
   readonly #feed: EventFeed | undefined;
   readonly #owners: JobOwners | undefined;
   readonly #blindSpots: BlindSpots;
@@ -137,12 +140,12 @@ export class Alerting implements Component {
     const { config, clock, logger, views, eventSink: sink, labels = new HostLabels(), compactBytes } = options;
     const { run = randomBytes(4).toString("hex") } = options;
     const common = { clock, logger };
-    const warnings = rateLimited(logger, clock);
+    const warnings = createRateLimitedLog(logger, clock);
     const timing = { ...INCIDENT_TIMING, ...options.timing };
     const triggers = new Map(config.triggers.map((trigger) => [trigger.name, prepareTrigger(trigger)]));
     this.#options = options;
     this.#triggers = triggers;
-    const onRecorded = () => this.#feed?.poke();
+    const onRecorded = () => this.#feed?.wake();
     const store = new AlertStore({
       ...common,
       open: options.openJournal,
@@ -154,8 +157,8 @@ export class Alerting implements Component {
 
     const series = new CurrentSeries(labels);
     this.#series = series;
-    this.#hosts = () => [...knownHosts(views(), labels)];
-    for (const { expression } of conditionsOf(config, triggers)) series.follow(expression);
+    this.#hosts = () => [...listKnownHosts(views(), labels)];
+    for (const { expression } of listConditions(config, triggers)) series.track(expression);
     this.#disks = new DiskEstimates(series);
     this.#blindSpots = new BlindSpots(triggers, series, common);
 
@@ -170,8 +173,8 @@ export class Alerting implements Component {
     });
     const { dutyShifts = { load: () => "", save: () => {} } } = options;
     this.duty = new DutyRosters({ ...common, config, store: dutyShifts, readText, readShifts: options.readShifts });
-    const absenceReason = (cluster: string, host: string) => this.#absences.absenceReason(cluster, host);
-    const groups = [...clusterTotals(), ...(config.groups ?? []), ...this.#absences.groups];
+    const absenceReason = (cluster: string, host: string) => this.#absences.getAbsenceReason(cluster, host);
+    const groups = [...createClusterTotalRules(), ...(config.groups ?? []), ...this.#absences.groups];
     this.#recorder = new Recorder(groups, series, warnings);
     const allocation = options.idle?.allocation;
     this.#commands = new CommandRunner({
@@ -182,13 +185,15 @@ export class Alerting implements Component {
       run: runProcess,
       absenceReason,
       timezone: config.notifications.timezone,
-      nodeName: (cluster, host) => allocation?.nodeOf(cluster, host)?.name ?? host,
-      commandsOf: new Map([...triggers].filter(([, { run }]) => run.length > 0).map(([name, { run }]) => [name, run])),
+      nodeName: (cluster, host) => allocation?.findNode(cluster, host)?.name ?? host,
+      commandsByTrigger: new Map(
+        [...triggers].filter(([, { run }]) => run.length > 0).map(([name, { run }]) => [name, run]),
+      ),
       hostCount: (cluster) =>
         this.#hosts().filter(({ labels }) => cluster === undefined || labels.get("cluster") === cluster).length,
     });
-    this.#receivers = this.#makeReceivers();
-    this.#owners = ownersOf(options, (receiver) => makeReceiver(receiver, this.#receiverContext()));
+    this.#receivers = this.#createReceivers();
+    this.#owners = createJobOwners(options, (receiver) => createReceiver(receiver, this.#createReceiverContext()));
     this.reporting = new Reporting({
       ...common,
       config,
@@ -199,22 +204,22 @@ export class Alerting implements Component {
       run,
       absenceReason,
       duty: this.duty,
-      isAwaited: (incident) => this.#commands.isAwaited(incident),
+      isAwaited: (incident) => this.#commands.hasUnfinishedCommands(incident),
       hosts: () => this.#hosts().map(({ labels }) => labels.toObject()),
       drainReasons: options.drainReasons ?? (() => []),
       isMeasuredElsewhere: ({ trigger, labels }) =>
         series.isMeasuredElsewhere(Labels.of(labels), triggers.get(trigger)?.metrics ?? []),
     });
-    this.byHand = new ByHand({
+    this.manualRuns = new ManualRuns({
       store,
       changes: this.reporting.changes,
       commands: config.commands,
       runner: this.#commands,
       nowMs: () => clock.nowMs(),
       hosts: () => this.#hosts().map(({ labels }) => labels.toObject()),
-      jobsOf: (cluster, host) => allocation?.jobsOf(cluster, host) ?? [],
+      getJobs: (cluster, host) => allocation?.getJobs(cluster, host) ?? [],
     });
-    const jobOf = ({ cluster = "", host = "" }) => mainJob(allocation?.jobsOf(cluster, host) ?? [])?.id;
+    const findJobId = ({ cluster = "", host = "" }) => findMainJob(allocation?.getJobs(cluster, host) ?? [])?.id;
     this.engine = new TriggerEngine({
       ...common,
       warnings,
@@ -225,49 +230,55 @@ export class Alerting implements Component {
       history: options.history,
       recorder: this.#recorder,
       commands: this.#commands,
-      context: { ...timing, run, jobOf },
-      // Commands must not run on hosts that are out of service, and notifications must not wake people who are off duty.
+      context: { ...timing, run, findJobId },
+      // Wait until absences and duty rosters are loaded, so that commands do not run on out-of-service hosts and
+      // off-duty staff are not paged.
       isReady: () => this.#absences.isKnown && this.duty.isKnown,
-      onEvaluated: (clusters) => this.#followUp(clusters),
+      onEvaluated: (clusters) => this.#afterEvaluation(clusters),
     });
   }
 
-  #receiverContext() {
+  #createReceiverContext() {
     const { config, clock, logger, history } = this.#options;
     return {
       logger,
       clock,
-      site: siteOf(config),
-      recent: history && recentValues(history),
-      runbookOf: (name: string) => this.#triggers.get(name)?.runbook || undefined,
+      site: getSite(config),
+      recent: history && createRecentValuesReader(history),
+      getRunbook: (name: string) => this.#triggers.get(name)?.runbook || undefined,
       alerts: () => this.alerts(),
     };
   }
 
-  /** Their notifications say why hosts are idle and when disks will be full. */
-  #makeReceivers(): ReadonlyMap<string, Receiver> {
+  /**
+   * Creates the receivers, wrapped so that their notifications explain why hosts are idle and when disks will be full.
+   */
+  #createReceivers(): ReadonlyMap<string, Receiver> {
     const { config, idle, logger } = this.#options;
-    const context = this.#receiverContext();
-    const plain =
+    const context = this.#createReceiverContext();
+    const baseReceivers =
       this.#options.receivers ??
       new Map(
         Object.entries(config.receivers).flatMap(([name, receiver]) => {
           if (receiver.type === "duty") return [];
-          return [[name, makeReceiver(receiver, { ...context, messages: incidentMessages(this.store, name) })]];
+          return [[name, createReceiver(receiver, { ...context, messages: createIncidentMessages(this.store, name) })]];
         }),
       );
     return new Map(
-      [...plain].map(([name, receiver]) => {
+      [...baseReceivers].map(([name, receiver]) => {
         const explained = idle === undefined ? receiver : withIdleCauses(receiver, idle.explainer, logger);
-        return [name, withDiskEstimates(explained, (labels) => this.#disks.of(labels))];
+        return [name, withDiskEstimates(explained, (labels) => this.#disks.get(labels))];
       }),
     );
   }
 
-  /** Rejects if the journal exists but cannot be read. If it cannot be written, only health() says so. */
+  /**
+   * Restores the state and starts evaluating. Rejects if the journal exists but cannot be read. A journal that cannot
+   * be written is only reported by health().
+   */
   async start(): Promise<void> {
     this.store.open();
-    await this.#continueNumbers();
+    await this.#resumeEventNumbering();
     this.store.begin();
     this.engine.restore();
     this.#commands.restore();
@@ -278,18 +289,21 @@ export class Alerting implements Component {
     this.engine.start();
   }
 
-  /** Event numbers in the archive are never reused, even if the journal is lost. */
-  async #continueNumbers(): Promise<void> {
+  /**
+   * Resumes event numbering after the newest archived event, so that numbers are never reused even if the journal is
+   * lost.
+   */
+  async #resumeEventNumbering(): Promise<void> {
     const { eventSink, logger } = this.#options;
     try {
       const sequence = (await eventSink?.lastSequence?.()) ?? 0;
       if (this.store.replayed === 0 && sequence > 0) {
-        logger.warn("the journal of the triggers is missing: alerts that still hold will fire again");
+        logger.warn("the alert journal is missing: alerts whose conditions still hold will fire again");
       }
-      this.store.numberAfter(sequence);
+      this.store.advanceSequence(sequence);
     } catch (error) {
-      // Numbers may repeat, but that is better than no evaluation.
-      logger.error({ error: messageOf(error) }, "cannot read the newest event number from the archive");
+      // Carry on anyway: repeating event numbers is better than not evaluating triggers at all.
+      logger.error({ error: getErrorMessage(error) }, "cannot read the newest event number from the archive");
     }
   }
 
@@ -302,59 +316,74 @@ export class Alerting implements Component {
     if (!this.engine.isRunning) return;
     this.engine.stop();
     await Promise.all([this.#absences.stop(), this.duty.stop()]);
-    await Promise.all([this.#commands.stop(STOP_MS), this.reporting.stop(STOP_MS), this.#owners?.stop(STOP_MS)]);
+    await Promise.all([
+      this.#commands.stop(STOP_TIMEOUT_MS),
+      this.reporting.stop(STOP_TIMEOUT_MS),
+      this.#owners?.stop(STOP_TIMEOUT_MS),
+    ]);
     this.store.close();
-    if (this.#feed !== undefined) await Promise.race([this.#feed.stop(), sleep(this.#options.clock, STOP_MS / 3)]);
+    if (this.#feed !== undefined)
+      await Promise.race([this.#feed.stop(), sleep(this.#options.clock, STOP_TIMEOUT_MS / 3)]);
   }
 
-  /** @param clusters that sent a frame */
-  #followUp(clusters: Iterable<string>): void {
+  /**
+   * Updates commands, absences, estimates and notifications after an evaluation.
+   * @param clusters the clusters that sent a frame
+   */
+  #afterEvaluation(clusters: Iterable<string>): void {
     // Alerts without a cluster do not depend on a frame.
     for (const cluster of ["", ...clusters]) this.#commands.release(cluster);
-    this.#commands.update(hostConditions(this.#series));
-    this.#absences.recorded(this.#recorder.samples());
+    this.#commands.update(createHostConditionTest(this.#series));
+    this.#absences.onRecorded(this.#recorder.samples());
     if (this.engine.hasHistory) this.#disks.update(this.#series.nowMs);
     this.reporting.update();
-    this.#owners?.update(this.reporting.reportable(ALLOCATED_BUT_IDLE));
+    this.#owners?.update(this.reporting.listReportable(ALLOCATED_BUT_IDLE));
     this.#blindSpots.update();
   }
 
-  /** All pending and firing alerts, and who is notified of each. */
+  /** Returns all pending and firing alerts, along with each alert's recipients. */
   alerts(): Alert[] {
     const alerts = this.engine.alerts();
-    const audience = this.reporting.audience();
+    const audience = this.reporting.createAudienceLookup();
     return alerts.map((alert) => {
       const trigger = this.#triggers.get(alert.trigger);
-      const forMs = trigger === undefined ? 0 : variantFor(trigger, Labels.of(alert.labels)).forMs;
+      const forMs = trigger === undefined ? 0 : findVariant(trigger, Labels.of(alert.labels)).forMs;
       return { ...alert, audience: audience(alert, alert.activeAtMs + forMs) };
     });
   }
 
-  /** @returns a function that tells why a host of the cluster must not be recommended to anybody */
-  outOfService(cluster: string): (host: string) => "absent" | "absence-unknown" | "maintenance" | undefined {
+  /**
+   * Returns a function that reports why a host in the cluster is out of service and must not be recommended. The
+   * function returns undefined for hosts that are in service.
+   */
+  createOutOfServiceCheck(cluster: string): (host: string) => "absent" | "absence-unknown" | "maintenance" | undefined {
     if (!this.#absences.isKnown) return () => "absence-unknown";
     const hasAbsences = this.#options.config["planned-absence"].length > 0;
-    const maintenance = this.reporting.silencedHosts(["maintenance"]);
+    const maintenance = this.reporting.createSilenceLookup(["maintenance"]);
     return (host) => {
-      if (hasAbsences && this.#absences.absenceReason(cluster, host) !== undefined) return "absent";
+      if (hasAbsences && this.#absences.getAbsenceReason(cluster, host) !== undefined) return "absent";
       return maintenance(cluster, host) === undefined ? undefined : "maintenance";
     };
   }
 
-  /** @param withNearest adds how close each trigger is to its limit, for as many as 10 ms allow */
+  /**
+   * Lists the triggers and recording rules.
+   * @param withNearest whether to include how close each trigger is to its limit; this is computed for at most 10 ms,
+   *   so later triggers may lack it
+   */
   triggers(withNearest: boolean): TriggerList {
     const { clock } = this.#options;
     const startedMs = clock.monotonicMs();
     const hasTime = () => withNearest && this.#series.isReady && clock.monotonicMs() - startedMs < SLICE_MS;
     const triggers = [...this.#triggers.values()].map((trigger) =>
-      infoOf(trigger, hasTime() ? this.#nearestOf(trigger) : undefined),
+      toTriggerInfo(trigger, hasTime() ? this.#findNearest(trigger) : undefined),
     );
-    return { triggers, receivers: this.#receivers.size, recordings: this.#recorder.infos() };
+    return { triggers, receivers: this.#receivers.size, recordings: this.#recorder.listRules() };
   }
 
-  #nearestOf(trigger: Trigger): NearestToLimit | undefined {
+  #findNearest(trigger: Trigger): NearestToLimit | undefined {
     try {
-      return nearestOf(trigger, this.#series);
+      return findNearestToLimit(trigger, this.#series);
     } catch {
       // The engine counts and logs the error.
       return undefined;
@@ -362,20 +391,25 @@ export class Alerting implements Component {
   }
 
   /**
-   * Series that Grate produces: recording rules, when disks will be full, hosts on planned absence, hosts that fell silent
-   * together.
+   * Yields the series that Grate itself produces: results of recording rules, disk-full estimates, planned absences,
+   * and hosts that went silent together.
    */
-  *recorded(): Iterable<RecordedSample> {
+  *recordedSamples(): Iterable<RecordedSample> {
     yield* this.#recorder.samples();
     yield* this.#disks.samples();
     const series = this.#series;
     if (!series.isReady) return;
     const find = (condition: Expression) => evaluateCondition(condition, series, EVERYTHING, series.nowMs).holds;
-    yield* this.#absences.samples(find, this.reporting.silencedHosts(["maintenance"]));
-    const silenced = this.reporting.silencedHosts(["silence", "maintenance"]);
+    yield* this.#absences.samples(find, this.reporting.createSilenceLookup(["maintenance"]));
+    const silenced = this.reporting.createSilenceLookup(["silence", "maintenance"]);
     const isExpected = (cluster: string, host: string) =>
-      (this.#absences.absenceReason(cluster, host) ?? silenced(cluster, host)) === undefined;
-    yield* silentTogetherSamples({ hosts: this.#hosts(), find, isExpected, nowMs: this.#options.clock.nowMs() });
+      (this.#absences.getAbsenceReason(cluster, host) ?? silenced(cluster, host)) === undefined;
+    yield* generateSilentTogetherSamples({
+      hosts: this.#hosts(),
+      find,
+      isExpected,
+      nowMs: this.#options.clock.nowMs(),
+    });
   }
 
   health(): TriggerHealth {
@@ -391,7 +425,7 @@ export class Alerting implements Component {
       commands: this.#commands.health(),
       blindSpots: this.#blindSpots.lines,
       notes: [
-        ...(this.#receivers.size === 0 ? [REACHES_NOBODY] : []),
+        ...(this.#receivers.size === 0 ? [NO_RECEIVERS_MESSAGE] : []),
         ...this.#recorder.messages(),
         ...this.#absences.messages(),
         ...this.duty.messages(),
@@ -401,8 +435,8 @@ export class Alerting implements Component {
   }
 }
 
-/** All conditions evaluated with each frame; the series keep the history that they look back at. */
-function conditionsOf({ commands }: TriggersConfig, triggers: ReadonlyMap<string, Trigger>) {
+/** Lists all conditions that are evaluated on each frame. The list determines which history must be retained. */
+function listConditions({ commands }: TriggersConfig, triggers: ReadonlyMap<string, Trigger>) {
   const variants = [...triggers.values()].flatMap((trigger) => trigger.variants);
   const conditions = [
     ...variants.flatMap(({ when, recover }) => [when, recover]),
@@ -412,20 +446,25 @@ function conditionsOf({ commands }: TriggersConfig, triggers: ReadonlyMap<string
 }
 
 function withEnvironment({ runProcess, environment, clock }: AlertingOptions): RunProcess {
-  const run = runProcess ?? withSockets(processRunner(clock), clock);
+  const run = runProcess ?? withSockets(createProcessRunner(clock), clock);
   return (job) => run({ ...job, env: { ...(environment?.() ?? { PATH: DEFAULT_PATH }), ...job.env } });
 }
 
-/** @returns undefined if owners of jobs are not mailed */
-function ownersOf(
-  { idle, config: whole, clock, logger }: AlertingOptions,
-  make: (receiver: NonNullable<ReturnType<typeof mailReceiverOf>>) => Receiver,
+/** Creates the component that emails job owners, or returns undefined if that is not configured. */
+function createJobOwners(
+  { idle, config: fullConfig, clock, logger }: AlertingOptions,
+  createMailReceiver: (receiver: NonNullable<ReturnType<typeof findMailReceiver>>) => Receiver,
 ): JobOwners | undefined {
-  const { receivers, triggers, "job-owners": config } = whole;
-  const copy = config && mailReceiverOf(receivers, config.copy);
-  if (idle === undefined || config === undefined || copy === undefined) return undefined;
-  const { allocation, explainer, mailed, mailTo = (to: readonly string[]) => make({ ...copy, to: [...to] }) } = idle;
+  const { receivers, triggers, "job-owners": config } = fullConfig;
+  const copyReceiver = config && findMailReceiver(receivers, config.copy);
+  if (idle === undefined || config === undefined || copyReceiver === undefined) return undefined;
+  const {
+    allocation,
+    explainer,
+    mailed,
+    mailTo = (to: readonly string[]) => createMailReceiver({ ...copyReceiver, to: [...to] }),
+  } = idle;
   const { forMs = 0 } = triggers.find(({ name }) => name === ALLOCATED_BUT_IDLE) ?? {};
-  const common = { config, forMs, link: siteOf(whole).link, copies: copy.to, mailTo, clock, logger };
+  const common = { config, forMs, link: getSite(fullConfig).link, copies: copyReceiver.to, mailTo, clock, logger };
   return new JobOwners({ ...common, allocation, explainer, store: mailed });
 }

@@ -1,54 +1,59 @@
 /**
- * The alerting part of the configuration: receivers, commands, triggers. Keys are as in the YAML; durations are converted to
- * ms, and conditions are parsed.
+ * Alerting configuration: receivers, commands and triggers. Keys match the YAML; durations are converted to ms, and
+ * conditions are parsed.
  */
 import { z } from "zod";
 import { duration, hostPatterns, name } from "../core/config/fields.js";
-import { closest } from "../core/config/suggest.js";
+import { findClosest } from "../core/config/suggest.js";
 import { SEVERITIES, type Severity } from "../core/model/alerts/alert.js";
-import { runbookPath } from "../core/model/alerts/runbook.js";
+import { getRunbookPath } from "../core/model/alerts/runbook.js";
 import { isOwnMetric } from "../core/model/hosts/own-metrics.js";
 import { DAY_MS } from "../core/model/util/duration.js";
 import type { CommandsConfig } from "./actions/config.js";
-import { ALWAYS_ON, type BuiltInTrigger, OF_INFRA, OF_POOLS, PACKS } from "./definition/built-in.js";
+import { type BuiltInTrigger, DEFAULT_TRIGGERS, INFRA_TRIGGERS, PACKS, POOL_TRIGGERS } from "./definition/built-in.js";
 import {
   CONDITION_EXPECTED,
   type Condition,
   condition,
+  findLimitOffset,
   hasHost,
-  limitIn,
   parseWithLimit,
 } from "./definition/condition-text.js";
 import { dutySchema } from "./duty/config.js";
 import { RECEIVER_SCHEMAS } from "./notify/list.js";
-import { type PolicyConfig, sending } from "./policy/config.js";
-import { triggersOfGroups } from "./rules/group-triggers.js";
+import { createSendingModeSchema, type PolicyConfig } from "./policy/config.js";
+import { convertRuleGroups } from "./rules/group-triggers.js";
 import type { RuleGroup } from "./rules/rule-group.js";
 import { parseTemplate, type Template } from "./rules/template/template.js";
 import { TemplateError } from "./rules/template/value.js";
 
-/** More than the largest sites have; each trigger is evaluated with every frame. */
+/**
+ * Maximum number of triggers, which is more than even the largest sites need. Every trigger is evaluated on each frame.
+ */
 const TRIGGERS_MAX = 10_000;
 
-const EVERYWHERE = { cluster: ["*"], host: ["*"], except: [] };
+const ALL_HOSTS = { cluster: ["*"], host: ["*"], except: [] };
 
-const triggerCondition = () =>
+const createConditionSchema = () =>
   condition(parseWithLimit).meta({
-    description: "PromQL, for example cpu_temp > 90; there is an alert for each series of the result",
+    description: "PromQL, for example cpu_temp > 90; each series in the result becomes an alert",
   });
 
-/** Turns text into a Template: {{ host }} and any other label, {{ value }}, and the syntax of Prometheus templates. */
-const template = () =>
+/**
+ * Creates a schema that parses a string into a Template. Supports {{ host }} or any other label, {{ value }}, and
+ * Prometheus template syntax.
+ */
+const createTemplateSchema = () =>
   z
     .string()
     .max(2_000)
     .transform((text, context) => {
       try {
-        const named = text.replace(
+        const expanded = text.replace(
           /\{\{\s*(?!(?:end|else)\b)([a-z_]\w*)\s*\}\}/g,
-          (_, name) => `{{ ${variableOf(name)} }}`,
+          (_, name) => `{{ ${toTemplateVariable(name)} }}`,
         );
-        return { ...parseTemplate(named), text };
+        return { ...parseTemplate(expanded), text };
       } catch (error) {
         if (!(error instanceof TemplateError)) throw error;
         context.addIssue({ code: "custom", message: error.message });
@@ -57,79 +62,84 @@ const template = () =>
     })
     .meta({ description: 'Text for notifications: "{{ host }} is at {{ value }}; check the fan of its rack"' });
 
-const variableOf = (name: string) => (name === "value" ? "$value" : `$labels.${name}`);
+const toTemplateVariable = (name: string) => (name === "value" ? "$value" : `$labels.${name}`);
 
-const limits = () =>
+const createLimitsSchema = () =>
   z
     .record(z.string().min(1).max(512), z.number("expected a number"))
-    .refine((all) => Object.keys(all).length > 0, "expected at least one limit")
-    .refine((all) => Object.keys(all).length <= 1_000, "expected at most 1000 limits")
+    .refine((all) => Object.keys(all).length > 0, "at least one limit is required")
+    .refine((all) => Object.keys(all).length <= 1_000, "at most 1000 limits are allowed")
     .meta({
       description:
-        'The value of $limit in "when" and "recover", by pattern of hosts: the first match, else "default"; without ' +
-        "a default, the trigger does not cover other hosts",
+        'The value of $limit in "when" and "recover" for each host pattern. The first matching pattern applies, or else ' +
+        '"default". Without a default, the trigger ignores hosts that match no pattern',
     });
 
-const BUILT_IN: readonly BuiltInTrigger[] = [...ALWAYS_ON, ...OF_INFRA, ...OF_POOLS, ...Object.values(PACKS).flat()];
+const BUILT_IN: readonly BuiltInTrigger[] = [
+  ...DEFAULT_TRIGGERS,
+  ...INFRA_TRIGGERS,
+  ...POOL_TRIGGERS,
+  ...Object.values(PACKS).flat(),
+];
 
-const RUNBOOK = new RegExp(`^(https?://[^\\s/]\\S*|${BUILT_IN.map(({ name }) => runbookPath(name)).join("|")})$`);
+const RUNBOOK = new RegExp(`^(https?://[^\\s/]\\S*|${BUILT_IN.map(({ name }) => getRunbookPath(name)).join("|")})$`);
 
-const runbook = () =>
+const createRunbookSchema = () =>
   z
     .string()
     .max(2_000)
-    .regex(RUNBOOK, 'expected the address of a page, or of one that comes with Grate, such as "/runbooks/host-down"')
-    .describe("Address of a page that explains what to do");
+    .regex(RUNBOOK, 'expected a URL, or the path of a built-in page such as "/runbooks/host-down"')
+    .describe("URL of the runbook for this trigger");
 
-const names = () =>
+const createNameListSchema = () =>
   z
     .array(name())
     .max(100)
-    .refine((list) => new Set(list).size === list.length, "expected each name once");
+    .refine((list) => new Set(list).size === list.length, "names must be unique");
 
 export const receiversSchema = z
   .record(name(), z.discriminatedUnion("type", [...RECEIVER_SCHEMAS, dutySchema]))
   .default({})
-  .describe("Where notifications are sent, by a name of your choice");
+  .describe("Named destinations for notifications");
 
-const heldFor = () => duration({ maxMs: 366 * DAY_MS });
-const severity = () => z.enum(SEVERITIES);
+const createHoldDurationSchema = () => duration({ maxMs: 366 * DAY_MS });
+const createSeveritySchema = () => z.enum(SEVERITIES);
 
 const triggerFields = z.strictObject({
   name: name().describe(
-    "A unique name. With the name of a built-in trigger and no `when`, the entry changes that trigger",
+    "A unique name. An entry with the name of a built-in trigger and no `when` modifies that trigger",
   ),
-  enabled: z.boolean("expected true or false").default(true).describe("`false` turns the trigger off"),
-  when: triggerCondition().optional(),
-  for: heldFor()
+  enabled: z.boolean("expected true or false").default(true).describe("`false` disables the trigger"),
+  when: createConditionSchema().optional(),
+  for: createHoldDurationSchema()
     .optional()
-    .describe("How long the condition must hold before the alert fires; by default it fires at once"),
-  recover: triggerCondition()
+    .describe("How long the condition must hold before the alert fires; by default it fires immediately"),
+  recover: createConditionSchema()
     .optional()
     .describe("PromQL that must also be true before a firing alert resolves, for example cpu_temp < 85"),
-  limits: limits().optional(),
-  severity: severity()
+  limits: createLimitsSchema().optional(),
+  severity: createSeveritySchema()
     .optional()
     .describe(
-      "By default `warning`. Unless `notify`, `send` or a route decides otherwise, critical alerts are sent at once, warnings in the weekly report, and info alerts never",
+      "By default `warning`. Unless `notify`, `send` or a route decides otherwise, critical alerts are sent immediately, warnings in the weekly report, and info alerts are not sent",
     ),
   "small-clusters": z
     .strictObject({
-      for: heldFor().optional().describe("Replaces `for` in these clusters"),
-      severity: severity().optional().describe("Replaces `severity` in these clusters"),
+      for: createHoldDurationSchema().optional().describe("Overrides `for` in these clusters"),
+      severity: createSeveritySchema().optional().describe("Overrides `severity` in these clusters"),
     })
     .optional()
-    .describe("What differs in clusters of up to 64 hosts"),
+    .describe("Overrides for clusters of up to 64 hosts"),
   overdue: z
     .enum(["unknown", "missing", "paused"])
     .optional()
     .describe(
-      "How to treat a value that a host no longer sends, although it sends others. `unknown`, the default: the alert neither fires nor resolves. `missing`: the metric counts as absent. `paused`: as unknown, but `for` resumes afterwards",
+      "How to treat a metric that a host has stopped sending while it still sends other metrics. `unknown`, the default: the alert neither fires nor resolves. `missing`: the metric counts as absent. `paused`: like `unknown`, but the `for` timer resumes when the metric returns",
     ),
   "despite-absence": z
     .boolean("expected true or false")
     .optional()
-    .describe("Also notify about hosts that are absent on purpose"),
+    .describe("Also notify about hosts that are intentionally absent"),
   on: z
     .strictObject({
       cluster: hostPatterns().prefault("*").describe("Clusters to cover"),
@@ -138,98 +148,106 @@ const triggerFields = z.strictObject({
     })
     .optional()
     .describe("Which hosts the trigger covers; by default all"),
-  description: template().optional(),
-  runbook: runbook().optional(),
-  notify: names()
+  description: createTemplateSchema().optional(),
+  runbook: createRunbookSchema().optional(),
+  notify: createNameListSchema()
     .optional()
-    .describe("Receivers that are notified at once, whatever the severity; without it, routes and the severity decide"),
-  send: sending().optional().describe("When to notify, instead of what the severity implies"),
+    .describe(
+      "Receivers that are notified immediately, regardless of severity; if omitted, routes and the severity determine who is notified",
+    ),
+  send: createSendingModeSchema().optional().describe("When to notify; overrides the timing that the severity implies"),
   "group-by": z
     .array(z.string().min(1).max(200))
     .max(20)
     .optional()
-    .describe("Labels that the alerts of one incident share, by default [cluster]; `job` groups the hosts of one job"),
-  run: names().default([]).describe("Names of `commands` to run for each alert when it fires"),
+    .describe("Labels used to group alerts into incidents, by default [cluster]; `job` groups the hosts of one job"),
+  run: createNameListSchema().default([]).describe("Names of `commands` to run for each alert when it fires"),
 });
 
 type TriggerFields = z.output<typeof triggerFields>;
 
-const KNOWN: ReadonlyMap<string, TriggerFields> = new Map(
-  BUILT_IN.map((one) => [one.name, triggerFields.parse({ ...one, runbook: runbookPath(one.name) })]),
+const BUILT_IN_BY_NAME: ReadonlyMap<string, TriggerFields> = new Map(
+  BUILT_IN.map((trigger) => [trigger.name, triggerFields.parse({ ...trigger, runbook: getRunbookPath(trigger.name) })]),
 );
 
-/** Whether Grate has a built-in trigger with this name, even if it is off. */
-export const isBuiltIn = (name: string): boolean => KNOWN.has(name);
+/** Whether Grate has a built-in trigger with this name, even if it is disabled. */
+export const isBuiltIn = (name: string): boolean => BUILT_IN_BY_NAME.has(name);
 
 /** How long a condition must hold, and how severe the alert is. */
-export interface Weight {
+export interface Urgency {
   readonly forMs: number;
   readonly severity: Severity;
 }
 
-const triggerSchema = triggerFields.transform((written, context) => {
-  const { "small-clusters": small, ...all } = completed(written);
+const triggerSchema = triggerFields.transform((fields, context) => {
+  const { "small-clusters": smallClusters, ...all } = mergeWithBuiltIn(fields);
   const { when, on, for: forMs = 0, severity = "warning", overdue = "unknown", ...trigger } = all;
   const { "group-by": groupBy = ["cluster"] } = all;
   if (when === undefined) {
-    const near = closest(trigger.name, KNOWN.keys());
-    const hint = near === undefined ? "" : ` (or did you mean the built-in ${near}?)`;
+    const suggestion = findClosest(trigger.name, BUILT_IN_BY_NAME.keys());
+    const hint = suggestion === undefined ? "" : ` (or did you mean the built-in ${suggestion}?)`;
     const message = `"when" is missing, ${CONDITION_EXPECTED}${hint}`;
     context.addIssue({ code: "custom", path: ["when"], message });
     return z.NEVER;
   }
-  for (const fault of limitFaults(when, trigger.recover, trigger.limits)) {
-    context.addIssue({ code: "custom", ...fault });
+  for (const problem of findLimitProblems(when, trigger.recover, trigger.limits)) {
+    context.addIssue({ code: "custom", ...problem });
   }
-  const weight: Weight = { forMs, severity };
+  const urgency: Urgency = { forMs, severity };
   return {
     ...trigger,
     when,
     overdue,
     "group-by": groupBy,
-    ...weight,
-    ...(small && { inSmallClusters: { forMs: small.for ?? forMs, severity: small.severity ?? severity } }),
-    on: on ?? EVERYWHERE,
-    /** Whether it covers only the hosts named in `infra`. */
-    isOfInfra: on === undefined && written.when === undefined && OF_INFRA.some(({ name }) => name === trigger.name),
+    ...urgency,
+    ...(smallClusters && {
+      inSmallClusters: { forMs: smallClusters.for ?? forMs, severity: smallClusters.severity ?? severity },
+    }),
+    on: on ?? ALL_HOSTS,
+    /** Whether the trigger covers only the hosts listed in `infra`. */
+    isInfraOnly:
+      on === undefined && fields.when === undefined && INFRA_TRIGGERS.some(({ name }) => name === trigger.name),
   };
 });
 
-/** A trigger without a condition changes the built-in one of the same name: fields that it does not set stay as they are. */
-function completed(written: TriggerFields): TriggerFields {
-  const known = written.when === undefined ? KNOWN.get(written.name) : undefined;
-  if (known === undefined) return written;
-  const { for: forMs, severity, limits, "small-clusters": small } = written;
-  const changed = { ...(forMs === undefined ? {} : { for: forMs }), ...(severity && { severity }) };
-  const usualSmall = known["small-clusters"];
+/**
+ * Applies a trigger without a condition as an override of the built-in trigger of the same name. Unset fields keep
+ * their built-in values.
+ */
+function mergeWithBuiltIn(fields: TriggerFields): TriggerFields {
+  const builtIn = fields.when === undefined ? BUILT_IN_BY_NAME.get(fields.name) : undefined;
+  if (builtIn === undefined) return fields;
+  const { for: forMs, severity, limits, "small-clusters": smallClusters } = fields;
+  const overrides = { ...(forMs === undefined ? {} : { for: forMs }), ...(severity && { severity }) };
+  const defaultSmall = builtIn["small-clusters"];
   return {
-    ...known,
-    ...written,
-    ...(limits && { limits: { ...limits, ...known.limits, ...limits } }),
-    ...((usualSmall ?? small) && { "small-clusters": { ...usualSmall, ...changed, ...small } }),
+    ...builtIn,
+    ...fields,
+    ...(limits && { limits: { ...limits, ...builtIn.limits, ...limits } }),
+    ...((defaultSmall ?? smallClusters) && { "small-clusters": { ...defaultSmall, ...overrides, ...smallClusters } }),
   };
 }
 
-function limitFaults(when: Condition, recover: Condition | undefined, limits: object | undefined) {
+function findLimitProblems(when: Condition, recover: Condition | undefined, limits: object | undefined) {
   const used = Object.entries({ when, recover }).flatMap(([key, condition]) => {
-    const offset = condition === undefined ? -1 : limitIn(condition);
+    const offset = condition === undefined ? -1 : findLimitOffset(condition);
     return offset < 0 ? [] : [{ path: [key], params: { offset } }];
   });
   if (limits === undefined) {
-    const message = '$limit is used without "limits", expected for example limits: { "gpu[01-40]": 88, default: 80 }';
-    return used.map((place) => ({ ...place, message }));
+    const message = '$limit requires "limits", for example limits: { "gpu[01-40]": 88, default: 80 }';
+    return used.map((location) => ({ ...location, message }));
   }
   const path = ["limits"];
-  if (used.length === 0) return [{ path, message: 'no condition uses these limits, expected $limit in "when"' }];
+  if (used.length === 0) return [{ path, message: 'these limits are unused: "when" must refer to $limit' }];
   if (hasHost(when.expression)) return [];
-  return [{ path, message: 'limits are by host, but the result of "when" has no label "host"' }];
+  return [{ path, message: 'limits apply per host, but the result of "when" has no label "host"' }];
 }
 
 export const triggersSchema = z
   .array(triggerSchema)
   .max(TRIGGERS_MAX)
   .default([])
-  .describe("Your own triggers, and changes to built-in ones");
+  .describe("Custom triggers, and overrides for built-in triggers");
 
 export const triggerPacksSchema = z
   .array(z.enum(Object.keys(PACKS) as (keyof typeof PACKS)[]))
@@ -239,149 +257,164 @@ export const triggerPacksSchema = z
 
 export const infraSchema = hostPatterns()
   .optional()
-  .describe("Head, login and storage hosts, whose problems are critical");
+  .describe("Head, login and storage hosts. Problems on these hosts are treated as critical");
 
-const pathPattern = () => z.string().min(1).max(4_096);
+const createPathPatternSchema = () => z.string().min(1).max(4_096);
 
-/** Patterns for paths, relative to the file that contains them. */
+/** Path patterns for trigger files, relative to the configuration file that lists them. */
 export const triggerFilesSchema = z
   .array(
     z.union(
       [
-        pathPattern(),
+        createPathPatternSchema(),
         z.strictObject({
-          path: pathPattern().describe('A path or a pattern such as "triggers/*.yaml", relative to this file'),
-          description: template().optional(),
-          runbook: runbook().optional(),
-          notify: names().optional().describe("Receivers for triggers that name none"),
-          run: names().optional().describe("Commands for triggers that name none"),
+          path: createPathPatternSchema().describe(
+            'A path or a pattern such as "triggers/*.yaml", relative to this file',
+          ),
+          description: createTemplateSchema().optional(),
+          runbook: createRunbookSchema().optional(),
+          notify: createNameListSchema().optional().describe("Receivers for triggers that do not specify any"),
+          run: createNameListSchema().optional().describe("Commands for triggers that do not specify any"),
         }),
       ],
-      'expected a path such as "triggers/*.yaml", or one with { path, notify, run }',
+      'expected a path such as "triggers/*.yaml", or a mapping of the form { path, notify, run }',
     ),
   )
   .max(1_000)
   .default([])
-  .describe("Files of triggers, or of Prometheus rules");
+  .describe("Files that contain triggers or Prometheus rules");
 
 export interface TriggerConfig extends z.output<typeof triggerSchema> {
   /** How long an alert keeps firing after its condition has become false. */
   readonly keepFiringMs?: number;
-  /** Group of the Prometheus rule. */
+  /** Name of the Prometheus rule group. */
   readonly group?: string;
-  /** Added to the labels of its alerts, for receivers and routes. */
+  /** Extra labels to add to the trigger's alerts, for use by receivers and routes. */
   readonly labels?: Readonly<Record<string, Template>>;
-  /** Not named in the configuration, so a missing metric is no mistake. */
+  /**
+   * Whether the trigger is enabled without being mentioned in the configuration. Missing metrics are not reported for
+   * these triggers.
+   */
   readonly isImplicit?: boolean;
 }
 
-/** Everything that determines which triggers exist, including those from trigger files. */
-export interface TriggersInForce {
+/** All configuration that determines the set of triggers, including triggers from trigger files. */
+export interface TriggerSources {
   readonly triggers: readonly TriggerConfig[];
-  /** Prometheus rules. */
+  /** Prometheus rule groups. */
   readonly groups?: readonly RuleGroup[];
   readonly "trigger-packs"?: z.output<typeof triggerPacksSchema>;
-  /** Host patterns. */
+  /** Patterns that match infrastructure hosts. */
   readonly infra?: string[] | undefined;
   readonly pools?: readonly unknown[];
 }
 
-export interface TriggersConfig extends PolicyConfig, TriggersInForce, CommandsConfig {
+export interface TriggersConfig extends PolicyConfig, TriggerSources, CommandsConfig {
   readonly receivers: z.output<typeof receiversSchema>;
 }
 
-/** @returns all enabled triggers: those in the configuration, the remaining built-in ones, and the alerting rules */
-export function triggersInForce({ triggers, groups = [], ...config }: TriggersInForce): TriggerConfig[] {
+/**
+ * Lists all enabled triggers: configured triggers, the remaining built-in triggers, and triggers converted from
+ * alerting rules. Rules are assigned unique names.
+ */
+export function listEnabledTriggers({ triggers, groups = [], ...config }: TriggerSources): TriggerConfig[] {
   const { "trigger-packs": packs = [], infra, pools = [] } = config;
   const names = new Set(triggers.map(({ name }) => name));
-  const ofPacks = new Set(packs.flatMap((pack): readonly BuiltInTrigger[] => PACKS[pack]));
-  const others = [...ALWAYS_ON, ...OF_INFRA, ...(pools.length > 0 ? OF_POOLS : []), ...ofPacks]
+  const packTriggers = new Set(packs.flatMap((pack): readonly BuiltInTrigger[] => PACKS[pack]));
+  const others = [...DEFAULT_TRIGGERS, ...INFRA_TRIGGERS, ...(pools.length > 0 ? POOL_TRIGGERS : []), ...packTriggers]
     .filter(({ name }) => !names.has(name))
     .map(({ name }): TriggerConfig => ({ ...triggerSchema.parse({ name }), isImplicit: true }));
   return [
     ...[...triggers.filter(({ enabled }) => enabled), ...others].flatMap((trigger) => {
-      if (!trigger.isOfInfra) return [trigger];
+      if (!trigger.isInfraOnly) return [trigger];
       return infra === undefined ? [] : [{ ...trigger, on: { ...trigger.on, host: infra } }];
     }),
-    ...triggersOfGroups(groups, [...names, ...others.map(({ name }) => name)]),
+    ...convertRuleGroups(groups, [...names, ...others.map(({ name }) => name)]),
   ];
 }
 
-/** @returns undefined if the receiver does not exist or does not send emails */
-export function mailReceiverOf(receivers: TriggersConfig["receivers"], name: string) {
+/** Looks up an email receiver by name. Returns undefined if it does not exist or does not send email. */
+export function findMailReceiver(receivers: TriggersConfig["receivers"], name: string) {
   const receiver = Object.hasOwn(receivers, name) ? receivers[name] : undefined;
   return receiver?.type === "email" || receiver?.type === "sendmail" ? receiver : undefined;
 }
 
-/** Where in the joined configuration the fault is, and what was expected. */
-export interface RelationFault {
+/** The location of a problem in the merged configuration, and what was expected there. */
+export interface ReferenceProblem {
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
 
 /** Anything that refers to receivers, commands or resources by name. */
-interface Pointing {
+interface References {
   readonly notify?: readonly string[] | undefined;
   readonly run?: readonly string[] | undefined;
   readonly needs?: readonly string[] | undefined;
   readonly ends?: readonly string[] | undefined;
 }
 
-/** Finds faults that span several fields: names that do not exist, and duplicate trigger names. */
-export function relationFaults(config: TriggersConfig): RelationFault[] {
-  const faults: RelationFault[] = [];
+/** Finds problems that span several fields: references to names that do not exist, and duplicate trigger names. */
+export function findReferenceProblems(config: TriggersConfig): ReferenceProblem[] {
+  const problems: ReferenceProblem[] = [];
   const seen = new Set<string>();
-  const point = (of: Pointing, path: RelationFault["path"], key: keyof Pointing, kind: string, known: object) => {
-    of[key]?.forEach((target, at) => {
-      if (Object.hasOwn(known, target)) return;
-      const near = closest(target, Object.keys(known));
-      const there = Object.keys(known).slice(0, 20).join(", ") || "none";
-      const hint = near === undefined ? `expected one of those configured: ${there}` : `did you mean ${near}?`;
+  const checkReferences = (
+    references: References,
+    path: ReferenceProblem["path"],
+    key: keyof References,
+    kind: string,
+    defined: object,
+  ) => {
+    references[key]?.forEach((target, position) => {
+      if (Object.hasOwn(defined, target)) return;
+      const suggestion = findClosest(target, Object.keys(defined));
+      const available = Object.keys(defined).slice(0, 20).join(", ") || "none";
+      const hint =
+        suggestion === undefined ? `expected one of those configured: ${available}` : `did you mean ${suggestion}?`;
       const message = `there is no ${kind} called ${target}, ${hint}`;
-      faults.push({ path: [...path, key, at], message });
+      problems.push({ path: [...path, key, position], message });
     });
   };
-  const pointAll = (of: Pointing, path: RelationFault["path"]) => {
-    point(of, path, "notify", "receiver", config.receivers);
-    point(of, path, "run", "command", config.commands);
+  const checkNotifyAndRun = (references: References, path: ReferenceProblem["path"]) => {
+    checkReferences(references, path, "notify", "receiver", config.receivers);
+    checkReferences(references, path, "run", "command", config.commands);
   };
-  for (const [command, needing] of Object.entries(config.commands)) {
-    point(needing, ["commands", command], "needs", "resource", config.resources);
-    point(needing, ["commands", command], "ends", "command", config.commands);
+  for (const [command, commandConfig] of Object.entries(config.commands)) {
+    checkReferences(commandConfig, ["commands", command], "needs", "resource", config.resources);
+    checkReferences(commandConfig, ["commands", command], "ends", "command", config.commands);
   }
   config.triggers.forEach((trigger, index) => {
     if (seen.has(trigger.name)) {
-      const message = `there is another trigger called ${trigger.name}, expected a unique name`;
-      faults.push({ path: ["triggers", index, "name"], message });
+      const message = `duplicate trigger name ${trigger.name}; names must be unique`;
+      problems.push({ path: ["triggers", index, "name"], message });
     }
     seen.add(trigger.name);
-    pointAll(trigger, ["triggers", index]);
+    checkNotifyAndRun(trigger, ["triggers", index]);
   });
   config.routes.forEach((route, index) => {
-    pointAll(route, ["routes", index]);
-    route.escalate?.forEach((step, at) => {
-      pointAll(step, ["routes", index, "escalate", at]);
+    checkNotifyAndRun(route, ["routes", index]);
+    route.escalate?.forEach((step, position) => {
+      checkNotifyAndRun(step, ["routes", index, "escalate", position]);
     });
   });
   config.groups?.forEach((group, index) => {
-    pointAll(group, ["groups", index]);
-    group.rules.forEach((rule, at) => {
+    checkNotifyAndRun(group, ["groups", index]);
+    group.rules.forEach((rule, position) => {
       if (!("record" in rule) || !isOwnMetric(rule.record)) return;
-      const message = `${rule.record} has a meaning for Grate itself, expected another name`;
-      faults.push({ path: ["groups", index, "rules", at, "record"], message });
+      const message = `${rule.record} is reserved by Grate; choose a different name`;
+      problems.push({ path: ["groups", index, "rules", position, "record"], message });
     });
   });
   for (const [name, receiver] of Object.entries(config.receivers)) {
     if (receiver.type !== "duty" || receiver.fallback === undefined) continue;
     const { fallback } = receiver;
     if (Object.hasOwn(config.receivers, fallback) && config.receivers[fallback]?.type !== "duty") continue;
-    const message = `there is no receiver called ${fallback} that is not a duty roster itself`;
-    faults.push({ path: ["receivers", name, "fallback"], message });
+    const message = `the fallback ${fallback} must be an existing receiver and must not be a duty roster`;
+    problems.push({ path: ["receivers", name, "fallback"], message });
   }
   const { copy } = config["job-owners"] ?? {};
-  if (copy !== undefined && mailReceiverOf(config.receivers, copy) === undefined) {
-    const message = `there is no receiver called ${copy} of type email or sendmail`;
-    faults.push({ path: ["job-owners", "copy"], message });
+  if (copy !== undefined && findMailReceiver(config.receivers, copy) === undefined) {
+    const message = `there is no email or sendmail receiver called ${copy}`;
+    problems.push({ path: ["job-owners", "copy"], message });
   }
-  return faults;
+  return problems;
 }

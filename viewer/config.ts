@@ -1,19 +1,21 @@
-/** The `viewer:` part of the configuration. */
+/** The `viewer:` section of the configuration. */
 import { z } from "zod";
-import { address, ownNames } from "../core/config/fields.js";
+import { address, allowedHostNames } from "../core/config/fields.js";
 import { requireControlTls, tlsClient } from "../core/config/tls.js";
 
 export const viewerSchema = z
   .strictObject({
-    listen: address().prefault("127.0.0.1:8660").describe("Where the web pages are served"),
+    listen: address().prefault("127.0.0.1:8660").describe("Listen address of the web interface"),
     collector: address().prefault("127.0.0.1:8662").describe("The collector's query port"),
     control: address().prefault("127.0.0.1:8663").describe("The collector's control port"),
     tls: tlsClient().optional().describe("Mutual TLS, for a collector on another machine"),
     processes: z
       .boolean("expected true or false")
       .default(true)
-      .describe("Show who uses a host now: processes and logged-in users"),
-    names: ownNames().describe("More names under which browsers reach the viewer, for example behind a proxy"),
+      .describe("Show who is currently using a host: processes and logged-in users"),
+    names: allowedHostNames().describe(
+      "Additional host names that browsers use to reach the viewer, for example behind a proxy",
+    ),
   })
   .superRefine(requireControlTls("viewer"))
   .prefault({})

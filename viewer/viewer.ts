@@ -1,4 +1,3 @@
-/** The viewer: polls one collector and serves its data to browsers. */
 import { access } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { hostname } from "node:os";
@@ -8,10 +7,10 @@ import type { Clock } from "../core/base/clock.js";
 import { type Component, startAll, stopAll } from "../core/base/component.js";
 import { GrateError } from "../core/base/errors.js";
 import type { Logger } from "../core/base/log.js";
-import { tlsPeer } from "../core/config/tls.js";
+import { toTlsPeer } from "../core/config/tls.js";
 import type { LinkTemplates } from "../core/model/alerts/links.js";
 import { type Address, formatAddress } from "../core/net/address.js";
-import { listenError } from "../core/net/listening.js";
+import { createListenError } from "../core/net/listening.js";
 import type { CollectorClient } from "./client/client.js";
 import { ControlClient, type ControlPort } from "./client/control-client.js";
 import { CurrentState } from "./client/current-state.js";
@@ -20,28 +19,31 @@ import { QueryClient } from "./client/query-client.js";
 import type { ViewerConfig } from "./config.js";
 import { buildApp } from "./http/app.js";
 import { Hub } from "./http/hub.js";
-import type { PeopleSettings } from "./http/visitors.js";
+import type { AuthSettings } from "./http/visitors.js";
 
 export interface ViewerParts {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** What `vite build` wrote: index.html and assets/. */
+  /** The output of `vite build`: index.html and assets/. */
   readonly publicDir: string;
-  /** Of the program, for the status page. */
+  /** The Grate version shown on the status page. */
   readonly version?: string;
   /** Links to other systems. */
   readonly links?: LinkTemplates;
-  /** Patterns of the head, login and file servers. */
+  /** Name patterns for head, login and file servers. */
   readonly infra?: readonly string[] | undefined;
-  readonly people?: PeopleSettings;
-  /** Used instead of the query port at `config.collector`. */
+  readonly people?: AuthSettings;
+  /** Overrides the client for the query port at `config.collector`. */
   readonly client?: CollectorClient;
-  /** Returns the current token for the control port; absent or undefined if the viewer has none. */
+  /**
+   * Returns the current control port token. If the viewer has no token, the function is omitted or returns undefined.
+   */
   readonly token?: () => Promise<string | undefined>;
-  /** Used instead of the control port at `config.control`. */
+  /** Overrides the client for the control port at `config.control`. */
   readonly control?: ControlPort;
 }
 
+/** The viewer, which polls one collector and serves its data to browsers. */
 export class Viewer implements Component {
   readonly current: CurrentState;
   readonly #config: ViewerConfig;
@@ -57,14 +59,14 @@ export class Viewer implements Component {
     const { clock, logger } = parts;
     this.#config = config;
     this.#parts = parts;
-    this.#client = parts.client ?? new QueryClient(config.collector, clock, tlsPeer(config.tls));
+    this.#client = parts.client ?? new QueryClient(config.collector, clock, toTlsPeer(config.tls));
     this.current = new CurrentState(clock, formatAddress(config.collector));
     this.#hub = new Hub(this.current, clock);
     this.#puller = new Puller({ client: this.#client, current: this.current, clock, logger });
     this.#address = config.listen;
   }
 
-  /** Where it listens; differs from the configuration only for port 0. */
+  /** The listening address. It differs from the configured address only if the configured port is 0. */
   get address(): Address {
     return this.#address;
   }
@@ -73,7 +75,7 @@ export class Viewer implements Component {
     const { clock, logger, publicDir, token = noToken } = this.#parts;
     const { listen, names, control, tls, processes } = this.#config;
     await access(join(publicDir, "index.html")).catch(() => {
-      throw new GrateError(`the web pages are not in ${publicDir}, expected index.html: run "npm run build"`);
+      throw new GrateError(`index.html was not found in ${publicDir}: run "npm run build"`);
     });
     const app = await buildApp({
       context: {
@@ -90,7 +92,7 @@ export class Viewer implements Component {
         startedAtMs: clock.monotonicMs(),
         stopping: this.#stopping.signal,
       },
-      control: this.#parts.control ?? new ControlClient(control, token, clock, tlsPeer(tls)),
+      control: this.#parts.control ?? new ControlClient(control, token, clock, toTlsPeer(tls)),
       publicDir,
       people: this.#parts.people,
       names: new Set([listen.host, hostname(), ...names].map((name) => name.toLowerCase())),
@@ -101,7 +103,7 @@ export class Viewer implements Component {
       await app.listen({ host: listen.host, port: listen.port });
     } catch (error) {
       await this.stop();
-      throw listenError(listen, "viewer.listen or --listen", error);
+      throw createListenError(listen, "viewer.listen or --listen", error);
     }
     this.#address = { host: listen.host, port: (app.server.address() as AddressInfo).port };
     logger.info({ address: formatAddress(this.#address) }, "viewer listening");

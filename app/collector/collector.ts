@@ -1,14 +1,14 @@
-/** A collector: all tiers except the viewer. */
+/** The collector service, which consists of every tier except the viewer. */
 import { startAll, stopAll } from "../../core/base/component.js";
 import type { Reporting } from "../../triggers/engine/reporting.js";
 import type { Service } from "../process/service.js";
 import { composeCollector } from "./composition.js";
 import { type CollectorParts, createContext } from "./context.js";
-import { reloader } from "./reload.js";
+import { createReloader } from "./reload.js";
 
 export interface RunningCollector extends Service {
   readonly reporting: () => Reporting;
-  /** Stores history now instead of at the next due time. */
+  /** Writes pending samples to the archive now instead of at the next scheduled spill. */
   requestSpill(): void;
 }
 
@@ -25,6 +25,6 @@ export async function startCollector(parts: CollectorParts): Promise<RunningColl
     reporting: () => alerting.current.reporting,
     requestSpill: () => samples.collector.requestSpill(),
     stop: () => stopAll(components),
-    reload: reloader(context, composition),
+    reload: createReloader(context, composition),
   };
 }

@@ -13,19 +13,19 @@ import { createServers } from "./servers.js";
 import { createSources, type Sources } from "./sources/sources.js";
 import type { TriggerHost } from "./trigger-host.js";
 
-/** A collector that has been put together but not started. */
+/** A collector that has been assembled but not started. */
 export interface Composition {
-  /** In the order in which they start; they stop in reverse order. */
+  /** The components in start order. They stop in reverse order. */
   readonly components: readonly Component[];
   readonly samples: Samples;
   readonly sources: Sources;
-  /** Can be stopped and started again, any number of times, while the other components run. */
+  /** The alerting component. It can be stopped and restarted while the other components keep running. */
   readonly alerting: TriggerHost;
   readonly backup: ScheduledBackup;
   readonly health: Health;
 }
 
-/** Creates all parts of a collector. Each part receives only parts that were created before it. */
+/** Creates all parts of a collector. Each part can depend only on parts that were created before it. */
 export function composeCollector(context: CollectorContext): Composition {
   const { config, file, stateDir, clock, logger } = context;
   const samples = createSamples(context);
@@ -41,24 +41,26 @@ export function composeCollector(context: CollectorContext): Composition {
   const { self, ownSeries } = health;
   const servers = createServers(context, { samples, jobs, sources, alerting, queryProcess, pickSite, people, self });
 
-  // Earlier parts reach later ones only through subscriptions.
+  // Subscriptions are the only way for a part to communicate with parts created later.
   const { collector, recorder } = samples;
   collector.setAlertSource(() => alerting.current.alerts());
   collector.onFrame((view) => {
-    // Triggers also read the collector's own series, so these are updated first.
+    // Update the collector's own series first, because triggers read them too.
     ownSeries.updateIfDue();
-    alerting.current.engine.frame(view.index.name);
+    alerting.current.engine.onFrame(view.index.name);
   });
-  collector.onExpired((cluster, host) => alerting.current.engine.hostExpired(cluster, host));
+  collector.onExpired((cluster, host) => alerting.current.engine.onHostExpired(cluster, host));
   sources.running.onStateChange(() => ownSeries.updateSoon());
 
-  // Storage starts before the servers, and the servers before the sources, so that no client sees an unfinished replay.
+  // Storage starts before the servers, and the servers before the sources, so that clients never see a partially
+  // replayed log.
   const components = [
     samples.stores,
     collector,
     ownSeries,
     alerting,
-    // Obsolete clusters are removed before clients can see them, but after alerting has started, which ends their alerts.
+    // Obsolete clusters are removed before clients can see them, but after alerting has started, so that their alerts
+    // get resolved.
     sources.claims,
     jobs.history,
     queryProcess,

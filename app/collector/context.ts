@@ -1,48 +1,48 @@
-/** What all parts of a collector share: the configuration, the state directory, the stores, the clock and the log. */
+/** The context shared by all parts of a collector: the configuration, state directory, stores, clock and log. */
 import { join } from "node:path";
 import type { Clock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import type { LogFiles } from "../../core/record-log/record-log.js";
-import { nodeLogFiles } from "../../core/record-log/record-log-files.js";
+import { createNodeLogFiles } from "../../core/record-log/record-log-files.js";
 import type { Storage } from "../../storage/open.js";
 import type { Receiver } from "../../triggers/notify/receiver.js";
+import type { ConfigFileTracker } from "../config/config-file-tracker.js";
 import type { Configuration } from "../config/configuration.js";
-import type { FilesAsRead } from "../config/files-as-read.js";
 import type { ReloadableConfiguration } from "../config/reload-table.js";
-import type { PlacedConfiguration } from "../config/written-names.js";
+import type { LocatedConfiguration } from "../config/unmatched-names.js";
 import { StateFile } from "../state/state-file.js";
 
-/** What a collector needs to start. */
+/** The dependencies required to start a collector. */
 export interface CollectorParts {
-  /** The configuration at the start. */
+  /** The configuration at startup. */
   readonly config: Configuration;
-  /** The same configuration with line numbers; absent if there is no file. */
-  readonly loaded?: PlacedConfiguration;
-  /** Path of the configuration, which is read at the start and on SIGHUP. */
+  /** The startup configuration with source locations; absent if there is no configuration file. */
+  readonly loaded?: LocatedConfiguration;
+  /** Path of the configuration file, which is read at startup and on SIGHUP. */
   readonly file: string;
-  /** The files as they were read; absent where they never change. */
-  readonly files?: FilesAsRead;
+  /** Tracks changes to the configuration files since they were read. If absent, changes are not tracked. */
+  readonly files?: ConfigFileTracker;
   readonly stateDir: string;
   readonly storage: Storage;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Opens the log files in a directory; by default, those of the file system. */
+  /** Opens the log files in a directory. The default uses the real file system. */
   readonly logFiles?: (directory: string) => LogFiles;
-  /** Replaces the receivers in the configuration. */
+  /** Overrides the configured receivers. */
   readonly receivers?: ReadonlyMap<string, Receiver>;
 }
 
 /** The first argument of every function that creates a part of the collector. */
 export interface CollectorContext extends Omit<CollectorParts, "logFiles"> {
-  /** The settings that a reload replaces. Read them on each use. */
+  /** The settings that are replaced on reload. Read them on each use rather than caching them. */
   readonly live: { config: ReloadableConfiguration };
   readonly stateFile: StateFile;
   /** Opens the log files in a subdirectory of the state directory. */
   readonly openLogFiles: (subdirectory: string) => LogFiles;
 }
 
-/** Creates the context, and reads the state file. */
-export function createContext({ logFiles = nodeLogFiles, ...parts }: CollectorParts): CollectorContext {
+/** Creates the collector context and loads the state file. */
+export function createContext({ logFiles = createNodeLogFiles, ...parts }: CollectorParts): CollectorContext {
   return {
     ...parts,
     live: { config: parts.config },

@@ -1,4 +1,4 @@
-/** The part of the collector that knows what schedulers report: nodes, running jobs and past jobs. */
+/** The part of the collector that tracks what schedulers report: nodes, running jobs and past jobs. */
 import { join } from "node:path";
 import { JobHistory } from "../../collector/jobs/job-history.js";
 import { JobVisibility } from "../../collector/jobs/job-visibility.js";
@@ -9,7 +9,7 @@ import { IdleExplainer } from "../../triggers/jobs/idle-explainer.js";
 import type { CollectorContext } from "./context.js";
 import type { Samples } from "./samples.js";
 
-/** The components that know about jobs. Only `history` has to be started. */
+/** The job tracking components. Only `history` needs to be started. */
 export interface Jobs {
   readonly scheduler: SchedulerState;
   readonly history: JobHistory;
@@ -17,7 +17,7 @@ export interface Jobs {
   readonly explainer: IdleExplainer;
 }
 
-/** Creates the components that know about jobs, and adds the schedulers' labels to the hosts of `samples`. */
+/** Creates the job tracking components and adds scheduler labels to the hosts in `samples`. */
 export function createJobs(context: CollectorContext, samples: Samples): Jobs {
   const { config, stateDir, stateFile, clock, logger } = context;
   const { collector, labels, queries } = samples;
@@ -26,11 +26,11 @@ export function createJobs(context: CollectorContext, samples: Samples): Jobs {
     hosts: samples.listHosts,
     names: config["host-names"],
     store: stateFile.part("scheduler-hosts"),
-    onPlaces: () => labels.changed(),
+    onLabelsChanged: () => labels.invalidate(),
     clock,
   });
   scheduler.setSources(sourceNames);
-  labels.setPlaces(scheduler);
+  labels.setDynamicLabels(scheduler);
   const history = new JobHistory({
     store: new SqliteJobStore({ file: join(stateDir, "jobs.sqlite"), clock, log: logger }),
     keepMs: config.jobs.keep,

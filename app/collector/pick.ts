@@ -1,16 +1,16 @@
 /** The part of the collector that finds free hosts, for `grate pick` and for DNS pools. */
 import { Pools } from "../../collector/pick/pools.js";
-import { scheduledHosts } from "../../collector/pick/scheduled.js";
+import { createSchedulerExclusions } from "../../collector/pick/scheduler-exclusions.js";
 import type { PickSite } from "../../collector/pick/survey.js";
-import { processRunner } from "../../core/process/process-runner.js";
-import { nsupdatePath } from "../config/pool-warnings.js";
+import { createProcessRunner } from "../../core/process/process-runner.js";
+import { getNsupdatePath } from "../config/pool-warnings.js";
 import type { CollectorContext } from "./context.js";
 import type { Jobs } from "./jobs.js";
 import type { Samples } from "./samples.js";
 import type { Sources } from "./sources/sources.js";
 import type { TriggerHost } from "./trigger-host.js";
 
-/** The parts that know whether a host is free and usable. */
+/** The components that determine whether a host is free and usable. */
 export interface PickerDependencies {
   readonly samples: Samples;
   readonly jobs: Jobs;
@@ -18,7 +18,7 @@ export interface PickerDependencies {
   readonly alerting: TriggerHost;
 }
 
-/** The hosts to choose from, and the component that keeps DNS pools up to date. */
+/** The candidate hosts and the component that keeps DNS pools up to date. */
 export interface Picker {
   readonly site: PickSite;
   readonly pools: Pools;
@@ -31,11 +31,11 @@ export function createPicker(context: CollectorContext, dependencies: PickerDepe
   const { collector } = samples;
   const site: PickSite = {
     views: () => collector.views(),
-    answerOf: (view) => collector.answerOf(view),
+    getReachability: (view) => collector.getReachability(view),
     infra: () => live.config.infra ?? [],
     exclusions: (cluster) => [
-      ...scheduledHosts(jobs.scheduler, sources.listSchedulers(), cluster),
-      alerting.current.outOfService(cluster),
+      ...createSchedulerExclusions(jobs.scheduler, sources.listSchedulers(), cluster),
+      alerting.current.createOutOfServiceCheck(cluster),
     ],
     alerts: () => alerting.current.engine.alerts(),
   };
@@ -43,8 +43,8 @@ export function createPicker(context: CollectorContext, dependencies: PickerDepe
     pools: () => live.config.pools,
     hosts: () => [...samples.listHosts().values()].flat(),
     site,
-    runProcess: processRunner(clock),
-    path: nsupdatePath(),
+    runProcess: createProcessRunner(clock),
+    path: getNsupdatePath(),
     clock,
     logger,
   });

@@ -1,4 +1,4 @@
-/** The part of the collector that runs the queries of clients in a separate process. */
+/** The part of the collector that runs client queries in a separate process. */
 import { resolve } from "node:path";
 import { systemClock } from "../../core/base/clock.js";
 import type { LogLevel } from "../../core/base/log-levels.js";
@@ -8,14 +8,14 @@ import type { Jobs } from "./jobs.js";
 import type { Samples } from "./samples.js";
 import type { TriggerHost } from "./trigger-host.js";
 
-/** The parts whose data is copied to the query process. */
+/** The components whose data is copied to the query process. */
 export interface QueryProcessDependencies {
   readonly samples: Samples;
   readonly jobs: Jobs;
   readonly alerting: TriggerHost;
 }
 
-/** Creates the component that starts the query process on demand and feeds it. */
+/** Creates the component that starts the query process on demand and streams data to it. */
 export function createQueryProcess(context: CollectorContext, dependencies: QueryProcessDependencies): QueryProcess {
   const { config, live, stateDir, logger } = context;
   const { samples, jobs, alerting } = dependencies;
@@ -29,14 +29,14 @@ export function createQueryProcess(context: CollectorContext, dependencies: Quer
       storage: config.storage,
       logLevel: logger.level as LogLevel,
     }),
-    feed: (sink) => collector.feed(sink),
+    feed: (sink) => collector.createFeed(sink),
     context: () => ({
       alerts: alerting.current.engine.alerts(),
       places: jobs.scheduler.places,
       infra: live.config.infra ?? [],
       zone: live.config.notifications.timezone,
     }),
-    placesVersion: () => samples.labels.version,
+    locationsVersion: () => samples.labels.version,
     clock: systemClock,
     logger,
   });

@@ -1,38 +1,38 @@
-/** The part of the collector that receives samples, keeps them and reads them back. */
+/** The part of the collector that receives samples, stores them and reads them back. */
 import { randomBytes } from "node:crypto";
 import { Collector } from "../../collector/collector.js";
 import { Queries } from "../../collector/history/queries.js";
-import { GangliaAnswers } from "../../collector/serve/ganglia/responses.js";
+import { GangliaHandler } from "../../collector/serve/ganglia/ganglia-handler.js";
 import { systemClock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
-import { hostAsker } from "../../core/net/probe-host.js";
+import { createHostProber } from "../../core/net/probe-host.js";
 import { HostLabels } from "../../core/promql/host-labels.js";
-import { spillEveryMs } from "../../storage/config.js";
+import { getSpillIntervalMs } from "../../storage/config.js";
 import { DocumentRecorder } from "../../storage/xml/document-recorder.js";
 import { isReservedForRule } from "../../triggers/rules/recorder.js";
 import type { CollectorContext } from "./context.js";
-import { currentHosts } from "./health/own-samples.js";
+import { listCurrentHosts } from "./health/own-samples.js";
 
 /** The components that hold samples. */
 export interface Samples {
-  /** Closes the stores when it stops. */
+  /** Closes the stores on shutdown. */
   readonly stores: Component;
   readonly collector: Collector;
-  /** Records what the dump port serves; absent unless `storage.xml` is set. */
+  /** Records the documents served on the dump port; undefined unless `storage.xml` is set. */
   readonly recorder: DocumentRecorder | undefined;
   readonly labels: HostLabels;
-  /** Runs PromQL in this process. */
+  /** Evaluates PromQL queries in this process. */
   readonly queries: Queries;
-  /** Lists the names of the hosts of each cluster. */
+  /** Lists the host names in each cluster. */
   readonly listHosts: () => Map<string, string[]>;
 }
 
-/** Creates the components that hold samples. They depend on no other part. */
+/** Creates the components that hold samples. They do not depend on any other part of the collector. */
 export function createSamples(context: CollectorContext): Samples {
   const { config, live, storage, stateFile, clock, logger } = context;
   const labels = new HostLabels(config.labels);
   const collector = new Collector({
-    config: { ...config, "spill-every": spillEveryMs(config["spill-every"], config.storage) },
+    config: { ...config, "spill-every": getSpillIntervalMs(config["spill-every"], config.storage) },
     labels,
     isReservedForRule: (metric) => isReservedForRule(metric, live.config.groups),
     instance: randomBytes(8).toString("hex"),
@@ -42,8 +42,8 @@ export function createSamples(context: CollectorContext): Samples {
     archive: storage.archive,
     claims: stateFile.part("cluster-sources"),
     forgotten: stateFile.part("forgotten-hosts"),
-    hostAsker: config["ask-silent-hosts"] ? () => hostAsker(clock) : undefined,
-    // A gmetad that takes over the files continues from the newest value.
+    createProber: config["ask-silent-hosts"] ? () => createHostProber(clock) : undefined,
+    // Spill on shutdown so that a gmetad that takes over the files can continue from the newest value.
     spillAtStop: config.storage.rrd?.mode === "write",
   });
   return {
@@ -51,9 +51,9 @@ export function createSamples(context: CollectorContext): Samples {
     collector,
     recorder: createRecorder(context, collector),
     labels,
-    // In the demo, a day passes within seconds, but time limits of queries need the real clock.
+    // The demo's clock runs through a day in seconds, so query timeouts must use the real clock.
     queries: new Queries(collector.series, systemClock),
-    listHosts: () => new Map(collector.views().map((view) => [view.index.name, currentHosts(view)])),
+    listHosts: () => new Map(collector.views().map((view) => [view.index.name, listCurrentHosts(view)])),
   };
 }
 
@@ -61,7 +61,7 @@ function createRecorder(context: CollectorContext, collector: Collector): Docume
   const { config, stateDir, clock, logger } = context;
   if (config.storage.xml === undefined) return undefined;
   const { grid, authority = "" } = config.serve;
-  const ganglia = new GangliaAnswers(collector, { name: grid, authority }, clock);
-  const document = () => ganglia.answer({ path: [], summary: false }).build();
+  const ganglia = new GangliaHandler(collector, { name: grid, authority }, clock);
+  const document = () => ganglia.handle({ path: [], summary: false }).build();
   return new DocumentRecorder({ config: config.storage.xml, stateDir, document, clock, logger });
 }

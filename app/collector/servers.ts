@@ -2,27 +2,27 @@
 import type { PeoplePorts } from "../../collector/people/people.js";
 import { UserNames } from "../../collector/people/user-names.js";
 import type { PickSite } from "../../collector/pick/survey.js";
-import { processReads } from "../../collector/serve/control-port/process-reads.js";
-import { schedulerReads, visibleJob } from "../../collector/serve/control-port/scheduler-reads.js";
+import { createProcessReads } from "../../collector/serve/control-port/process-reads.js";
+import { createSchedulerReads, findVisibleJob } from "../../collector/serve/control-port/scheduler-reads.js";
 import type { AlertsPort, SelfPort } from "../../collector/serve/ports.js";
 import { CollectorServers } from "../../collector/serve/servers.js";
 import { systemClock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import type { Reads } from "../../core/control-port/handlers.js";
-import { privateSocketDirectories } from "../../core/net/private-socket.js";
-import { triggersInForce } from "../../triggers/config.js";
-import { IdleAnswers } from "../../triggers/jobs/idle-handlers.js";
+import { listPrivateSocketDirectories } from "../../core/net/private-socket.js";
+import { listEnabledTriggers } from "../../triggers/config.js";
+import { IdleHandlers } from "../../triggers/jobs/idle-handlers.js";
 import type { QueryProcess } from "../query-process/parent.js";
-import { listening } from "../state/listening.js";
+import { createAddressFile } from "../state/listening.js";
 import type { CollectorContext } from "./context.js";
-import { eventHistory } from "./event-history.js";
-import { forgeryOf } from "./forgery.js";
+import { createEventReader } from "./event-history.js";
+import { assessForgeryRisk } from "./forgery.js";
 import type { Jobs } from "./jobs.js";
 import type { Samples } from "./samples.js";
 import type { Sources } from "./sources/sources.js";
 import type { TriggerHost } from "./trigger-host.js";
 
-/** The parts whose data is served. */
+/** The components whose data the servers expose. */
 export interface ServersDependencies {
   readonly samples: Samples;
   readonly jobs: Jobs;
@@ -52,15 +52,15 @@ export function createServers(context: CollectorContext, dependencies: ServersDe
     clock,
     logger,
     current: collector,
-    questions: queryProcess,
+    dataRequests: queryProcess,
     pickSite,
-    privateSocketDirectories: privateSocketDirectories(),
+    privateSocketDirectories: listPrivateSocketDirectories(),
     alerts: createAlertsPort(context, alerting),
     operations: () => alerting.current.reporting.operations,
-    byHand: () => alerting.current.byHand,
+    manualRuns: () => alerting.current.manualRuns,
     forget: (isNamed, isPreview) => collector.forget(isNamed, isPreview),
     eraseUser: (user) => jobs.history.eraseUser(user),
-    reads: createReads(context, dependencies),
+    reads: createReadHandlers(context, dependencies),
     self,
     people,
   });
@@ -68,7 +68,7 @@ export function createServers(context: CollectorContext, dependencies: ServersDe
     query: { ...config.serve.query, port: servers.ports.query },
     control: { ...config.serve.control, port: servers.ports.control },
   });
-  return { ports: servers, addressFile: listening(stateDir, addresses, logger) };
+  return { ports: servers, addressFile: createAddressFile(stateDir, addresses, logger) };
 }
 
 function createAlertsPort({ storage }: CollectorContext, alerting: TriggerHost): AlertsPort {
@@ -78,20 +78,23 @@ function createAlertsPort({ storage }: CollectorContext, alerting: TriggerHost):
     silences: () => alerting.current.reporting.silences(),
     notes: () => alerting.current.reporting.operations.notes.all(),
     triggers: (withNearest) => alerting.current.triggers(withNearest),
-    events: eventHistory((limit, before) => alerting.current.store.states.events.newest(limit, before), storage.events),
+    events: createEventReader(
+      (limit, before) => alerting.current.store.states.events.newest(limit, before),
+      storage.events,
+    ),
   };
 }
 
-/** Creates the handlers for data that only the control port serves. */
-function createReads(context: CollectorContext, dependencies: ServersDependencies): Reads {
+/** Creates the read handlers that are available only on the control port. */
+function createReadHandlers(context: CollectorContext, dependencies: ServersDependencies): Reads {
   const { jobs, sources, alerting } = dependencies;
   const { scheduler, history, visibility } = jobs;
   const userNames = new UserNames(systemClock);
   return {
-    ...schedulerReads(scheduler, history, visibility),
-    ...processReads({
-      processesOf: (cluster, host) => sources.running.processesOf(cluster, host),
-      names: (uids) => userNames.of(uids),
+    ...createSchedulerReads(scheduler, history, visibility),
+    ...createProcessReads({
+      fetchProcesses: (cluster, host) => sources.running.fetchProcesses(cluster, host),
+      names: (uids) => userNames.resolve(uids),
       scheduler,
       visibility,
     }),
@@ -99,33 +102,33 @@ function createReads(context: CollectorContext, dependencies: ServersDependencie
     "/notes": { permission: "read", read: () => ({ notes: alerting.current.reporting.operations.notes.all() }) },
     "/forgery": {
       permission: "output",
-      read: () => forgeryOf(sources.running.configs, triggersInForce(context.live.config)),
+      read: () => assessForgeryRisk(sources.running.configs, listEnabledTriggers(context.live.config)),
     },
-    "/duty": { permission: "read", read: () => alerting.current.duty.answer() },
+    "/duty": { permission: "read", read: () => alerting.current.duty.getStatus() },
   };
 }
 
 function createIdleHandlers({ config, clock }: CollectorContext, { samples, jobs, alerting }: ServersDependencies) {
   const { collector, queries } = samples;
   const { scheduler, history, visibility, explainer } = jobs;
-  return new IdleAnswers({
+  return new IdleHandlers({
     allocation: scheduler,
     explainer,
     queries,
     clock,
     names: config["host-names"],
-    shownTo: (caller) => {
-      const owners = visibility.ownersFor(caller);
-      return (job) => visibility.shown(job, owners);
+    createRedactor: (caller) => {
+      const owners = visibility.getVisibleOwners(caller);
+      return (job) => visibility.redact(job, owners);
     },
-    jobOf: (parameters, caller) => visibleJob(history, parameters, visibility.ownersFor(caller)),
+    findJob: (parameters, caller) => findVisibleJob(history, parameters, visibility.getVisibleOwners(caller)),
     hosts: samples.listHosts,
     alerts: () => alerting.current.alerts(),
     triggers: () => alerting.current.triggers(false).triggers.map(({ name }) => name),
     notes: () => alerting.current.store.states.openNotes.values(),
-    answerOf: (cluster) => {
+    getReachability: (cluster) => {
       const view = collector.views().find(({ index }) => index.name === cluster);
-      return view === undefined ? {} : collector.answerOf(view);
+      return view === undefined ? {} : collector.getReachability(view);
     },
   });
 }

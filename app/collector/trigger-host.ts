@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import type { Component } from "../../core/base/component.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import type { Alerting } from "../../triggers/alerting.js";
 import type { TriggersConfig } from "../../triggers/config.js";
@@ -12,15 +12,15 @@ export interface TriggerHostOptions {
 }
 
 /**
- * Runs alerting, and lets it be stopped, started again and reconfigured while the rest of the collector runs.
+ * Runs alerting and allows it to be stopped, restarted and reconfigured while the rest of the collector keeps running.
  *
- * An Alerting runs only once, so each further start creates a new one, which continues from the journal. Frames that arrive in
- * between are evaluated by the new one, as after a restart of the process.
+ * An Alerting instance can be started only once, so each restart creates a new instance that resumes from the journal.
+ * The new instance evaluates any frames that arrived in the meantime, just as it would after a process restart.
  */
 export class TriggerHost implements Component {
   readonly #options: TriggerHostOptions;
-  /** Starts, stops and replacements run one at a time, so that the journal never has two writers. */
-  readonly #inTurn = pLimit(1);
+  /** Serializes start, stop and replace operations so that the journal never has two writers. */
+  readonly #serialize = pLimit(1);
   #current: Alerting;
   #config: TriggersConfig;
   #state: "new" | "running" | "failed" | "stopped" = "new";
@@ -34,26 +34,31 @@ export class TriggerHost implements Component {
     this.#current = options.create(options.config);
   }
 
-  /** The newest Alerting; while stopped, it shows its last state and rejects changes. Do not keep a reference to it. */
+  /**
+   * The latest Alerting instance. While stopped, it exposes its last state and rejects changes. Do not hold on to the
+   * reference.
+   */
   get current(): Alerting {
     return this.#current;
   }
 
-  /** Whether alerting was stopped and has not been started again. A replacement does not count as a stop. */
+  /**
+   * Whether alerting was stopped and has not been restarted. Replacing the configuration does not count as stopping.
+   */
   get isStopped(): boolean {
     return this.#state === "stopped";
   }
 
-  /** Why nothing is evaluated; "" while all is well. */
-  get fault(): string {
-    if (this.#state === "failed") return `triggers are not evaluated: ${this.#startError}`;
-    return this.isStopped ? "triggers are not evaluated: alerting is stopped" : "";
+  /** The reason why triggers are not being evaluated, or "" if evaluation is running. */
+  get problem(): string {
+    if (this.#state === "failed") return `triggers are not being evaluated: ${this.#startError}`;
+    return this.isStopped ? "triggers are not being evaluated: alerting is stopped" : "";
   }
 
-  /** Starts alerting unless it is running. Rejects if the journal cannot be read. */
+  /** Starts alerting if it is not already running. Rejects if the journal cannot be read. */
   start(): Promise<void> {
     this.#shouldRun = true;
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       if (this.#shouldRun && this.#state !== "running") await this.#startAlerting();
     });
   }
@@ -61,22 +66,25 @@ export class TriggerHost implements Component {
   /** Stops alerting until the next start(). */
   stop(): Promise<void> {
     this.#shouldRun = false;
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       await this.#current.stop();
       this.#state = "stopped";
     });
   }
 
-  /** Switches to a new configuration; while stopped, it is kept for the next start. A failure is reported in `fault`. */
+  /**
+   * Applies a new configuration. If alerting is stopped, the configuration is saved for the next start. Failures are
+   * reported through `problem`.
+   */
   replace(config: TriggersConfig): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       this.#config = config;
       if (this.#state === "running") await this.#current.stop();
       if (!this.#shouldRun) return;
       try {
         await this.#startAlerting();
       } catch (error) {
-        this.#options.logger.error({ err: error }, this.fault);
+        this.#options.logger.error({ err: error }, this.problem);
       }
     });
   }
@@ -88,11 +96,11 @@ export class TriggerHost implements Component {
       await this.#current.start();
     } catch (error) {
       this.#state = "failed";
-      this.#startError = messageOf(error);
+      this.#startError = getErrorMessage(error);
       throw error;
     }
     this.#state = "running";
-    // At the first start, the sources have not been polled yet. Later, current data is already there.
+    // On the first start, the sources have not been polled yet. On a restart, current data is already available.
     if (!isFirst) this.#current.engine.evaluate();
   }
 }

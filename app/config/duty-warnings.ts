@@ -1,14 +1,16 @@
-/** Reads the duty rosters of a configuration, as the collector would. */
+/** Reads the configured duty rosters the same way the collector does. */
 import { systemClock } from "../../core/base/clock.js";
-import type { ConfigFault } from "../../core/base/errors.js";
+import type { ConfigProblem } from "../../core/base/errors.js";
 import { silentLogger } from "../../core/base/log.js";
 import { readTextFile } from "../../core/base/read-text-file.js";
-import { triggersInForce } from "../../triggers/config.js";
+import { listEnabledTriggers } from "../../triggers/config.js";
 import { DutyRosters } from "../../triggers/duty/duty-rosters.js";
 import type { Configuration } from "./configuration.js";
-import type { PlacedConfiguration } from "./written-names.js";
+import type { LocatedConfiguration } from "./unmatched-names.js";
 
-/** @returns the rosters, including those that could not be read; they are no longer updated */
+/**
+ * Reads the rosters once and returns them, including any that failed to load. The result is not refreshed afterwards.
+ */
 export async function readRosters(config: Configuration): Promise<DutyRosters> {
   const store = { load: () => "", save: () => {} };
   const rosters = new DutyRosters({ config, store, readText: readTextFile, clock: systemClock, logger: silentLogger });
@@ -17,20 +19,21 @@ export async function readRosters(config: Configuration): Promise<DutyRosters> {
   return rosters;
 }
 
-/** Problems of the rosters in the coming weeks. */
-export async function dutyWarnings({ config, faultAt }: PlacedConfiguration): Promise<ConfigFault[]> {
-  const { rosters } = (await readRosters(config)).answer();
-  const named = new Set([
+/** Returns warnings about unused rosters and about roster problems in the coming weeks. */
+export async function findDutyWarnings({ config, createProblemAt }: LocatedConfiguration): Promise<ConfigProblem[]> {
+  const { rosters } = (await readRosters(config)).getStatus();
+  const referenced = new Set([
     "default",
-    ...triggersInForce(config).flatMap(({ notify = [] }) => notify),
+    ...listEnabledTriggers(config).flatMap(({ notify = [] }) => notify),
     ...config.routes.flatMap(({ notify = [], escalate = [] }) =>
       [notify, ...escalate.map((step) => step.notify)].flat(),
     ),
   ]);
-  return rosters.flatMap(({ name, faults }) => [
-    ...faults.map((fault) => faultAt(["receivers", name, "calendar"], fault)),
-    ...(named.has(name) ? [] : [faultAt(["receivers", name], UNNAMED)]),
+  return rosters.flatMap(({ name, faults: problems }) => [
+    ...problems.map((problem) => createProblemAt(["receivers", name, "calendar"], problem)),
+    ...(referenced.has(name) ? [] : [createProblemAt(["receivers", name], UNUSED_ROSTER_MESSAGE)]),
   ]);
 }
 
-const UNNAMED = "no route or trigger names this roster, so it has no effect; name it in a route, or call it default";
+const UNUSED_ROSTER_MESSAGE =
+  "no route or trigger refers to this roster, so it has no effect; use it in a route, or rename it to default";

@@ -1,21 +1,17 @@
-/**
- * Reports names in the configuration that match nothing, in the log and in `grate status`. It checks after a start and after
- * a reload, and repeats the check while there is something to report, because a cluster may appear later.
- */
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import type { Logger } from "../../core/base/log.js";
-import { Turns } from "../../core/base/turns.js";
-import { formatPlace } from "../../core/config/located.js";
+import { TimeSlicer } from "../../core/base/time-slicer.js";
+import { formatPosition } from "../../core/config/located.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import type { SourceHealth } from "../../core/model/hosts/source.js";
 import type { SourceConfig } from "../../sensors/config.js";
-import { type PlacedConfiguration, unmatchedNames } from "./written-names.js";
+import { findUnmatchedNames, type LocatedConfiguration } from "./unmatched-names.js";
 
-/** How long new sources get to report their hosts; gmonds send a heartbeat every 20 s. */
-const SETTLED_MS = 60_000;
-const AGAIN_MS = 60_000;
-/** `grate check --live` shows the rest. */
+/** How long to wait for new sources to report their hosts. gmond sends a heartbeat every 20 s. */
+const SETTLE_MS = 60_000;
+const RECHECK_MS = 60_000;
+/** Maximum number of lines reported; `grate check --live` shows the rest. */
 const LINES_MAX = 20;
 
 export interface NameWatchOptions {
@@ -26,9 +22,13 @@ export interface NameWatchOptions {
   readonly logger: Logger;
 }
 
-export class NameWatch implements Component {
+/**
+ * Reports configured names that do not match anything, both in the log and in `grate status`. The check runs after
+ * startup and after each reload. It is repeated as long as unmatched names remain, because a cluster may appear later.
+ */
+export class NameWatcher implements Component {
   readonly #options: NameWatchOptions;
-  #loaded: PlacedConfiguration | undefined;
+  #loaded: LocatedConfiguration | undefined;
   #settledMs = 0;
   #lines: readonly string[] = [];
   #timer: Timer | undefined;
@@ -44,45 +44,51 @@ export class NameWatch implements Component {
     this.#timer?.cancel();
   }
 
-  /** @param hasNewSources whether sources may still have hosts to report */
-  watch(loaded: PlacedConfiguration, hasNewSources: boolean): void {
+  /**
+   * Starts checking a newly loaded configuration.
+   * @param hasNewSources whether some sources may not have reported their hosts yet
+   */
+  watch(loaded: LocatedConfiguration, hasNewSources: boolean): void {
     this.#loaded = loaded;
     this.#lines = [];
-    if (hasNewSources) this.#settledMs = this.#options.clock.monotonicMs() + SETTLED_MS;
+    if (hasNewSources) this.#settledMs = this.#options.clock.monotonicMs() + SETTLE_MS;
     void this.#check(loaded);
   }
 
-  /** One line each. */
+  /** Returns one line for each problem found by the last check. */
   messages(): readonly string[] {
     return this.#lines;
   }
 
-  async #check(loaded: PlacedConfiguration): Promise<void> {
+  async #check(loaded: LocatedConfiguration): Promise<void> {
     const { hosts, sources, clock, logger } = this.#options;
     this.#timer?.cancel();
     const isSettled = clock.monotonicMs() >= this.#settledMs;
-    const isKnown = isSettled && silentSources(loaded.config.sources, sources()).length === 0;
+    const areHostsKnown = isSettled && listSilentSources(loaded.config.sources, sources()).length === 0;
     const lines: string[] = [];
-    const turns = new Turns(clock);
-    for (const fault of unmatchedNames(loaded, isKnown ? hosts() : undefined)) {
-      if (fault !== undefined) lines.push(`${formatPlace(fault)}: ${fault.message}`);
+    const slicer = new TimeSlicer(clock);
+    for (const problem of findUnmatchedNames(loaded, areHostsKnown ? hosts() : undefined)) {
+      if (problem !== undefined) lines.push(`${formatPosition(problem)}: ${problem.message}`);
       if (lines.length === LINES_MAX) break;
-      const pause = turns.next();
+      const pause = slicer.next();
       if (pause === undefined) continue;
       await pause;
       if (this.#loaded !== loaded) return;
     }
     for (const line of lines) if (!this.#lines.includes(line)) logger.warn(line);
     this.#lines = lines;
-    if (!isKnown || lines.length > 0) this.#timer = clock.setTimer(() => void this.#check(loaded), AGAIN_MS);
+    if (!areHostsKnown || lines.length > 0) this.#timer = clock.setTimer(() => void this.#check(loaded), RECHECK_MS);
   }
 }
 
-/** @returns the names of sources that have not reported any host yet, but may have those that seem to be missing */
-export function silentSources(configs: readonly SourceConfig[], health: readonly SourceHealth[]): string[] {
+/**
+ * Lists the sources that have not reported any hosts yet. An apparently missing host may belong to one of these
+ * sources.
+ */
+export function listSilentSources(configs: readonly SourceConfig[], health: readonly SourceHealth[]): string[] {
   return configs
     .filter(({ name, type }) => {
-      const { lastFrameMs = 0, hosts = 0 } = health.find((one) => one.name === name) ?? {};
+      const { lastFrameMs = 0, hosts = 0 } = health.find((entry) => entry.name === name) ?? {};
       return type !== "scheduler" && lastFrameMs === 0 && hosts === 0;
     })
     .map(({ name }) => name);

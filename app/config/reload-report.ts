@@ -1,77 +1,90 @@
-/**
- * Reports rejected files, changes that have not been applied, and changes that need a restart in `grate status`, /readyz and
- * /metrics, not only in the log. The collector remains ready, since it works with the configuration in force.
- */
 import type { MetricFamily } from "../../collector/serve/control-port/prometheus.js";
-import { single } from "../../collector/serve/control-port/prometheus.js";
-import type { FilesAsRead } from "./files-as-read.js";
+import { createSingleSampleFamily } from "../../collector/serve/control-port/prometheus.js";
+import type { ConfigFileTracker } from "./config-file-tracker.js";
 
-/** `grate start` passes the signal on to its child processes. */
-const servicePid = () => (process.connected ? process.ppid : process.pid);
+/** Returns the PID to send SIGHUP to. `grate start` forwards the signal to its child processes. */
+const getServicePid = () => (process.connected ? process.ppid : process.pid);
 
-/** With the date, because notes may be read much later. */
-export function minuteOf(timeMs: number): string {
+/** Formats a time to the minute, in UTC. The date is included, because messages may be read much later. */
+export function formatUtcMinute(timeMs: number): string {
   return `${new Date(timeMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 
+/**
+ * Exposes reload problems through `grate status`, /readyz and /metrics in addition to the log: rejected files,
+ * unapplied changes, and changes that require a restart. The collector remains ready because it keeps running with the
+ * active configuration.
+ */
 export class ReloadReport {
-  #files: Pick<FilesAsRead, "changed"> | undefined;
-  #rejected: { readonly atMs: number; readonly reason: string } | undefined;
-  #waiting: readonly string[] = [];
+  #files: Pick<ConfigFileTracker, "findChanged"> | undefined;
+  #rejection: { readonly atMs: number; readonly reason: string } | undefined;
+  #restartKeys: readonly string[] = [];
 
-  /** @param files as last read, whether valid or not */
-  constructor(files?: Pick<FilesAsRead, "changed">) {
+  /**
+   * Creates an empty report.
+   * @param files the most recently read files, whether or not they were valid
+   */
+  constructor(files?: Pick<ConfigFileTracker, "findChanged">) {
     this.#files = files;
   }
 
-  /** Replaces the files that were passed to the constructor. */
-  read(files: Pick<FilesAsRead, "changed">): void {
+  /** Sets the files to check for changes, replacing those passed to the constructor. */
+  setFiles(files: Pick<ConfigFileTracker, "findChanged">): void {
     this.#files = files;
   }
 
-  /** The file was rejected; earlier notes about a restart still apply. */
-  rejected(reason: string, nowMs: number): void {
-    this.#rejected = { atMs: nowMs, reason };
+  /** Records that the configuration file was rejected. Any earlier "restart required" message remains in effect. */
+  recordRejection(reason: string, nowMs: number): void {
+    this.#rejection = { atMs: nowMs, reason };
   }
 
-  /** @param waiting keys whose change needs a restart */
-  taken(waiting: readonly string[]): void {
-    this.#rejected = undefined;
-    this.#waiting = waiting;
+  /**
+   * Records that the configuration file was accepted.
+   * @param restartKeys changed keys that require a restart
+   */
+  recordSuccess(restartKeys: readonly string[]): void {
+    this.#rejection = undefined;
+    this.#restartKeys = restartKeys;
   }
 
-  /** One line each; none while the current files are in force. */
+  /** Returns one line for each problem. The list is empty if the files on disk match the active configuration. */
   messages(): string[] {
     const messages: string[] = [];
-    if (this.#rejected !== undefined) {
-      const { atMs, reason } = this.#rejected;
-      messages.push(`configuration: reload rejected at ${minuteOf(atMs)}, still using the previous one: ${reason}`);
-    }
-    const changed = this.#files?.changed();
-    if (changed !== undefined) {
+    if (this.#rejection !== undefined) {
+      const { atMs, reason } = this.#rejection;
       messages.push(
-        `configuration: ${changed} has changed and is not applied yet; to apply it: kill -HUP ${servicePid()}`,
+        `configuration: reload rejected at ${formatUtcMinute(atMs)}, still using the previous configuration: ${reason}`,
       );
     }
-    if (this.#waiting.length > 0) {
-      messages.push(`configuration: restart to apply changes of ${this.#waiting.join(", ")}`);
+    const changed = this.#files?.findChanged();
+    if (changed !== undefined) {
+      messages.push(
+        `configuration: ${changed} has changed but has not been reloaded; to reload it, run: kill -HUP ${getServicePid()}`,
+      );
+    }
+    if (this.#restartKeys.length > 0) {
+      messages.push(`configuration: restart to apply changes to ${this.#restartKeys.join(", ")}`);
     }
     return messages;
   }
 
   families(): MetricFamily[] {
     return [
-      single(
+      createSingleSampleFamily(
         "config_reload_failed",
-        "1 if the last reload was rejected and the previous configuration is still in force.",
-        this.#rejected === undefined ? 0 : 1,
+        "1 if the last reload was rejected and the previous configuration is still active.",
+        this.#rejection === undefined ? 0 : 1,
       ),
-      single(
+      createSingleSampleFamily(
         "config_reload_failed_time_seconds",
-        "When the last reload was rejected, epoch seconds; 0 = it was accepted.",
-        (this.#rejected?.atMs ?? 0) / 1_000,
+        "Unix time at which the last reload was rejected, or 0 if it succeeded.",
+        (this.#rejection?.atMs ?? 0) / 1_000,
       ),
-      single("config_restart_needed", "Configuration keys whose change needs a restart.", this.#waiting.length),
+      createSingleSampleFamily(
+        "config_restart_needed",
+        "Number of changed configuration keys that require a restart to take effect.",
+        this.#restartKeys.length,
+      ),
     ];
   }
 }

@@ -1,28 +1,34 @@
-/** What a change of each configuration key takes: a reload (SIGHUP), or a restart of the collector or the viewer. */
+/**
+ * Defines how a change to each configuration key is applied: by a reload (SIGHUP), or by restarting the collector or
+ * the viewer.
+ */
 import type { Configuration } from "./configuration.js";
 
 /**
  * How the collector handles a changed key on reload.
- * - `applied`: the change takes effect at once.
- * - `alerting`: the change takes effect at once, because alerting is replaced and continues from its journal.
- * - `restart`: the old value stays in force; the log and `grate status` report that a restart is needed.
+ * - `applied`: the change takes effect immediately.
+ * - `alerting`: the change takes effect immediately; alerting is recreated and resumes from its journal.
+ * - `restart`: the old value stays in effect; the log and `grate status` report that a restart is required.
  */
 export type CollectorEffect = "applied" | "alerting" | "restart";
 
-/** The effect on each process that reads the key. The viewer applies nothing on reload; it logs that it needs a restart. */
+/**
+ * The effect of a change on each process that reads the key. The viewer never applies changes on reload; it only logs
+ * that a restart is required.
+ */
 export type ReloadRule =
   | { readonly collector: CollectorEffect; readonly viewer?: "restart" }
   | { readonly collector?: undefined; readonly viewer: "restart" };
 
 type NestedKey<Section extends keyof Configuration> = `${Section}.${keyof Configuration[Section] & string}`;
 
-/** Keys that must have a rule. Those of `viewer` are listed individually, so that messages can name them. */
+/** Keys that must have a rule. The keys under `viewer` are listed individually so that messages can name them. */
 type RequiredKey = Exclude<keyof Configuration, "viewer"> | NestedKey<"viewer">;
 
-/** Keys that may have a rule in addition to that of their section. */
+/** Nested keys that may have their own rule in addition to their section's rule. */
 type OptionalKey = NestedKey<"access"> | NestedKey<"notifications">;
 
-/** The rules of all configuration keys. A rule also covers everything below its key. */
+/** The reload rule for each configuration key. A rule also covers all keys nested under it. */
 export const RELOAD_TABLE = {
   sources: { collector: "applied" },
 
@@ -41,7 +47,7 @@ export const RELOAD_TABLE = {
   backup: { collector: "restart" },
 
   access: { collector: "applied" },
-  // The viewer falls back on this while it has no token for the control port.
+  // The viewer falls back to this setting while it has no token for the control port.
   "access.anonymous": { viewer: "restart" },
   proxy: { collector: "applied", viewer: "restart" },
   munge: { collector: "applied" },
@@ -57,7 +63,7 @@ export const RELOAD_TABLE = {
   commands: { collector: "alerting" },
   resources: { collector: "alerting" },
   notifications: { collector: "alerting" },
-  // The viewer accepts requests for the host name in this address.
+  // The viewer accepts requests for the host name in this URL.
   "notifications.link": { viewer: "restart" },
   routes: { collector: "alerting" },
   inhibit: { collector: "alerting" },
@@ -67,7 +73,7 @@ export const RELOAD_TABLE = {
   watchdog: { collector: "alerting" },
   "job-owners": { collector: "alerting" },
 
-  // The collector puts this address into sign-in links.
+  // The collector uses this address in sign-in links.
   "viewer.listen": { collector: "restart", viewer: "restart" },
   "viewer.collector": { viewer: "restart" },
   "viewer.control": { viewer: "restart" },
@@ -76,7 +82,7 @@ export const RELOAD_TABLE = {
   "viewer.names": { viewer: "restart" },
 } as const satisfies Record<RequiredKey, ReloadRule> & Partial<Record<OptionalKey, ReloadRule>>;
 
-/** A key of the table, with a dot between a section and a key within it. */
+/** A key in RELOAD_TABLE. Nested keys are written as "section.key". */
 export type ConfigurationKey = keyof typeof RELOAD_TABLE;
 
 type ReloadableKey = {
@@ -88,7 +94,7 @@ export type ReloadableConfiguration = Pick<Configuration, ReloadableKey>;
 
 /**
  * Finds the changed keys that have the given effect on a process.
- * @returns keys in the order of the table
+ * @returns the keys in table order
  */
 export function findChangedKeys<Process extends keyof ReloadRule>(
   before: Configuration,
@@ -102,7 +108,10 @@ export function findChangedKeys<Process extends keyof ReloadRule>(
     .map(([key]) => key);
 }
 
-/** Values are compared as JSON, because parsed templates contain functions, which differ after every load. */
+/**
+ * Serializes a key's value for comparison. JSON is used because parsed templates contain functions, which differ after
+ * every load.
+ */
 function serialize(config: Configuration, key: ConfigurationKey): string | undefined {
   const value = key.split(".").reduce<unknown>((section, name) => (section as Record<string, unknown>)[name], config);
   return JSON.stringify(value);

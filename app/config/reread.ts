@@ -1,14 +1,12 @@
-/**
- * Reloads the configuration of a running service. An invalid file is rejected, and the previous configuration stays in force.
- */
-import { ConfigError, messageOf } from "../../core/base/errors.js";
+import { ConfigError, getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import type { LoadedConfig } from "../../core/config/load.js";
 import { type Configuration, loadConfiguration } from "./configuration.js";
 
 /**
- * @param onRejected gets the reason in one line
- * @returns undefined if the file is invalid; each fault is logged
+ * Reloads the configuration of a running service. If the file is invalid, logs each problem and returns undefined, so
+ * that the previous configuration stays active.
+ * @param onRejected called with a one-line reason if the file is rejected
  */
 export function rereadConfiguration(
   file: string,
@@ -20,23 +18,23 @@ export function rereadConfiguration(
     return load(file);
   } catch (error) {
     if (error instanceof ConfigError) {
-      for (const fault of error.faults) {
-        const at = `${fault.file}:${fault.line}:${fault.column}`;
-        logger.error({ at }, `reload rejected: ${at}: ${fault.message}`);
+      for (const problem of error.problems) {
+        const at = `${problem.file}:${problem.line}:${problem.column}`;
+        logger.error({ at }, `reload rejected: ${at}: ${problem.message}`);
       }
-      onRejected(firstOf(error));
+      onRejected(formatFirstProblem(error));
     } else {
-      logger.error({ file }, `reload rejected: ${messageOf(error)}`);
-      onRejected(messageOf(error));
+      logger.error({ file }, `reload rejected: ${getErrorMessage(error)}`);
+      onRejected(getErrorMessage(error));
     }
     logger.error({ file }, "still using the previous configuration");
     return undefined;
   }
 }
 
-function firstOf({ faults }: ConfigError): string {
-  const [fault] = faults;
-  if (fault === undefined) return "no reason is given";
-  const more = faults.length > 1 ? ` (and ${faults.length - 1} more)` : "";
-  return `${fault.file}:${fault.line}:${fault.column}: ${fault.message}${more}`;
+function formatFirstProblem({ problems }: ConfigError): string {
+  const [problem] = problems;
+  if (problem === undefined) return "no reason given";
+  const suffix = problems.length > 1 ? ` (and ${problems.length - 1} more)` : "";
+  return `${problem.file}:${problem.line}:${problem.column}: ${problem.message}${suffix}`;
 }

@@ -1,7 +1,6 @@
-/** Checks the TLS files of a configuration. */
-import type { ConfigFault } from "../../core/base/errors.js";
+import type { ConfigProblem } from "../../core/base/errors.js";
 import type { LoadedConfig } from "../../core/config/load.js";
-import { type TlsPaths, tlsFileFaults, warningsOf } from "../../core/net/tls-files.js";
+import { findTlsFileProblems, getTlsFileWarnings, type TlsPaths } from "../../core/net/tls-files.js";
 import type { Configuration } from "./configuration.js";
 
 interface TlsKey {
@@ -10,30 +9,30 @@ interface TlsKey {
 }
 
 /**
- * @param nowMs epoch ms, to find expired certificates
- * @returns faults that make connections fail, and warnings
+ * Checks the configured TLS files. Returns both warnings and problems that would cause connections to fail.
+ * @param nowMs current time in epoch ms, used to detect expired certificates
  */
 export function checkTlsFiles(
-  { config, faultAt }: LoadedConfig<Configuration>,
+  { config, createProblemAt }: LoadedConfig<Configuration>,
   nowMs: number,
-): { faults: ConfigFault[]; warnings: ConfigFault[] } {
-  const faults: ConfigFault[] = [];
-  const warnings: ConfigFault[] = [];
-  for (const { path, tls } of tlsKeys(config)) {
+): { problems: ConfigProblem[]; warnings: ConfigProblem[] } {
+  const problems: ConfigProblem[] = [];
+  const warnings: ConfigProblem[] = [];
+  for (const { path, tls } of listTlsKeys(config)) {
     const setting = path.filter((step) => typeof step === "string").join(".");
-    const found = tlsFileFaults(tls, setting, nowMs);
-    for (const { name, message } of found) faults.push(faultAt([...path, name], message));
-    if (found.some(({ name }) => name === "key")) continue;
-    for (const message of warningsOf(tls, setting)) warnings.push(faultAt([...path, "key"], message));
+    const fileProblems = findTlsFileProblems(tls, setting, nowMs);
+    for (const { name, message } of fileProblems) problems.push(createProblemAt([...path, name], message));
+    if (fileProblems.some(({ name }) => name === "key")) continue;
+    for (const message of getTlsFileWarnings(tls, setting)) warnings.push(createProblemAt([...path, "key"], message));
   }
-  return { faults, warnings };
+  return { problems, warnings };
 }
 
-function tlsKeys({ sources, serve, viewer }: Configuration): TlsKey[] {
-  const ofSources = sources.map((source, index) => ({
+function listTlsKeys({ sources, serve, viewer }: Configuration): TlsKey[] {
+  const sourceKeys = sources.map((source, index) => ({
     path: ["sources", index, "tls"],
     tls: "tls" in source ? source.tls : undefined,
   }));
-  const all = [...ofSources, { path: ["serve", "tls"], tls: serve.tls }, { path: ["viewer", "tls"], tls: viewer.tls }];
+  const all = [...sourceKeys, { path: ["serve", "tls"], tls: serve.tls }, { path: ["viewer", "tls"], tls: viewer.tls }];
   return all.flatMap(({ path, tls }) => (tls === undefined ? [] : [{ path, tls }]));
 }

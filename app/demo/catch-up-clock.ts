@@ -1,49 +1,52 @@
-/**
- * A clock that starts in the past and advances as fast as its timers can run. Once it has caught up, it behaves like the clock
- * that was passed to it.
- */
 import type { Clock, Timer } from "../../core/base/clock.js";
 
-interface Pending {
-  /** Wall clock, epoch ms. */
+interface PendingTimer {
+  /** Wall-clock time at which the timer is due, in epoch ms. */
   readonly atMs: number;
   readonly callback: () => void;
-  /** Set once the clock has caught up. */
+  /** The underlying timer, which is set once the clock has caught up. */
   timer?: Timer;
 }
 
+/**
+ * A clock that starts in the past and advances as fast as its timers can run. Once it has caught up, it behaves like
+ * the underlying clock.
+ */
 export class CatchUpClock implements Clock {
   readonly #clock: Clock;
-  /** How far in the past it starts. Monotonic time runs ahead by this, rather than starting below 0. */
+  /**
+   * Initial lag behind the underlying clock, in ms. Monotonic time is offset by this amount so that it is never
+   * negative.
+   */
   readonly #behindMs: number;
   readonly #fromMs: number;
-  /** Monotonic time of the other clock at the start. */
+  /** The underlying clock's monotonic time when this clock was created. */
   readonly #startedMs: number;
-  readonly #pending = new Set<Pending>();
-  /** Epoch ms; undefined once it has caught up. */
-  #pastMs: number | undefined;
+  readonly #pending = new Set<PendingTimer>();
+  /** The simulated time in epoch ms; undefined once the clock has caught up. */
+  #simulatedMs: number | undefined;
 
-  /** @param fromMs epoch ms */
+  /** Creates a clock that starts at `fromMs` (epoch ms) and catches up with `clock`. */
   constructor(clock: Clock, fromMs: number) {
     this.#clock = clock;
     this.#behindMs = clock.nowMs() - fromMs;
     this.#startedMs = clock.monotonicMs();
     this.#fromMs = fromMs;
-    this.#pastMs = fromMs;
+    this.#simulatedMs = fromMs;
   }
 
   nowMs(): number {
-    return this.#pastMs ?? this.#clock.nowMs();
+    return this.#simulatedMs ?? this.#clock.nowMs();
   }
 
   monotonicMs(): number {
-    if (this.#pastMs === undefined) return this.#clock.monotonicMs() + this.#behindMs;
-    return this.#pastMs - this.#fromMs + this.#startedMs;
+    if (this.#simulatedMs === undefined) return this.#clock.monotonicMs() + this.#behindMs;
+    return this.#simulatedMs - this.#fromMs + this.#startedMs;
   }
 
   setTimer(callback: () => void, delayMs: number): Timer {
-    if (this.#pastMs === undefined) return this.#clock.setTimer(callback, delayMs);
-    const pending: Pending = { atMs: this.#pastMs + Math.max(0, delayMs), callback };
+    if (this.#simulatedMs === undefined) return this.#clock.setTimer(callback, delayMs);
+    const pending: PendingTimer = { atMs: this.#simulatedMs + Math.max(0, delayMs), callback };
     this.#pending.add(pending);
     return {
       cancel: () => {
@@ -54,40 +57,40 @@ export class CatchUpClock implements Clock {
   }
 
   /**
-   * Resolves when the clock has caught up.
-   * @param stepMs time advances in steps of this length; timers that have become due run at the end of each
+   * Advances the clock until it has caught up.
+   * @param stepMs length of each step; due timers run at the end of the step
    * @param onStep called and awaited after each step
    */
   async catchUp(stepMs: number, signal: AbortSignal, onStep: () => Promise<void> | void): Promise<void> {
-    for (let atMs = this.#pastMs; atMs !== undefined && !signal.aborted; atMs = this.#pastMs) {
+    for (let atMs = this.#simulatedMs; atMs !== undefined && !signal.aborted; atMs = this.#simulatedMs) {
       const nowMs = this.#clock.nowMs();
       if (atMs >= nowMs) break;
-      this.#pastMs = Math.min(atMs + stepMs, nowMs);
-      await this.#runDue(this.#pastMs);
+      this.#simulatedMs = Math.min(atMs + stepMs, nowMs);
+      await this.#runDue(this.#simulatedMs);
       await onStep();
     }
-    this.#becomeReal();
+    this.#switchToRealTime();
   }
 
   async #runDue(nowMs: number): Promise<void> {
-    for (let next = this.#first(nowMs); next !== undefined; next = this.#first(nowMs)) {
+    for (let next = this.#findFirstDue(nowMs); next !== undefined; next = this.#findFirstDue(nowMs)) {
       this.#pending.delete(next);
       next.callback();
-      await turn();
+      await yieldToEventLoop();
     }
   }
 
-  #first(nowMs: number): Pending | undefined {
-    let first: Pending | undefined;
+  #findFirstDue(nowMs: number): PendingTimer | undefined {
+    let first: PendingTimer | undefined;
     for (const pending of this.#pending) {
       if (pending.atMs <= nowMs && pending.atMs < (first?.atMs ?? Number.POSITIVE_INFINITY)) first = pending;
     }
     return first;
   }
 
-  #becomeReal(): void {
+  #switchToRealTime(): void {
     const nowMs = this.nowMs();
-    this.#pastMs = undefined;
+    this.#simulatedMs = undefined;
     for (const pending of this.#pending) {
       pending.timer = this.#clock.setTimer(pending.callback, Math.max(0, pending.atMs - nowMs));
     }
@@ -95,7 +98,7 @@ export class CatchUpClock implements Clock {
   }
 }
 
-/** Lets promises settle and handles events of sockets and threads. */
-function turn(): Promise<void> {
+/** Yields to the event loop so that promises can settle and socket and thread events can be handled. */
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,19 +1,19 @@
-/** The configuration of the demo, written like that of a real cluster. */
 import { formatAddress } from "../../core/net/address.js";
-import { thisMorningMs } from "../../sensors/emulated/scenario.js";
+import { getThisMorningMs } from "../../sensors/emulated/scenario.js";
 import type { DemoPorts } from "./demo-ports.js";
 
 /**
- * @param asOfMs reference time for events in the cluster, epoch ms
- * @param drained directory for drained hosts
+ * Generates the demo configuration as YAML, in the style of a real cluster's configuration.
+ * @param asOfMs reference time for cluster events, in epoch ms
+ * @param drainedDir directory for drained hosts
  */
-export function demoConfiguration(
+export function generateDemoConfiguration(
   { hosts, hasShortJobs = false }: { readonly hosts: number; readonly hasShortJobs?: boolean },
   asOfMs: number,
   { pages, dump, query, control }: DemoPorts,
-  drained: string,
+  drainedDir: string,
 ): string {
-  return `# The configuration of "grate demo". It is deleted with the demo.
+  return `# Configuration for "grate demo". It is deleted when the demo exits.
 sources:
   - name: khab
     type: emulated
@@ -21,8 +21,8 @@ sources:
     hosts: ${hosts}
     short-jobs: ${hasShortJobs}
     as-of: "${new Date(asOfMs).toISOString()}"
-    slow-at: "${new Date(thisMorningMs(asOfMs)).toISOString()}"
-    drained: "${drained}"
+    slow-at: "${new Date(getThisMorningMs(asOfMs)).toISOString()}"
+    drained: "${drainedDir}"
 
 infra: "head*,login*,nfs*"
 
@@ -36,37 +36,37 @@ triggers:
     when: fan_speed == 0
     for: 1m
     severity: warning
-    description: the CPUs will be too hot within minutes
+    description: the CPUs will overheat within minutes
   - name: scratch-filling
     when: part_max_used > 90
     for: 1m
     severity: warning
     send: at-once
-    description: "jobs leave their files in /scratch: {{ value }} % are used"
+    description: "jobs are leaving files in /scratch, which is {{ value }} % full"
   - name: rack-too-hot
     when: min by (rack) (cpu_temp) > 75
     for: 10m
     severity: critical
 
-# With Slurm they would call scontrol; see deploy/grate.yaml.
+# With Slurm, these would call scontrol; see deploy/grate.yaml.
 commands:
   drain:
     by-hand: operators
-    description: Running jobs finish, and no new ones start.
-    run: [/bin/sh, -c, 'echo "grate: \${GRATE_REASON:-$GRATE_TRIGGER}\${GRATE_USER:+ ($GRATE_USER)}" > "${drained}/$GRATE_NODE"']
-    undo: [/bin/rm, -f, "${drained}/{{node}}"]
-    only-if: [/usr/bin/test, -d, "${drained}"]
+    description: Lets running jobs finish but prevents new jobs from starting.
+    run: [/bin/sh, -c, 'echo "grate: \${GRATE_REASON:-$GRATE_TRIGGER}\${GRATE_USER:+ ($GRATE_USER)}" > "${drainedDir}/$GRATE_NODE"']
+    undo: [/bin/rm, -f, "${drainedDir}/{{node}}"]
+    only-if: [/usr/bin/test, -d, "${drainedDir}"]
   resume:
     by-hand: operators
-    description: Jobs can start there again.
-    run: [/bin/rm, -f, "${drained}/{{node}}"]
+    description: Allows jobs to start on the host again.
+    run: [/bin/rm, -f, "${drainedDir}/{{node}}"]
     ends: [drain]
   reboot:
     by-hand: operators
     description: Waits until the running jobs have finished.
-    run: [/bin/echo, "{{node}} only exists in this demo, and was not rebooted"]
+    run: [/bin/echo, "{{node}} exists only in this demo, so it was not rebooted"]
 
-# Nothing has to survive the demo, and a day passes within seconds.
+# The demo's data is temporary, and a day is simulated within seconds.
 sync: 1m
 spill-every: 4h
 `;

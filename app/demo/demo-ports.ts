@@ -1,52 +1,57 @@
-/** Ports for a second installation on the same machine: the usual ones, or others if they are in use. */
+/**
+ * Chooses ports for a second installation on the same machine. The default ports are used unless they are already in
+ * use.
+ */
 import { createServer, type Server } from "node:net";
 import type { Address } from "../../core/net/address.js";
 import { listen } from "../../core/net/listening.js";
 
 const LOOPBACK = "127.0.0.1";
-const USUAL = { pages: 8660, dump: 8661, query: 8662, control: 8663 } as const;
+const DEFAULT_PORTS = { pages: 8660, dump: 8661, query: 8662, control: 8663 } as const;
 
-type PortName = keyof typeof USUAL;
+type PortName = keyof typeof DEFAULT_PORTS;
 export type DemoPorts = { readonly [Name in PortName]: Address };
 
-/** They stay taken until they are released: another demo may start meanwhile. */
+/** Reserved ports. They stay bound until released so that another demo cannot take them in the meantime. */
 export interface ReservedPorts {
   readonly ports: DemoPorts;
-  /** To be called right before something listens there. */
+  /** Releases the named ports. Call this immediately before listening on those ports. */
   release(...names: readonly PortName[]): Promise<void>;
 }
 
 /**
- * @param pages an address requested by the user, which is not replaced by another. With port 0, the system chooses all ports
- * @param onTaken called with each usual port that is in use
- * @throws GrateError if it is impossible to listen on `pages`
+ * Reserves the demo's four ports by listening on them.
+ * @param pages the address requested by the user, for which there is no fallback. If its port is 0, the system chooses
+ *   all ports.
+ * @param onInUse called for each default port that is in use
+ * @throws GrateError if `pages` cannot be bound
  */
 export async function reservePorts(
   pages: Address | undefined,
-  onTaken: (port: number, instead: Address) => void,
+  onInUse: (port: number, fallback: Address) => void,
 ): Promise<ReservedPorts> {
   const servers = new Map<PortName, Server>();
-  const take = async (name: PortName, { host, port }: Address): Promise<Address> => {
+  const reserve = async (name: PortName, { host, port }: Address): Promise<Address> => {
     const server = createServer((socket) => socket.destroy()).unref();
-    const taken = { host, port: await listen(server, { host, port }, "--listen") };
+    const reserved = { host, port: await listen(server, { host, port }, "--listen") };
     servers.set(name, server);
-    return taken;
+    return reserved;
   };
-  const free = async (name: PortName): Promise<Address> => {
-    if (pages?.port === 0) return take(name, { host: LOOPBACK, port: 0 });
+  const reserveFree = async (name: PortName): Promise<Address> => {
+    if (pages?.port === 0) return reserve(name, { host: LOOPBACK, port: 0 });
     try {
-      return await take(name, { host: LOOPBACK, port: USUAL[name] });
+      return await reserve(name, { host: LOOPBACK, port: DEFAULT_PORTS[name] });
     } catch {
-      const instead = await take(name, { host: LOOPBACK, port: 0 });
-      onTaken(USUAL[name], instead);
-      return instead;
+      const fallback = await reserve(name, { host: LOOPBACK, port: 0 });
+      onInUse(DEFAULT_PORTS[name], fallback);
+      return fallback;
     }
   };
   const ports = {
-    pages: pages === undefined ? await free("pages") : await take("pages", pages),
-    dump: await free("dump"),
-    query: await free("query"),
-    control: await free("control"),
+    pages: pages === undefined ? await reserveFree("pages") : await reserve("pages", pages),
+    dump: await reserveFree("dump"),
+    query: await reserveFree("query"),
+    control: await reserveFree("control"),
   };
   return {
     ports,

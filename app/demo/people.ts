@@ -1,8 +1,8 @@
-/** Actions of the administrators of the emulated cluster, at the times of its problems. */
+/** Simulates how administrators respond to problems in the emulated cluster. */
 
 import type { Clock } from "../../core/base/clock.js";
 import { HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
-import { type Happening, Racks, storyOf, thisMorningMs } from "../../sensors/emulated/scenario.js";
+import { createScenario, type Episode, getThisMorningMs, Racks } from "../../sensors/emulated/scenario.js";
 import type { Reporting } from "../../triggers/engine/reporting.js";
 
 interface Action {
@@ -10,25 +10,28 @@ interface Action {
   readonly act: (reporting: Reporting) => void;
 }
 
-/** Sets a timer for each action. @param asOfMs as for the cluster */
-export function letPeopleWork(reporting: Reporting, hosts: number, asOfMs: number, clock: Clock): void {
-  for (const { atMs, act } of actionsOf(hosts, asOfMs)) {
+/**
+ * Schedules each simulated administrator action.
+ * @param asOfMs the reference time used for the emulated cluster
+ */
+export function scheduleAdminActions(reporting: Reporting, hosts: number, asOfMs: number, clock: Clock): void {
+  for (const { atMs, act } of createActions(hosts, asOfMs)) {
     clock.setTimer(() => act(reporting), atMs - clock.nowMs());
   }
 }
 
-function actionsOf(hosts: number, asOfMs: number): Action[] {
+function createActions(hosts: number, asOfMs: number): Action[] {
   const racks = new Racks(hosts);
-  const { maintenance, deadHost, fullDisk } = storyOf(racks, asOfMs, thisMorningMs(asOfMs));
-  const namesOf = ({ firstHost, hostCount }: Happening) =>
-    Array.from({ length: hostCount }, (_, i) => racks.hostName(firstHost + i));
+  const { maintenance, deadHost, fullDisk } = createScenario(racks, asOfMs, getThisMorningMs(asOfMs));
+  const listHostNames = ({ firstHost, hostCount }: Episode) =>
+    Array.from({ length: hostCount }, (_, i) => racks.getHostName(firstHost + i));
   return [
     {
       atMs: maintenance.fromMs - HOUR_MS,
       act: ({ operations }) => {
         const fromMs = Math.round(maintenance.fromMs - 10 * MINUTE_MS);
-        const what = { kind: "maintenance", fromMs, forMs: 2 * HOUR_MS, why: "new firmware for the switch" };
-        operations.silence({ ...what, hosts: namesOf(maintenance) }, "eva");
+        const request = { kind: "maintenance", fromMs, forMs: 2 * HOUR_MS, why: "switch firmware upgrade" };
+        operations.silence({ ...request, hosts: listHostNames(maintenance) }, "eva");
       },
     },
     {
@@ -43,8 +46,8 @@ function actionsOf(hosts: number, asOfMs: number): Action[] {
     {
       atMs: deadHost.fromMs + 35 * MINUTE_MS,
       act: ({ operations }) => {
-        const why = "power supply is broken, a new one comes on Thursday";
-        operations.silence({ hosts: namesOf(deadHost), forMs: 48 * HOUR_MS, why }, "eva");
+        const why = "power supply failed, replacement arrives on Thursday";
+        operations.silence({ hosts: listHostNames(deadHost), forMs: 48 * HOUR_MS, why }, "eva");
       },
     },
   ];

@@ -1,20 +1,20 @@
-/** Prints a line for each notification, and appends its full text to a file. */
 import { appendFileSync } from "node:fs";
-import { messageOf } from "../../core/base/errors.js";
-import { headlineOf, type Site } from "../../triggers/notify/facts.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { formatHeadline, type Site } from "../../triggers/notify/facts.js";
 import type { Receiver } from "../../triggers/notify/receiver.js";
-import { notificationText } from "../../triggers/notify/text.js";
+import { formatNotification } from "../../triggers/notify/text.js";
 
 export interface TerminalReceiverOptions {
-  /** Created with the first notification. */
+  /** The file that stores the full text of each notification. It is created when the first notification is sent. */
   readonly file: string;
   readonly site: Site;
-  /** Gets each line. */
+  /** Called with each line to print. */
   readonly print: (line: string) => void;
 }
 
-export function terminalReceiver({ file, site, print }: TerminalReceiverOptions): Receiver {
-  const time = new Intl.DateTimeFormat("en-GB", {
+/** Creates a receiver that prints a line for each notification, and appends its full text to a file. */
+export function createTerminalReceiver({ file, site, print }: TerminalReceiverOptions): Receiver {
+  const timeFormat = new Intl.DateTimeFormat("en-GB", {
     weekday: "short",
     hour: "2-digit",
     minute: "2-digit",
@@ -24,15 +24,15 @@ export function terminalReceiver({ file, site, print }: TerminalReceiverOptions)
   return {
     recipients: ["terminal"],
     async deliver(notification, recipients) {
-      const at = time.format(notification.createdMs);
-      const { subject, body } = notificationText(notification, site);
+      const at = timeFormat.format(notification.createdMs);
+      const { subject, body } = formatNotification(notification, site);
       try {
         appendFileSync(file, `${"=".repeat(70)}\n${at}  ${subject}\n\n${body}\n`, { mode: 0o600 });
       } catch (error) {
-        const rejected = recipients.map((recipient) => ({ recipient, reason: messageOf(error) }));
+        const rejected = recipients.map((recipient) => ({ recipient, reason: getErrorMessage(error) }));
         return { delivered: [], rejected, deferred: [] };
       }
-      print(`${at}  ${headlineOf(notification)}`);
+      print(`${at}  ${formatHeadline(notification)}`);
       return { delivered: recipients, rejected: [], deferred: [] };
     },
   };

@@ -1,9 +1,9 @@
-/** Log files that are never synced to disk: the demo's state need not survive a power failure. */
 import type { LogFiles } from "../../core/record-log/record-log.js";
-import { nodeLogFiles } from "../../core/record-log/record-log-files.js";
+import { createNodeLogFiles } from "../../core/record-log/record-log-files.js";
 
-export function unsyncedLogFiles(directory: string): LogFiles {
-  const files = nodeLogFiles(directory);
+/** Opens log files that are never synced to disk, because the demo's state need not survive a power failure. */
+export function openUnsyncedLogFiles(directory: string): LogFiles {
+  const files = createNodeLogFiles(directory);
   return {
     ...files,
     open(name) {

@@ -1,21 +1,30 @@
-/** The configuration of `grate start` without a file: reads the local gmond, or else measures this machine. */
+/**
+ * The built-in configuration that `grate start` uses when no file is given. It reads from the local gmond if one is
+ * running, and otherwise monitors this machine.
+ */
 import { connect } from "node:net";
 import { join } from "node:path";
 import type { Clock } from "../../core/base/clock.js";
-import { GrateError, messageOf } from "../../core/base/errors.js";
+import { GrateError, getErrorMessage } from "../../core/base/errors.js";
 import { type Address, formatAddress } from "../../core/net/address.js";
 import { replaceFile } from "../state/state-file.js";
 
-/** Where a gmond listens by default. */
+/** The default address of the local gmond. */
 export const LOCAL_GMOND: Address = Object.freeze({ host: "127.0.0.1", port: 8649 });
 
-/** A local gmond accepts connections in microseconds, but a busy one may take longer to send its first bytes. */
-const CONNECT_LIMIT_MS = 500;
-const FIRST_BYTES_LIMIT_MS = 1_000;
-/** gmond's document begins with an XML declaration and a DTD, which names GANGLIA_XML within this length. */
+/**
+ * Timeout for connecting to the local gmond. It accepts connections in microseconds, but may take longer to send its
+ * first bytes when busy.
+ */
+const CONNECT_TIMEOUT_MS = 500;
+const FIRST_BYTES_TIMEOUT_MS = 1_000;
+/**
+ * Number of leading characters to inspect. gmond's output begins with an XML declaration and a DTD, and "GANGLIA_XML"
+ * appears within this range.
+ */
 const HEAD_CHARS = 4_096;
 
-/** @returns whether a gmond answers at the address. Never rejects. */
+/** Checks whether gmond is responding at the given address. Never rejects. */
 export function isGmondAt(address: Address, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
     let head = "";
@@ -23,14 +32,14 @@ export function isGmondAt(address: Address, clock: Clock): Promise<boolean> {
     const settle = (found: boolean) => {
       timer.cancel();
       socket.removeAllListeners().on("error", () => {});
-      // Closed early, because gmond holds a lock while it writes the document.
+      // Close the socket early, because gmond holds a lock while it writes the document.
       socket.destroy();
       resolve(found);
     };
-    let timer = clock.setTimer(() => settle(false), CONNECT_LIMIT_MS);
+    let timer = clock.setTimer(() => settle(false), CONNECT_TIMEOUT_MS);
     socket.on("connect", () => {
       timer.cancel();
-      timer = clock.setTimer(() => settle(false), FIRST_BYTES_LIMIT_MS);
+      timer = clock.setTimer(() => settle(false), FIRST_BYTES_TIMEOUT_MS);
     });
     socket.on("data", (chunk: Buffer) => {
       head += chunk.toString("latin1");
@@ -43,36 +52,39 @@ export function isGmondAt(address: Address, clock: Clock): Promise<boolean> {
   });
 }
 
-/** @param gmond whether one answers at LOCAL_GMOND */
-export function embeddedConfiguration(gmond: boolean): string {
-  const source = gmond
-    ? `  # The gmond of this machine, which knows the whole cluster.
+/**
+ * Generates the YAML configuration that `grate start` uses when no file is given.
+ * @param hasGmond whether gmond is responding at LOCAL_GMOND
+ */
+export function generateEmbeddedConfiguration(hasGmond: boolean): string {
+  const source = hasGmond
+    ? `  # The local gmond, which has data for the whole cluster.
   - name: local
     type: ganglia-xml
     address: ${formatAddress(LOCAL_GMOND)}
     every: 15s`
-    : `  # No gmond answered on ${formatAddress(LOCAL_GMOND)}: this machine monitors itself.
+    : `  # No gmond responded on ${formatAddress(LOCAL_GMOND)}: this machine monitors itself.
   - name: self
     type: sensor
     cluster: local
-    # Somebody sits in front of it.
+    # Update frequently for interactive use.
     every: 2s
     each-core: true`;
-  const triggers = gmond ? "" : "trigger-packs: [machine]\n";
-  return `# Written by "grate start" at each start. To change something, copy it elsewhere
+  const triggers = hasGmond ? "" : "trigger-packs: [machine]\n";
+  return `# Written by "grate start" on every start. To customize this file, copy it elsewhere
 # and start with the copy: grate start -c FILE. deploy/grate.yaml shows all settings.
 sources:
 ${source}
 ${triggers}`;
 }
 
-/** @returns the file's path */
-export function writeEmbeddedConfiguration(stateDir: string, gmond: boolean): string {
+/** Writes the generated configuration to start.yaml in the state directory, and returns its path. */
+export function writeEmbeddedConfiguration(stateDir: string, hasGmond: boolean): string {
   const file = join(stateDir, "start.yaml");
   try {
-    replaceFile(file, embeddedConfiguration(gmond));
+    replaceFile(file, generateEmbeddedConfiguration(hasGmond));
   } catch (error) {
-    throw new GrateError(`cannot write ${file}: ${messageOf(error)}`);
+    throw new GrateError(`cannot write ${file}: ${getErrorMessage(error)}`);
   }
   return file;
 }

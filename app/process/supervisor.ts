@@ -1,12 +1,8 @@
-/**
- * Keeps child processes running: one that exits is restarted, with increasing delays. One that exits before it was ever ready
- * is not, since it would only fail again. Children send "ready" over their IPC channel.
- */
 import { type Clock, sleep, type Timer } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 
-/** The part of a ChildProcess that is used here. */
+/** The subset of ChildProcess that the supervisor uses. */
 export interface Child {
   kill(signal: NodeJS.Signals): boolean;
   once(event: "exit", listener: (code: number | null, signal: NodeJS.Signals | null) => void): unknown;
@@ -14,7 +10,7 @@ export interface Child {
   on(event: "message", listener: (message: unknown) => void): unknown;
 }
 
-/** Sent by a child when it is ready. */
+/** The message that a child sends when it is ready. */
 export const READY_MESSAGE = "ready";
 
 export interface ChildSpec {
@@ -23,38 +19,48 @@ export interface ChildSpec {
 }
 
 export interface SupervisorOptions {
-  /** Started together. */
+  /** The child processes, which are all started together. */
   readonly children: readonly ChildSpec[];
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called when every child has been ready once. */
+  /** Called once every child has become ready for the first time. */
   readonly onReady: () => void;
-  /** Called for children that exited before they were ready, in their order, once no other child is starting. */
+  /**
+   * Called for each child that exited before becoming ready. The calls are made in order, once no other child is still
+   * starting.
+   */
   readonly onFailed: (name: string, exitCode: number) => void;
 }
 
 const BACKOFF_MS = { first: 1_000, last: 30_000 } as const;
-/** After running this long, a child counts as recovered, and its next restart is quick again. */
-const STEADY_MS = 60_000;
-/** This process must stop within 5 s, just like its children. */
+/** Uptime after which a child is considered stable and its restart backoff is reset. */
+const STABLE_UPTIME_MS = 60_000;
+/**
+ * Time after which any remaining children are killed. It is below 5 s because the supervisor has the same shutdown
+ * limit as its children.
+ */
 const KILL_AFTER_MS = 4_500;
-/** Longest wait for one child to exit before the next one is asked to stop. */
-const STOP_TURN_MS = 1_000;
+/** How long to wait for one child to exit before the next one is signalled. */
+const STOP_STAGGER_MS = 1_000;
 
 interface Slot {
   readonly spec: ChildSpec;
   child: Child | undefined;
-  hasWorked: boolean;
+  hasBeenReady: boolean;
   startedAtMs: number;
   backoffMs: number;
   restart: Timer | undefined;
-  ended: () => void;
+  onExit: () => void;
 }
 
+/**
+ * Keeps child processes running, restarting them with exponential backoff when they exit. A child that exits without
+ * ever becoming ready is not restarted, since it would only fail again. Children send "ready" over their IPC channel.
+ */
 export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #slots: readonly Slot[];
-  /** Exit codes of children that exited before they were ready, until onFailed is called. */
+  /** Exit codes of children that exited before becoming ready, held until onFailed is called. */
   readonly #failures = new Map<Slot, number>();
   #stopping: Promise<void> | undefined;
 
@@ -63,11 +69,11 @@ export class Supervisor {
     this.#slots = options.children.map((spec) => ({
       spec,
       child: undefined,
-      hasWorked: false,
+      hasBeenReady: false,
       startedAtMs: 0,
       backoffMs: BACKOFF_MS.first,
       restart: undefined,
-      ended: () => {},
+      onExit: () => {},
     }));
   }
 
@@ -79,7 +85,7 @@ export class Supervisor {
     for (const { child } of this.#slots) child?.kill(signal);
   }
 
-  /** Asks the children to stop, and kills those that do not. Idempotent. */
+  /** Signals the children to stop and kills any that do not exit in time. Idempotent. */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
@@ -91,10 +97,10 @@ export class Supervisor {
       slot.restart?.cancel();
       return slot.child !== undefined;
     });
-    const ends = running.map(
+    const exits = running.map(
       (slot) =>
         new Promise<void>((resolve) => {
-          slot.ended = resolve;
+          slot.onExit = resolve;
         }),
     );
     const timer = clock.setTimer(() => {
@@ -104,20 +110,21 @@ export class Supervisor {
         child.kill("SIGKILL");
       }
     }, KILL_AFTER_MS);
-    // In reverse order: later children query earlier ones, and would log errors without them.
+    // Stop the children in reverse order. Later children depend on earlier ones and would log errors if their
+    // dependencies stopped first.
     for (const [i, slot] of [...running.entries()].toReversed()) {
       slot.child?.kill("SIGTERM");
-      if (i > 0) await this.#within(STOP_TURN_MS, ends[i]);
+      if (i > 0) await this.#waitAtMost(STOP_STAGGER_MS, exits[i]);
     }
-    await Promise.all(ends);
+    await Promise.all(exits);
     timer.cancel();
   }
 
-  /** Resolves when the promise does, or after the time limit. */
-  async #within(limitMs: number, end: Promise<void> | undefined): Promise<void> {
-    const ended = new AbortController();
-    await Promise.race([end, sleep(this.#options.clock, limitMs, ended.signal)]);
-    ended.abort();
+  /** Waits until the promise resolves or the time limit expires. */
+  async #waitAtMost(limitMs: number, exit: Promise<void> | undefined): Promise<void> {
+    const cancelSleep = new AbortController();
+    await Promise.race([exit, sleep(this.#options.clock, limitMs, cancelSleep.signal)]);
+    cancelSleep.abort();
   }
 
   #spawn(slot: Slot): void {
@@ -125,42 +132,45 @@ export class Supervisor {
     slot.startedAtMs = this.#options.clock.monotonicMs();
     const child = slot.spec.spawn();
     slot.child = child;
-    child.once("exit", (code, signal) => this.#ended(slot, code ?? 1, signal ?? `code ${code}`));
+    child.once("exit", (code, signal) => this.#handleExit(slot, code ?? 1, signal ?? `code ${code}`));
     child.on("message", (message) => {
-      if (message === READY_MESSAGE) this.#works(slot);
+      if (message === READY_MESSAGE) this.#handleReady(slot);
     });
-    child.once("error", (error) => this.#ended(slot, 1, error.message));
+    child.once("error", (error) => this.#handleExit(slot, 1, error.message));
   }
 
-  #works(slot: Slot): void {
-    if (slot.hasWorked) return;
-    slot.hasWorked = true;
+  #handleReady(slot: Slot): void {
+    if (slot.hasBeenReady) return;
+    slot.hasBeenReady = true;
     this.#reportFailures();
-    if (this.#stopping === undefined && this.#slots.every(({ hasWorked }) => hasWorked)) this.#options.onReady();
+    if (this.#stopping === undefined && this.#slots.every(({ hasBeenReady }) => hasBeenReady)) this.#options.onReady();
   }
 
-  #ended(slot: Slot, exitCode: number, how: string): void {
+  #handleExit(slot: Slot, exitCode: number, exitReason: string): void {
     // A failed spawn may emit both "error" and "exit".
     if (slot.child === undefined) return;
     slot.child = undefined;
-    slot.ended();
+    slot.onExit();
     if (this.#stopping !== undefined) return;
     const { clock, logger } = this.#options;
     const { name } = slot.spec;
-    if (!slot.hasWorked) {
+    if (!slot.hasBeenReady) {
       this.#failures.set(slot, exitCode);
       this.#reportFailures();
       return;
     }
-    if (clock.monotonicMs() - slot.startedAtMs >= STEADY_MS) slot.backoffMs = BACKOFF_MS.first;
+    if (clock.monotonicMs() - slot.startedAtMs >= STABLE_UPTIME_MS) slot.backoffMs = BACKOFF_MS.first;
     const delayMs = slot.backoffMs;
     slot.backoffMs = Math.min(delayMs * 2, BACKOFF_MS.last);
-    logger.error({ child: name, how }, `${name} ended (${how}), started again in ${formatDuration(delayMs)}`);
+    logger.error(
+      { child: name, how: exitReason },
+      `${name} exited (${exitReason}), restarting in ${formatDuration(delayMs)}`,
+    );
     slot.restart = clock.setTimer(() => this.#spawn(slot), delayMs);
   }
 
   #reportFailures(): void {
-    if (this.#slots.some(({ child, hasWorked }) => child !== undefined && !hasWorked)) return;
+    if (this.#slots.some(({ child, hasBeenReady }) => child !== undefined && !hasBeenReady)) return;
     for (const slot of this.#slots) {
       const exitCode = this.#failures.get(slot);
       if (exitCode !== undefined) this.#options.onFailed(slot.spec.name, exitCode);

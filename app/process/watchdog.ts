@@ -1,28 +1,30 @@
-/** Calls an external address every minute while everything works, so that failures are noticed there. */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
-import { messageOf } from "../../core/base/errors.js";
-import { type Logger, type RateLimitedLog, rateLimited } from "../../core/base/log.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../../core/base/log.js";
 import type { SourceHealth } from "../../core/model/hosts/source.js";
 import { openRequest } from "../../core/net/outgoing.js";
 import type { TriggerHealth } from "../../triggers/alerting.js";
 
-const EVERY_MS = 60_000;
-export const ANSWER_LIMIT_MS = 10_000;
+const INTERVAL_MS = 60_000;
+export const RESPONSE_TIMEOUT_MS = 10_000;
 
 export interface WatchdogOptions {
-  /** The address as currently configured; undefined disables the calls. */
+  /** Returns the currently configured URL, or undefined if the watchdog is disabled. */
   readonly url: () => string | undefined;
   readonly sources: () => readonly SourceHealth[];
   readonly triggers: () => Pick<TriggerHealth, "evaluations" | "receivers">;
-  /** Resolves with the HTTP status. */
+  /** Requests the URL and resolves with the HTTP status code. */
   readonly call?: (url: string) => Promise<number>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
+/**
+ * Pings an external URL every minute while the collector is healthy, so that the external service can detect failures.
+ */
 export class Watchdog implements Component {
   readonly #options: WatchdogOptions;
   readonly #log: RateLimitedLog;
@@ -31,7 +33,7 @@ export class Watchdog implements Component {
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
-    this.#log = rateLimited(options.logger, options.clock);
+    this.#log = createRateLimitedLog(options.logger, options.clock);
   }
 
   async start(): Promise<void> {
@@ -46,44 +48,44 @@ export class Watchdog implements Component {
     this.#timer = this.#options.clock.setTimer(() => {
       this.#schedule();
       void this.#check();
-    }, EVERY_MS);
+    }, INTERVAL_MS);
   }
 
   async #check(): Promise<void> {
-    const { url: urlOf, call = get } = this.#options;
-    const fault = this.#fault();
-    const url = urlOf();
+    const { url: getUrl, call = get } = this.#options;
+    const problem = this.#findProblem();
+    const url = getUrl();
     if (url === undefined) return;
-    if (fault !== "") {
-      this.#log.warn("fault", { reason: fault }, "the watchdog is not called");
+    if (problem !== "") {
+      this.#log.warn("problem", { reason: problem }, "skipping the watchdog ping");
       return;
     }
     try {
       const status = await call(url);
-      if (status >= 300) this.#log.warn("call", { status }, "the watchdog's address rejects the call");
+      if (status >= 300) this.#log.warn("call", { status }, "the watchdog URL rejected the ping");
     } catch (error) {
-      this.#log.warn("call", { error: messageOf(error) }, "the watchdog's address cannot be reached");
+      this.#log.warn("call", { error: getErrorMessage(error) }, "cannot reach the watchdog URL");
     }
   }
 
-  /** "" while polling, evaluation and delivery work. */
-  #fault(): string {
+  /** Describes the current problem, or returns "" if polling, evaluation and delivery are all working. */
+  #findProblem(): string {
     const sources = this.#options.sources();
     const { evaluations, receivers } = this.#options.triggers();
     const isEvaluating = evaluations !== this.#evaluations;
     this.#evaluations = evaluations;
-    if (sources.length > 0 && sources.every(({ state }) => state !== "ok")) return "no source works";
-    if (!isEvaluating) return "triggers are not evaluated";
-    const stuck = receivers.find(({ message }) => message !== "");
-    return stuck === undefined ? "" : `receiver ${stuck.receiver}: ${stuck.message}`;
+    if (sources.length > 0 && sources.every(({ state }) => state !== "ok")) return "no source is working";
+    if (!isEvaluating) return "triggers are not being evaluated";
+    const failingReceiver = receivers.find(({ message }) => message !== "");
+    return failingReceiver === undefined ? "" : `receiver ${failingReceiver.receiver}: ${failingReceiver.message}`;
   }
 }
 
 async function get(url: string): Promise<number> {
-  const request = openRequest(url, { agent: false, signal: AbortSignal.timeout(ANSWER_LIMIT_MS) });
+  const request = openRequest(url, { agent: false, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
   request.end();
   const [response] = (await once(request, "response")) as [IncomingMessage];
-  // The body is not needed.
+  // The response body is not needed.
   request.destroy();
   return response.statusCode ?? 0;
 }

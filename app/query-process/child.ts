@@ -1,12 +1,12 @@
 /**
- * The query process, started by parent.ts. It holds only copies and can be killed at any time.
- * Importing this file has no effect; running it starts the process.
+ * The query process, started by parent.ts. It holds only copies of data, so it can be killed at any time. Importing
+ * this file has no side effects; executing it starts the process.
  */
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { CollectorConfig } from "../../collector/config.js";
 import { type QueryContext, Replica, type ReplicaOptions } from "../../collector/serve/query-port/replica.js";
-import type { Question } from "../../collector/serve/query-port/series-handlers.js";
+import type { DataRequest } from "../../collector/serve/query-port/series-handlers.js";
 import { systemClock } from "../../core/base/clock.js";
 import { createLogger } from "../../core/base/log.js";
 import type { LogLevel } from "../../core/base/log-levels.js";
@@ -22,29 +22,31 @@ export interface QuerySettings extends Pick<ReplicaOptions, "instance" | "lastRe
 }
 
 export type QueryMessage =
-  /** Always the first message. */
+  /** Initial settings. This message is always sent first. */
   | { readonly kind: "settings"; readonly settings: QuerySettings }
-  /** Of a FrameFeed. */
+  /** A record from a FrameFeed. */
   | { readonly kind: "record"; readonly type: number; readonly payload: Uint8Array }
   | ({ readonly kind: "context" } & QueryContext)
-  | { readonly kind: "question"; readonly id: number; readonly question: Question; readonly asker: string }
+  | { readonly kind: "question"; readonly id: number; readonly request: DataRequest; readonly client: string }
   | { readonly kind: "cancel"; readonly id: number };
 
-/** Part of an answer: receiving a long one in one piece would block the collector. */
-export interface AnswerPart {
-  /** Of the question. */
+/**
+ * One chunk of a response. Responses are split because receiving a long response all at once would block the collector.
+ */
+export interface ResponsePart {
+  /** The request ID. */
   readonly id: number;
   readonly text: string;
-  /** With the last part. */
+  /** Marks the last part of a response; absent in all other parts. */
   readonly end?: { readonly error: ErrorCode | undefined };
 }
 
-/** About the stores, for the status page. */
+/** A storage warning to show on the status page. */
 export interface StoreWarning {
   readonly warning: string;
 }
 
-/** Receiving a part takes the collector about a millisecond. */
+/** Size of a response part in characters. The collector takes about a millisecond to receive one part. */
 const PART_CHARS = 2 ** 20;
 
 async function serve(settings: QuerySettings): Promise<(message: QueryMessage) => void> {
@@ -57,14 +59,14 @@ async function serve(settings: QuerySettings): Promise<(message: QueryMessage) =
   const log = { info: (text: string) => logger.info(text), warn };
   const archive = await openReader({ stateDir, config, clock: systemClock, log });
   const replica = new Replica({ ...settings, archive, clock: systemClock, logger });
-  const asked = new Map<number, AbortController>();
+  const pending = new Map<number, AbortController>();
 
-  const answer = async ({ id, question, asker }: Extract<QueryMessage, { kind: "question" }>) => {
-    const canceled = new AbortController();
-    asked.set(id, canceled);
-    const { error, build } = await replica.questions.answer(question, canceled.signal, asker);
-    asked.delete(id);
-    const send = (part: AnswerPart) => process.send?.(part);
+  const handleRequest = async ({ id, request, client }: Extract<QueryMessage, { kind: "question" }>) => {
+    const controller = new AbortController();
+    pending.set(id, controller);
+    const { error, build } = await replica.dataRequests.handle(request, controller.signal, client);
+    pending.delete(id);
+    const send = (part: ResponsePart) => process.send?.(part);
     let text = "";
     for (const chunk of build()) {
       text += chunk;
@@ -76,30 +78,31 @@ async function serve(settings: QuerySettings): Promise<(message: QueryMessage) =
   };
 
   return (message) => {
-    if (message.kind === "question") void answer(message);
-    else if (message.kind === "cancel") asked.get(message.id)?.abort();
+    if (message.kind === "question") void handleRequest(message);
+    else if (message.kind === "cancel") pending.get(message.id)?.abort();
     else if (message.kind === "context") replica.setContext(message);
-    else if (message.kind === "record") replica.take(message.type, message.payload);
+    else if (message.kind === "record") replica.apply(message.type, message.payload);
   };
 }
 
-/** Makes the kernel kill this process first if memory runs out, because it holds only copies. */
-function preferToBeKilled(): void {
+/** Makes this process the OOM killer's first choice, because it holds only copies of data. */
+function raiseOomScore(): void {
   try {
     writeFileSync("/proc/self/oom_score_adj", "1000");
   } catch {
-    // Only Linux has this file.
+    // This file exists only on Linux.
   }
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  preferToBeKilled();
-  // systemd and terminals signal all processes at once. The collector ends this one when it no longer needs it.
+  raiseOomScore();
+  // Ignore these signals, which systemd and terminals send to all processes at once. The collector kills this process
+  // when it is no longer needed.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {});
   process.on("disconnect", () => process.exit());
-  let serving: ReturnType<typeof serve>;
+  let server: ReturnType<typeof serve>;
   process.on("message", async (message: QueryMessage) => {
-    if (message.kind === "settings") serving = serve(message.settings);
-    (await serving)(message);
+    if (message.kind === "settings") server = serve(message.settings);
+    (await server)(message);
   });
 }

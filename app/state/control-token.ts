@@ -1,38 +1,39 @@
-/** Tokens for the control port, which a collector creates at its first start. */
+/** Reads the control port tokens, which the collector creates on first startup. */
 import { join } from "node:path";
 import { readToken, TOKEN_FILE, VIEWER_TOKEN_FILE } from "../../collector/people/token.js";
-import { codeOf, messageOf } from "../../core/base/errors.js";
+import { getErrorCode, getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 
 /**
- * @param stateDir of the collector; a credential from systemd takes precedence
- * @returns a function that reads the viewer's current token; it returns undefined if there is none, and warns if it is unusable
+ * Creates a function that reads the viewer's current token. The function returns undefined if there is no token, and
+ * logs a warning if the token is unusable.
+ * @param stateDir the collector's state directory; a systemd credential takes precedence
  */
-export function viewerTokenOf(stateDir: string, logger: Logger): () => Promise<string | undefined> {
+export function createViewerTokenReader(stateDir: string, logger: Logger): () => Promise<string | undefined> {
   const credentials = process.env["CREDENTIALS_DIRECTORY"];
   const directories = [...(credentials ? [credentials] : []), stateDir];
-  let warned = "";
+  let lastWarning = "";
   const warn = (message: string) => {
-    if (message !== warned) logger.warn(`${message}; nobody can sign in to the pages`);
-    warned = message;
+    if (message !== lastWarning) logger.warn(`${message}; users cannot sign in to the web pages`);
+    lastWarning = message;
   };
-  return () => tokenIn(directories, warn, VIEWER_TOKEN_FILE);
+  return () => readFirstToken(directories, warn, VIEWER_TOKEN_FILE);
 }
 
 /**
- * @param onFault called for each token file that exists but is unusable
- * @returns undefined if no directory has a token that we can read
+ * Returns the first readable token in the directories, or undefined if there is none.
+ * @param onError called for each token file that exists but is unusable
  */
-export async function tokenIn(
+export async function readFirstToken(
   directories: readonly string[],
-  onFault: (message: string) => void,
+  onError: (message: string) => void,
   name = TOKEN_FILE,
 ): Promise<string | undefined> {
   for (const directory of directories) {
     try {
       return await readToken(join(directory, name));
     } catch (error) {
-      if (codeOf(error) !== "ENOENT") onFault(messageOf(error));
+      if (getErrorCode(error) !== "ENOENT") onError(getErrorMessage(error));
     }
   }
   return undefined;

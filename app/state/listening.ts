@@ -1,42 +1,54 @@
-/** Records where the collector of a state directory listens, for commands with --state. */
+/** Records the collector's listen addresses in its state directory, so that commands run with --state can find it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Component } from "../../core/base/component.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
-import { type Address, formatAddress, parseAddress, reachable } from "../../core/net/address.js";
+import { type Address, formatAddress, parseAddress, toConnectAddress } from "../../core/net/address.js";
 import { replaceFile } from "./state-file.js";
 
-const FILE = "listening.txt";
+const ADDRESS_FILE_NAME = "listening.txt";
 
-interface Listening {
+interface ListenAddresses {
   readonly query: Address;
   readonly control: Address;
 }
 
-/** Keeps the file up to date while the collector runs. @param addresses called when its ports are open */
-export function listening(stateDir: string, addresses: () => Listening, logger: Logger): Component {
+/**
+ * Creates a component that keeps the address file up to date while the collector is running.
+ * @param addresses called once the collector's ports are open
+ */
+export function createAddressFile(stateDir: string, addresses: () => ListenAddresses, logger: Logger): Component {
   const save = async (text: string) => {
     try {
-      replaceFile(join(stateDir, FILE), text);
+      replaceFile(join(stateDir, ADDRESS_FILE_NAME), text);
     } catch (error) {
-      logger.warn({ error: messageOf(error) }, "commands with --state cannot find this collector");
+      logger.warn(
+        { error: getErrorMessage(error) },
+        "CLI commands that use --state will not be able to find this collector",
+      );
     }
   };
-  const reached = (address: Address) => formatAddress(reachable(address));
+  const formatReachable = (address: Address) => formatAddress(toConnectAddress(address));
   return {
     start() {
       const { query, control } = addresses();
-      return save(`${reached(query)} ${reached(control)}\n`);
+      return save(`${formatReachable(query)} ${formatReachable(control)}\n`);
     },
     stop: () => save(""),
   };
 }
 
-/** @returns undefined if no collector is running, or we cannot read the directory */
-export function whereListening(stateDir: string): Listening | undefined {
+/**
+ * Reads the addresses of the running collector. Returns undefined if no collector is running or the directory cannot be
+ * read.
+ */
+export function readListenAddresses(stateDir: string): ListenAddresses | undefined {
   try {
-    const [query, control] = readFileSync(join(stateDir, FILE), "utf8").trim().split(" ").map(parseAddress);
+    const [query, control] = readFileSync(join(stateDir, ADDRESS_FILE_NAME), "utf8")
+      .trim()
+      .split(" ")
+      .map(parseAddress);
     return query && control && { query, control };
   } catch {
     return undefined;

@@ -1,5 +1,3 @@
-/** Scheduled backups. Each runs `grate backup` in its own process, so polling is not delayed. */
-
 import { resolve } from "node:path";
 import { schedule as scheduleByCron } from "node-cron";
 import type { Clock } from "../../core/base/clock.js";
@@ -7,26 +5,29 @@ import type { Component } from "../../core/base/component.js";
 import type { Logger } from "../../core/base/log.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import {
+  createProcessRunner,
   type ProcessResult,
-  processRunner,
   type RunningProcess,
   type RunProcess,
 } from "../../core/process/process-runner.js";
 import type { BackupConfig } from "../config/backup.js";
-import { minuteOf } from "../config/reload-report.js";
+import { formatUtcMinute } from "../config/reload-report.js";
 
-/** A history of 100 GB on a slow disk takes an hour. */
+/** Time limit for a backup. Backing up 100 GB of history on a slow disk takes an hour. */
 export const TIME_LIMIT_MS = 6 * HOUR_MS;
 
-/** Part of the five seconds that the collector has to stop. */
+/**
+ * How long a running backup is given to exit on shutdown. This counts toward the collector's five-second shutdown
+ * budget.
+ */
 const STOP_GRACE_MS = 2_000;
 
-type Schedule = (at: string, make: () => Promise<void>, timezone: string) => { stop(): void };
+type Schedule = (at: string, runBackup: () => Promise<void>, timezone: string) => { stop(): void };
 
 export interface ScheduledBackupOptions {
   readonly config: BackupConfig | undefined;
   readonly timezone: string;
-  /** The configuration, for the command. */
+  /** The configuration file, which is passed to the command. */
   readonly file: string;
   readonly stateDir: string;
   readonly clock: Clock;
@@ -35,11 +36,12 @@ export interface ScheduledBackupOptions {
   readonly run?: RunProcess;
 }
 
+/** Runs scheduled backups. Each backup runs `grate backup` in a separate process so that polling is not delayed. */
 export class ScheduledBackup implements Component {
   readonly #options: ScheduledBackupOptions;
   #timer: { stop(): void } | undefined;
   #running: RunningProcess | undefined;
-  #fault = "";
+  #failure = "";
   #timezone: string;
 
   constructor(options: ScheduledBackupOptions) {
@@ -51,7 +53,7 @@ export class ScheduledBackup implements Component {
     this.#schedule();
   }
 
-  /** Moves the schedule to another time zone. A backup in progress continues. */
+  /** Changes the schedule's time zone. A backup in progress is not interrupted. */
   setTimezone(timezone: string): void {
     if (timezone === this.#timezone) return;
     this.#timezone = timezone;
@@ -61,8 +63,8 @@ export class ScheduledBackup implements Component {
   }
 
   #schedule(): void {
-    const { config, schedule = byCron } = this.#options;
-    if (config !== undefined) this.#timer = schedule(config.at, () => this.#make(config), this.#timezone);
+    const { config, schedule = scheduleWithCron } = this.#options;
+    if (config !== undefined) this.#timer = schedule(config.at, () => this.#runBackup(config), this.#timezone);
   }
 
   async stop(): Promise<void> {
@@ -72,15 +74,15 @@ export class ScheduledBackup implements Component {
     await this.#running?.result;
   }
 
-  /** Why the last backup failed; empty if it did not. */
+  /** Returns a message explaining why the last backup failed, or an empty list if it succeeded. */
   messages(): string[] {
-    return this.#fault === "" ? [] : [`backup: ${this.#fault}`];
+    return this.#failure === "" ? [] : [`backup: ${this.#failure}`];
   }
 
-  async #make({ to, keep }: BackupConfig): Promise<void> {
+  async #runBackup({ to, keep }: BackupConfig): Promise<void> {
     // The previous backup may still be running.
     if (this.#running !== undefined) return;
-    const { file, stateDir, clock, logger, run = processRunner(clock) } = this.#options;
+    const { file, stateDir, clock, logger, run = createProcessRunner(clock) } = this.#options;
     const command = [process.execPath, process.argv[1] as string, "backup", "-c", resolve(file), "--state", stateDir];
     this.#running = run({
       argv: ["nice", ...command, "--to", resolve(stateDir, to), "--keep", String(keep)],
@@ -90,24 +92,26 @@ export class ScheduledBackup implements Component {
     const result = await this.#running.result;
     this.#running = undefined;
     if (result.stopped) return;
-    const reason = faultOf(result);
-    this.#fault = reason && `failed at ${minuteOf(clock.nowMs())}, the next scheduled backup will try again: ${reason}`;
-    if (reason === "") logger.info({ to, durationMs: result.durationMs }, "backup made");
+    const reason = describeFailure(result);
+    this.#failure =
+      reason && `failed at ${formatUtcMinute(clock.nowMs())}, will retry at the next scheduled time: ${reason}`;
+    if (reason === "") logger.info({ to, durationMs: result.durationMs }, "backup created");
     else logger.error({ to, reason }, "backup failed");
   }
 }
 
-/** "" if it succeeded. */
-function faultOf({ exitCode, error, timedOut, signal, stderr }: ProcessResult): string {
+/** Describes why the process failed; returns "" if it succeeded. */
+function describeFailure({ exitCode, error, timedOut, signal, stderr }: ProcessResult): string {
   if (exitCode === 0) return "";
-  if (timedOut) return `it took longer than ${TIME_LIMIT_MS / HOUR_MS} h`;
+  if (timedOut) return `timed out after ${TIME_LIMIT_MS / HOUR_MS} h`;
   const [line = ""] = stderr.replace(/^grate: /, "").split("\n");
-  return error || line || `it ended with ${signal ?? exitCode}`;
+  return error || line || `the backup process exited with ${signal ?? exitCode}`;
 }
 
-function byCron(at: string, make: () => Promise<void>, timezone: string): { stop(): void } {
-  const task = scheduleByCron(at, make, { timezone });
-  // A backup missed because the process was busy or suspended runs late, not a day later.
-  task.on("execution:missed", make);
+function scheduleWithCron(at: string, runBackup: () => Promise<void>, timezone: string): { stop(): void } {
+  const task = scheduleByCron(at, runBackup, { timezone });
+  // If a backup is missed because the process was busy or suspended, run it late rather than waiting until the next
+  // day.
+  task.on("execution:missed", runBackup);
   return { stop: () => void task.destroy() };
 }

@@ -1,6 +1,3 @@
-/**
- * State that must survive a restart and is not in logs or databases: one JSON file in the state directory, replaced atomically.
- */
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TextStore } from "../../core/base/text-store.js";
@@ -8,18 +5,22 @@ import type { TextStore } from "../../core/base/text-store.js";
 const PARTS = ["cluster-sources", "forgotten-hosts", "scheduler-hosts", "mailed-job-owners", "duty-shifts"] as const;
 type Part = (typeof PARTS)[number];
 
+/**
+ * Stores persistent state that is not kept in logs or databases. It is a single JSON file in the state directory and is
+ * replaced atomically.
+ */
 export class StateFile {
   readonly #path: string;
-  /** JSON of each part. */
+  /** The serialized JSON of each part. */
   readonly #parts = new Map<string, string>();
 
   constructor(stateDir: string) {
     this.#path = join(stateDir, "state.json");
-    const kept = readJson(this.#path) ?? {};
-    for (const part of PARTS) if (kept[part] !== undefined) this.#parts.set(part, JSON.stringify(kept[part]));
+    const stored = readJson(this.#path) ?? {};
+    for (const part of PARTS) if (stored[part] !== undefined) this.#parts.set(part, JSON.stringify(stored[part]));
   }
 
-  /** @returns the store of one part; its texts are JSON */
+  /** Returns the store for one part of the file. Strings written to the store must be valid JSON. */
   part(name: Part): TextStore {
     return {
       load: () => this.#parts.get(name) ?? "",
@@ -36,13 +37,13 @@ export class StateFile {
   }
 }
 
-/** Atomic: readers see the old text or the new one, never a part. */
+/** Replaces a file atomically, so that readers see either the old or the new contents, never a partial write. */
 export function replaceFile(path: string, text: string): void {
   writeFileSync(`${path}.new`, text, { mode: 0o600 });
   renameSync(`${path}.new`, path);
 }
 
-/** @returns undefined if there is no file, or it does not contain an object */
+/** Reads a JSON object from a file. Returns undefined if the file is missing or does not contain an object. */
 function readJson(path: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = JSON.parse(readFileSync(path, "utf8"));

@@ -1,100 +1,103 @@
-/** Writes the configuration for the Ganglia that was found, with comments for administrators who are new to Grate. */
+/** Generates a configuration for the detected Ganglia setup, with comments for administrators who are new to Grate. */
 import { printable } from "../../core/base/printable.js";
-import { nameFault } from "../../core/model/hosts/names.js";
+import { findNameProblem } from "../../core/model/hosts/names.js";
 import { formatAddress } from "../../core/net/address.js";
+import { areDefaultPorts, choosePorts } from "./choose-ports.js";
 import type { DataSource } from "./facts/gmetad-facts.js";
-import type { Found, FoundRrds, FoundSlurm } from "./find-ganglia.js";
-import { areUsual, ownPorts } from "./own-ports.js";
+import type { GangliaSetup, RrdSetup, SlurmSetup } from "./find-ganglia.js";
 
-/** Longest interval that a source accepts, in seconds. */
-const EVERY_MAX_S = 3_600;
+/** Maximum polling interval that a source accepts, in seconds. */
+const INTERVAL_MAX_S = 3_600;
 const COMMENT_LENGTH_MAX = 100;
 const NAME_LENGTH_MAX = 60;
 const AUTHORITY = /^https?:\/\/[^\s/]+(\/\S*)?$/;
 
-/** @param file path of the configuration, for the commands in its comments */
-export function configurationText(found: Found, file: string): string {
+/**
+ * Returns the configuration as commented YAML.
+ * @param file path of the configuration file, used in the example commands in the comments
+ */
+export function generateConfiguration(setup: GangliaSetup, file: string): string {
   const parts = [
-    heading(file),
-    sources(found),
-    storage(found.rrds),
-    serve(found),
-    receivers(file),
-    triggers(found.slurm?.controllers ?? [], file),
+    formatHeading(file),
+    formatSources(setup),
+    formatStorage(setup.rrds),
+    formatServe(setup),
+    formatReceivers(file),
+    formatTriggers(setup.slurm?.controllers ?? [], file),
   ];
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
-/** JSON strings are valid YAML, whereas plain text might be parsed as something else. */
-const quoted = (text: string) => JSON.stringify(text);
-const comment = (text: string) => printable(text, COMMENT_LENGTH_MAX);
+/** JSON strings are valid YAML, whereas an unquoted string might be parsed as another type. */
+const quote = (text: string) => JSON.stringify(text);
+const toComment = (text: string) => printable(text, COMMENT_LENGTH_MAX);
 
-function heading(file: string): string {
-  const named = comment(file);
-  return `# Grate alongside this machine's Ganglia, which Grate only reads and never changes.
+function formatHeading(file: string): string {
+  const path = toComment(file);
+  return `# Runs Grate alongside this machine's Ganglia. Grate only reads from Ganglia and never changes it.
 #
-#   grate check ${named}                 reports every error with its line and column
-#   grate start -c ${named}              collects, and shows the pages
-#   grate replay ${named} --from -30d    what the triggers below would have reported last month (while it runs)
+#   grate check ${path}                 reports every error with its line and column
+#   grate start -c ${path}              collects metrics and serves the web pages
+#   grate replay ${path} --from -30d    shows what the triggers below would have reported last month (Grate must be running)
 #
 # deploy/grate.yaml in the distribution shows all other settings.`;
 }
 
-function sources({ dataSources, slurm }: Found): string {
+function formatSources({ dataSources, slurm }: GangliaSetup): string {
   const names = new Set<string>();
-  const several =
+  const renameHint =
     dataSources.length < 2
       ? []
       : [
-          '# To tell apart two clusters of the same name, often "unspecified", add a line such as',
+          '# To distinguish two clusters with the same name (often "unspecified"), add a line such as',
           "#   rename: { unspecified: gpu }",
         ];
   return [
-    "# gmetad's data sources, with the same addresses and intervals. Of several addresses, the first one that answers is used.",
-    ...several,
+    "# gmetad's data sources, with the same addresses and intervals. If there are several addresses, the first that responds is used.",
+    ...renameHint,
     "sources:",
-    ...dataSources.map((source) => sourceText(source, sourceName(source.label, names))),
-    ...(slurm === undefined ? [] : [slurmText(slurm, sourceName("slurm", names))]),
+    ...dataSources.map((source) => formatSource(source, claimSourceName(source.label, names))),
+    ...(slurm === undefined ? [] : [formatSlurmSource(slurm, claimSourceName("slurm", names))]),
   ].join("\n");
 }
 
-function sourceText({ label, addresses, everyS, place }: DataSource, name: string): string {
-  const every = Math.min(EVERY_MAX_S, Math.max(1, everyS));
-  return `  # ${comment(label)} (${comment(place)})
+function formatSource({ label, addresses, everyS, location }: DataSource, name: string): string {
+  const intervalS = Math.min(INTERVAL_MAX_S, Math.max(1, everyS));
+  return `  # ${toComment(label)} (${toComment(location)})
   - name: ${name}
     type: ganglia-xml
-    address: [${addresses.map((address) => quoted(formatAddress(address))).join(", ")}]
-    every: ${every}s`;
+    address: [${addresses.map((address) => quote(formatAddress(address))).join(", ")}]
+    every: ${intervalS}s`;
 }
 
-function slurmText({ file, commands }: FoundSlurm, name: string): string {
-  const about = `  # Slurm reports which nodes are allocated to jobs, and which are drained or down on purpose (${comment(file)}).`;
+function formatSlurmSource({ file, commands }: SlurmSetup, name: string): string {
+  const intro = `  # Slurm reports which nodes are allocated to jobs, and which are drained or down on purpose (${toComment(file)}).`;
   const lines = [`- name: ${name}`, "  type: scheduler", "  scheduler: slurm", "  every: 30s"];
   if (commands === "") {
     return [
-      about,
-      "  # Its commands (sinfo, squeue) are not on this machine: install them, and remove the # below.",
+      intro,
+      "  # The Slurm commands (sinfo, squeue) are not installed on this machine: install them, then uncomment the lines below.",
       ...lines.map((line) => `  # ${line}`),
     ].join("\n");
   }
-  if (commands !== undefined) lines.push(`  commands: ${quoted(commands)}`);
-  return [about, ...lines.map((line) => `  ${line}`)].join("\n");
+  if (commands !== undefined) lines.push(`  commands: ${quote(commands)}`);
+  return [intro, ...lines.map((line) => `  ${line}`)].join("\n");
 }
 
-/** A valid, unique name for a source. */
-function sourceName(label: string, taken: Set<string>): string {
-  const plain = label
+/** Converts a label to a valid source name that is not in `taken`, and adds the name to that set. */
+function claimSourceName(label: string, taken: Set<string>): string {
+  const sanitized = label
     .replaceAll(/[^A-Za-z0-9._-]+/g, "-")
     .replaceAll(/^[^A-Za-z0-9]+|-+$/g, "")
     .slice(0, NAME_LENGTH_MAX);
-  const first = plain === "" ? "source" : plain;
-  let name = first;
-  for (let i = 2; taken.has(name); i++) name = `${first.slice(0, NAME_LENGTH_MAX - 5)}-${i}`;
+  const base = sanitized === "" ? "source" : sanitized;
+  let name = base;
+  for (let i = 2; taken.has(name); i++) name = `${base.slice(0, NAME_LENGTH_MAX - 5)}-${i}`;
   taken.add(name);
   return name;
 }
 
-function storage(rrds: FoundRrds | undefined): string {
+function formatStorage(rrds: RrdSetup | undefined): string {
   if (rrds === undefined) return "";
   const { dir, isCaseSensitive, rrdcached } = rrds;
   return [
@@ -102,65 +105,68 @@ function storage(rrds: FoundRrds | undefined): string {
     "# (mode: read), which gmetad keeps updating.",
     "storage:",
     "  rrd:",
-    `    dir: ${quoted(dir)}`,
+    `    dir: ${quote(dir)}`,
     "    mode: read",
     ...(isCaseSensitive ? [] : ["    # Like gmetad's case_sensitive_hostnames.", "    case-sensitive-hosts: false"]),
     ...(rrdcached === undefined
       ? []
       : [
-          "    # It delays updates, so Grate tells it to write them before reading a file.",
-          `    rrdcached: ${quoted(rrdcached)}`,
+          "    # rrdcached delays updates, so Grate requests a flush before reading a file.",
+          `    rrdcached: ${quote(rrdcached)}`,
         ]),
   ].join("\n");
 }
 
-function serve({ grid, authority, ports }: Found): string {
-  const own = ownPorts(ports);
+function formatServe({ grid, authority, ports }: GangliaSetup): string {
+  const chosenPorts = choosePorts(ports);
   const lines = [
-    ...(grid !== undefined && nameFault(grid) === undefined ? [`  grid: ${quoted(grid)}`] : []),
-    ...(authority !== undefined && AUTHORITY.test(authority) ? [`  authority: ${quoted(authority)}`] : []),
+    ...(grid !== undefined && findNameProblem(grid) === undefined ? [`  grid: ${quote(grid)}`] : []),
+    ...(authority !== undefined && AUTHORITY.test(authority) ? [`  authority: ${quote(authority)}`] : []),
   ];
   if (lines.length > 0)
     lines.unshift("  # The grid's name and the address of its web pages, from gmetad's configuration.");
-  if (!areUsual(own)) {
+  if (!areDefaultPorts(chosenPorts)) {
     lines.push(
-      "  # The usual ports, from 8660, are in use by Ganglia.",
-      `  dump: 127.0.0.1:${own.dump}`,
-      `  query: 127.0.0.1:${own.query}`,
-      `  control: 127.0.0.1:${own.control}`,
+      "  # The default ports (8660 and up) are in use by Ganglia.",
+      `  dump: 127.0.0.1:${chosenPorts.dump}`,
+      `  query: 127.0.0.1:${chosenPorts.query}`,
+      `  control: 127.0.0.1:${chosenPorts.control}`,
     );
   }
-  const about = "# Serves the same XML as gmetad to other programs, on separate ports.";
+  const intro = "# Serves the same XML as gmetad to other programs, on separate ports.";
   return [
-    ...(lines.length === 0 ? [] : [about, "serve:", ...lines, ""]),
+    ...(lines.length === 0 ? [] : [intro, "serve:", ...lines, ""]),
     "# The web pages. Replace 127.0.0.1 with 0.0.0.0 to make them available to other machines.",
     "viewer:",
-    `  listen: 127.0.0.1:${own.viewer}`,
+    `  listen: 127.0.0.1:${chosenPorts.viewer}`,
   ].join("\n");
 }
 
-const receivers = (
+const formatReceivers = (
   file: string,
-) => `# Who is notified. Without a receiver, alerts only appear on the pages. Remove the #, enter your addresses, and test it:
-#   grate notify-test -c ${comment(file)} ops
-# A running Grate applies changes at SIGHUP, or after a restart.
+) => `# Who to notify. Without a receiver, alerts appear only on the web pages. Uncomment this, enter your addresses, and test it:
+#   grate notify-test -c ${toComment(file)} ops
+# A running Grate applies changes on SIGHUP or after a restart.
 # receivers:
 #   ops:
 #     type: email
 #     smtp: smtp://mail.example.org:25
 #     from: grate@example.org
 #     to: [root@example.org]
-# The address of the pages, for links in notifications.
+# The URL of the web pages, for links in notifications.
 # notifications:
 #   link: http://head.example.org:8660`;
 
-/** @param controllers hosts that run Slurm's controller */
-function triggers(controllers: readonly string[], file: string): string {
+/**
+ * Formats the section for triggers and infrastructure hosts.
+ * @param controllers hosts that run the Slurm controller
+ */
+function formatTriggers(controllers: readonly string[], file: string): string {
   const infra = ["head*", "login*", "nfs*", ...new Set(controllers)].join(",");
-  return `# Dead hosts always raise alerts (in clusters of more than 64, single ones appear in the weekly report). This pack adds
-# hot CPUs, full disks, hanging file systems, idle nodes and more. To list all triggers, and where they would fire now:
-#   grate triggers -c ${comment(file)}
+  return `# Dead hosts always raise alerts (in clusters of more than 64, isolated failures go in the weekly report). This pack adds
+# triggers for hot CPUs, full disks, hung file systems, idle nodes and more. To list all triggers, and where they would fire now:
+#   grate triggers -c ${toComment(file)}
 trigger-packs: [cluster]
 # Head, login and storage hosts, where problems are critical. Enter yours here.
-infra: ${quoted(infra)}`;
+infra: ${quote(infra)}`;
 }

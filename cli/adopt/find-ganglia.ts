@@ -1,94 +1,100 @@
-/** Finds Ganglia and Slurm on this machine, and the settings that a collector needs to run alongside them. Read-only. */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { GrateError, messageOf } from "../../core/base/errors.js";
+import { GrateError, getErrorMessage } from "../../core/base/errors.js";
 import { parseAddress } from "../../core/net/address.js";
 import { DEFAULT_PATH } from "../../core/process/process-runner.js";
 import { parseDaemonAddress } from "../../storage/gmetad/archive/daemon/daemon-address.js";
-import { type DataSource, type GmetadFacts, gmetadFacts } from "./facts/gmetad-facts.js";
-import { type GmondFacts, gmondFacts } from "./facts/gmond-facts.js";
-import { type SlurmFacts, slurmFacts } from "./facts/slurm-facts.js";
+import { type DataSource, extractGmetadFacts, type GmetadFacts } from "./facts/gmetad-facts.js";
+import { extractGmondFacts, type GmondFacts } from "./facts/gmond-facts.js";
+import { extractSlurmFacts, type SlurmFacts } from "./facts/slurm-facts.js";
 import { parseConfPhp } from "./parse/parse-conf-php.js";
 import { parseGmetadConf } from "./parse/parse-gmetad-conf.js";
 import { parseGmondConf } from "./parse/parse-gmond-conf.js";
 import { parseSlurmConf } from "./parse/parse-slurm-conf.js";
-import { readSettings, type SettingsRead } from "./read-settings.js";
-import { type RrdHistory, rrdHistory } from "./rrd-history.js";
-import { type ParseSettings, type PassedOver, type PlacedSetting, settingOf } from "./setting.js";
-import { USUAL_PLACES } from "./usual-places.js";
+import { type ReadResult, readSettings } from "./read-settings.js";
+import { type RrdHistory, surveyRrdHistory } from "./rrd-history.js";
+import { findSetting, type LocatedSetting, type ParseSettings, type SkippedLine } from "./setting.js";
+import { STANDARD_PATHS } from "./standard-paths.js";
 
-export interface Wanted {
-  /** Named by the user instead of the usual places. */
+export interface SearchOptions {
+  /** Paths given by the user, which override the standard locations. */
   readonly gmetad?: string | undefined;
   readonly rrds?: string | undefined;
-  /** Prefix of all paths; "/" except in tests. */
+  /** Prefix for all paths; "/" except in tests. */
   readonly root?: string;
 }
 
-export interface FoundSlurm extends SlurmFacts {
+export interface SlurmSetup extends SlurmFacts {
   readonly file: string;
-  /** Directory of its commands; undefined if it is one of the usual ones, "" if they were not found. */
+  /**
+   * The directory containing the Slurm commands; undefined if it is a standard location, or "" if the commands were not
+   * found.
+   */
   readonly commands: string | undefined;
 }
 
-export interface FoundRrds extends RrdHistory {
+export interface RrdSetup extends RrdHistory {
   readonly dir: string;
   readonly isCaseSensitive: boolean;
   readonly rrdcached: string | undefined;
 }
 
-export interface Found {
-  /** Files that were read, with a summary of each. */
-  readonly files: readonly { readonly file: string; readonly says: string }[];
-  readonly passedOver: readonly PassedOver[];
-  /** At least one. */
+export interface GangliaSetup {
+  /** The files that were read, each with a summary. */
+  readonly files: readonly { readonly file: string; readonly summary: string }[];
+  readonly skipped: readonly SkippedLine[];
+  /** The detected data sources. Never empty. */
   readonly dataSources: readonly DataSource[];
   readonly grid: string | undefined;
   readonly authority: string | undefined;
-  readonly slurm: FoundSlurm | undefined;
-  readonly rrds: FoundRrds | undefined;
-  /** Ports that gmetad and gmond use, on this machine or others. */
+  readonly slurm: SlurmSetup | undefined;
+  readonly rrds: RrdSetup | undefined;
+  /** Ports used by gmetad and gmond, on this or other machines. */
   readonly ports: ReadonlySet<number>;
 }
 
-interface ReadFile extends SettingsRead {
+interface SettingsFile extends ReadResult {
   readonly file: string;
 }
 
-/** @throws GrateError if a file named by the user cannot be read, or no data source is found */
-export async function findGanglia(wanted: Wanted): Promise<Found> {
-  const { root = "/" } = wanted;
-  const beside = wanted.gmetad === undefined ? [] : [join(dirname(resolve(wanted.gmetad)), "gmond.conf")];
-  const read = async (places: readonly string[], parse: ParseSettings) => readFirst(places, parse, root);
+/**
+ * Detects Ganglia and Slurm on this machine, along with the settings that a collector needs to run alongside them. Does
+ * not modify anything.
+ * @throws GrateError if a user-specified file cannot be read or no data source is found
+ */
+export async function findGanglia(options: SearchOptions): Promise<GangliaSetup> {
+  const { root = "/" } = options;
+  const siblingPaths = options.gmetad === undefined ? [] : [join(dirname(resolve(options.gmetad)), "gmond.conf")];
+  const read = async (paths: readonly string[], parse: ParseSettings) => readFirstExistingFile(paths, parse, root);
   const gmetadFile =
-    wanted.gmetad === undefined
-      ? await read(USUAL_PLACES.gmetad, parseGmetadConf)
-      : await readNamed(resolve(wanted.gmetad), parseGmetadConf, root);
-  const gmondFile = await read([...beside, ...USUAL_PLACES.gmond], parseGmondConf);
-  const webFile = await read(USUAL_PLACES.web, parseConfPhp);
-  const slurmFile = await read(USUAL_PLACES.slurm, parseSlurmConf);
+    options.gmetad === undefined
+      ? await read(STANDARD_PATHS.gmetad, parseGmetadConf)
+      : await readNamed(resolve(options.gmetad), parseGmetadConf, root);
+  const gmondFile = await read([...siblingPaths, ...STANDARD_PATHS.gmond], parseGmondConf);
+  const webFile = await read(STANDARD_PATHS.web, parseConfPhp);
+  const slurmFile = await read(STANDARD_PATHS.slurm, parseSlurmConf);
 
-  const gmetad = gmetadFile && gmetadFacts(gmetadFile.settings);
-  const gmond = gmondFile && gmondFacts(gmondFile.settings);
-  const dataSources = gmetad?.dataSources.length ? gmetad.dataSources : otherSources(webFile, gmondFile, gmond);
+  const gmetad = gmetadFile && extractGmetadFacts(gmetadFile.settings);
+  const gmond = gmondFile && extractGmondFacts(gmondFile.settings);
+  const dataSources = gmetad?.dataSources.length ? gmetad.dataSources : findFallbackSources(webFile, gmondFile, gmond);
   if (dataSources.length === 0) {
-    const looked = gmetadFile?.file ?? "the usual places";
+    const searchedLocation = gmetadFile?.file ?? "the standard locations";
     throw new GrateError(
-      `adopt: no Ganglia data sources in ${looked}; expected a gmetad.conf; set its path with --gmetad FILE`,
+      `adopt: no Ganglia data sources in ${searchedLocation}; specify the path to gmetad.conf with --gmetad FILE`,
     );
   }
-  const slurm = slurmFile && foundSlurm(slurmFile, root);
-  const rrds = findRrds(wanted, gmetad, webFile?.settings ?? [], root);
+  const slurm = slurmFile && inspectSlurm(slurmFile, root);
+  const rrds = findRrds(options, gmetad, webFile?.settings ?? [], root);
   return {
     files: [
-      ...finding(gmetadFile, gmetad && gmetadSummary(gmetad)),
-      ...finding(gmondFile, gmond && `cluster ${gmond.cluster}`),
-      ...finding(webFile, "web pages of Ganglia"),
-      ...finding(slurmFile, slurm && `cluster ${slurm.cluster || "without a name"}, nodes: ${slurm.nodeCount}`),
+      ...describeFile(gmetadFile, gmetad && summarizeGmetad(gmetad)),
+      ...describeFile(gmondFile, gmond && `cluster ${gmond.cluster}`),
+      ...describeFile(webFile, "Ganglia web frontend"),
+      ...describeFile(slurmFile, slurm && `cluster ${slurm.cluster || "(unnamed)"}, nodes: ${slurm.nodeCount}`),
     ],
-    passedOver: [
-      ...[gmetadFile, gmondFile, webFile, slurmFile].flatMap((file) => file?.passedOver ?? []),
-      ...(gmetad?.passedOver ?? []),
+    skipped: [
+      ...[gmetadFile, gmondFile, webFile, slurmFile].flatMap((file) => file?.skipped ?? []),
+      ...(gmetad?.skipped ?? []),
     ],
     dataSources,
     grid: gmetad?.grid,
@@ -103,75 +109,94 @@ export async function findGanglia(wanted: Wanted): Promise<Found> {
   };
 }
 
-function finding(file: ReadFile | undefined, says: string | undefined): { file: string; says: string }[] {
-  return file === undefined || says === undefined ? [] : [{ file: file.file, says }];
+function describeFile(
+  file: SettingsFile | undefined,
+  summary: string | undefined,
+): { file: string; summary: string }[] {
+  return file === undefined || summary === undefined ? [] : [{ file: file.file, summary }];
 }
 
-function gmetadSummary({ dataSources, grid }: GmetadFacts): string {
+function summarizeGmetad({ dataSources, grid }: GmetadFacts): string {
   return `data sources: ${dataSources.length}${grid === undefined ? "" : `, grid ${grid}`}`;
 }
 
-async function readNamed(file: string, parse: ParseSettings, root: string): Promise<ReadFile> {
+async function readNamed(file: string, parse: ParseSettings, root: string): Promise<SettingsFile> {
   try {
     return { file, ...(await readSettings(file, parse, root)) };
   } catch (error) {
-    throw new GrateError(`adopt: cannot read ${file}: ${messageOf(error)}`);
+    throw new GrateError(`adopt: cannot read ${file}: ${getErrorMessage(error)}`);
   }
 }
 
-/** Settings of the first file that exists. If it cannot be read, `passedOver` has the reason. */
-async function readFirst(places: readonly string[], parse: ParseSettings, root: string): Promise<ReadFile | undefined> {
-  const file = places.find((place) => existsSync(join(root, place)));
+/**
+ * Reads the settings from the first file that exists. If that file cannot be read, the reason is returned in `skipped`.
+ */
+async function readFirstExistingFile(
+  paths: readonly string[],
+  parse: ParseSettings,
+  root: string,
+): Promise<SettingsFile | undefined> {
+  const file = paths.find((path) => existsSync(join(root, path)));
   if (file === undefined) return undefined;
   try {
     return { file, ...(await readSettings(file, parse, root)) };
   } catch (error) {
-    return { file, settings: [], passedOver: [{ file, line: 0, why: `cannot be read: ${messageOf(error)}` }] };
+    return { file, settings: [], skipped: [{ file, line: 0, why: `cannot be read: ${getErrorMessage(error)}` }] };
   }
 }
 
-/** If no gmetad.conf lists sources: the gmetad of the web pages, which may be on another machine, or else the local gmond. */
-function otherSources(
-  web: ReadFile | undefined,
-  gmondFile: ReadFile | undefined,
+/**
+ * Finds a fallback source when gmetad.conf provides none: the web frontend's gmetad, which may be on another machine,
+ * or else the local gmond.
+ */
+function findFallbackSources(
+  web: SettingsFile | undefined,
+  gmondFile: SettingsFile | undefined,
   gmond: GmondFacts | undefined,
 ): DataSource[] {
-  const asked = Number(settingOf(web?.settings ?? [], "ganglia_port")) || INTERACTIVE_PORT;
-  // The web pages query the interactive port; a collector needs the whole document, which is on the XML port.
-  const port = asked === INTERACTIVE_PORT ? XML_PORT : asked;
-  const gmetad = parseAddress(`${settingOf(web?.settings ?? [], "ganglia_ip") ?? ""}:${port}`);
+  const configuredPort = Number(findSetting(web?.settings ?? [], "ganglia_port")) || INTERACTIVE_PORT;
+  // The web frontend uses the interactive port, but a collector needs the full document from the XML port.
+  const port = configuredPort === INTERACTIVE_PORT ? XML_PORT : configuredPort;
+  const gmetad = parseAddress(`${findSetting(web?.settings ?? [], "ganglia_ip") ?? ""}:${port}`);
   if (web !== undefined && gmetad !== undefined) {
-    return [{ label: "gmetad", addresses: [gmetad], everyS: STEP_S, place: web.file }];
+    return [{ label: "gmetad", addresses: [gmetad], everyS: STEP_S, location: web.file }];
   }
   const [address] = gmond?.addresses ?? [];
   if (gmondFile === undefined || gmond === undefined || address === undefined) return [];
-  return [{ label: gmond.cluster, addresses: [address], everyS: STEP_S, place: gmondFile.file }];
+  return [{ label: gmond.cluster, addresses: [address], everyS: STEP_S, location: gmondFile.file }];
 }
 
 const XML_PORT = 8651;
 const INTERACTIVE_PORT = 8652;
 const STEP_S = 15;
 
-function foundSlurm({ file, settings }: ReadFile, root: string): FoundSlurm {
-  const usual = DEFAULT_PATH.split(":");
-  const built = resolve(dirname(file), "../bin");
-  const folder = [...usual, built].find((place) => existsSync(join(root, place, "sinfo")));
-  return { file, ...slurmFacts(settings), commands: usual.includes(folder ?? "") ? undefined : (folder ?? "") };
+function inspectSlurm({ file, settings }: SettingsFile, root: string): SlurmSetup {
+  const standardDirs = DEFAULT_PATH.split(":");
+  const siblingBinDir = resolve(dirname(file), "../bin");
+  const commandsDir = [...standardDirs, siblingBinDir].find((path) => existsSync(join(root, path, "sinfo")));
+  return {
+    file,
+    ...extractSlurmFacts(settings),
+    commands: standardDirs.includes(commandsDir ?? "") ? undefined : (commandsDir ?? ""),
+  };
 }
 
-/** @throws GrateError if the directory named by the user cannot be read */
+/**
+ * Finds gmetad's RRD directory and measures how much history it holds.
+ * @throws GrateError if the user-specified directory cannot be read
+ */
 function findRrds(
-  { rrds }: Wanted,
+  { rrds }: SearchOptions,
   gmetad: GmetadFacts | undefined,
-  web: readonly PlacedSetting[],
+  web: readonly LocatedSetting[],
   root: string,
-): FoundRrds | undefined {
-  const places = [gmetad?.rrdDir, settingOf(web, "rrds"), ...USUAL_PLACES.rrds].filter((place) => place !== undefined);
-  const dir = rrds === undefined ? places.find((place) => existsSync(join(root, place))) : resolve(rrds);
+): RrdSetup | undefined {
+  const paths = [gmetad?.rrdDir, findSetting(web, "rrds"), ...STANDARD_PATHS.rrds].filter((path) => path !== undefined);
+  const dir = rrds === undefined ? paths.find((path) => existsSync(join(root, path))) : resolve(rrds);
   if (dir === undefined) return undefined;
-  const history = rrdHistory(join(root, dir));
-  if (rrds !== undefined && history.fault !== "") throw new GrateError(`adopt: cannot read ${dir}: ${history.fault}`);
-  const daemon = gmetad?.rrdcached ?? settingOf(web, "rrdcached_socket") ?? "";
+  const history = surveyRrdHistory(join(root, dir));
+  if (rrds !== undefined && history.error !== "") throw new GrateError(`adopt: cannot read ${dir}: ${history.error}`);
+  const daemon = gmetad?.rrdcached ?? findSetting(web, "rrdcached_socket") ?? "";
   return {
     dir,
     ...history,

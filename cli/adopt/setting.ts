@@ -1,45 +1,45 @@
-/** Settings in configuration files of Ganglia and Slurm, independent of their syntax. */
+/** A syntax-independent representation of settings in Ganglia and Slurm configuration files. */
 
 export interface Setting {
-  /** Lower case, preceded by the names of its sections: tcp_accept_channel.port. */
+  /** The lowercase name, prefixed with the names of the enclosing sections, such as tcp_accept_channel.port. */
   readonly name: string;
   readonly values: readonly string[];
-  /** Counts from 1. */
+  /** Line number, starting at 1. */
   readonly line: number;
-  /** Equal for settings in the same section, or on the same line in slurm.conf; otherwise 0. */
+  /** An ID shared by settings in the same section, or on the same line in slurm.conf; 0 for ungrouped settings. */
   readonly group: number;
 }
 
 export interface ParsedSettings {
   readonly settings: readonly Setting[];
-  /** Included files as written, possibly patterns or relative paths. */
+  /** Include paths as written, which may be glob patterns or relative paths. */
   readonly includes: readonly string[];
-  /** Lines that could not be understood, counted from 1. */
-  readonly strange: readonly number[];
+  /** The 1-based numbers of the lines that could not be parsed. */
+  readonly invalidLines: readonly number[];
 }
 
-/** Pure, and never throws: lines that it does not understand are returned in `strange`. */
+/** A parser for one syntax. It is pure and never throws: lines that it cannot parse are returned in `invalidLines`. */
 export type ParseSettings = (text: string) => ParsedSettings;
 
-export interface PlacedSetting extends Setting {
+export interface LocatedSetting extends Setting {
   readonly file: string;
 }
 
-/** A line of a file that has no effect on the new configuration. */
-export interface PassedOver {
+/** A line in the source files that was ignored when generating the new configuration. */
+export interface SkippedLine {
   readonly file: string;
-  /** 0: the whole file. */
+  /** Line number, or 0 for the whole file. */
   readonly line: number;
-  /** A text for users. */
+  /** Explanation for the user. */
   readonly why: string;
 }
 
-/** @returns the first value of the last setting of this name, which is the one in force */
-export function settingOf(settings: readonly Setting[], name: string): string | undefined {
+/** Returns the first value of the named setting. If the setting occurs more than once, the last occurrence wins. */
+export function findSetting(settings: readonly Setting[], name: string): string | undefined {
   return settings.findLast((setting) => setting.name === name)?.values[0];
 }
 
-/** As FILE or FILE:LINE. */
-export function placeOf({ file, line }: { readonly file: string; readonly line: number }): string {
+/** Formats a location as FILE or FILE:LINE. */
+export function formatLocation({ file, line }: { readonly file: string; readonly line: number }): string {
   return line === 0 ? file : `${file}:${line}`;
 }

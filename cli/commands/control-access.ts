@@ -1,47 +1,47 @@
-/** Access to the control port, with the token and the user's name. */
+/** Helpers for sending authenticated requests to the control port on behalf of the current user. */
 import { userInfo } from "node:os";
 import type { z } from "zod";
-import { tokenIn } from "../../app/state/control-token.js";
+import { readFirstToken } from "../../app/state/control-token.js";
 import { systemClock } from "../../core/base/clock.js";
-import { GrateError, messageOf } from "../../core/base/errors.js";
-import { stateDirPath } from "../../core/base/state-dir.js";
-import { CollectorRejected, CollectorUnreachable, MalformedAnswer } from "../../viewer/client/client.js";
+import { GrateError, getErrorMessage } from "../../core/base/errors.js";
+import { resolveStateDir } from "../../core/base/state-dir.js";
+import { CollectorRejected, CollectorUnreachable, MalformedResponse } from "../../viewer/client/client.js";
 import { ControlClient, type Parameters } from "../../viewer/client/control-client.js";
 import { printable } from "../terminal/printable.js";
-import { collectorAddresses, type TerminalOptions } from "./terminal.js";
+import { findCollectorAddresses, type TerminalOptions } from "./terminal.js";
 
 export interface ControlAccess {
   readonly client: ControlClient;
-  /** The person's name. */
+  /** Name of the user running the command. */
   readonly user: string;
 }
 
 /**
- * Asks the control port.
- * @param command its name, for errors
- * @throws GrateError with a one-line message if the token cannot be read or there is no valid answer
+ * Runs a request against the control port.
+ * @param command name of the command, for error messages
+ * @throws GrateError with a one-line message if the token cannot be read or there is no valid response
  */
-export async function askControl<T>(
+export async function withControlClient<T>(
   command: string,
   options: TerminalOptions,
-  question: (access: ControlAccess) => Promise<T | undefined>,
+  request: (access: ControlAccess) => Promise<T | undefined>,
 ): Promise<T> {
-  const client = await controlClient(options);
+  const client = await createControlClient(options);
   if (!(await client.hasToken())) {
     throw new GrateError(
-      `${command}: no control token; run it as the collector's user, or name its state directory with --state`,
+      `${command}: no control token; run this command as the collector's user, or specify its state directory with --state`,
     );
   }
   try {
-    const answer = await question({ client, user: userName(process.env) });
-    if (answer !== undefined) return answer;
+    const response = await request({ client, user: getUserName(process.env) });
+    if (response !== undefined) return response;
   } catch (error) {
-    throw isNoAnswer(error) ? new GrateError(`${command}: ${printable(messageOf(error))}`) : error;
+    throw isRequestFailure(error) ? new GrateError(`${command}: ${printable(getErrorMessage(error))}`) : error;
   }
-  throw new GrateError(`${command}: the collector is an earlier version, which does not support this`);
+  throw new GrateError(`${command}: the collector is running an older version that does not support this`);
 }
 
-/** Reads one answer from the control port; see askControl. */
+/** Reads one response from the control port; see withControlClient. */
 export function readControl<S extends z.ZodType>(
   command: string,
   options: TerminalOptions,
@@ -49,48 +49,58 @@ export function readControl<S extends z.ZodType>(
   parameters: Parameters,
   schema: S,
 ) {
-  return askControl(command, options, ({ client }) => client.read(path, parameters, schema));
+  return withControlClient(command, options, ({ client }) => client.read(path, parameters, schema));
 }
 
-/** Requests a change in the user's name; see askControl. */
-export function change<S extends z.ZodType>(
+/** Requests a change on the user's behalf; see withControlClient. */
+export function requestChange<S extends z.ZodType>(
   command: string,
   options: TerminalOptions,
   path: string,
   body: object,
   schema: S,
 ) {
-  return askControl(command, options, ({ client, user }) => client.change(path, user, body, schema));
+  return withControlClient(command, options, ({ client, user }) => client.change(path, user, body, schema));
 }
 
-export async function controlClient(options: TerminalOptions): Promise<ControlClient> {
-  const { control, tls } = await collectorAddresses(options);
-  return new ControlClient(control, () => tokenOf(options), systemClock, tls);
+/** Creates a control port client for the collector selected by the options. */
+export async function createControlClient(options: TerminalOptions): Promise<ControlClient> {
+  const { control, tls } = await findCollectorAddresses(options);
+  return new ControlClient(control, () => findToken(options), systemClock, tls);
 }
 
-/** The state directory of deploy/grate-collector.service, which root need not specify. */
+/**
+ * The state directory used by deploy/grate-collector.service. It is searched by default so that root does not have to
+ * pass --state.
+ */
 const SERVICE_STATE_DIR = "/var/lib/grate";
 
-/** @returns undefined if we have none, as for a collector of another user or on another machine */
-async function tokenOf({ state }: TerminalOptions): Promise<string | undefined> {
-  const own = stateDirPath(state, process.env);
-  if (state === undefined) return tokenIn([own, SERVICE_STATE_DIR], () => {});
-  // With an explicit directory, an unusable token is worth a message.
-  return tokenIn([own], (message) => process.stderr.write(`grate: ${printable(message)}\n`));
+/**
+ * Reads the control token. Returns undefined if no token is available, for example when the collector belongs to
+ * another user or runs on another machine.
+ */
+async function findToken({ state }: TerminalOptions): Promise<string | undefined> {
+  const stateDir = resolveStateDir(state, process.env);
+  if (state === undefined) return readFirstToken([stateDir, SERVICE_STATE_DIR], () => {});
+  // Report an unusable token only if the directory was specified explicitly.
+  return readFirstToken([stateDir], (message) => process.stderr.write(`grate: ${printable(message)}\n`));
 }
 
-/** The collector cannot be reached, rejected the request, or gave an invalid answer. */
-export function isNoAnswer(error: unknown): error is Error {
-  return [CollectorUnreachable, CollectorRejected, MalformedAnswer].some((kind) => error instanceof kind);
+/**
+ * Checks whether an error means that the collector cannot be reached, rejected the request, or sent an invalid
+ * response.
+ */
+export function isRequestFailure(error: unknown): error is Error {
+  return [CollectorUnreachable, CollectorRejected, MalformedResponse].some((kind) => error instanceof kind);
 }
 
-/** With sudo, the user who called it. */
-function userName({ SUDO_USER }: NodeJS.ProcessEnv): string {
+/** Returns the current user's name. Under sudo, returns the name of the invoking user. */
+function getUserName({ SUDO_USER }: NodeJS.ProcessEnv): string {
   if (SUDO_USER) return SUDO_USER;
   try {
     return userInfo().username;
   } catch {
-    // A user id without an entry in the password file.
+    // The user ID has no passwd entry.
     return `user ${process.getuid?.() ?? "unknown"}`;
   }
 }

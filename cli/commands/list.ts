@@ -1,11 +1,11 @@
-/** The commands of `grate`, in the order of its help. Each heading has a folder here. */
+/** The `grate` commands, in the order in which the help lists them. Each help heading corresponds to a subdirectory. */
 import type { CommandDefinition } from "./options.js";
 
 export interface ListedCommand {
   readonly name: string;
-  /** Must fit on one line of `grate --help` at 80 columns. */
+  /** A short description, which must fit on one 80-column line of `grate --help`. */
   readonly summary: string;
-  /** Commands are loaded on demand, so that `grate hosts` does not load what only `grate collector` needs. */
+  /** Loads the command on demand, so that `grate hosts` does not load modules that only `grate collector` needs. */
   readonly load: () => Promise<{ readonly command: CommandDefinition }>;
 }
 
@@ -18,12 +18,12 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
       summary: "Collect metrics, store history and evaluate triggers.",
       load: () => import("./run/collector.js"),
     },
-    { name: "viewer", summary: "Serve the web pages of a collector.", load: () => import("./run/viewer.js") },
+    { name: "viewer", summary: "Serve a collector's web pages.", load: () => import("./run/viewer.js") },
   ],
   "Set up": [
     {
       name: "adopt",
-      summary: "Write a configuration for this machine's Ganglia.",
+      summary: "Generate a configuration from the local Ganglia setup.",
       load: () => import("./set-up/adopt.js"),
     },
     { name: "check", summary: "Validate a configuration.", load: () => import("./set-up/check.js") },
@@ -35,17 +35,17 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
     { name: "triggers", summary: "Show what each trigger matches now.", load: () => import("./set-up/triggers.js") },
     {
       name: "replay",
-      summary: "Show what triggers would have done over stored history.",
+      summary: "Replay stored history to see which triggers would fire.",
       load: () => import("./set-up/replay.js"),
     },
     {
       name: "test",
-      summary: "Run unit tests of Prometheus rules, written as for promtool.",
+      summary: "Run unit tests for Prometheus rules, in promtool's format.",
       load: () => import("./set-up/test.js"),
     },
     {
       name: "sensor",
-      summary: "Measure this machine once and print the values.",
+      summary: "Collect this machine's metrics once and print them.",
       load: () => import("./set-up/sensor.js"),
     },
   ],
@@ -64,15 +64,15 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
     { name: "hosts", summary: "List hosts with their load, CPU and memory.", load: () => import("./inspect/hosts.js") },
     {
       name: "explain",
-      summary: "Show a host's jobs, how they use it, and its alerts.",
+      summary: "Show a host's jobs, resource usage and alerts.",
       load: () => import("./inspect/explain.js"),
     },
     {
       name: "jobs",
-      summary: "List jobs with their CPU usage, or hosts that they leave idle.",
+      summary: "List jobs with their CPU usage, or idle allocated hosts.",
       load: () => import("./inspect/jobs.js"),
     },
-    { name: "why", summary: "Show what was different in a time range.", load: () => import("./inspect/why.js") },
+    { name: "why", summary: "Show what changed during a time range.", load: () => import("./inspect/why.js") },
     {
       name: "query",
       summary: "Evaluate a PromQL expression, now or over time.",
@@ -81,15 +81,15 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
     { name: "duty", summary: "Show who is on duty now and next.", load: () => import("./inspect/duty.js") },
     {
       name: "runbook",
-      summary: "Print what to do about a built-in trigger.",
+      summary: "Print the runbook for a built-in trigger.",
       load: () => import("./inspect/runbook.js"),
     },
   ],
   Act: [
-    { name: "ack", summary: "Acknowledge an incident, which stops its reminders.", load: () => import("./act/ack.js") },
+    { name: "ack", summary: "Acknowledge an incident and stop its reminders.", load: () => import("./act/ack.js") },
     {
       name: "silence",
-      summary: "Silence alerts for a time, or list the silences.",
+      summary: "Silence alerts temporarily, or list silences.",
       load: () => import("./act/silence.js"),
     },
     {
@@ -105,7 +105,7 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
     { name: "run", summary: "Run a configured command, such as drain, on hosts.", load: () => import("./act/run.js") },
     {
       name: "forget",
-      summary: "Remove hosts that are out of service, and their alerts.",
+      summary: "Remove decommissioned hosts and their alerts.",
       load: () => import("./act/forget.js"),
     },
   ],
@@ -129,7 +129,7 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
     },
     {
       name: "token",
-      summary: "Create, list and revoke the tokens that scripts sign in with.",
+      summary: "Create, list and revoke access tokens for scripts.",
       load: () => import("./administer/token.js"),
     },
     { name: "audit", summary: "Show who changed what.", load: () => import("./administer/audit.js") },

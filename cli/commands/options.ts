@@ -6,79 +6,98 @@ import { DURATION_EXPECTED, parseDuration } from "../../core/model/util/duration
 import { ADDRESS_EXPECTED, type Address, parseAddress } from "../../core/net/address.js";
 import type { TimePoint } from "../../core/wire/query-port/request.js";
 
-/** The definition of a command, which its module exports as `command`. It is loaded only for that command, so it may import what it needs. */
+/**
+ * A command definition, which each command module exports as `command`. A module is loaded only when its command is
+ * used, so it can import whatever it needs.
+ */
 export interface CommandDefinition {
-  /** Sentences that follow the summary in the command's own help. */
+  /** Additional text shown after the summary in the command's own help. */
   readonly details?: string;
   /** Adds arguments and options. */
   define(command: Command): unknown;
-  /** Command lines for the end of the help. */
+  /** Example command lines shown at the end of the help. */
   readonly examples?: readonly string[];
-  /** Gets the arguments and the options. @returns the exit code, 0 by default @throws GrateError */
-  run(...given: never[]): number | void | Promise<number> | Promise<void>;
+  /**
+   * Runs the command with its arguments and options.
+   * @returns the exit code, 0 by default
+   * @throws GrateError
+   */
+  run(...args: never[]): number | void | Promise<number> | Promise<void>;
 }
 
-export const configOption = () => new Option("-c, --config <file>", "the configuration file");
-export const stateOption = () =>
-  new Option("--state <dir>", "where state lives (default: $STATE_DIRECTORY, else $XDG_STATE_HOME/grate)");
-export const levelOption = (level: LogLevel = "info") =>
+/** Creates the --config option, which names the configuration file. */
+export const createConfigOption = () => new Option("-c, --config <file>", "the configuration file");
+/** Creates the --state option, which names the state directory. */
+export const createStateOption = () =>
+  new Option("--state <dir>", "the state directory (default: $STATE_DIRECTORY, otherwise $XDG_STATE_HOME/grate)");
+/** Creates the --log-level option with the given default. */
+export const createLogLevelOption = (level: LogLevel = "info") =>
   new Option("--log-level <level>", "minimum level of log messages on stderr").choices(LOG_LEVELS).default(level);
-export const jsonOption = () => new Option("--json", "print JSON");
-export const roleOption = () =>
-  new Option("--role <role>", "what the person may do").choices(ROLES.filter((role) => role !== "anonymous"));
-export const listenOption = (what: string) => new Option("--listen <address>", what).argParser(asAddress);
-export const queryOption = () =>
-  new Option("--query <address>", "the collector's query port (default: as configured)").argParser(asAddress);
+/** Creates the --json option, which switches the output to JSON. */
+export const createJsonOption = () => new Option("--json", "print JSON");
+/** Creates the --role option, which accepts every role except anonymous. */
+export const createRoleOption = () =>
+  new Option("--role <role>", "the role to grant").choices(ROLES.filter((role) => role !== "anonymous"));
+/** Creates the --listen option, which takes an address, with the given help text. */
+export const createListenOption = (description: string) =>
+  new Option("--listen <address>", description).argParser(parseAddressArgument);
+/** Creates the --query option, which overrides the configured address of the query port. */
+export const createQueryOption = () =>
+  new Option("--query <address>", "the collector's query port (default: as configured)").argParser(
+    parseAddressArgument,
+  );
 
-/** Options that select a collector's query port. */
-export function placeOptions(command: Command): Command {
+/** Adds the options that specify which collector's query port to use. */
+export function addTargetOptions(command: Command): Command {
   return command
-    .addOption(configOption().conflicts(["query", "control"]))
-    .addOption(new Option("--state <dir>", "state directory of the collector to ask"))
+    .addOption(createConfigOption().conflicts(["query", "control"]))
+    .addOption(new Option("--state <dir>", "the collector's state directory"))
     .addOption(
       new Option(
         "--query <address>",
-        "the collector's query port (default: $GRATE_QUERY, else 127.0.0.1:8662)",
-      ).argParser(asAddress),
+        "the collector's query port (default: $GRATE_QUERY, otherwise 127.0.0.1:8662)",
+      ).argParser(parseAddressArgument),
     );
 }
 
-/** Options of commands that ask a running collector. */
-export function terminalOptions(command: Command): Command {
-  return placeOptions(command)
-    .addOption(new Option("--control <address>", "the collector's control port").argParser(asAddress))
-    .addOption(jsonOption())
+/** Adds the options shared by commands that send requests to a running collector. */
+export function addTerminalOptions(command: Command): Command {
+  return addTargetOptions(command)
+    .addOption(new Option("--control <address>", "the collector's control port").argParser(parseAddressArgument))
+    .addOption(createJsonOption())
     .option("--no-header", "omit the header");
 }
 
-function asAddress(text: string): Address {
+function parseAddressArgument(text: string): Address {
   const address = parseAddress(text);
   if (address === undefined) throw new InvalidArgumentError(`Expected ${ADDRESS_EXPECTED}.`);
   return address;
 }
 
-export function asCount(text: string): number {
+/** Parses an integer argument between 0 and 1000. */
+export function parseCount(text: string): number {
   if (!/^\d{1,4}$/.test(text) || Number(text) > 1_000) throw new InvalidArgumentError("Expected a number up to 1000.");
   return Number(text);
 }
 
-/** @returns ms */
-export function asDuration(text: string): number {
+/** Parses a positive duration such as "2h" and returns it in ms. */
+export function parseDurationArgument(text: string): number {
   const durationMs = Math.round(parseDuration(text) ?? 0);
   if (durationMs < 1) throw new InvalidArgumentError(`Expected ${DURATION_EXPECTED}.`);
   return durationMs;
 }
 
-/** Options of commands that run until they are stopped. */
+/** Options for long-running service commands. */
 export interface ServiceOptions {
   readonly config?: string;
-  /** Directory of the collector. */
+  /** The collector's state directory. */
   readonly state?: string;
   readonly listen?: Address;
   readonly logLevel: LogLevel;
 }
 
-export function asTime(text: string): TimePoint {
+/** Parses a time argument: "now", a relative time such as "-1h", a Unix timestamp in seconds, or an ISO 8601 date. */
+export function parseTime(text: string): TimePoint {
   const agoMs = text === "now" ? 0 : text.startsWith("-") ? parseDuration(text.slice(1)) : undefined;
   if (agoMs !== undefined) return { agoMs: Math.round(agoMs) };
   const atMs = /^\d+(?:\.\d+)?$/.test(text)

@@ -1,28 +1,28 @@
-/** Shared by all terminal commands: finding the collector, and printing. */
+/** Code shared by all terminal commands for locating the collector and printing output. */
 
-import { whereListening } from "../../app/state/listening.js";
+import { readListenAddresses } from "../../app/state/listening.js";
 import { systemClock } from "../../core/base/clock.js";
-import { GrateError, messageOf, UsageError } from "../../core/base/errors.js";
-import { stateDirPath } from "../../core/base/state-dir.js";
-import { tlsPeer } from "../../core/config/tls.js";
+import { GrateError, getErrorMessage, UsageError } from "../../core/base/errors.js";
+import { resolveStateDir } from "../../core/base/state-dir.js";
+import { toTlsPeer } from "../../core/config/tls.js";
 import { ADDRESS_EXPECTED, type Address, formatAddress, parseAddress } from "../../core/net/address.js";
 import type { TlsPeer } from "../../core/net/tls-client.js";
-import { CollectorRejected, CollectorUnreachable, MalformedAnswer } from "../../viewer/client/client.js";
+import { CollectorRejected, CollectorUnreachable, MalformedResponse } from "../../viewer/client/client.js";
 import { QueryClient } from "../../viewer/client/query-client.js";
 import type { OutputOptions } from "../terminal/output.js";
 import { withTimes } from "../terminal/output.js";
 import { printable, printableJson } from "../terminal/printable.js";
-import { wantsColor } from "../terminal/style.js";
+import { shouldUseColor } from "../terminal/style.js";
 
 /** Options that select a collector. */
-export interface Place {
+export interface TargetOptions {
   readonly config?: string;
   readonly state?: string;
   readonly query?: Address;
   readonly control?: Address;
 }
 
-export interface TerminalOptions extends Place {
+export interface TerminalOptions extends TargetOptions {
   readonly json?: true;
   readonly header: boolean;
 }
@@ -30,102 +30,111 @@ export interface TerminalOptions extends Place {
 interface CollectorAddresses {
   readonly query: Address;
   readonly control: Address;
-  /** Certificates for a query port that requires them. */
+  /** TLS certificates, if the query port requires them. */
   readonly tls?: TlsPeer | undefined;
 }
 
-const DEFAULTS: CollectorAddresses = Object.freeze({
+const DEFAULT_ADDRESSES: CollectorAddresses = Object.freeze({
   query: Object.freeze({ host: "127.0.0.1", port: 8662 }),
   control: Object.freeze({ host: "127.0.0.1", port: 8663 }),
 });
 
 /**
- * Addresses given by --query and --control, else those of the collector that uses the given state directory, else those in the
- * configuration, else GRATE_QUERY.
- * @throws ConfigError if the given file is invalid, GrateError if only a state directory was given and no collector uses it
+ * Finds the collector's addresses. In order of precedence, they come from --query and --control, the collector that
+ * uses the given state directory, the configuration, or GRATE_QUERY.
+ * @throws ConfigError if the given file is invalid, or GrateError if only a state directory was given and no collector
+ *   is using it
  */
-export async function collectorAddresses(options: Place): Promise<CollectorAddresses> {
+export async function findCollectorAddresses(options: TargetOptions): Promise<CollectorAddresses> {
   const { config, state, query, control } = options;
-  const served = state && whereListening(stateDirPath(state, process.env));
-  // A different collector may be listening on the usual ports.
-  if (state && !served && !config && !query && !control) {
+  const listening = state && readListenAddresses(resolveStateDir(state, process.env));
+  // Do not fall back to the default ports, because a different collector may be listening on them.
+  if (state && !listening && !config && !query && !control) {
     throw new GrateError(
-      `no collector is running with the state directory ${state}, or you may not read it; in that case use --query ADDRESS`,
+      `no collector is running with the state directory ${state}, or you cannot read that directory; if you lack access, use --query ADDRESS`,
     );
   }
-  const addresses = config === undefined ? defaultAddresses() : await configuredAddresses(config);
-  return { ...addresses, ...(served || {}), ...(query && { query }), ...(control && { control }) };
+  const addresses = config === undefined ? getDefaultAddresses() : await loadConfiguredAddresses(config);
+  return { ...addresses, ...(listening || {}), ...(query && { query }), ...(control && { control }) };
 }
 
-/** On login nodes, GRATE_QUERY saves every user from naming the collector. */
-function defaultAddresses(): CollectorAddresses {
+/**
+ * Returns the default addresses. GRATE_QUERY can be set on login nodes so that users do not have to specify the
+ * collector.
+ */
+function getDefaultAddresses(): CollectorAddresses {
   const text = process.env["GRATE_QUERY"];
-  const query = text ? parseAddress(text) : DEFAULTS.query;
+  const query = text ? parseAddress(text) : DEFAULT_ADDRESSES.query;
   if (query === undefined) throw new UsageError(`GRATE_QUERY is ${JSON.stringify(text)}, expected ${ADDRESS_EXPECTED}`);
-  return { ...DEFAULTS, query };
+  return { ...DEFAULT_ADDRESSES, query };
 }
 
-async function configuredAddresses(file: string): Promise<CollectorAddresses> {
-  // Its schemas take longer to load than everything else.
+async function loadConfiguredAddresses(file: string): Promise<CollectorAddresses> {
+  // Import this module lazily, because loading its schemas would dominate the startup time.
   const { loadConfiguration } = await import("../../app/config/configuration.js");
   const { viewer } = loadConfiguration(file).config;
-  return { query: viewer.collector, control: viewer.control, tls: tlsPeer(viewer.tls) };
+  return { query: viewer.collector, control: viewer.control, tls: toTlsPeer(viewer.tls) };
 }
 
-export function outputOptions(options: TerminalOptions): OutputOptions {
+/** Derives the output settings from the options and from whether stdout is a terminal. */
+export function getOutputOptions(options: TerminalOptions): OutputOptions {
   const isTerminal = process.stdout.isTTY === true;
-  // Lines for programs are never wrapped.
+  // Machine-readable output is never wrapped.
   const width = isTerminal ? process.stdout.columns : Number.POSITIVE_INFINITY;
   return {
     json: options.json === true,
     header: options.header,
-    color: wantsColor(process.env, isTerminal),
+    color: shouldUseColor(process.env, isTerminal),
     width,
   };
 }
 
+/** Prints lines to stdout. Does nothing if the list is empty. */
 export function printLines(lines: readonly string[]): void {
   if (lines.length > 0) process.stdout.write(`${lines.join("\n")}\n`);
 }
 
-/** Prints a list as JSON or as a table. @param none shown instead of an empty table */
+/**
+ * Prints a list as JSON or as a table.
+ * @param emptyMessage shown instead of an empty table
+ */
 export function printList<T>(
   rows: readonly T[],
   options: TerminalOptions,
   format: (rows: readonly T[], nowMs: number, output: OutputOptions) => string[],
-  none: string,
+  emptyMessage: string,
 ): void {
   if (options.json) printLines([printableJson(withTimes(rows))]);
-  else if (rows.length > 0) printLines(format(rows, systemClock.nowMs(), outputOptions(options)));
-  else if (options.header) printLines([none]);
+  else if (rows.length > 0) printLines(format(rows, systemClock.nowMs(), getOutputOptions(options)));
+  else if (options.header) printLines([emptyMessage]);
 }
 
-/** Prints a message for people, apart from the output. */
-export function note(line: string): void {
+/** Prints a human-readable message to stderr, keeping it separate from the command's output. */
+export function printNote(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
 /**
- * Asks the query port.
- * @throws GrateError with a one-line message if there is no valid answer
+ * Runs a request against the query port.
+ * @throws GrateError with a one-line message if there is no valid response
  */
-export async function ask<T>(
-  place: Place,
-  question: (client: QueryClient, signal: AbortSignal) => Promise<T>,
+export async function withQueryClient<T>(
+  target: TargetOptions,
+  request: (client: QueryClient, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const { query: address, tls } = await collectorAddresses(place);
+  const { query: address, tls } = await findCollectorAddresses(target);
   try {
-    return await question(new QueryClient(address, systemClock, tls), new AbortController().signal);
+    return await request(new QueryClient(address, systemClock, tls), new AbortController().signal);
   } catch (error) {
     if (error instanceof CollectorUnreachable) {
-      const why = printable(messageOf(error).replace(/^asking \S+: /, ""));
+      const why = printable(getErrorMessage(error).replace(/^request to \S+: /, ""));
       const hint = why.includes("ECONNREFUSED")
         ? "connection refused; is the collector running? If it is elsewhere, use -c FILE or --query ADDRESS"
         : why;
       throw new GrateError(`cannot reach the collector at ${formatAddress(address)}: ${hint}`);
     }
-    if (error instanceof MalformedAnswer || error instanceof CollectorRejected) {
-      throw new GrateError(`the collector at ${formatAddress(address)}: ${printable(messageOf(error))}`);
+    if (error instanceof MalformedResponse || error instanceof CollectorRejected) {
+      throw new GrateError(`the collector at ${formatAddress(address)}: ${printable(getErrorMessage(error))}`);
     }
     throw error;
   }

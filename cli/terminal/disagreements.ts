@@ -1,20 +1,21 @@
-/** Where a scheduler and Ganglia disagree, in sentences. */
+/** Describes discrepancies between a scheduler and Ganglia. */
 
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { DISAGREEMENT_TEXTS, type Disagreement } from "../../core/model/jobs/disagreements.js";
-import { fillBraces } from "../../core/model/util/braces.js";
+import { fillTemplate } from "../../core/model/util/braces.js";
 import { printable } from "./printable.js";
 
-/** A problem that somebody should look at. */
+/** A problem that needs attention. */
 export interface Finding {
-  /** One sentence; printable. */
+  /** A one-sentence description that is safe to print. */
   readonly what: string;
-  /** What to do; "" if `what` already says so. */
+  /** The suggested fix, or "" if `what` already includes it. */
   readonly advice: string;
 }
 
-export function findingOf({ kind, source, hosts }: Disagreement): Finding {
+/** Converts a disagreement to a finding that names the affected hosts and suggests a fix. */
+export function describeDisagreement({ kind, source, hosts }: Disagreement): Finding {
   const { one, many, advice } = DISAGREEMENT_TEXTS[kind];
   const words = { count: hosts.length, source: printable(source), hosts: foldHosts(hosts.map(printable)) };
-  return { what: fillBraces(hosts.length === 1 ? one : many, words), advice };
+  return { what: fillTemplate(hosts.length === 1 ? one : many, words), advice };
 }

@@ -1,8 +1,8 @@
-/** Incidents for a terminal: who was notified, the next notification, and who has acknowledged it. */
+/** Formats incidents for a terminal. */
 import type { Severity } from "../../core/model/alerts/alert.js";
-import { type IncidentStatus, incidentReference } from "../../core/model/alerts/incident.js";
+import { formatIncidentReference, type IncidentStatus } from "../../core/model/alerts/incident.js";
 import { formatDuration } from "../../core/model/util/duration.js";
-import { count, formatAge, type OutputOptions } from "./output.js";
+import { formatAge, type OutputOptions, pluralize } from "./output.js";
 import type { Tone } from "./style.js";
 import { formatTable, type TableColumn } from "./table.js";
 
@@ -12,21 +12,28 @@ export const SEVERITY_TONES: Readonly<Record<Severity, Tone>> = Object.freeze({
   info: "plain",
 });
 
+/**
+ * Formats a table showing, for each incident, who was notified, when the next notification is due, and who acknowledged
+ * it.
+ */
 export function formatIncidents(incidents: readonly IncidentStatus[], nowMs: number, options: OutputOptions): string[] {
   const columns: TableColumn<IncidentStatus>[] = [
-    // Acknowledging by this reference covers only the alerts that the list shows, not later ones.
-    { title: "INCIDENT", of: incidentReference },
+    // The reference identifies the alerts listed here, so acknowledging it does not cover alerts that fire later.
+    { title: "INCIDENT", of: formatIncidentReference },
     { title: "SEVERITY", of: ({ severity }) => ({ text: severity, tone: SEVERITY_TONES[severity] }) },
     { title: "SINCE", align: "right", of: ({ openedMs }) => formatAge(nowMs, openedMs) },
     { title: "TRIGGER", fit: "cut", of: ({ trigger }) => trigger },
     { title: "PLACE", fit: "wrap", of: ({ place }) => place },
-    { title: "NOTIFICATIONS", fit: "wrap", of: (incident) => notificationsOf(incident, nowMs) },
+    { title: "NOTIFICATIONS", fit: "wrap", of: (incident) => formatNotifications(incident, nowMs) },
   ];
   return formatTable(columns, incidents, options);
 }
 
-/** "ops notified 5m ago; acknowledged by eva: fan ordered; 3 alerts since" */
-export function notificationsOf(incident: IncidentStatus, nowMs: number): string {
+/**
+ * Summarizes an incident's notifications, as in "ops notified 5m ago; acknowledged by eva: fan ordered; 3 alerts
+ * since".
+ */
+export function formatNotifications(incident: IncidentStatus, nowMs: number): string {
   const { acknowledgement, notified, next, suppressed, firing, sending } = incident;
   const parts = notified.map(({ receiver, lastMs }) => `${receiver} notified ${formatAge(nowMs, lastMs)} ago`);
   if (acknowledgement !== undefined) {
@@ -34,17 +41,21 @@ export function notificationsOf(incident: IncidentStatus, nowMs: number): string
     const until = untilMs === 0 ? "" : ` for another ${formatDuration(untilMs - nowMs)}`;
     parts.push(`acknowledged by ${by}${until}${note === "" ? "" : `: ${note}`}`);
     if (silenced !== undefined) parts.push(silenced);
-    if (covered < firing) parts.push(`${count(firing - covered, "alert")} since`);
+    if (covered < firing) parts.push(`${pluralize(firing - covered, "alert")} since`);
   }
-  for (const { reason, count: held } of suppressed) {
-    parts.push(held === firing ? `held back: ${reason}` : `${held} of ${count(firing, "alert")} held back: ${reason}`);
+  for (const { reason, count: suppressedCount } of suppressed) {
+    parts.push(
+      suppressedCount === firing
+        ? `held back: ${reason}`
+        : `${suppressedCount} of ${pluralize(firing, "alert")} held back: ${reason}`,
+    );
   }
   if (next !== undefined) {
-    const inMs = Math.max(0, next.atMs - nowMs);
+    const delayMs = Math.max(0, next.atMs - nowMs);
     const words: Partial<Record<typeof next.kind, string>> = { reminder: "reminder", escalated: "escalation" };
     const word = words[next.kind];
     const what = word === undefined ? `${next.receiver} will be notified` : `${word} to ${next.receiver}`;
-    parts.push(`${what} ${inMs < 1_000 ? "now" : `in ${formatAge(next.atMs, nowMs)}`}`);
+    parts.push(`${what} ${delayMs < 1_000 ? "now" : `in ${formatAge(next.atMs, nowMs)}`}`);
   }
   if (sending === "weekly") parts.push("in the weekly report");
   if (parts.length > 0) return parts.join("; ");

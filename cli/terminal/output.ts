@@ -1,30 +1,30 @@
-/** Output settings of terminal commands. */
+/** Output settings for terminal commands. */
 import { formatDuration } from "../../core/model/util/duration.js";
 
 export interface OutputOptions {
   readonly json: boolean;
   readonly header: boolean;
   readonly color: boolean;
-  /** Cells in a line. */
+  /** Line width in terminal cells. */
   readonly width: number;
 }
 
-/** Fits any terminal. */
+/** A width that fits any terminal. */
 export const DEFAULT_WIDTH = 80;
 
-/** "3s", "2h 5m"; "never" for a time of 0. */
+/** Formats the time since `thenMs`, such as "3s" or "2h 5m". Returns "never" for a time of 0. */
 export function formatAge(nowMs: number, thenMs: number): string {
   if (thenMs === 0) return "never";
-  // Fractions of a second are noise, and a peer's clock may be slightly ahead.
+  // Round to whole seconds, and clamp to zero because a peer's clock may be slightly ahead.
   return formatDuration(Math.max(0, Math.round((nowMs - thenMs) / 1_000) * 1_000)).replace(/^0ms$/, "0s");
 }
 
-/** ISO 8601 in UTC, to the second; "" for a time of 0. */
+/** Formats a time as ISO 8601 in UTC, to the second. Returns "" for a time of 0. */
 export function formatTime(timeMs: number): string {
   return timeMs === 0 ? "" : new Date(timeMs).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
-/** @returns the same for JSON that people read: timeMs: 1000 becomes time: "1970-01-01T00:00:01Z", at any depth */
+/** Makes timestamps readable in JSON output: `timeMs: 1000` becomes `time: "1970-01-01T00:00:01Z"`, at any depth. */
 export function withTimes(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withTimes);
   if (typeof value !== "object" || value === null) return value;
@@ -37,7 +37,7 @@ export function withTimes(value: unknown): unknown {
   );
 }
 
-/** "1 source", "2 sources" */
-export function count(number: number, noun: string): string {
+/** Formats a number with a singular or plural noun: "1 source", "2 sources". */
+export function pluralize(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }

@@ -1,4 +1,4 @@
-/** Tokens and the audit log for a terminal. */
+/** Formats tokens and the audit log for a terminal. */
 import type { z } from "zod";
 import type { auditSchema, tokensSchema } from "../../core/control-port/people-response.js";
 import { formatAge, type OutputOptions } from "./output.js";
@@ -7,6 +7,7 @@ import { formatTable, type TableColumn } from "./table.js";
 type Token = z.output<typeof tokensSchema>["tokens"][number];
 type AuditRecord = z.output<typeof auditSchema>["records"][number];
 
+/** Formats a table of tokens with their owner, role, last use and expiry. */
 export function formatTokens(tokens: readonly Token[], nowMs: number, options: OutputOptions): string[] {
   const columns: TableColumn<Token>[] = [
     { title: "TOKEN", of: ({ id }) => id },
@@ -19,6 +20,7 @@ export function formatTokens(tokens: readonly Token[], nowMs: number, options: O
   return formatTable(columns, tokens, options);
 }
 
+/** Formats a table of audit records showing who requested what and, for rejected requests, the reason. */
 export function formatAudit(records: readonly AuditRecord[], options: OutputOptions): string[] {
   const columns: TableColumn<AuditRecord>[] = [
     { title: "TIME", of: ({ time }) => time.replace(/\.\d+Z$/, "Z") },

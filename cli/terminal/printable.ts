@@ -1,57 +1,58 @@
 /**
- * Names and messages come from the network, and terminals obey control characters. Characters that could move the cursor,
- * change colors or reverse the text direction are shown as escapes.
+ * Makes untrusted strings safe to print. Names and messages come from the network, and terminals interpret control
+ * characters, so any character that could move the cursor, change colors or reverse the text direction is escaped.
  */
 import { escapeJson } from "../../core/base/printable.js";
 
-/** C0, DEL, C1, line separators, direction marks, invisible characters, lone surrogates. */
-const UNSAFE =
+/** Matches C0 and C1 controls, DEL, line separators, direction marks, invisible characters and lone surrogates. */
+const UNSAFE_CHARS =
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
 
+/** Replaces characters that are unsafe for a terminal with \x or \u escapes. */
 export function printable(text: string): string {
-  return text.replace(UNSAFE, (char) => {
+  return text.replace(UNSAFE_CHARS, (char) => {
     const code = char.charCodeAt(0);
-    return code < 0x100 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`;
+    return code < 0x100 ? `\\x${toHex(code, 2)}` : `\\u${toHex(code, 4)}`;
   });
 }
 
-/** The same JSON, but without characters that affect a terminal. */
+/** Serializes a value as indented JSON, escaping characters that affect a terminal. */
 export function printableJson(value: unknown): string {
   return escapeJson(JSON.stringify(value, null, 2));
 }
 
-function hex(code: number, digits: number): string {
+function toHex(code: number, digits: number): string {
   return code.toString(16).padStart(digits, "0");
 }
 
-/** Blocks whose characters take two cells: CJK, Hangul, fullwidth forms, emoji. */
-const WIDE =
+/** Matches the Unicode blocks of double-width characters: CJK, Hangul, fullwidth forms and emoji. */
+const WIDE_CHARS =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|[\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]/u;
 
-/** Width of a character in terminal cells. */
-export function charWidth(char: string): number {
+/** Returns the width of a character in terminal cells. */
+export function getCharWidth(char: string): number {
   if (/^\p{M}$/u.test(char)) return 0;
-  return WIDE.test(char) ? 2 : 1;
+  return WIDE_CHARS.test(char) ? 2 : 1;
 }
 
-/** Width of a printable text in terminal cells. */
-export function textWidth(text: string): number {
+/** Returns the width of printable text in terminal cells. */
+export function getTextWidth(text: string): number {
   // Fast path for ASCII, where each character takes one cell.
   if (/^[ -~]*$/.test(text)) return text.length;
   let width = 0;
-  for (const char of text) width += charWidth(char);
+  for (const char of text) width += getCharWidth(char);
   return width;
 }
 
-/** @returns the text, truncated with an ellipsis if it is wider than the limit */
-export function cut(text: string, limit: number): string {
-  if (textWidth(text) <= limit) return text;
-  let kept = "";
+/** Truncates text with an ellipsis if it is wider than `limit` terminal cells. */
+export function truncate(text: string, limit: number): string {
+  if (getTextWidth(text) <= limit) return text;
+  let head = "";
   let width = 0;
   for (const char of text) {
-    width += charWidth(char);
+    width += getCharWidth(char);
     if (width > limit - 1) break;
-    kept += char;
+    head += char;
   }
-  return `${kept}…`;
+  return `${head}…`;
 }

@@ -1,27 +1,30 @@
-/** Grids and clusters of which only summaries are known, for `grate hosts` and `grate status`. */
-import { isSummaryLive, summaryAt } from "../../core/model/hosts/summary.js";
+/** Formats summary-only grids and clusters for `grate hosts` and `grate status`. */
+import { getSummaryAt, isSummaryLive } from "../../core/model/hosts/summary.js";
 import type { SummariesStatus } from "../../core/wire/query-port/index.js";
 import type { Store } from "../../viewer/client/store.js";
-import { type StoredSummaries, totalOf } from "../../viewer/client/stored-summaries.js";
+import { getTotal, type StoredSummaries } from "../../viewer/client/stored-summaries.js";
 import { formatAge, formatTime, type OutputOptions } from "./output.js";
 import { printable } from "./printable.js";
 import { type Cell, formatTable, type TableColumn, wrap } from "./table.js";
 
-/** One line for each, printed above the hosts, so that users see where no hosts are listed. */
-export function summariesLines({ summaries, nowMs }: Store, width: number): string[] {
-  return [...summaries.values()].flatMap((one) => {
-    const words = `${printable(one.name)} (${one.kind}, only summaries are known): ${countsOf(one, nowMs)}`;
-    return wrap(words, width);
+/**
+ * Formats one line for each summary-only grid or cluster. The lines are printed above the host table so that users can
+ * see which grids and clusters have no hosts listed.
+ */
+export function formatSummaryLines({ summaries, nowMs }: Store, width: number): string[] {
+  return [...summaries.values()].flatMap((entry) => {
+    const line = `${printable(entry.name)} (${entry.kind}, summaries only): ${formatCounts(entry, nowMs)}`;
+    return wrap(line, width);
   });
 }
 
-function countsOf(summaries: StoredSummaries, nowMs: number): string {
+function formatCounts(summaries: StoredSummaries, nowMs: number): string {
   const { hostsUp, hostsDown } = summaries.summary;
   const hosts = hostsUp + hostsDown;
   if (!isSummaryLive(summaries, nowMs))
     return `0 of ${hosts} hosts up, silent for ${formatAge(nowMs, summaries.timeMs)}`;
-  const cpus = totalOf(summaries.summary, "cpu_num");
-  const load1 = totalOf(summaries.summary, "load_one");
+  const cpus = getTotal(summaries.summary, "cpu_num");
+  const load1 = getTotal(summaries.summary, "load_one");
   return [
     `${hostsUp} of ${hosts} hosts up`,
     ...(cpus === null ? [] : [`${cpus} CPUs`]),
@@ -29,36 +32,41 @@ function countsOf(summaries: StoredSummaries, nowMs: number): string {
   ].join(", ");
 }
 
-/** For JSON; unknown values are null. */
-export function plainSummaries({ summaries, nowMs }: Store): Record<string, unknown>[] {
-  return [...summaries.values()].map((one) => {
-    const summary = summaryAt(one, nowMs);
+/** Converts the summaries for JSON output; unknown values are null. */
+export function toPlainSummaries({ summaries, nowMs }: Store): Record<string, unknown>[] {
+  return [...summaries.values()].map((entry) => {
+    const summary = getSummaryAt(entry, nowMs);
     return {
-      kind: one.kind,
-      name: one.name,
-      source: one.source,
-      state: isSummaryLive(one, nowMs) ? "up" : "silent",
-      lastReported: formatTime(one.timeMs),
+      kind: entry.kind,
+      name: entry.name,
+      source: entry.source,
+      state: isSummaryLive(entry, nowMs) ? "up" : "silent",
+      lastReported: formatTime(entry.timeMs),
       hostsUp: summary.hostsUp,
       hostsDown: summary.hostsDown,
-      cpus: totalOf(summary, "cpu_num"),
-      load1: totalOf(summary, "load_one"),
+      cpus: getTotal(summary, "cpu_num"),
+      load1: getTotal(summary, "load_one"),
     };
   });
 }
 
-export function downCell({ hostsDown }: { readonly hostsDown: number }): Cell {
+/** Formats the number of hosts that are down, highlighted if it is not zero. */
+export function formatDownCell({ hostsDown }: { readonly hostsDown: number }): Cell {
   return { text: String(hostsDown), tone: hostsDown > 0 ? "bad" : "plain" };
 }
 
-/** A block of `grate status`. */
-export function summariesTable(summaries: readonly SummariesStatus[], nowMs: number, options: OutputOptions): string[] {
+/** Formats the table of summary-only grids and clusters for `grate status`. */
+export function formatSummariesTable(
+  summaries: readonly SummariesStatus[],
+  nowMs: number,
+  options: OutputOptions,
+): string[] {
   if (summaries.length === 0) return [];
   const columns: TableColumn<SummariesStatus>[] = [
-    { title: "ONLY SUMMARIES", fit: "wrap", of: ({ name }) => name },
+    { title: "SUMMARIES ONLY", fit: "wrap", of: ({ name }) => name },
     { title: "KIND", of: ({ kind }) => kind },
     { title: "UP", align: "right", of: ({ hostsUp }) => hostsUp },
-    { title: "DOWN", align: "right", of: downCell },
+    { title: "DOWN", align: "right", of: formatDownCell },
     { title: "METRICS", align: "right", of: ({ metrics }) => metrics },
     { title: "LAST", align: "right", of: ({ timeMs }) => formatAge(nowMs, timeMs) },
     { title: "SOURCE", fit: "wrap", of: ({ source }) => source },

@@ -1,17 +1,17 @@
-/** Tables for a terminal: columns are as wide as their content, and shrink if the terminal is too narrow. */
-import { cut, printable, textWidth } from "./printable.js";
-import { paint, type Tone } from "./style.js";
+/** Formats tables for a terminal. Columns are sized to their content and shrink if the terminal is too narrow. */
+import { getTextWidth, printable, truncate } from "./printable.js";
+import { colorize, type Tone } from "./style.js";
 
 export interface TableColumn<Row> {
   readonly title: string;
   readonly of: (row: Row) => string | number | Cell;
   readonly align?: "left" | "right";
   /**
-   * What happens if the table is too wide: "cut" truncates the text with an ellipsis, "wrap" continues it on the next line,
-   * after a comma or space. Other columns keep their width.
+   * How the column shrinks if the table is too wide: "cut" truncates the text with an ellipsis, and "wrap" breaks it
+   * after a comma or space. Columns without this option keep their width.
    */
   readonly fit?: "cut" | "wrap";
-  /** Default: true. */
+  /** Whether the column is shown. Defaults to true. */
   readonly isShown?: boolean;
 }
 
@@ -26,17 +26,20 @@ export interface TableOptions {
   readonly color: boolean;
 }
 
-const GAP = "  ";
+const COLUMN_GAP = "  ";
 /** Columns do not shrink below this width. */
-const FIT_MIN = 12;
+const COLUMN_WIDTH_MIN = 12;
 
-/** @returns lines without line ends; the texts of cells need not be printable */
+/**
+ * Formats rows as a table that fits the width if possible. Returns lines without line endings. Unsafe characters in
+ * cells are escaped.
+ */
 export function formatTable<Row>(
-  all: readonly TableColumn<Row>[],
+  allColumns: readonly TableColumn<Row>[],
   rows: readonly Row[],
   options: TableOptions,
 ): string[] {
-  const columns = all.filter(({ isShown = true }) => isShown);
+  const columns = allColumns.filter(({ isShown = true }) => isShown);
   const cells = rows.map((row) =>
     columns.map(({ of }) => {
       const cell = of(row);
@@ -49,21 +52,23 @@ export function formatTable<Row>(
   return lines.flatMap((line) => formatLine(columns, line, widths, options.color));
 }
 
-type Look = Pick<TableColumn<never>, "align" | "fit">;
+type ColumnLayout = Pick<TableColumn<never>, "align" | "fit">;
 
-function fitWidths(columns: readonly Look[], lines: readonly (readonly Cell[])[], width: number): number[] {
-  const widths = columns.map((_, i) => lines.reduce((most, line) => Math.max(most, textWidth(line[i]?.text ?? "")), 0));
-  const gaps = GAP.length * (columns.length - 1);
-  let excess = widths.reduce((sum, one) => sum + one, gaps) - width;
+function fitWidths(columns: readonly ColumnLayout[], lines: readonly (readonly Cell[])[], width: number): number[] {
+  const widths = columns.map((_, i) =>
+    lines.reduce((max, line) => Math.max(max, getTextWidth(line[i]?.text ?? "")), 0),
+  );
+  const gaps = COLUMN_GAP.length * (columns.length - 1);
+  let excess = widths.reduce((sum, columnWidth) => sum + columnWidth, gaps) - width;
   // Shrink the widest column first.
   while (excess > 0) {
     const shrinkable = columns
       .map((_, i) => i)
-      .filter((i) => columns[i]?.fit !== undefined && (widths[i] as number) > FIT_MIN)
+      .filter((i) => columns[i]?.fit !== undefined && (widths[i] as number) > COLUMN_WIDTH_MIN)
       .sort((a, b) => (widths[b] as number) - (widths[a] as number));
     const [widest, second] = shrinkable;
     if (widest === undefined) break;
-    const floor = Math.max(FIT_MIN, second === undefined ? 0 : (widths[second] as number) - 1);
+    const floor = Math.max(COLUMN_WIDTH_MIN, second === undefined ? 0 : (widths[second] as number) - 1);
     const step = Math.max(1, Math.min(excess, (widths[widest] as number) - floor));
     widths[widest] = (widths[widest] as number) - step;
     excess -= step;
@@ -71,46 +76,54 @@ function fitWidths(columns: readonly Look[], lines: readonly (readonly Cell[])[]
   return widths;
 }
 
-function formatLine(columns: readonly Look[], line: readonly Cell[], widths: readonly number[], color: boolean) {
-  const pieces = columns.map((column, i) => {
+function formatLine(
+  columns: readonly ColumnLayout[],
+  line: readonly Cell[],
+  widths: readonly number[],
+  color: boolean,
+) {
+  const parts = columns.map((column, i) => {
     const text = line[i]?.text ?? "";
     const width = widths[i] as number;
     if (column.fit === "wrap") return wrap(text, width);
-    return [column.fit === "cut" ? cut(text, width) : text];
+    return [column.fit === "cut" ? truncate(text, width) : text];
   });
-  const height = Math.max(...pieces.map((piece) => piece.length));
+  const height = Math.max(...parts.map((part) => part.length));
   return Array.from({ length: height }, (_, n) =>
     columns
       .map((column, i) => {
-        const text = pieces[i]?.[n] ?? "";
-        const blank = " ".repeat(Math.max(0, (widths[i] as number) - textWidth(text)));
-        const painted = paint(text, line[i]?.tone ?? "plain", color);
-        return column.align === "right" ? blank + painted : painted + blank;
+        const text = parts[i]?.[n] ?? "";
+        const padding = " ".repeat(Math.max(0, (widths[i] as number) - getTextWidth(text)));
+        const painted = colorize(text, line[i]?.tone ?? "plain", color);
+        return column.align === "right" ? padding + painted : painted + padding;
       })
-      .join(GAP)
+      .join(COLUMN_GAP)
       .trimEnd(),
   );
 }
 
-/** @returns at least one piece, none wider than the limit */
+/**
+ * Wraps text by breaking after spaces and commas. Always returns at least one line, and no line is wider than the
+ * limit.
+ */
 export function wrap(text: string, limit: number): string[] {
-  const pieces: string[] = [];
+  const parts: string[] = [];
   let line = "";
-  const push = () => {
-    if (line.trimEnd() !== "") pieces.push(line.trimEnd());
+  const flush = () => {
+    if (line.trimEnd() !== "") parts.push(line.trimEnd());
     line = "";
   };
   for (const word of text.split(/(?<=[ ,])/)) {
-    if (textWidth((line + word).trimEnd()) > limit) push();
+    if (getTextWidth((line + word).trimEnd()) > limit) flush();
     line += word;
-    // A word that is wider than the column is broken anywhere.
-    while (textWidth(line.trimEnd()) > limit) {
-      const head = cut(line, limit + 1).slice(0, -1);
+    // A word that is wider than the column is broken mid-word.
+    while (getTextWidth(line.trimEnd()) > limit) {
+      const head = truncate(line, limit + 1).slice(0, -1);
       if (head === "") break;
-      pieces.push(head);
+      parts.push(head);
       line = line.slice(head.length);
     }
   }
-  push();
-  return pieces.length > 0 ? pieces : [""];
+  flush();
+  return parts.length > 0 ? parts : [""];
 }

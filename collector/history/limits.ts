@@ -1,22 +1,25 @@
-/** Limits of questions about history, and the error that says how to ask instead. */
+/** Limits on history requests, and the error that is thrown when a request exceeds them. */
 import { GrateError } from "../../core/base/errors.js";
-import type { HeldAt } from "../../core/model/history/held-at.js";
+import type { TimeGrid } from "../../core/model/history/time-grid.js";
 
-/** The question cannot be answered; the message says how to change it. */
+/** Thrown when a history request cannot be served. The message explains how to fix the request. */
 export class HistoryError extends GrateError {
   override readonly name = "HistoryError";
 }
 
 export interface HistoryLimits {
-  /** Most samples in an answer without a step. */
+  /** Maximum number of samples in a response without a step. */
   readonly samplesMax: number;
-  /** Most buckets per series in an answer with a step. */
+  /** Maximum number of buckets per series in a response with a step. */
   readonly bucketsMax: number;
-  /** Most buckets that are read for one answer, all series together. */
+  /** Maximum number of buckets read for one response, summed over all series. */
   readonly cellsMax: number;
 }
 
-/** 16 MB of samples, more than any display has room for. 10,000 hosts in 250 steps take 70 MB while the answer is built. */
+/**
+ * The default limits. They allow 16 MB of samples, which is more than any display can show. Building a response for
+ * 10,000 hosts and 250 steps uses 70 MB of memory.
+ */
 export const DEFAULT_HISTORY_LIMITS: HistoryLimits = Object.freeze({
   samplesMax: 1_000_000,
   bucketsMax: 100_000,
@@ -27,37 +30,46 @@ export interface HistoryRange {
   readonly fromMs: number;
   readonly toMs: number;
   readonly stepMs?: number | undefined;
-  /** For raw samples: numbers that do not matter at these times may be left out. */
-  readonly heldAt?: HeldAt | undefined;
-  /** For raw samples: earlier ones are needed only to find the value at this time and the interval between samples. */
+  /**
+   * The query's evaluation times. When reading raw samples, any samples that are not needed at these times may be
+   * omitted.
+   */
+  readonly heldAt?: TimeGrid | undefined;
+  /**
+   * The earliest time for which raw samples are required. Earlier samples are used only to determine the value at this
+   * time and the sample interval.
+   */
   readonly neededFromMs?: number | undefined;
-  /** For raw samples: replaces the usual limit, because queries have their own. */
+  /** Overrides the default limit on raw samples. Used for PromQL queries, which have their own limit. */
   readonly samplesMax?: number | undefined;
 }
 
-/** @throws HistoryError if the range is empty, or has too many steps */
+/**
+ * Validates the times and the step of a range.
+ * @throws HistoryError if the range is empty or has too many steps
+ */
 export function checkRange({ fromMs, toMs, stepMs }: HistoryRange, { bucketsMax }: HistoryLimits): void {
-  const fault = rangeFault(fromMs, toMs);
-  if (fault !== undefined) throw new HistoryError(`history from ${fromMs} to ${toMs}: ${fault}`);
+  const problem = findRangeProblem(fromMs, toMs);
+  if (problem !== undefined) throw new HistoryError(`history from ${fromMs} to ${toMs}: ${problem}`);
   if (stepMs === undefined) return;
-  if (!(stepMs > 0)) throw new HistoryError(`history by steps of ${stepMs} ms: expected more than 0`);
+  if (!(stepMs > 0)) throw new HistoryError(`history with a step of ${stepMs} ms: the step must be positive`);
   const count = Math.ceil((toMs - fromMs) / stepMs);
   if (count > bucketsMax) {
-    throw new HistoryError(`history in ${count} steps: at most ${bucketsMax} are allowed, ask for longer steps`);
+    throw new HistoryError(`history in ${count} steps: at most ${bucketsMax} are allowed; use a larger step`);
   }
 }
 
-/** @returns what is wrong and what was expected */
-function rangeFault(fromMs: number, toMs: number): string | undefined {
-  const expected = "expected two times in ms since 1970, the first before the second";
-  const bad = [fromMs, toMs].find((timeMs) => !Number.isFinite(timeMs));
-  if (bad !== undefined) return `${bad} is not a time, ${expected}`;
+/** Describes what is wrong with the range and what was expected; returns undefined if the range is valid. */
+function findRangeProblem(fromMs: number, toMs: number): string | undefined {
+  const expected = "expected Unix timestamps in ms with the start before the end";
+  const invalid = [fromMs, toMs].find((timeMs) => !Number.isFinite(timeMs));
+  if (invalid !== undefined) return `${invalid} is not a valid time, ${expected}`;
   if (fromMs < toMs) return undefined;
-  return `${fromMs === toMs ? "it ends where it begins" : `it ends ${fromMs - toMs} ms before it begins`}, ${expected}`;
+  return `${fromMs === toMs ? "the range is empty" : `the range ends ${fromMs - toMs} ms before it begins`}, ${expected}`;
 }
 
-/** Extends the range to whole buckets, so that two queries agree on them. */
-export function wholeBuckets<T extends HistoryRange>(query: T, stepMs: number): T {
+/** Extends the range to bucket boundaries, so that different queries produce the same buckets. */
+export function alignToBuckets<T extends HistoryRange>(query: T, stepMs: number): T {
   const fromMs = Math.floor(query.fromMs / stepMs) * stepMs;
   return { ...query, fromMs, toMs: fromMs + Math.ceil((query.toMs - fromMs) / stepMs) * stepMs };
 }

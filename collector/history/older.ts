@@ -1,84 +1,103 @@
-/** Reads many series from an archive, one period at a time; series by series if the archive can do no better. */
+/**
+ * Reads many series from an archive, one time chunk at a time. Falls back to reading series individually if the archive
+ * does not support bulk reads.
+ */
 
-import { codeOf } from "../../core/base/errors.js";
+import { getErrorCode } from "../../core/base/errors.js";
 import type {
   Archive,
   ManyBucketsQuery,
-  ManyNames,
   ManyQuery,
   NamedBuckets,
   NamedSeries,
+  SeriesSelection,
 } from "../../core/model/history/archive.js";
-import type { HeldAt } from "../../core/model/history/held-at.js";
 import type { SeriesKey } from "../../core/model/history/series.js";
+import type { TimeGrid } from "../../core/model/history/time-grid.js";
 import { DAY_MS } from "../../core/model/util/duration.js";
 
-/** One metric of 1,000 hosts, sampled every 15 s, has 5.8 million samples a day: about 100 ms in the store's thread. */
-const PIECE_MS = DAY_MS;
-/** The means of long ranges mostly come from stored sums, so joining pieces would take as long as reading them. */
-const MEANS_PIECE_MS = 3 * PIECE_MS;
-/** A period with too many samples for the archive is halved, down to this. */
-const PIECE_MS_MIN = 10 * 60_000;
-const TOO_MUCH = "storage-too-much";
-/** For a single series: 10 MB at a time at one sample per second. */
-const SINGLE_PIECE_MS = 7 * PIECE_MS;
+/**
+ * Time span of one bulk read. One metric on 1,000 hosts, sampled every 15 s, yields 5.8 million samples a day, which
+ * takes about 100 ms in the store's thread.
+ */
+const CHUNK_MS = DAY_MS;
+/**
+ * Time span of one bulk read of means. It is longer than CHUNK_MS because means mostly come from precomputed sums, so
+ * merging small chunks would take as long as reading them.
+ */
+const MEANS_CHUNK_MS = 3 * CHUNK_MS;
+/**
+ * Minimum time span of a chunk. If a chunk exceeds the archive's sample limit, it is halved repeatedly until it fits or
+ * reaches this minimum.
+ */
+const CHUNK_MS_MIN = 10 * 60_000;
+const TOO_MUCH_DATA_CODE = "storage-too-much";
+/** Time span of one read of a single series. At one sample per second, such a chunk uses 10 MB. */
+const SINGLE_SERIES_CHUNK_MS = 7 * CHUNK_MS;
 
 export interface OlderQuery {
-  readonly names: ManyNames;
+  readonly names: SeriesSelection;
   readonly fromMs: number;
   readonly toMs: number;
-  /** By name: an earlier end of that series. */
+  /** End times for the series that must be cut off before the end of the range, keyed by name. */
   readonly endsMs?: ReadonlyMap<string, number> | undefined;
-  /** Names to read one by one if the archive can do no better. */
-  readonly known: () => Iterable<string>;
-  /** No further piece is read once it aborts. */
+  /** Returns the names to read individually if the archive does not support bulk reads. */
+  readonly listKnownNames: () => Iterable<string>;
+  /** Cancels the remaining reads when aborted. */
   readonly signal: AbortSignal | undefined;
 }
 
-export type OlderPiece = { readonly series: readonly NamedSeries[] } | { readonly buckets: NamedBuckets };
+export type OlderChunk = { readonly series: readonly NamedSeries[] } | { readonly buckets: NamedBuckets };
 
-export interface OlderTaken {
-  /** Limit for all pieces together; the piece that exceeds it may be the last. */
+export interface OlderReadOptions {
+  /** Maximum total number of samples across all chunks. Reading may stop once this limit has been exceeded. */
   readonly samplesMax?: number;
-  /** Numbers that do not matter at these times may be left out. */
-  readonly heldAt?: HeldAt | undefined;
-  /** Asks for numbers in buckets, if the archive supports them; at most this many cells. */
+  /** The evaluation times. Samples that are not needed at these times may be omitted. */
+  readonly heldAt?: TimeGrid | undefined;
+  /**
+   * If set, numeric samples are aggregated into buckets, up to the given number of cells. Ignored if the archive does
+   * not support bucketing.
+   */
   readonly buckets?: Omit<ManyBucketsQuery, keyof ManyQuery> | undefined;
 }
 
-/** Pieces in order of time. */
-export async function* readOlder(archive: Archive, query: OlderQuery, wanted: OlderTaken): AsyncGenerator<OlderPiece> {
+/** Reads the range from the archive and yields it in chronological chunks. */
+export async function* readOlder(
+  archive: Archive,
+  query: OlderQuery,
+  options: OlderReadOptions,
+): AsyncGenerator<OlderChunk> {
   const { names, endsMs, signal } = query;
   const isSingle = names.host !== undefined && names.metric !== undefined;
-  let pieceMs = isSingle ? SINGLE_PIECE_MS : wanted.buckets?.isMeanOnly ? MEANS_PIECE_MS : PIECE_MS;
+  let chunkMs = isSingle ? SINGLE_SERIES_CHUNK_MS : options.buckets?.isMeanOnly ? MEANS_CHUNK_MS : CHUNK_MS;
   const coverage = query.fromMs < query.toMs ? await archive.coverage() : undefined;
   if (coverage === undefined) return;
-  // The coverage includes its last instant.
+  // The coverage's end time is inclusive.
   const endMs = Math.min(query.toMs, coverage.toMs + 1);
-  let samplesLeft = wanted.samplesMax ?? Number.MAX_SAFE_INTEGER;
+  let samplesLeft = options.samplesMax ?? Number.MAX_SAFE_INTEGER;
   for (let fromMs = Math.max(query.fromMs, coverage.fromMs), toMs = fromMs; fromMs < endMs; fromMs = toMs) {
     if (signal?.aborted === true) return;
-    toMs = Math.min(fromMs + pieceMs, endMs);
+    toMs = Math.min(fromMs + chunkMs, endMs);
     const part: ManyQuery = { ...names, fromMs, toMs, endsMs };
-    if (wanted.buckets !== undefined) {
-      const buckets = await archive.bucketMany?.({ ...part, ...wanted.buckets });
+    if (options.buckets !== undefined) {
+      const buckets = await archive.bucketMany?.({ ...part, ...options.buckets });
       if (buckets !== undefined) {
         yield { buckets };
         continue;
       }
     }
-    const { heldAt } = wanted;
+    const { heldAt } = options;
     let series: readonly NamedSeries[];
     try {
-      const many = isSingle ? undefined : await archive.readMany?.({ ...part, samplesMax: samplesLeft, heldAt });
-      series = many ?? (await readEach(archive, part, query, samplesLeft));
+      const bulkResult = isSingle ? undefined : await archive.readMany?.({ ...part, samplesMax: samplesLeft, heldAt });
+      series = bulkResult ?? (await readEach(archive, part, query, samplesLeft));
     } catch (error) {
-      if (codeOf(error) !== TOO_MUCH || pieceMs <= PIECE_MS_MIN) throw error;
-      pieceMs /= 2;
+      if (getErrorCode(error) !== TOO_MUCH_DATA_CODE || chunkMs <= CHUNK_MS_MIN) throw error;
+      chunkMs /= 2;
       toMs = fromMs;
       continue;
     }
-    for (const one of series) samplesLeft -= one.series.timesMs.length;
+    for (const entry of series) samplesLeft -= entry.series.timesMs.length;
     yield { series };
   }
 }
@@ -86,20 +105,20 @@ export async function* readOlder(archive: Archive, query: OlderQuery, wanted: Ol
 async function readEach(
   archive: Archive,
   { cluster, host, metric, fromMs, toMs, endsMs, isText }: ManyQuery,
-  { known, signal }: OlderQuery,
+  { listKnownNames, signal }: OlderQuery,
   samplesMax: number,
 ): Promise<NamedSeries[]> {
-  const found: NamedSeries[] = [];
+  const results: NamedSeries[] = [];
   let samples = 0;
-  for (const name of known()) {
+  for (const name of listKnownNames()) {
     if (signal?.aborted === true || samples > samplesMax) break;
     const endMs = Math.min(toMs, endsMs?.get(name) ?? toMs);
     if (fromMs >= endMs) continue;
     const key: SeriesKey = { cluster, host: host ?? name, metric: metric ?? name };
     const series = await archive.read({ key, fromMs, toMs: endMs, isText });
     if (series === undefined) continue;
-    found.push({ name, series });
+    results.push({ name, series });
     samples += series.timesMs.length;
   }
-  return found;
+  return results;
 }

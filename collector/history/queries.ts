@@ -1,12 +1,18 @@
-/** Answers PromQL over everything the collector has. */
 import type { Clock } from "../../core/base/clock.js";
-import { Turns } from "../../core/base/turns.js";
+import { TimeSlicer } from "../../core/base/time-slicer.js";
 import type { Matcher } from "../../core/promql/ast.js";
 import { QueryError } from "../../core/promql/error.js";
 import type { QueryPort, SeriesName } from "../../core/promql/port.js";
-import { type Answer, DEFAULT_QUERY_LIMITS, type Query, type QueryLimits, runQuery } from "../../core/promql/run.js";
+import {
+  DEFAULT_QUERY_LIMITS,
+  type Query,
+  type QueryLimits,
+  type QueryResult,
+  runQuery,
+} from "../../core/promql/run.js";
 import type { SeriesSource } from "./series-source.js";
 
+/** Evaluates PromQL queries and lists series across all of the collector's data. */
 export class Queries implements QueryPort {
   readonly #source: SeriesSource;
   readonly #clock: Clock;
@@ -18,7 +24,7 @@ export class Queries implements QueryPort {
     this.#limits = limits;
   }
 
-  query(query: Query, signal?: AbortSignal): Promise<Answer> {
+  query(query: Query, signal?: AbortSignal): Promise<QueryResult> {
     return runQuery(query, { data: this.#source, clock: this.#clock, limits: this.#limits, signal });
   }
 
@@ -28,20 +34,20 @@ export class Queries implements QueryPort {
     toMs: number,
     signal?: AbortSignal,
   ): Promise<readonly SeriesName[]> {
-    const turns = new Turns(this.#clock, signal);
+    const slicer = new TimeSlicer(this.#clock, signal);
     const namesMax = this.#limits.seriesMax * 4;
-    const found = new Map<string, SeriesName>();
+    const seriesByKey = new Map<string, SeriesName>();
     for (const matchers of selectors) {
-      for (const series of await this.#source.namesIn(matchers, fromMs, toMs, turns)) {
-        const pause = turns.next();
+      for (const series of await this.#source.listNamesInRange(matchers, fromMs, toMs, slicer)) {
+        const pause = slicer.next();
         if (pause !== undefined) await pause;
         if (series === undefined) continue;
-        found.set(`${series.name}\0${series.labels.key}`, series);
-        if (found.size > namesMax) {
-          throw new QueryError("limit", `more than ${namesMax} series; name a metric, cluster or host`);
+        seriesByKey.set(`${series.name}\0${series.labels.key}`, series);
+        if (seriesByKey.size > namesMax) {
+          throw new QueryError("limit", `more than ${namesMax} series; specify a metric, cluster or host`);
         }
       }
     }
-    return [...found.values()];
+    return [...seriesByKey.values()];
   }
 }

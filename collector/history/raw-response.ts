@@ -1,31 +1,37 @@
-/** Joins what an archive and the window have of one series. */
-import type { FloatPieces } from "../../core/model/history/float-pieces.js";
+import type { FloatArena } from "../../core/model/history/float-arena.js";
 import { joinSeries } from "../../core/model/history/join-series.js";
 import type { Series } from "../../core/model/history/series.js";
-import { inOrder } from "../samples/window/in-order.js";
+import { sortByTime } from "../samples/window/sort-by-time.js";
 
-/** Raw samples. If the metric changed its kind, only pieces of the newest kind count. */
-export class RawAnswer {
+/**
+ * Joins the raw samples of one series from the archive and the window. If the metric's kind has changed, only chunks of
+ * the most recent kind are used.
+ */
+export class RawResponse {
   readonly #recent: Series | undefined;
-  #pieces: Series[] = [];
+  #chunks: Series[] = [];
 
   constructor(recent?: Series) {
     this.#recent = recent;
   }
 
-  /** Pieces come in order of time. */
-  addOlder(piece: Series): void {
-    if (this.#pieces[0]?.kind !== piece.kind) this.#pieces = [];
-    this.#pieces.push(piece);
+  /** Adds a chunk from the archive. Chunks must be added in chronological order. */
+  addOlder(chunk: Series): void {
+    if (this.#chunks[0]?.kind !== chunk.kind) this.#chunks = [];
+    this.#chunks.push(chunk);
   }
 
-  /** @param memory for its arrays */
-  finish(memory: FloatPieces): Series | undefined {
+  /**
+   * Returns the joined series, or undefined if there are no samples.
+   * @param memory the arena from which the result arrays are allocated
+   */
+  finish(memory: FloatArena): Series | undefined {
     const recent = this.#recent;
-    const olderCounts = recent === undefined || this.#pieces[0]?.kind === recent.kind;
-    const pieces = [...(olderCounts ? this.#pieces : []), ...(recent === undefined ? [] : [recent])];
-    // After a merge, samples are not in order. Of two with the same time, the last is kept: the window's.
-    const series = pieces.length < 2 ? pieces[0] : joinSeries(pieces, (count) => memory.take(count));
-    return series && inOrder(series);
+    const includeOlder = recent === undefined || this.#chunks[0]?.kind === recent.kind;
+    const chunks = [...(includeOlder ? this.#chunks : []), ...(recent === undefined ? [] : [recent])];
+    // Samples are out of order after a merge. If two samples have the same timestamp, the sample from the window takes
+    // precedence.
+    const series = chunks.length < 2 ? chunks[0] : joinSeries(chunks, (count) => memory.take(count));
+    return series && sortByTime(series);
   }
 }

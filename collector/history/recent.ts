@@ -1,67 +1,74 @@
 /**
- * Reads one metric of all hosts, or one or all metrics of one host, from the window. Also finds the time of the first sample
- * there: older ones come from an archive.
+ * Reads samples from the window: one metric for all hosts, or one or all metrics for a single host. Also finds the time
+ * of each series' first sample in the window, since older samples must come from the archive.
  */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { ManyNames } from "../../core/model/history/archive.js";
-import { FloatPieces } from "../../core/model/history/float-pieces.js";
+import type { SeriesSelection } from "../../core/model/history/archive.js";
+import { FloatArena } from "../../core/model/history/float-arena.js";
 import type { Series } from "../../core/model/history/series.js";
 import { type ClusterIndex, type ColumnFacts, NONE } from "../../core/model/hosts/cluster-index.js";
 import type { ValueKind } from "../../core/model/hosts/metric.js";
 import { isJobUsage } from "../../core/model/jobs/job-usage.js";
-import { inOrder } from "../samples/window/in-order.js";
 import type { ColumnVisitor, RecentWindow } from "../samples/window/recent-window.js";
-import { HeldRows } from "./held-rows.js";
+import { sortByTime } from "../samples/window/sort-by-time.js";
 import type { HistoryRange } from "./limits.js";
+import { RowDownsampler } from "./row-downsampler.js";
 
-/** Receives the samples of one series that are in the range, in order of time unless the clock was set back. */
+/** Receives a series' samples within the range. They arrive in chronological order unless the clock was set back. */
 export interface SeriesSink {
   number(timeMs: number, value: number): void;
   text(timeMs: number, text: string): void;
 }
 
-export interface RecentTaker {
-  /** Called before the first sample, so that no name has to be looked up for each of them. */
-  sinkOf(name: string): SeriesSink;
+export interface SinkProvider {
+  /**
+   * Returns the sink for a series. Called once per series, before the first sample, to avoid a name lookup for every
+   * sample.
+   */
+  getSink(name: string): SeriesSink;
 }
 
 /**
- * Passes on everything that the window has in the range, in one turn.
- * @returns the time of each series' first sample in the window, of either kind and even before the range; by the name that
- *   the question leaves open, or by metric if it leaves none open
+ * Synchronously passes all window samples within the range to their sinks.
+ * @returns the time of each series' first sample in the window, whether numeric or text and even if it precedes the
+ *   range. The map is keyed by host or metric name, whichever the request leaves unspecified, or by metric name if the
+ *   request specifies both.
  */
-export function takeRecent(
+export function readRecent(
   window: RecentWindow,
   index: ClusterIndex,
-  names: ManyNames,
+  names: SeriesSelection,
   range: HistoryRange,
-  taker: RecentTaker,
+  provider: SinkProvider,
 ): Map<string, number> {
   const { host, metric = "" } = names;
-  if (host !== undefined && metric === "") return takeMetrics(window, index, host, range, taker);
-  return takeColumn(window, index, host, metric, range, taker);
+  if (host !== undefined && metric === "") return readHostMetrics(window, index, host, range, provider);
+  return readMetric(window, index, host, metric, range, provider);
 }
 
 const KINDS: readonly ValueKind[] = ["number", "text"];
 
-/** Reads a column once, from its first frame to its last; for one host, only its row. */
-function takeColumn(
+/**
+ * Reads a column in a single pass from its first frame to its last. If only one host is requested, only that host's row
+ * is read.
+ */
+function readMetric(
   window: RecentWindow,
   index: ClusterIndex,
-  only: string | undefined,
+  onlyHost: string | undefined,
   metric: string,
   { fromMs, toMs, heldAt }: HistoryRange,
-  taker: RecentTaker,
+  provider: SinkProvider,
 ): Map<string, number> {
-  const rows = only === undefined ? undefined : new Set([index.findRow(only)]);
+  const rows = onlyHost === undefined ? undefined : new Set([index.findRow(onlyHost)]);
   if (rows?.has(NONE)) return new Map();
   const firstMs = new Float64Array(index.rowCount).fill(Number.POSITIVE_INFINITY);
-  const nameOf = (row: number) => (rows === undefined ? index.host(row)?.name : metric);
-  const names = Array.from(firstMs, (_, row) => nameOf(row));
+  const getName = (row: number) => (rows === undefined ? index.host(row)?.name : metric);
+  const names = Array.from(firstMs, (_, row) => getName(row));
   const sinks = new Array<SeriesSink | undefined>(names.length);
-  const sinkOf = (row: number) => (sinks[row] ??= taker.sinkOf(names[row] as string));
-  const takeNumber = (row: number, timeMs: number, value: number) => sinkOf(row).number(timeMs, value);
-  const held = heldAt && new HeldRows(index.rowCount, heldAt, takeNumber);
+  const getSink = (row: number) => (sinks[row] ??= provider.getSink(names[row] as string));
+  const emitNumber = (row: number, timeMs: number, value: number) => getSink(row).number(timeMs, value);
+  const downsampler = heldAt && new RowDownsampler(index.rowCount, heldAt, emitNumber);
   for (const kind of KINDS) {
     const column = index.findColumn(metric, kind);
     if (column === NONE || isJobUsage({ name: metric, kind })) continue;
@@ -69,13 +76,13 @@ function takeColumn(
       if (names[row] === undefined) return;
       if (timeMs < (firstMs[row] as number)) firstMs[row] = timeMs;
       if (timeMs < fromMs) return;
-      if (kind === "text") sinkOf(row).text(timeMs, text);
-      else if (held === undefined) takeNumber(row, timeMs, value);
-      else held.add(row, timeMs, value);
+      if (kind === "text") getSink(row).text(timeMs, text);
+      else if (downsampler === undefined) emitNumber(row, timeMs, value);
+      else downsampler.add(row, timeMs, value);
     };
     window.readColumn(index, column, 0, toMs, visit, rows);
   }
-  held?.end();
+  downsampler?.end();
   const boundaries = new Map<string, number>();
   for (const [row, name] of names.entries()) {
     const boundaryMs = firstMs[row] as number;
@@ -84,13 +91,13 @@ function takeColumn(
   return boundaries;
 }
 
-/** Reads one row of each column. */
-function takeMetrics(
+/** Reads all metrics of one host, that is, one row of each column. */
+function readHostMetrics(
   window: RecentWindow,
   index: ClusterIndex,
   host: string,
   { fromMs, toMs }: HistoryRange,
-  taker: RecentTaker,
+  provider: SinkProvider,
 ): Map<string, number> {
   const boundaries = new Map<string, number>();
   const row = index.findRow(host);
@@ -103,7 +110,7 @@ function takeMetrics(
     if (timeMs < (firstMs[column] as number)) firstMs[column] = timeMs;
     if (timeMs < fromMs) return;
     if (isJobUsage({ name, kind })) return;
-    sinks[column] ??= taker.sinkOf(name);
+    sinks[column] ??= provider.getSink(name);
     if (kind === "number") sinks[column].number(timeMs, value);
     else sinks[column].text(timeMs, text);
   });
@@ -114,8 +121,11 @@ function takeMetrics(
   return boundaries;
 }
 
-/** @returns all names in the index for what the question leaves open: host or metric; if neither, the metric's name */
-export function knownNames(index: ClusterIndex, { host, metric }: ManyNames): Iterable<string> {
+/**
+ * Lists the names to read: all hosts in the index if the request specifies only a metric, or all metrics if it
+ * specifies only a host. If the request specifies both, returns just the metric name.
+ */
+export function listIndexedNames(index: ClusterIndex, { host, metric }: SeriesSelection): Iterable<string> {
   if (host === undefined) {
     const rows = Array.from({ length: index.rowCount }, (_, row) => index.host(row)?.name);
     return rows.filter((name) => name !== undefined);
@@ -125,21 +135,24 @@ export function knownNames(index: ClusterIndex, { host, metric }: ManyNames): It
 }
 
 /** Collects the samples of each series. */
-export class SeriesTaker implements RecentTaker {
+export class SeriesAccumulator implements SinkProvider {
   readonly #sinks = new Map<string, SampleLists>();
-  readonly #taken: (count: number) => void;
+  readonly #onSamples: (count: number) => void;
 
-  /** @param taken called with each sample; throws if there are too many */
-  constructor(taken: (count: number) => void) {
-    this.#taken = taken;
+  /**
+   * Creates an empty accumulator.
+   * @param onSamples called for each sample; throws if there are too many samples
+   */
+  constructor(onSamples: (count: number) => void) {
+    this.#onSamples = onSamples;
   }
 
-  sinkOf(name: string): SeriesSink {
-    return getOrInsert(this.#sinks, name, () => new SampleLists(this.#taken));
+  getSink(name: string): SeriesSink {
+    return getOrInsert(this.#sinks, name, () => new SampleLists(this.#onSamples));
   }
 
   finish(): Map<string, Series> {
-    const memory = new FloatPieces();
+    const memory = new FloatArena();
     return new Map(Array.from(this.#sinks, ([name, lists]) => [name, lists.finish(memory)]));
   }
 }
@@ -149,33 +162,36 @@ class SampleLists implements SeriesSink {
   readonly #numbers: number[] = [];
   readonly #textsMs: number[] = [];
   readonly #texts: string[] = [];
-  readonly #taken: (count: number) => void;
+  readonly #onSamples: (count: number) => void;
 
-  constructor(taken: (count: number) => void) {
-    this.#taken = taken;
+  constructor(onSamples: (count: number) => void) {
+    this.#onSamples = onSamples;
   }
 
   number(timeMs: number, value: number): void {
     this.#numbersMs.push(timeMs);
     this.#numbers.push(value);
-    this.#taken(1);
+    this.#onSamples(1);
   }
 
   text(timeMs: number, text: string): void {
     this.#textsMs.push(timeMs);
     this.#texts.push(text);
-    this.#taken(1);
+    this.#onSamples(1);
   }
 
-  /** If the metric changed its kind, the newest kind counts. */
-  finish(memory: FloatPieces): Series {
-    const numbers = inOrder({
+  /**
+   * Returns the collected series. If a metric has changed between numeric and text, only samples of the most recent
+   * kind are returned.
+   */
+  finish(memory: FloatArena): Series {
+    const numbers = sortByTime({
       kind: "number",
       timesMs: memory.copy(this.#numbersMs),
       values: memory.copy(this.#numbers),
     });
     if (this.#texts.length === 0) return numbers;
-    const texts = inOrder({ kind: "text", timesMs: memory.copy(this.#textsMs), texts: this.#texts });
+    const texts = sortByTime({ kind: "text", timesMs: memory.copy(this.#textsMs), texts: this.#texts });
     return (texts.timesMs.at(-1) as number) > (numbers.timesMs.at(-1) ?? Number.NEGATIVE_INFINITY) ? texts : numbers;
   }
 }

@@ -1,16 +1,22 @@
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { RateLimitedLog } from "../../core/base/log.js";
 
-/** Calls listeners in the order of registration. If one throws, the error is logged and the others still run. */
+/**
+ * Calls listeners in registration order. If a listener throws, the error is logged and the remaining listeners still
+ * run.
+ */
 export class EventListeners<T extends readonly unknown[]> {
-  readonly #what: string;
+  readonly #eventName: string;
   readonly #log: RateLimitedLog;
   readonly #listeners: ((...event: T) => void)[] = [];
   errors = 0;
 
-  /** @param what the event, for log messages */
-  constructor(what: string, log: RateLimitedLog) {
-    this.#what = what;
+  /**
+   * Creates an empty list of listeners.
+   * @param eventName describes the event in log messages
+   */
+  constructor(eventName: string, log: RateLimitedLog) {
+    this.#eventName = eventName;
     this.#log = log;
   }
 
@@ -24,7 +30,11 @@ export class EventListeners<T extends readonly unknown[]> {
         listener(...event);
       } catch (error) {
         this.errors++;
-        this.#log.warn(`listener ${messageOf(error)}`, { err: error }, `BUG: a listener failed on ${this.#what}`);
+        this.#log.warn(
+          `listener ${getErrorMessage(error)}`,
+          { err: error },
+          `BUG: a listener failed on ${this.#eventName}`,
+        );
       }
     }
   }

@@ -1,30 +1,25 @@
-/**
- * Jobs of all schedulers: running ones, with how well they use their hosts, and ended ones. Running jobs are kept in memory and
- * stored from time to time, so that a restart loses little. If the store fails, ended jobs wait in memory until it works again.
- */
-
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
-import { messageOf } from "../../core/base/errors.js";
-import { type Logger, type RateLimitedLog, rateLimited } from "../../core/base/log.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
-import { ERASED, type KeptJob } from "../../core/model/jobs/kept-job.js";
-import { isEnded, type JobQuestion, type JobRecord } from "../../core/model/jobs/scheduler.js";
+import { isEnded, type JobFilter, type JobRecord } from "../../core/model/jobs/scheduler.js";
+import { ERASED, type StoredJob } from "../../core/model/jobs/stored-job.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
-import { followJob, isNewEnd, isSameRun, vanishedJob } from "./follow-job.js";
-import { isAskedFor } from "./job-filter.js";
+import { hasNewEndInfo, isSameRun, markVanished, updateJobRecord } from "./follow-job.js";
+import { matchesFilter } from "./job-filter.js";
 import type { JobStore } from "./job-store.js";
-import { type JobUseOf, jobUseOf } from "./job-use.js";
+import { createJobUseLookup, type JobUseLookup } from "./job-use.js";
 import type { KnownJob, SchedulerView } from "./scheduler-state.js";
 
 export interface JobHistoryOptions {
   readonly store: JobStore;
-  /** How long jobs that ended are kept, ms; 0: not at all. */
+  /** How long finished jobs are retained, in ms. 0 disables retention. */
   readonly keepMs: number;
-  /** Ganglia's current values. */
+  /** Returns the current Ganglia data for all clusters. */
   readonly views: () => readonly ClusterView[];
-  /** Names of the sources at the start, see setSources. */
+  /** Names of the sources at startup; see setSources. */
   readonly sources: readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -32,245 +27,277 @@ export interface JobHistoryOptions {
 
 export interface ErasedJobs {
   readonly jobs: number;
-  /** Damaged files that were moved aside and may still contain the name. */
+  /** Corrupt files that were moved aside and may still contain the user's name. */
   readonly damagedFiles: readonly string[];
 }
 
-/** A single report may miss a job that is just changing; after two, the job has ended. */
+/**
+ * Number of consecutive reports that must omit a job before the job is considered ended. A single report may omit a job
+ * that is changing state.
+ */
 const POLLS_MISSED_MAX = 2;
-/** If the process is killed, at most this much of the usage data of running jobs is lost. */
-const STORE_EVERY_MS = 10 * 60_000;
-/** With each report, so that nobody waits for long; the rest follows with the next ones. */
-const STORED_AT_ONCE_MAX = 300;
-const TIDY_EVERY_MS = HOUR_MS;
-/** While there is more to delete. */
-const TIDY_PAUSE_MS = 1_000;
-/** Further jobs are not recorded, with a warning in the log. Each takes about 1 kB. */
-const FOLLOWED_MAX = 200_000;
-/** Ended jobs that cannot be stored. Beyond this, the oldest are lost, with a warning in the log. */
-const WAITING_MAX = 20_000;
+/** How often running jobs are stored. If the process is killed, at most this much usage data is lost. */
+const STORE_INTERVAL_MS = 10 * 60_000;
+/**
+ * Maximum number of jobs to store per report, to avoid blocking for long. The remaining jobs are stored after
+ * subsequent reports.
+ */
+const STORE_BATCH_MAX = 300;
+const PRUNE_INTERVAL_MS = HOUR_MS;
+/** Pause between deletion batches while there are more jobs to delete. */
+const PRUNE_PAUSE_MS = 1_000;
+/**
+ * Maximum number of tracked jobs, each of which takes about 1 kB. Additional jobs are not recorded, and a warning is
+ * logged.
+ */
+const TRACKED_JOBS_MAX = 200_000;
+/**
+ * Maximum number of finished jobs to keep in memory while the store is failing. Beyond this limit, the oldest jobs are
+ * dropped and a warning is logged.
+ */
+const UNSTORED_JOBS_MAX = 20_000;
 
-interface Followed {
-  job: KeptJob;
-  /** Reports since the last one that listed it. */
+interface TrackedJob {
+  job: StoredJob;
+  /** Number of reports since the job was last listed. */
   missed: number;
-  /** Epoch ms; 0 if it has changed since. */
+  /** When the job was last stored, in epoch ms; 0 if it has changed since then. */
   storedMs: number;
 }
 
+/**
+ * Tracks the running and finished jobs of all schedulers, including their host utilization. Running jobs are kept in
+ * memory and stored periodically, so that little data is lost on a restart. If the store fails, finished jobs stay in
+ * memory until it recovers.
+ */
 export class JobHistory implements Component {
   readonly #options: JobHistoryOptions;
   readonly #log: RateLimitedLog;
-  /** By keyOf, the runs of each job: all running ones, and ended ones that are not stored yet. */
-  readonly #followed = new Map<string, Followed[]>();
+  /**
+   * The runs of each job, keyed by toKey. Includes all active runs, as well as finished runs that have not been stored
+   * yet.
+   */
+  readonly #tracked = new Map<string, TrackedJob[]>();
   #timer: Timer | undefined;
   #isRunning = false;
 
   constructor(options: JobHistoryOptions) {
     this.#options = options;
-    this.#log = rateLimited(options.logger, options.clock);
+    this.#log = createRateLimitedLog(options.logger, options.clock);
   }
 
   async start(): Promise<void> {
     const { store, keepMs, sources, clock } = this.#options;
     this.#isRunning = true;
-    if (keepMs === 0) this.#try("delete stored jobs", () => store.clear());
-    for (const job of this.#try("read stored jobs", () => store.running()) ?? []) {
+    if (keepMs === 0) this.#tryStoreOperation("delete stored jobs", () => store.clear());
+    for (const job of this.#tryStoreOperation("read stored jobs", () => store.running()) ?? []) {
       this.#add({ job, missed: 0, storedMs: clock.nowMs() });
     }
     this.setSources(sources);
-    this.#tidy();
+    this.#prune();
   }
 
   async stop(): Promise<void> {
     if (!this.#isRunning) return;
     this.#isRunning = false;
     this.#timer?.cancel();
-    for (const followed of this.#all()) followed.storedMs = 0;
-    this.#store(Number.POSITIVE_INFINITY);
+    for (const tracked of this.#listTracked()) tracked.storedMs = 0;
+    this.#storeDueJobs(Number.POSITIVE_INFINITY);
     this.#options.store.close();
   }
 
-  /** The configured sources; jobs of other sources have ended, because nothing reports them any more. */
+  /**
+   * Sets the configured sources. Jobs from any other source are marked as ended, because they are no longer being
+   * reported.
+   */
   setSources(names: readonly string[]): void {
-    for (const followed of this.#all()) {
-      if (!isEnded(followed.job) && !names.includes(followed.job.source)) end(followed);
+    for (const tracked of this.#listTracked()) {
+      if (!isEnded(tracked.job) && !names.includes(tracked.job.source)) markEnded(tracked);
     }
-    this.#store(STORED_AT_ONCE_MAX);
-  }
-
-  /** Takes in a report from a scheduler. @param jobs all of its jobs, including ended ones */
-  report({ source, timeMs }: Pick<SchedulerView, "source" | "timeMs">, jobs: readonly KnownJob[]): void {
-    const useOf = jobUseOf(this.#options.views(), timeMs);
-    for (const said of jobs) this.#follow(said, timeMs, useOf);
-    for (const followed of this.#all()) {
-      const { job } = followed;
-      if (job.source !== source || isEnded(job) || job.seenMs === timeMs) continue;
-      if (++followed.missed >= POLLS_MISSED_MAX) end(followed);
-    }
-    this.#store(STORED_AT_ONCE_MAX);
-  }
-
-  /** @returns in the requested order */
-  find(question: JobQuestion): JobRecord[] {
-    const { store } = this.#options;
-    const held = this.#held(question);
-    const read = () => (question.state === "running" ? [] : store.ended(question));
-    const stored = this.#try("read stored jobs", read) ?? [];
-    const isHeld = (job: KeptJob) => this.#runsOf(job).some((one) => one.job.startMs === job.startMs);
-    const lengthOf = ({ startMs, endMs }: KeptJob) => (question.order === "longest" ? endMs - startMs : 0);
-    return [...held, ...stored.filter((job) => !isHeld(job))]
-      .sort((a, b) => lengthOf(b) - lengthOf(a) || b.startMs - a.startMs || (a.id < b.id ? 1 : -1))
-      .slice(0, question.limit)
-      .map(recordOf);
-  }
-
-  /** @returns how many running jobs match, regardless of the limit */
-  countRunning(question: JobQuestion): number {
-    return question.state === "ended" ? 0 : this.#held({ ...question, state: "running" }).length;
+    this.#storeDueJobs(STORE_BATCH_MAX);
   }
 
   /**
-   * Permanently removes a user's name, account and job names from all records. Jobs that begin later are recorded as usual.
+   * Processes a report from a scheduler.
+   * @param jobs all jobs in the report, including finished ones
+   */
+  report({ source, timeMs }: Pick<SchedulerView, "source" | "timeMs">, jobs: readonly KnownJob[]): void {
+    const getUse = createJobUseLookup(this.#options.views(), timeMs);
+    for (const reported of jobs) this.#track(reported, timeMs, getUse);
+    for (const tracked of this.#listTracked()) {
+      const { job } = tracked;
+      if (job.source !== source || isEnded(job) || job.seenMs === timeMs) continue;
+      if (++tracked.missed >= POLLS_MISSED_MAX) markEnded(tracked);
+    }
+    this.#storeDueJobs(STORE_BATCH_MAX);
+  }
+
+  /** Returns the matching jobs from memory and from the store, in the requested order. */
+  find(filter: JobFilter): JobRecord[] {
+    const { store } = this.#options;
+    const inMemory = this.#findInMemory(filter);
+    const read = () => (filter.state === "running" ? [] : store.ended(filter));
+    const stored = this.#tryStoreOperation("read stored jobs", read) ?? [];
+    const isInMemory = (job: StoredJob) => this.#getRuns(job).some((run) => run.job.startMs === job.startMs);
+    const getDuration = ({ startMs, endMs }: StoredJob) => (filter.order === "longest" ? endMs - startMs : 0);
+    return [...inMemory, ...stored.filter((job) => !isInMemory(job))]
+      .sort((a, b) => getDuration(b) - getDuration(a) || b.startMs - a.startMs || (a.id < b.id ? 1 : -1))
+      .slice(0, filter.limit)
+      .map(toRecord);
+  }
+
+  /** Counts the matching running jobs, ignoring the filter's limit. */
+  countRunning(filter: JobFilter): number {
+    return filter.state === "ended" ? 0 : this.#findInMemory({ ...filter, state: "running" }).length;
+  }
+
+  /**
+   * Permanently removes a user's name, account and job names from all records. Jobs that start later are recorded as
+   * usual.
    * @throws Rejection if the store cannot be written
    */
   eraseUser(user: string): ErasedJobs {
     const { store } = this.#options;
-    const followed = this.#all().filter(({ job }) => job.user === user);
-    const erased = followed.map(({ job }) => ({ ...job, user: ERASED, account: ERASED, name: ERASED }));
+    const tracked = this.#listTracked().filter(({ job }) => job.user === user);
+    const erased = tracked.map(({ job }) => ({ ...job, user: ERASED, account: ERASED, name: ERASED }));
     try {
       if (this.#options.keepMs > 0) store.save(erased);
       const stored = store.eraseUser(user);
-      followed.forEach((one, i) => {
-        one.job = erased[i] ?? one.job;
+      tracked.forEach((run, i) => {
+        run.job = erased[i] ?? run.job;
       });
-      return { ...stored, jobs: stored.jobs + followed.length };
+      return { ...stored, jobs: stored.jobs + tracked.length };
     } catch (error) {
-      throw new Rejection("unavailable", `not everything was erased; solve this and try again: ${messageOf(error)}`);
+      throw new Rejection(
+        "unavailable",
+        `some records could not be erased; fix the problem and try again: ${getErrorMessage(error)}`,
+      );
     }
   }
 
-  #follow(said: KnownJob, timeMs: number, useOf: JobUseOf): void {
-    const runs = this.#runsOf(said);
-    const followed = runs.find(({ job }) => isSameRun(job, said));
-    if (followed === undefined && !this.#isWorthRecording(said, timeMs)) return;
-    const known = followed?.job ?? this.#storedRun(said);
-    if (known !== undefined && isEnded(said) && !isNewEnd(known, said)) return;
-    const job = followJob(known, said, timeMs, useOf);
-    if (followed === undefined) {
-      // The job was requeued, so its previous run is over.
-      for (const one of runs) if (!isEnded(one.job) && one.job.startMs < job.startMs) end(one);
+  #track(reported: KnownJob, timeMs: number, getUse: JobUseLookup): void {
+    const runs = this.#getRuns(reported);
+    const tracked = runs.find(({ job }) => isSameRun(job, reported));
+    if (tracked === undefined && !this.#isWorthRecording(reported, timeMs)) return;
+    const known = tracked?.job ?? this.#findStoredRun(reported);
+    if (known !== undefined && isEnded(reported) && !hasNewEndInfo(known, reported)) return;
+    const job = updateJobRecord(known, reported, timeMs, getUse);
+    if (tracked === undefined) {
+      // The job was requeued, so its previous run has ended.
+      for (const run of runs) if (!isEnded(run.job) && run.job.startMs < job.startMs) markEnded(run);
       this.#add({ job, missed: 0, storedMs: 0 });
     } else {
-      if (job.state !== followed.job.state) followed.storedMs = 0;
-      followed.job = job;
-      followed.missed = 0;
+      if (job.state !== tracked.job.state) tracked.storedMs = 0;
+      tracked.job = job;
+      tracked.missed = 0;
     }
   }
 
-  #held(question: JobQuestion): KeptJob[] {
-    return this.#all()
+  #findInMemory(filter: JobFilter): StoredJob[] {
+    return this.#listTracked()
       .map(({ job }) => job)
-      .filter((job) => isAskedFor(job, question));
+      .filter((job) => matchesFilter(job, filter));
   }
 
-  #storedRun(said: KnownJob): KeptJob | undefined {
-    const read = () => this.#options.store.get(said, said.endMs || Number.MAX_SAFE_INTEGER);
-    const stored = this.#try("read stored jobs", read);
-    return stored !== undefined && isSameRun(stored, said) ? stored : undefined;
+  #findStoredRun(reported: KnownJob): StoredJob | undefined {
+    const read = () => this.#options.store.get(reported, reported.endMs || Number.MAX_SAFE_INTEGER);
+    const stored = this.#tryStoreOperation("read stored jobs", read);
+    return stored !== undefined && isSameRun(stored, reported) ? stored : undefined;
   }
 
-  #all(): Followed[] {
-    return [...this.#followed.values()].flat();
+  #listTracked(): TrackedJob[] {
+    return [...this.#tracked.values()].flat();
   }
 
-  #runsOf(job: Pick<JobRecord, "source" | "id">): readonly Followed[] {
-    return this.#followed.get(keyOf(job)) ?? [];
+  #getRuns(job: Pick<JobRecord, "source" | "id">): readonly TrackedJob[] {
+    return this.#tracked.get(toKey(job)) ?? [];
   }
 
-  #add(followed: Followed): void {
-    this.#followed.set(keyOf(followed.job), [...this.#runsOf(followed.job), followed]);
+  #add(tracked: TrackedJob): void {
+    this.#tracked.set(toKey(tracked.job), [...this.#getRuns(tracked.job), tracked]);
   }
 
-  #remove(followed: Followed): void {
-    const others = this.#runsOf(followed.job).filter((one) => one !== followed);
-    if (others.length === 0) this.#followed.delete(keyOf(followed.job));
-    else this.#followed.set(keyOf(followed.job), others);
+  #remove(tracked: TrackedJob): void {
+    const others = this.#getRuns(tracked.job).filter((run) => run !== tracked);
+    if (others.length === 0) this.#tracked.delete(toKey(tracked.job));
+    else this.#tracked.set(toKey(tracked.job), others);
   }
 
   #isWorthRecording({ startMs, endMs, nodes, state }: KnownJob, timeMs: number): boolean {
-    // Cancelled while it waited in the queue.
+    // The job was cancelled while still in the queue.
     if (startMs === 0 && nodes.length === 0) return false;
     if (isEnded({ state }) && (endMs || timeMs) <= timeMs - this.#options.keepMs) return false;
-    if (this.#followed.size < FOLLOWED_MAX) return true;
-    this.#log.warn("many", { jobs: FOLLOWED_MAX }, "too many jobs at once: further ones are not recorded");
+    if (this.#tracked.size < TRACKED_JOBS_MAX) return true;
+    this.#log.warn("many", { jobs: TRACKED_JOBS_MAX }, "too many concurrent jobs: additional jobs are not recorded");
     return false;
   }
 
-  /** Stores changed jobs first, then those that have not been stored for a long time. @param most at most this many */
-  #store(most: number): void {
+  /**
+   * Stores changed jobs first, followed by jobs that were last stored at least STORE_INTERVAL_MS ago.
+   * @param max the maximum number of jobs to store
+   */
+  #storeDueJobs(max: number): void {
     const { keepMs, clock } = this.#options;
     const nowMs = clock.nowMs();
-    const all = this.#all().filter(({ job }) => keepMs > 0 || isEnded(job));
-    const changed = all.filter(({ storedMs }) => storedMs === 0);
-    const old = all.filter(({ storedMs }) => storedMs !== 0 && Math.abs(nowMs - storedMs) >= STORE_EVERY_MS);
-    const due = [...changed, ...old].slice(0, most);
+    const all = this.#listTracked().filter(({ job }) => keepMs > 0 || isEnded(job));
+    const changedJobs = all.filter(({ storedMs }) => storedMs === 0);
+    const staleJobs = all.filter(({ storedMs }) => storedMs !== 0 && Math.abs(nowMs - storedMs) >= STORE_INTERVAL_MS);
+    const due = [...changedJobs, ...staleJobs].slice(0, max);
     if (due.length === 0) return;
     if (!this.#save(due.map(({ job }) => job))) {
-      this.#limitWaiting();
+      this.#limitUnstoredJobs();
       return;
     }
-    for (const followed of due) {
-      followed.storedMs = nowMs;
-      if (isEnded(followed.job)) this.#remove(followed);
+    for (const tracked of due) {
+      tracked.storedMs = nowMs;
+      if (isEnded(tracked.job)) this.#remove(tracked);
     }
   }
 
-  #save(jobs: readonly KeptJob[]): boolean {
+  #save(jobs: readonly StoredJob[]): boolean {
     const { store, keepMs } = this.#options;
     const save = () => {
       store.save(jobs);
       return true;
     };
-    return keepMs === 0 || this.#try("store jobs", save) === true;
+    return keepMs === 0 || this.#tryStoreOperation("store jobs", save) === true;
   }
 
-  #limitWaiting(): void {
-    const ended = this.#all().filter(({ job }) => isEnded(job));
-    const lost = ended.slice(0, Math.max(0, ended.length - WAITING_MAX));
-    for (const followed of lost) this.#remove(followed);
-    if (lost.length > 0)
-      this.#log.warn("lost", { jobs: lost.length }, "jobs that ended are lost: they cannot be stored");
+  #limitUnstoredJobs(): void {
+    const ended = this.#listTracked().filter(({ job }) => isEnded(job));
+    const lost = ended.slice(0, Math.max(0, ended.length - UNSTORED_JOBS_MAX));
+    for (const tracked of lost) this.#remove(tracked);
+    if (lost.length > 0) this.#log.warn("lost", { jobs: lost.length }, "dropped finished jobs that cannot be stored");
   }
 
-  /** Deletes old jobs, a few at a time. */
-  #tidy(): void {
+  /** Deletes old jobs in small batches. */
+  #prune(): void {
     const { store, keepMs, clock } = this.#options;
-    const isMore = this.#try("delete old jobs", () => store.forget(clock.nowMs() - keepMs)) ?? false;
-    this.#timer = clock.setTimer(() => this.#tidy(), isMore ? TIDY_PAUSE_MS : TIDY_EVERY_MS);
+    const hasMore = this.#tryStoreOperation("delete old jobs", () => store.forget(clock.nowMs() - keepMs)) ?? false;
+    this.#timer = clock.setTimer(() => this.#prune(), hasMore ? PRUNE_PAUSE_MS : PRUNE_INTERVAL_MS);
   }
 
-  /** Logs errors. @returns undefined after an error */
-  #try<T>(what: string, work: () => T): T | undefined {
+  /** Runs a store operation. If it fails, logs the error and returns undefined. */
+  #tryStoreOperation<T>(operation: string, work: () => T): T | undefined {
     try {
       return work();
     } catch (error) {
-      this.#log.warn(what, { error: messageOf(error) }, `cannot ${what}`);
+      this.#log.warn(operation, { error: getErrorMessage(error) }, `cannot ${operation}`);
       return undefined;
     }
   }
 }
 
-function end(followed: Followed): void {
-  followed.job = vanishedJob(followed.job);
-  followed.storedMs = 0;
+function markEnded(tracked: TrackedJob): void {
+  tracked.job = markVanished(tracked.job);
+  tracked.storedMs = 0;
 }
 
-function recordOf({ usedCounts: _, seenMs: __, number: ___, ...record }: KeptJob): JobRecord {
-  // Nobody needs more than four digits.
-  const usedShares = record.usedShares.map((share) => (share === null ? null : Math.round(share * 1e4) / 1e4));
+function toRecord({ usedCounts: _, seenMs: __, number: ___, ...record }: StoredJob): JobRecord {
+  // Round to four decimal places, which is sufficient precision.
+  const usedShares = record.usedShares.map((fraction) => (fraction === null ? null : Math.round(fraction * 1e4) / 1e4));
   return { ...record, usedShares };
 }
 
-/** Names never contain a NUL. */
-const keyOf = ({ source, id }: Pick<JobRecord, "source" | "id">) => `${source}\0${id}`;
+/** Builds a job's map key. NUL is a safe separator because names never contain it. */
+const toKey = ({ source, id }: Pick<JobRecord, "source" | "id">) => `${source}\0${id}`;

@@ -1,25 +1,35 @@
-/** Where jobs are kept across restarts. Every method may throw; then nothing was changed. */
-import type { KeptJob } from "../../core/model/jobs/kept-job.js";
-import type { JobQuestion, JobRecord } from "../../core/model/jobs/scheduler.js";
+/** Persistent storage for jobs. If a method throws, the store is left unchanged. */
 
-/** Distinguishes a run from others of the same job. */
+import type { JobFilter, JobRecord } from "../../core/model/jobs/scheduler.js";
+import type { StoredJob } from "../../core/model/jobs/stored-job.js";
+
+/** The fields that uniquely identify one run of a job. */
 export type RunKey = Pick<JobRecord, "source" | "id" | "startMs">;
 
 export interface JobStore {
-  /** Jobs that were running when they were stored. */
-  running(): KeptJob[];
-  /** The run with this start; if there is none, the newest run of the job that began before `beforeMs`. */
-  get(run: RunKey, beforeMs: number): KeptJob | undefined;
-  /** Ended jobs that match; the order of the question decides which are left out. */
-  ended(question: JobQuestion): KeptJob[];
-  /** Replaces stored versions of these jobs. */
-  save(jobs: readonly KeptJob[]): void;
-  /** Deletes some of the jobs that ended before this time, epoch ms. @returns whether there are more */
+  /** Returns the jobs that were running when they were stored. */
+  running(): StoredJob[];
+  /**
+   * Returns the run with the given start time. If there is no such run, returns the job's latest run that started
+   * before `beforeMs`.
+   */
+  get(run: RunKey, beforeMs: number): StoredJob | undefined;
+  /**
+   * Returns the matching finished jobs. The filter's sort order determines which jobs are omitted if there are too
+   * many.
+   */
+  ended(filter: JobFilter): StoredJob[];
+  /** Saves the jobs, replacing any stored versions. */
+  save(jobs: readonly StoredJob[]): void;
+  /**
+   * Deletes a batch of jobs that ended before the given time (epoch ms).
+   * @returns whether more such jobs remain
+   */
   forget(beforeMs: number): boolean;
   /** Replaces the user's name, account and job names with ERASED. */
   eraseUser(user: string): { readonly jobs: number; readonly damagedFiles: readonly string[] };
-  /** Deletes everything. */
+  /** Deletes all jobs. */
   clear(): void;
-  /** Idempotent. */
+  /** Closes the store. Idempotent. */
   close(): void;
 }

@@ -1,13 +1,8 @@
-/**
- * The latest reports of schedulers about hosts that Ganglia knows: series for triggers and queries, labels, why hosts are
- * absent, and which jobs run where.
- */
-
 import type { Clock } from "../../core/base/clock.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { TextStore } from "../../core/base/text-store.js";
-import { type ClusterHost, HostNames, type HostNamesConfig, nearestHost } from "../../core/config/host-names.js";
-import { DRAIN_REASON_ID, type Note } from "../../core/model/alerts/note.js";
+import { type ClusterHost, findNearestHost, HostNames, type HostNamesConfig } from "../../core/config/host-names.js";
+import { DRAIN_REASON_ID_PREFIX, type Note } from "../../core/model/alerts/note.js";
 import {
   isEnded,
   type Job,
@@ -18,40 +13,45 @@ import {
   type WaitingJobs,
 } from "../../core/model/jobs/scheduler.js";
 import type { JobScope } from "../../core/model/people/people.js";
-import type { HostPlaces } from "../../core/promql/host-labels.js";
+import type { DynamicHostLabels } from "../../core/promql/host-labels.js";
 import type { OwnSample } from "../ingest/own-series.js";
-import { type HostLabelsOf, KeptHosts } from "./kept-hosts.js";
+import { type LabelSet, PersistedHosts } from "./persisted-hosts.js";
 
 export interface SchedulerStateOptions {
-  /** Names of the hosts that Ganglia knows, by cluster. */
+  /** Returns the host names known to Ganglia, keyed by cluster. */
   readonly hosts: () => ReadonlyMap<string, readonly string[]>;
   readonly names: HostNamesConfig;
-  /** Keeps labels and absences of hosts across restarts: they must not change before a scheduler has answered. */
+  /**
+   * Persists host labels and absences so that they are available after a restart, before any scheduler has responded.
+   */
   readonly store?: TextStore | undefined;
-  /** Called when labels of hosts have changed. */
-  readonly onPlaces?: () => void;
+  /** Called when host labels have changed. */
+  readonly onLabelsChanged?: () => void;
   readonly clock: Clock;
 }
 
-/** How long reasons for absences remain valid if a scheduler does not answer. */
-const ANSWER_KEPT_MS = 15 * 60_000;
-/** How long the end of a series is repeated, so that no reader misses it. */
-const ENDED_MS = 60_000;
-/** Data about jobs and cores is unknown after this many intervals without an answer. */
-const POLLS_MISSED = 2;
-/** The reason given by the drain command in deploy/grate.yaml if a person runs it: "grate: new fan (eva)". */
-const BY_HAND = /^grate: (?<text>.+) \((?<by>[^()]+)\)$/;
+/** How long absence reasons remain valid while a scheduler is not responding. */
+const ABSENCE_VALID_MS = 15 * 60_000;
+/** How long a series' end marker is repeated, so that no reader misses it. */
+const END_MARKER_MS = 60_000;
+/** Number of missed polls after which job and core counts are considered unknown. */
+const POLLS_MISSED_MAX = 2;
+/**
+ * Matches the drain reason that is set when a user runs the drain command from deploy/grate.yaml, such as "grate: new
+ * fan (eva)".
+ */
+const MANUAL_DRAIN_REASON = /^grate: (?<text>.+) \((?<by>[^()]+)\)$/;
 
-/** A node in a report, with Ganglia's names. */
+/** A reported node, together with its Ganglia cluster and host name. */
 export interface KnownNode extends SchedulerNode {
   readonly cluster: string;
   readonly host: string;
 }
 
-/** A job in a report, with Ganglia's names of its hosts if known. */
+/** A reported job, together with the Ganglia names of its hosts where known. */
 export interface KnownJob extends Job {
   readonly source: string;
-  /** Cluster of the first host that Ganglia knows; "" if it knows none. */
+  /** The cluster of the first of the job's hosts that Ganglia knows about, or "" if there is no such host. */
   readonly cluster: string;
   readonly hosts: readonly string[];
 }
@@ -62,242 +62,260 @@ export interface SchedulerView {
   readonly timeMs: number;
   readonly everyMs: number;
   readonly nodes: readonly KnownNode[];
-  /** Nodes that Ganglia does not know, or that could be several of its hosts. */
+  /** Nodes that match either no Ganglia host or more than one. */
   readonly unmatched: readonly string[];
   readonly running: readonly KnownJob[];
-  /** Absent if the scheduler does not report them. */
+  /** The waiting jobs; absent if the scheduler does not report them. */
   readonly waiting?: WaitingJobs | undefined;
 }
 
-/** Labels of a host's series. Objects are reused if possible, because OwnSeries caches names by object. */
+/**
+ * The labels of a host's series. Objects are reused where possible, because OwnSeries caches names by object identity.
+ */
 interface SeriesLabels {
-  readonly ofHost: HostLabelsOf;
-  readonly ofState: HostLabelsOf;
+  readonly hostLabels: LabelSet;
+  readonly stateLabels: LabelSet;
 }
 
 type Sample = Omit<OwnSample, "isAssumed">;
 
-interface Held {
+interface SourceState {
   readonly view: SchedulerView;
   readonly privacy: JobPrivacy | undefined;
   readonly samples: readonly Sample[];
-  /** Series that ended recently, and when, epoch ms. Without an end mark, queries would use their last value for minutes. */
+  /**
+   * Recently ended series, with their end times in epoch ms. Without an end marker, queries would keep using their last
+   * value for several minutes.
+   */
   readonly ended: readonly (readonly [Sample, endedMs: number])[];
-  /** This and the following are by keyOf. */
+  /** The series labels of each host. This map, `nodes` and `jobs` are all keyed by toKey. */
   readonly labels: ReadonlyMap<string, SeriesLabels>;
   readonly nodes: ReadonlyMap<string, KnownNode>;
   readonly jobs: ReadonlyMap<string, readonly KnownJob[]>;
-  /** When the newest job started, epoch ms by the scheduler's clock. */
+  /** Start time of the newest job, in epoch ms according to the scheduler's clock. */
   readonly startedMs: number;
-  /** A job has started since the report before. */
+  /** Whether a job has started since the previous report. */
   readonly isStarting: boolean;
 }
 
-export class SchedulerState implements SchedulerSink, HostPlaces {
+/**
+ * Holds the latest scheduler reports for the hosts known to Ganglia. Provides series for triggers and queries, host
+ * labels, absence reasons, and job placement.
+ */
+export class SchedulerState implements SchedulerSink, DynamicHostLabels {
   readonly #options: SchedulerStateOptions;
-  /** By source. */
-  readonly #held = new Map<string, Held>();
-  readonly #hosts: KeptHosts;
+  /** The latest state of each source. */
+  readonly #bySource = new Map<string, SourceState>();
+  readonly #hosts: PersistedHosts;
   readonly #startedMs: number;
   readonly #listeners: ((view: SchedulerView, jobs: readonly KnownJob[]) => void)[] = [];
 
   constructor(options: SchedulerStateOptions) {
     this.#options = options;
     this.#startedMs = options.clock.nowMs();
-    this.#hosts = new KeptHosts(options.store);
+    this.#hosts = new PersistedHosts(options.store);
   }
 
-  /** Called after each report has been taken in, with all of its jobs, including ended ones. */
+  /**
+   * Registers a listener that is called after each report is processed. It receives all jobs in the report, including
+   * finished jobs.
+   */
   onReport(listener: (view: SchedulerView, jobs: readonly KnownJob[]) => void): void {
     this.#listeners.push(listener);
   }
 
   accept(report: SchedulerReport): void {
     const { source, kind, timeMs, everyMs, waiting, privacy } = report;
-    const find = this.#finder(report.clusters);
+    const findHost = this.#createHostFinder(report.clusters);
     const nodes = new Map<string, KnownNode>();
     const unmatched: string[] = [];
     for (const node of report.nodes) {
-      const place = find(node.name);
-      const key = place === undefined ? "" : keyOf(place.cluster, place.host);
-      // If two nodes match the same host, the first one counts.
-      if (place === undefined || nodes.has(key)) unmatched.push(node.name);
-      else nodes.set(key, { ...node, ...place });
+      const location = findHost(node.name);
+      const key = location === undefined ? "" : toKey(location.cluster, location.host);
+      // If two nodes match the same host, the first one wins.
+      if (location === undefined || nodes.has(key)) unmatched.push(node.name);
+      else nodes.set(key, { ...node, ...location });
     }
     const jobs = report.jobs.map((job): KnownJob => {
-      const places = job.nodes.map(find);
-      const hosts = job.nodes.map((node, i) => places[i]?.host ?? node);
-      return { ...job, source, cluster: places.find((place) => place !== undefined)?.cluster ?? "", hosts };
+      const locations = job.nodes.map(findHost);
+      const hosts = job.nodes.map((node, i) => locations[i]?.host ?? node);
+      return { ...job, source, cluster: locations.find((location) => location !== undefined)?.cluster ?? "", hosts };
     });
     const running = jobs.filter((job) => !isEnded(job));
     const view = { source, kind, timeMs, everyMs, nodes: [...nodes.values()], unmatched, running, waiting };
-    const before = this.#held.get(source);
-    const labels = new Map([...nodes].map(([key, node]) => [key, seriesLabelsOf(node, before?.labels.get(key))]));
-    const samples = [...nodes].flatMap(([key, node]) => samplesOf(node, labels.get(key) as SeriesLabels, everyMs));
-    const ended = before === undefined ? [] : endedSince(before, labels, timeMs);
-    const startedMs = jobs.reduce((newestMs, job) => Math.max(newestMs, job.startMs), before?.startedMs ?? 0);
-    const isStarting = before !== undefined && startedMs > before.startedMs;
-    const ofJobs = { jobs: byHost(running, find), startedMs, isStarting };
-    this.#held.set(source, { view, privacy, samples, ended, labels, nodes, ...ofJobs });
-    if (this.#hosts.keep(source, nodes)) this.#options.onPlaces?.();
+    const previous = this.#bySource.get(source);
+    const labels = new Map([...nodes].map(([key, node]) => [key, buildSeriesLabels(node, previous?.labels.get(key))]));
+    const samples = [...nodes].flatMap(([key, node]) => createSamples(node, labels.get(key) as SeriesLabels, everyMs));
+    const ended = previous === undefined ? [] : findEndedSeries(previous, labels, timeMs);
+    const startedMs = jobs.reduce((newestMs, job) => Math.max(newestMs, job.startMs), previous?.startedMs ?? 0);
+    const isStarting = previous !== undefined && startedMs > previous.startedMs;
+    const jobFields = { jobs: groupByHost(running, findHost), startedMs, isStarting };
+    this.#bySource.set(source, { view, privacy, samples, ended, labels, nodes, ...jobFields });
+    if (this.#hosts.update(source, nodes)) this.#options.onLabelsChanged?.();
     for (const listener of this.#listeners) listener(view, jobs);
   }
 
-  /** @returns a function that finds Ganglia's host for a node; each name is searched only once */
-  #finder(clusters: readonly string[]): (node: string) => ClusterHost | undefined {
+  /** Creates a function that finds the Ganglia host for a node. Each name is looked up only once. */
+  #createHostFinder(clusters: readonly string[]): (node: string) => ClusterHost | undefined {
     const known = [...this.#options.hosts()]
       .filter(([cluster]) => clusters.length === 0 || clusters.includes(cluster))
       .map(([cluster, hosts]) => ({ cluster, names: new HostNames(hosts, this.#options.names) }));
-    const found = new Map<string, ClusterHost | undefined>();
+    const byKey = new Map<string, ClusterHost | undefined>();
     return (node) => {
-      if (!found.has(node)) found.set(node, nearestHost(known, node));
-      return found.get(node);
+      if (!byKey.has(node)) byKey.set(node, findNearestHost(known, node));
+      return byKey.get(node);
     };
   }
 
-  /** The configured sources; data of other sources is dropped. */
+  /** Sets the configured sources and discards the data from any other source. */
   setSources(names: readonly string[]): void {
-    for (const source of this.#held.keys()) if (!names.includes(source)) this.#held.delete(source);
+    for (const source of this.#bySource.keys()) if (!names.includes(source)) this.#bySource.delete(source);
     this.#hosts.setSources(names);
   }
 
   views(): readonly SchedulerView[] {
-    return [...this.#held.values()].map(({ view }) => view);
+    return [...this.#bySource.values()].map(({ view }) => view);
   }
 
-  nodeOf(cluster: string, host: string): KnownNode | undefined {
-    const key = keyOf(cluster, host);
-    return [...this.#held.values()].map(({ nodes }) => nodes.get(key)).find((node) => node !== undefined);
+  findNode(cluster: string, host: string): KnownNode | undefined {
+    const key = toKey(cluster, host);
+    return [...this.#bySource.values()].map(({ nodes }) => nodes.get(key)).find((node) => node !== undefined);
   }
 
-  /** Why hosts are drained, as open notes. */
-  drainReasons(): Note[] {
-    const nodes = [...this.#held.values()].flatMap(({ view }) => view.nodes);
+  /** Returns the drain reasons of drained hosts as open notes. */
+  listDrainReasons(): Note[] {
+    const nodes = [...this.#bySource.values()].flatMap(({ view }) => view.nodes);
     return nodes.flatMap(({ cluster, host, state, reason, reasonBy = "scheduler", reasonSinceMs: atMs }) => {
       if (state !== "draining" && state !== "drained") return [];
-      const id = `${DRAIN_REASON_ID}${cluster}-${host}`;
+      const id = `${DRAIN_REASON_ID_PREFIX}${cluster}-${host}`;
       const isDraining = state === "draining" && ({ isDraining: true } as const);
-      const about = { id, cluster, host, incident: "" };
-      const { text = reason || "drained", by = reasonBy } = BY_HAND.exec(reason)?.groups ?? {};
-      return [{ ...about, text, by, atMs, closedMs: 0, ...isDraining }];
+      const subject = { id, cluster, host, incident: "" };
+      const { text = reason || "drained", by = reasonBy } = MANUAL_DRAIN_REASON.exec(reason)?.groups ?? {};
+      return [{ ...subject, text, by, atMs, closedMs: 0, ...isDraining }];
     });
   }
 
-  /** Jobs running on the host. */
-  jobsOf(cluster: string, host: string): readonly KnownJob[] {
-    const key = keyOf(cluster, host);
-    return [...this.#held.values()].flatMap(({ jobs }) => jobs.get(key) ?? []);
+  /** Returns the jobs running on the host. */
+  getJobs(cluster: string, host: string): readonly KnownJob[] {
+    const key = toKey(cluster, host);
+    return [...this.#bySource.values()].flatMap(({ jobs }) => jobs.get(key) ?? []);
   }
 
   /**
-   * Whose jobs people see with names, according to the strictest scheduler.
-   * @param sources all schedulers; one that has not answered yet may hide its jobs
+   * Determines which jobs users may see in full, using the most restrictive scheduler's setting.
+   * @param sources all configured schedulers, including those that have not responded yet, since they may turn out to
+   *   restrict job visibility
    */
-  jobScope(sources: readonly string[]): JobScope {
-    const hasAnswered = this.#held.size > 0 && sources.every((source) => this.#held.has(source));
-    const isPrivate = [...this.#held.values()].some(({ privacy }) => privacy?.isPrivate === true);
-    return hasAnswered && !isPrivate ? "all" : "own";
+  getJobScope(sources: readonly string[]): JobScope {
+    const hasResponded = this.#bySource.size > 0 && sources.every((source) => this.#bySource.has(source));
+    const isPrivate = [...this.#bySource.values()].some(({ privacy }) => privacy?.isPrivate === true);
+    return hasResponded && !isPrivate ? "all" : "own";
   }
 
-  /** @returns accounts whose jobs this person coordinates */
-  accountsLedBy(name: string): string[] {
-    return [...this.#held.values()].flatMap(({ privacy }) => privacy?.coordinators.get(name) ?? []);
+  /** Returns the accounts for which the user is a coordinator. */
+  getCoordinatedAccounts(name: string): string[] {
+    return [...this.#bySource.values()].flatMap(({ privacy }) => privacy?.coordinators.get(name) ?? []);
   }
 
-  /** The last values of a silent scheduler are kept, but become unknown to triggers after a while. */
+  /**
+   * Yields the samples from all schedulers. The last values from an unresponsive scheduler are retained, but triggers
+   * treat them as unknown after a while.
+   */
   *samples(): Generator<OwnSample> {
     const nowMs = this.#options.clock.nowMs();
-    for (const { view, samples, ended, isStarting } of this.#held.values()) {
+    for (const { view, samples, ended, isStarting } of this.#bySource.values()) {
       for (const [sample] of ended) yield { ...sample, value: Number.NaN };
-      const isSilent = nowMs - view.timeMs > POLLS_MISSED * view.everyMs;
+      const isSilent = nowMs - view.timeMs > POLLS_MISSED_MAX * view.everyMs;
       for (const sample of samples) yield isSilent ? { ...sample, isAssumed: true } : sample;
       const { source, waiting, everyMs } = view;
       if (waiting === undefined) continue;
-      const common = { labels: { source }, everyS: secondsOf(everyMs), isAssumed: isSilent };
+      const common = { labels: { source }, everyS: toSeconds(everyMs), isAssumed: isSilent };
       yield { ...common, metric: "jobs_waiting", value: waiting.count };
-      // While the scheduler starts jobs, the next ones have to wait for their turn.
+      // Report no startable jobs while the scheduler is starting jobs, because it is normal for some to be waiting at
+      // that point.
       const { startable } = waiting;
       if (startable !== undefined) yield { ...common, metric: "jobs_startable", value: isStarting ? 0 : startable };
     }
   }
 
-  /** @returns why the host need not be up; undefined if there is no reason */
-  absenceReason(cluster: string, host: string): string | undefined {
+  /** Returns the reason why the host is allowed to be down, or undefined if it should be up. */
+  getAbsenceReason(cluster: string, host: string): string | undefined {
     const nowMs = this.#options.clock.nowMs();
-    const key = keyOf(cluster, host);
-    for (const [source, hosts] of this.#hosts.away) {
-      const view = this.#held.get(source)?.view;
-      // Until the scheduler answers, what it reported before a restart counts from the start.
-      const [answeredMs, everyMs] = view === undefined ? [this.#startedMs, 0] : [view.timeMs, view.everyMs];
-      const why = nowMs - answeredMs > Math.max(ANSWER_KEPT_MS, POLLS_MISSED * everyMs) ? undefined : hosts.get(key);
-      if (why !== undefined) return why;
+    const key = toKey(cluster, host);
+    for (const [source, hosts] of this.#hosts.absences) {
+      const view = this.#bySource.get(source)?.view;
+      // Until the scheduler responds, data from before a restart is treated as if it had been reported at startup.
+      const [respondedMs, everyMs] = view === undefined ? [this.#startedMs, 0] : [view.timeMs, view.everyMs];
+      const reason =
+        nowMs - respondedMs > Math.max(ABSENCE_VALID_MS, POLLS_MISSED_MAX * everyMs) ? undefined : hosts.get(key);
+      if (reason !== undefined) return reason;
     }
     return undefined;
   }
 
-  /** By hostKey. */
-  get places(): ReadonlyMap<string, HostLabelsOf> {
+  /** Host labels, keyed by hostKey. */
+  get places(): ReadonlyMap<string, LabelSet> {
     return this.#hosts.labels;
   }
 
-  placeOf(cluster: string, host: string): HostLabelsOf | undefined {
-    return this.#hosts.labelsOf(keyOf(cluster, host));
+  getLabels(cluster: string, host: string): LabelSet | undefined {
+    return this.#hosts.getLabels(toKey(cluster, host));
   }
 }
 
-function seriesLabelsOf({ cluster, host, state, reason }: KnownNode, before?: SeriesLabels): SeriesLabels {
-  const ofHost = before?.ofHost ?? { cluster, host };
-  const isSame = before?.ofState["state"] === state && before.ofState["reason"] === reason;
-  return isSame ? before : { ofHost, ofState: { ...ofHost, state, reason } };
+function buildSeriesLabels({ cluster, host, state, reason }: KnownNode, previous?: SeriesLabels): SeriesLabels {
+  const hostLabels = previous?.hostLabels ?? { cluster, host };
+  const isSame = previous?.stateLabels["state"] === state && previous.stateLabels["reason"] === reason;
+  return isSame ? previous : { hostLabels, stateLabels: { ...hostLabels, state, reason } };
 }
 
-const secondsOf = (everyMs: number) => Math.ceil(everyMs / 1_000);
+const toSeconds = (everyMs: number) => Math.ceil(everyMs / 1_000);
 
-function samplesOf(
+function createSamples(
   { cores, allocatedCores }: SchedulerNode,
-  { ofHost, ofState }: SeriesLabels,
+  { hostLabels, stateLabels }: SeriesLabels,
   everyMs: number,
 ): Sample[] {
-  const everyS = secondsOf(everyMs);
+  const everyS = toSeconds(everyMs);
   return [
-    { labels: ofHost, metric: "node_allocated", value: Number(allocatedCores > 0), everyS },
-    { labels: ofHost, metric: "node_cores", value: cores, everyS },
-    { labels: ofHost, metric: "node_cores_allocated", value: allocatedCores, everyS },
-    { labels: ofState, metric: "node_state", value: 1, everyS },
+    { labels: hostLabels, metric: "node_allocated", value: Number(allocatedCores > 0), everyS },
+    { labels: hostLabels, metric: "node_cores", value: cores, everyS },
+    { labels: hostLabels, metric: "node_cores_allocated", value: allocatedCores, everyS },
+    { labels: stateLabels, metric: "node_state", value: 1, everyS },
   ];
 }
 
-function endedSince(
-  { samples, ended }: Held,
-  now: ReadonlyMap<string, SeriesLabels>,
+function findEndedSeries(
+  { samples, ended }: SourceState,
+  current: ReadonlyMap<string, SeriesLabels>,
   nowMs: number,
 ): (readonly [Sample, number])[] {
-  const isThere = ({ labels: { cluster = "", host = "", state, reason } }: Sample) => {
-    const ofState = now.get(keyOf(cluster, host))?.ofState;
+  const isPresent = ({ labels: { cluster = "", host = "", state, reason } }: Sample) => {
+    const stateLabels = current.get(toKey(cluster, host))?.stateLabels;
     return (
-      ofState !== undefined &&
-      (state ?? ofState["state"]) === ofState["state"] &&
-      (reason ?? ofState["reason"]) === ofState["reason"]
+      stateLabels !== undefined &&
+      (state ?? stateLabels["state"]) === stateLabels["state"] &&
+      (reason ?? stateLabels["reason"]) === stateLabels["reason"]
     );
   };
-  const gone = samples.filter((sample) => !isThere(sample)).map((sample) => [sample, nowMs] as const);
-  return [...gone, ...ended.filter(([sample, endedMs]) => nowMs - endedMs < ENDED_MS && !isThere(sample))];
+  const gone = samples.filter((sample) => !isPresent(sample)).map((sample) => [sample, nowMs] as const);
+  return [...gone, ...ended.filter(([sample, endedMs]) => nowMs - endedMs < END_MARKER_MS && !isPresent(sample))];
 }
 
-function byHost(
+function groupByHost(
   jobs: readonly KnownJob[],
-  find: (node: string) => ClusterHost | undefined,
+  findHost: (node: string) => ClusterHost | undefined,
 ): ReadonlyMap<string, readonly KnownJob[]> {
-  const found = new Map<string, KnownJob[]>();
+  const byKey = new Map<string, KnownJob[]>();
   for (const job of jobs) {
     for (const node of job.nodes) {
-      const place = find(node);
-      if (place === undefined) continue;
-      getOrInsert(found, keyOf(place.cluster, place.host), () => []).push(job);
+      const location = findHost(node);
+      if (location === undefined) continue;
+      getOrInsert(byKey, toKey(location.cluster, location.host), () => []).push(job);
     }
   }
-  return found;
+  return byKey;
 }
 
-/** Names never contain a NUL. */
-const keyOf = (cluster: string, host: string) => `${cluster}\0${host}`;
+/** Builds a host's map key. NUL is a safe separator because names never contain it. */
+const toKey = (cluster: string, host: string) => `${cluster}\0${host}`;

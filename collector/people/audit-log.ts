@@ -1,7 +1,3 @@
-/**
- * Records who requested which change, from where, and the result, as lines of JSON. A request is on disk before the change is
- * made. The file is opened for each line, so it may be moved away at any time.
- */
 import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeFileSync } from "node:fs";
 import type { Clock } from "../../core/base/clock.js";
 import { escapeJson } from "../../core/base/printable.js";
@@ -11,20 +7,27 @@ import type { Caller } from "../../core/model/people/people.js";
 const LINE_FEED = 10;
 
 export interface AuditRecord {
-  /** The person's name; empty if nobody has signed in. */
+  /** The user's name; empty if the caller is not signed in. */
   readonly by: string;
-  /** How the name was proven: see Caller. */
+  /** How the user was authenticated; see Caller. */
   readonly via: Caller["via"];
-  /** Address of the browser or, without one, of the peer. */
+  /** The browser's address or, if no browser is involved, the peer's address. */
   readonly from: string;
-  /** Path of the request. */
+  /** The request path. */
   readonly action: string;
-  /** The request, written before the change; afterwards, another line has `done` or `rejected`. */
+  /**
+   * The request. It is logged before the change is made; the outcome is logged later in a record with `done` or
+   * `rejected`.
+   */
   readonly asked?: unknown;
   readonly done?: unknown;
   readonly rejected?: string;
 }
 
+/**
+ * Writes JSON lines that record who requested which change, from where, and with what result. Each request is synced to
+ * disk before the change is made. The file is reopened for each line, so it can be rotated at any time.
+ */
 export class AuditLog {
   readonly path: string;
   readonly #clock: Clock;
@@ -34,14 +37,17 @@ export class AuditLog {
     this.#clock = clock;
   }
 
-  /** @throws errors of the file system; part of the line may have been written */
+  /**
+   * Appends a record and syncs it to disk.
+   * @throws file system errors, in which case part of the line may have been written
+   */
   write(record: AuditRecord): void {
     const time = new Date(this.#clock.nowMs()).toISOString();
-    const line = escapeJson(JSON.stringify({ time, ...record }, withoutSecret));
+    const line = escapeJson(JSON.stringify({ time, ...record }, maskSecret));
     const file = openSync(this.path, "a+", 0o600);
     try {
-      // In one piece, or it throws.
-      writeFileSync(file, `${isCutOff(file) ? "\n" : ""}${line}\n`);
+      // writeFileSync either writes the whole line or throws.
+      writeFileSync(file, `${isTruncated(file) ? "\n" : ""}${line}\n`);
       fsyncSync(file);
     } finally {
       closeSync(file);
@@ -49,13 +55,13 @@ export class AuditLog {
   }
 }
 
-/** After a crash or on a full disk, only a part of the last line may have been written. */
-function isCutOff(file: number): boolean {
+/** Whether the last line is incomplete, which can happen after a crash or on a full disk. */
+function isTruncated(file: number): boolean {
   const last = Buffer.alloc(1);
   const { size } = fstatSync(file);
   return size > 0 && readSync(file, last, 0, 1, size - 1) === 1 && last[0] !== LINE_FEED;
 }
 
-function withoutSecret(key: string, value: unknown): unknown {
+function maskSecret(key: string, value: unknown): unknown {
   return typeof value === "string" && isSecretKey(key) ? MASK : value;
 }

@@ -1,15 +1,17 @@
-/** Who may do what, and how people sign in: the keys `access`, `proxy`, `munge` and `pam`. */
+/** Access control and sign-in settings: the keys `access`, `proxy`, `munge` and `pam`. */
 import { z } from "zod";
 import { secret } from "../../core/config/fields.js";
 import { httpUrl } from "../../core/config/http.js";
 import { signInShape } from "./sign-in/config.js";
 
-/** More than anybody writes by hand; larger sites use groups. */
+/**
+ * Maximum number of entries in an access list. This is more than anyone would list manually; larger sites use groups.
+ */
 const ENTRIES_MAX = 1_000;
 
-const EVERYBODY = "*";
+const EVERYONE = "*";
 
-const people = () =>
+const createUserListSchema = () =>
   z
     .array(
       z
@@ -23,44 +25,53 @@ const people = () =>
 
 const accessSchema = z
   .strictObject({
-    admins: people()
+    admins: createUserListSchema()
       .default([])
-      .describe('Who may do everything: user names, or groups with %, such as [root, "%hpc-admin"]'),
-    operators: people().default([]).describe("Who may acknowledge, silence, write notes and run commands"),
-    users: people().default([EVERYBODY]).describe('Who else may sign in; "*": everybody with an account'),
-    anonymous: z.enum(["read", "none"]).default("read").describe("What people who have not signed in may do"),
+      .describe('Who has full access: user names, or groups prefixed with %, such as [root, "%hpc-admin"]'),
+    operators: createUserListSchema()
+      .default([])
+      .describe("Who may acknowledge, silence, write notes and run commands"),
+    users: createUserListSchema()
+      .default([EVERYONE])
+      .describe('Who may sign in besides admins and operators; "*" means everybody with an account'),
+    anonymous: z.enum(["read", "none"]).default("read").describe("Access level for users who are not signed in"),
     jobs: z
       .enum(["own", "account", "all"])
       .optional()
-      .describe("Whose jobs users see with names; by default as configured in the scheduler"),
+      .describe("Which jobs a user can see in full, including job and user names; defaults to the scheduler's setting"),
   })
   .prefault({})
-  .describe("Who may do what in the pages; everybody may read by default");
+  .describe("Access control for the web pages; by default, everybody has read access");
 
-const header = () => z.string().regex(/^[A-Za-z0-9-]{1,100}$/, "expected the name of an HTTP header");
+const createHeaderSchema = () => z.string().regex(/^[A-Za-z0-9-]{1,100}$/, "expected an HTTP header name");
 
 const proxySchema = z
   .strictObject({
-    secret: secret().describe("What the proxy sends as X-Grate-Proxy; without it, the other headers are ignored"),
-    user: header().default("X-Remote-User").describe("Header with the user's name"),
-    // By default none: proxies pass on what browsers send in headers that they do not set.
-    groups: header()
+    secret: secret().describe(
+      "The secret that the proxy sends in X-Grate-Proxy; the other proxy headers are ignored in requests that lack this secret",
+    ),
+    user: createHeaderSchema().default("X-Remote-User").describe("Header with the user's name"),
+    // There is deliberately no default header name. Proxies forward any header that they do not set themselves, so a
+    // browser could forge it.
+    groups: createHeaderSchema()
       .optional()
-      .describe("Header with the user's groups, separated by commas, if the proxy sets it; by default the account's"),
-    "sign-out": httpUrl("https://sso.example.org/logout").optional().describe("The page that signs people out"),
+      .describe(
+        "Header with the user's comma-separated groups, if the proxy sets one; defaults to the account's groups",
+      ),
+    "sign-out": httpUrl("https://sso.example.org/logout").optional().describe("URL of the sign-out page"),
   })
   .optional()
   .describe("Sign-in through a proxy in front of the web pages");
 
-/** Spread into the schema of the whole file. */
+/** The access control keys, which are spread into the top-level schema. */
 export const peopleShape = { access: accessSchema, proxy: proxySchema, ...signInShape };
 
 export type PeopleConfig = z.output<z.ZodObject<typeof peopleShape>>;
 export type AccessConfig = PeopleConfig["access"];
 
-/** Whether the list has the person, by name or by group. */
-export function includesPerson(list: readonly string[], name: string, groups: readonly string[]): boolean {
+/** Whether the list includes the user, either by name or through a group. */
+export function includesUser(list: readonly string[], name: string, groups: readonly string[]): boolean {
   return list.some((entry) =>
-    entry.startsWith("%") ? groups.includes(entry.slice(1)) : entry === EVERYBODY || entry === name,
+    entry.startsWith("%") ? groups.includes(entry.slice(1)) : entry === EVERYONE || entry === name,
   );
 }

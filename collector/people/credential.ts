@@ -1,46 +1,49 @@
-/** What people prove their name with, once they have signed in. */
+/** The credentials that identify signed-in users. */
 import type { SIGN_IN_METHODS } from "../../core/control-port/people-response.js";
 import type { Role } from "../../core/model/people/people.js";
 
-/** A link signs in once. */
+/** The kind of a credential. A link can be used to sign in only once. */
 export type CredentialKind = "link" | "session" | "token";
 
 export interface Credential {
-  /** SHA-256 of the secret, which only its owner has. */
+  /** SHA-256 hash of the secret. Only the owner has the secret itself. */
   readonly hash: string;
   readonly kind: CredentialKind;
-  /** Its owner's name. */
+  /** The owner's name. */
   readonly name: string;
-  /** Of a token: what it is for. */
+  /** For a token, a description of its purpose. */
   readonly title: string;
   readonly method: (typeof SIGN_IN_METHODS)[number];
-  /** It never gives more than this role. */
+  /** The highest role that the credential can grant. */
   readonly role: Role;
-  /** The owner's, when it was last used. */
+  /** The owner's role when the credential was last used. */
   readonly lastRole: Role;
-  /** See Caller. */
+  /** The role that is granted regardless of the configuration; see Caller. */
   readonly grant: Role;
-  /** The machine knew its owner, so it ends with the account. */
+  /**
+   * Whether the owner had an account on this machine. If so, the credential becomes invalid when the account is
+   * removed.
+   */
   readonly hasAccount: boolean;
-  /** Address of the browser that it was created for. */
+  /** Address of the browser for which the credential was created. */
   readonly from: string;
   readonly createdMs: number;
   readonly expiresMs: number;
-  /** When it was last used, to within some minutes; 0: never. */
+  /** When the credential was last used, accurate to a few minutes; 0 if it has never been used. */
   readonly usedMs: number;
 }
 
-/** Keeps credentials across restarts. Every method may throw; then nothing was changed. */
+/** Persistent storage for credentials. If a method throws, the store is left unchanged. */
 export interface CredentialStore {
   load(): Credential[];
-  /** Replaces those with the same hash. */
+  /** Saves credentials, replacing any with the same hash. */
   save(credentials: readonly Credential[]): void;
   delete(hashes: readonly string[]): void;
-  /** Idempotent. */
+  /** Closes the store. Idempotent. */
   close(): void;
 }
 
-/** Whether the text can be a person's name, wherever it comes from. */
-export function isPersonName(text: string): boolean {
+/** Whether the string is a valid user name. The same rules apply to all sign-in methods. */
+export function isValidUserName(text: string): boolean {
   return /^[^\p{C}\p{Zl}\p{Zp}]{1,100}$/u.test(text);
 }

@@ -1,23 +1,22 @@
-/**
- * All sessions, tokens and links. They are kept in memory, so that a failing disk signs nobody out; changes are stored
- * before they count.
- */
 import { createHash, createHmac } from "node:crypto";
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { Role } from "../../core/model/people/people.js";
 import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 import type { Credential, CredentialKind, CredentialStore } from "./credential.js";
 
-export const LINK_MS = 5 * 60_000;
-export const SESSION_MS = 30 * DAY_MS;
-export const SESSION_IDLE_MS = 12 * HOUR_MS;
-/** A session in use is stored this often. */
-const USED_EVERY_MS = 5 * 60_000;
-/** Meanwhile a repeated request finds what the first one created, even if it has ended. */
-const KEEP_ENDED_MS = 10 * 60_000;
+export const LINK_LIFETIME_MS = 5 * 60_000;
+export const SESSION_LIFETIME_MS = 30 * DAY_MS;
+export const SESSION_IDLE_TIMEOUT_MS = 12 * HOUR_MS;
+/** How often an active session's last-used time is persisted. */
+const USE_STORE_INTERVAL_MS = 5 * 60_000;
+/**
+ * How long invalid credentials are retained, so that a retried request can still find the credential created by the
+ * first attempt.
+ */
+const EXPIRED_RETENTION_MS = 10 * 60_000;
 
 export const LIMITS: Readonly<Record<CredentialKind, { readonly all: number; readonly each: number }>> = Object.freeze({
   link: { all: 200, each: 20 },
@@ -25,11 +24,11 @@ export const LIMITS: Readonly<Record<CredentialKind, { readonly all: number; rea
   token: { all: 200, each: 20 },
 });
 
-const SECRET = /^(?:grate_)?[A-Za-z0-9_-]{43}$/;
+const SECRET_PATTERN = /^(?:grate_)?[A-Za-z0-9_-]{43}$/;
 
 export interface CredentialsOptions {
   readonly store: CredentialStore;
-  /** Secrets are derived from it. */
+  /** The key used to derive credential secrets. */
   readonly key: string;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -37,6 +36,10 @@ export interface CredentialsOptions {
 
 export type NewCredential = Omit<Credential, "hash" | "createdMs" | "usedMs">;
 
+/**
+ * Manages all sessions, tokens and links. They are held in memory so that a failing disk does not sign anyone out.
+ * Changes are persisted before they take effect.
+ */
 export class Credentials {
   readonly #options: CredentialsOptions;
   readonly #byHash = new Map<string, Credential>();
@@ -47,138 +50,147 @@ export class Credentials {
       for (const credential of options.store.load()) this.#byHash.set(credential.hash, credential);
     } catch (error) {
       options.logger.error(
-        { error: messageOf(error) },
-        "sessions and tokens cannot be read; people must sign in again",
+        { error: getErrorMessage(error) },
+        "sessions and tokens cannot be read; users must sign in again",
       );
     }
   }
 
   /**
-   * A repeated request gets the same secret and creates nothing more, even after a restart.
-   * @param link used up by this request
-   * @returns the secret, which is not stored
+   * Creates a credential. This is idempotent: a retried request receives the same secret, even after a restart.
+   * @param link the link that this request consumes
+   * @returns the credential and its secret; the secret is not stored
    * @throws Rejection
    */
-  create(wanted: NewCredential, requestId: string, link?: Credential): { secret: string; credential: Credential } {
-    const { kind, name } = wanted;
+  create(requested: NewCredential, requestId: string, link?: Credential): { secret: string; credential: Credential } {
+    const { kind, name } = requested;
     const text = JSON.stringify([kind, name, requestId, link?.hash]);
     const random = createHmac("sha256", this.#options.key).update(text).digest("base64url");
     const secret = kind === "token" ? `grate_${random}` : random;
-    const hash = hashOf(secret);
-    const known = this.#byHash.get(hash);
-    if (known !== undefined) {
-      if (this.#isValid(known)) return { secret, credential: known };
-      throw new Rejection("conflict", `the ${kind} that this request created has ended; try again`);
+    const hash = hashSecret(secret);
+    const existing = this.#byHash.get(hash);
+    if (existing !== undefined) {
+      if (this.#isValid(existing)) return { secret, credential: existing };
+      throw new Rejection("conflict", `the ${kind} that this request created is no longer valid; try again`);
     }
-    // Somebody else may have been faster.
+    // A concurrent request may have already used the link.
     if (link !== undefined && !this.#isValid(this.#byHash.get(link.hash) ?? link)) {
-      throw new Rejection("unknown", "this link has been used");
+      throw new Rejection("unknown", "this link has already been used");
     }
     const nowMs = this.#options.clock.nowMs();
-    this.#forgetEnded(nowMs);
-    this.#makeRoom(wanted);
-    const credential = { ...wanted, hash, createdMs: nowMs, usedMs: kind === "session" ? nowMs : 0 };
+    this.#pruneExpired(nowMs);
+    this.#enforceLimits(requested);
+    const credential = { ...requested, hash, createdMs: nowMs, usedMs: kind === "session" ? nowMs : 0 };
     this.#save(link === undefined ? [credential] : [credential, { ...link, title: requestId, expiresMs: nowMs }]);
     return { secret, credential };
   }
 
-  /** @returns undefined if it is wrong or has ended */
+  /** Finds a credential by its secret. Returns undefined if it is unknown, expired or revoked. */
   find(kind: "session" | "token", secret: string): Credential | undefined {
-    const found = SECRET.test(secret) ? this.#byHash.get(hashOf(secret)) : undefined;
-    return found?.kind === kind && this.#isValid(found) ? found : undefined;
+    const credential = SECRET_PATTERN.test(secret) ? this.#byHash.get(hashSecret(secret)) : undefined;
+    return credential?.kind === kind && this.#isValid(credential) ? credential : undefined;
   }
 
-  /** @returns a link that is valid, or was used by this very request */
+  /** Finds a sign-in link that is either still valid or was consumed by the request with the given ID. */
   findLink(secret: string, requestId: string): Credential | undefined {
-    const found = SECRET.test(secret) ? this.#byHash.get(hashOf(secret)) : undefined;
-    return found?.kind === "link" && (this.#isValid(found) || found.title === requestId) ? found : undefined;
+    const credential = SECRET_PATTERN.test(secret) ? this.#byHash.get(hashSecret(secret)) : undefined;
+    return credential?.kind === "link" && (this.#isValid(credential) || credential.title === requestId)
+      ? credential
+      : undefined;
   }
 
-  /** Newest first. */
+  /** Lists the valid credentials of the given kind, newest first. */
   list(kind: CredentialKind): Credential[] {
-    return [...this.#byHash.values()].filter((one) => one.kind === kind && this.#isValid(one)).reverse();
+    return [...this.#byHash.values()].filter((entry) => entry.kind === kind && this.#isValid(entry)).reverse();
   }
 
-  /** @returns one that is valid, or ended a short time ago */
-  byId(kind: CredentialKind, id: string): Credential | undefined {
-    return [...this.#byHash.values()].find((one) => one.kind === kind && idOf(one) === id);
+  /** Finds a credential by its ID, including one that recently expired or was revoked. */
+  findById(kind: CredentialKind, id: string): Credential | undefined {
+    return [...this.#byHash.values()].find((entry) => entry.kind === kind && getCredentialId(entry) === id);
   }
 
-  /** Records that its owner, who has this role now, is using it. */
+  /** Records a use of the credential, along with its owner's current role. */
   use({ hash }: Credential, lastRole: Role): void {
     const usedMs = this.#options.clock.nowMs();
     const credential = this.#byHash.get(hash);
-    // Somebody may have ended it since it was found.
+    // The credential may have been revoked since it was looked up.
     if (credential === undefined || !this.#isValid(credential)) return;
-    if (usedMs - credential.usedMs < USED_EVERY_MS && lastRole === credential.lastRole) return;
+    if (usedMs - credential.usedMs < USE_STORE_INTERVAL_MS && lastRole === credential.lastRole) return;
     const used = { ...credential, usedMs, lastRole };
-    // In memory, it counts even if the disk is full.
+    // The in-memory update takes effect even if the disk is full.
     this.#byHash.set(hash, used);
     try {
       this.#options.store.save([used]);
     } catch (error) {
-      this.#options.logger.warn({ error: messageOf(error) }, "cannot store when sessions were last used");
+      this.#options.logger.warn({ error: getErrorMessage(error) }, "cannot save the last-used times of sessions");
     }
   }
 
-  /** @throws Rejection if that cannot be stored */
-  end(credentials: readonly Credential[]): void {
+  /**
+   * Revokes credentials immediately.
+   * @throws Rejection if the change cannot be stored
+   */
+  revoke(credentials: readonly Credential[]): void {
     const nowMs = this.#options.clock.nowMs();
-    this.#save(credentials.map((one) => ({ ...one, expiresMs: Math.min(nowMs, one.expiresMs) })));
+    this.#save(credentials.map((entry) => ({ ...entry, expiresMs: Math.min(nowMs, entry.expiresMs) })));
   }
 
   #isValid(credential: Credential): boolean {
-    return this.#options.clock.nowMs() < endOf(credential);
+    return this.#options.clock.nowMs() < getExpiryMs(credential);
   }
 
-  #forgetEnded(nowMs: number): void {
-    const old = [...this.#byHash.values()].filter((one) => endOf(one) < nowMs - KEEP_ENDED_MS);
+  #pruneExpired(nowMs: number): void {
+    const old = [...this.#byHash.values()].filter((entry) => getExpiryMs(entry) < nowMs - EXPIRED_RETENTION_MS);
     if (old.length === 0) return;
     const hashes = old.map(({ hash }) => hash);
-    this.#stored(() => this.#options.store.delete(hashes));
+    this.#writeToStore(() => this.#options.store.delete(hashes));
     for (const hash of hashes) this.#byHash.delete(hash);
   }
 
-  /** A new session or link replaces the one unused for longest. Tokens stay: programs may still need them. @throws Rejection */
-  #makeRoom({ kind, name }: NewCredential): void {
+  /**
+   * Enforces the credential limits. When a limit is reached, the least recently used session or link is evicted. Tokens
+   * are never evicted, because scripts may still need them.
+   * @throws Rejection
+   */
+  #enforceLimits({ kind, name }: NewCredential): void {
     const all = this.list(kind);
-    const own = all.filter((one) => one.name === name);
+    const own = all.filter((entry) => entry.name === name);
     const limit = LIMITS[kind];
     const full = own.length >= limit.each ? own : all.length >= limit.all ? all : [];
     if (full.length === 0) return;
     if (kind === "token") {
       throw new Rejection(
         "conflict",
-        `there are ${full.length} tokens${full === own ? ` of ${name}` : ""}; end one first`,
+        `there are already ${full.length} tokens${full === own ? ` for ${name}` : ""}; revoke one first`,
       );
     }
-    const lastMs = ({ usedMs, createdMs }: Credential) => Math.max(usedMs, createdMs);
-    this.end([full.reduce((oldest, one) => (lastMs(one) <= lastMs(oldest) ? one : oldest))]);
+    const getLastActiveMs = ({ usedMs, createdMs }: Credential) => Math.max(usedMs, createdMs);
+    this.revoke([full.reduce((oldest, entry) => (getLastActiveMs(entry) <= getLastActiveMs(oldest) ? entry : oldest))]);
   }
 
   #save(credentials: readonly Credential[]): void {
-    this.#stored(() => this.#options.store.save(credentials));
-    for (const one of credentials) this.#byHash.set(one.hash, one);
+    this.#writeToStore(() => this.#options.store.save(credentials));
+    for (const entry of credentials) this.#byHash.set(entry.hash, entry);
   }
 
-  #stored(change: () => void): void {
+  #writeToStore(change: () => void): void {
     try {
       change();
     } catch (error) {
-      throw new Rejection("unavailable", `nothing was changed: ${messageOf(error)}`);
+      throw new Rejection("unavailable", `nothing was changed: ${getErrorMessage(error)}`);
     }
   }
 }
 
-/** Names a credential and cannot be used as one. */
-export function idOf({ hash }: Credential): string {
+/** Returns an ID that identifies a credential but cannot be used to authenticate. */
+export function getCredentialId({ hash }: Credential): string {
   return hash.slice(0, 16);
 }
 
-function endOf({ kind, usedMs, expiresMs }: Credential): number {
-  return kind === "session" ? Math.min(expiresMs, usedMs + SESSION_IDLE_MS) : expiresMs;
+function getExpiryMs({ kind, usedMs, expiresMs }: Credential): number {
+  return kind === "session" ? Math.min(expiresMs, usedMs + SESSION_IDLE_TIMEOUT_MS) : expiresMs;
 }
 
-function hashOf(secret: string): string {
+function hashSecret(secret: string): string {
   return createHash("sha256").update(secret).digest("hex");
 }

@@ -1,5 +1,8 @@
-/** The groups that a person belongs to, which may have a role. */
+/** Looks up a user's groups, which may grant a role. */
 export interface Groups {
-  /** @returns names; none for people whom the machine does not know @throws if it cannot tell */
+  /**
+   * Returns the user's group names, or an empty list if the user is unknown on this machine.
+   * @throws if the lookup fails
+   */
   of(name: string): Promise<readonly string[]>;
 }

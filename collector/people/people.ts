@@ -1,8 +1,6 @@
-/** Everything about people on the control port: who is asking, signing in, sessions, tokens and the audit log. */
-
 import { z } from "zod";
 import type { Actions, Reads } from "../../core/control-port/handlers.js";
-import { parsedBody } from "../../core/control-port/parsed-body.js";
+import { parseBody } from "../../core/control-port/parse-body.js";
 import type { AuditLog } from "./audit-log.js";
 import { readAudit } from "./audit-reader.js";
 import { Callers, type CallersOptions, type PeopleSources } from "./callers.js";
@@ -11,7 +9,7 @@ import { Credentials } from "./credentials.js";
 import { OwnCredentials } from "./own-credentials.js";
 import { SignIn } from "./sign-in/sign-in.js";
 
-/** What the collector provides for its people. */
+/** The dependencies that the collector provides to People. */
 export interface PeoplePorts extends PeopleSources {
   readonly store: CredentialStore;
 }
@@ -20,11 +18,12 @@ export interface PeopleOptions extends PeoplePorts, Omit<CallersOptions, "creden
   readonly audit: Pick<AuditLog, "write" | "path">;
 }
 
-const auditQuestion = z.strictObject({
+const auditRequest = z.strictObject({
   before: z.coerce.number().int().min(0).optional(),
   by: z.string().max(100).optional(),
 });
 
+/** Combines the control port's user-related features: authentication, sign-in, sessions, tokens and the audit log. */
 export class People {
   readonly callers: Callers;
   readonly actions: Actions;
@@ -40,11 +39,11 @@ export class People {
     this.actions = { ...signIn.actions, ...own.actions };
     this.reads = {
       ...own.reads,
-      "/me": { permission: undefined, read: (_, caller) => signIn.meOf(caller) },
+      "/me": { permission: undefined, read: (_, caller) => signIn.describeCaller(caller) },
       "/people/audit": {
         permission: "people",
         read(parameters) {
-          const { before, by } = parsedBody(auditQuestion, Object.fromEntries(parameters));
+          const { before, by } = parseBody(auditRequest, Object.fromEntries(parameters));
           return readAudit(audit.path, before, by);
         },
       },

@@ -1,22 +1,25 @@
-/** What requests about people have in common. */
+/** Checks shared by the credential management requests. */
 import { Rejection } from "../../core/base/rejection.js";
 import type { Caller, Role } from "../../core/model/people/people.js";
-import { higher } from "./roles.js";
+import { maxRole } from "./roles.js";
 
-/** A stolen token must not create others that outlast it. @throws Rejection */
-export function requireInPerson({ via }: Caller): void {
-  if (via === "token") throw new Rejection("forbidden", "a token cannot do this; sign in yourself");
+/**
+ * Rejects token-authenticated callers, so that a stolen token cannot be used to create longer-lived credentials.
+ * @throws Rejection
+ */
+export function requireNonTokenCaller({ via }: Caller): void {
+  if (via === "token") throw new Rejection("forbidden", "this action is not allowed with a token; sign in as a user");
 }
 
 /**
- * @param configured the role that the configuration gives to this name, and can take away
- * @param role wanted for a new link or token
- * @returns the role that it keeps whatever the configuration says
- * @throws Rejection for callers who cannot read the control token
+ * Determines the role that a new link or token retains regardless of the configuration.
+ * @param configured the role currently assigned to this name by the configuration, which may later withdraw it
+ * @param role the role requested for the link or token
+ * @throws Rejection if the requested role exceeds the configured role and the caller cannot read the control token
  */
-export function grantOf(name: string, configured: Role, role: Role, { grant }: Caller): Role {
-  if (higher(configured, role) === configured) return "anonymous";
+export function determineGrant(name: string, configured: Role, role: Role, { grant }: Caller): Role {
+  if (maxRole(configured, role) === configured) return "anonymous";
   if (grant === "admin") return role;
   const reason = `"access" in the configuration gives ${name} the role ${configured} on this machine`;
-  throw new Rejection("forbidden", `this needs the role ${role}, but ${reason}`);
+  throw new Rejection("forbidden", `this action requires the role ${role}, but ${reason}`);
 }

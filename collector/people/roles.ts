@@ -1,32 +1,37 @@
-/** Which role the configuration gives to whom. */
-import { type Caller, type JobScope, permissionsOf, ROLES, type Role } from "../../core/model/people/people.js";
-import { type AccessConfig, includesPerson } from "./config.js";
+/** Assigns roles and rights according to the configuration. */
+import { type Caller, getRolePermissions, type JobScope, ROLES, type Role } from "../../core/model/people/people.js";
+import { type AccessConfig, includesUser } from "./config.js";
 
-/** @returns "anonymous" for people without a role, who cannot sign in */
-export function roleOf({ admins, operators, users }: AccessConfig, name: string, groups: readonly string[]): Role {
-  if (includesPerson(admins, name, groups)) return "admin";
-  if (includesPerson(operators, name, groups)) return "operator";
-  return includesPerson(users, name, groups) ? "user" : "anonymous";
+/** Returns the highest role whose list includes the user. Users without a role get "anonymous" and cannot sign in. */
+export function resolveRole({ admins, operators, users }: AccessConfig, name: string, groups: readonly string[]): Role {
+  if (includesUser(admins, name, groups)) return "admin";
+  if (includesUser(operators, name, groups)) return "operator";
+  return includesUser(users, name, groups) ? "user" : "anonymous";
 }
 
-export function higher(a: Role, b: Role): Role {
+/** Returns the more privileged of two roles. */
+export function maxRole(a: Role, b: Role): Role {
   return ROLES.indexOf(a) > ROLES.indexOf(b) ? a : b;
 }
 
-export function lower(a: Role, b: Role): Role {
-  return higher(a, b) === a ? b : a;
+/** Returns the less privileged of two roles. */
+export function minRole(a: Role, b: Role): Role {
+  return maxRole(a, b) === a ? b : a;
 }
 
-/** What follows from a role. @param schedulerJobs whose jobs the scheduler shows to users */
-export function rightsOf(
+/**
+ * Returns the permissions and job visibility that a role grants.
+ * @param schedulerJobs the job visibility that the scheduler grants its users
+ */
+export function getRights(
   role: Role,
   schedulerJobs: JobScope,
   { anonymous, jobs: configured }: AccessConfig,
 ): Pick<Caller, "role" | "permissions" | "jobs"> {
   const jobs = configured ?? schedulerJobs;
   if (role === "anonymous") {
-    const permissions = anonymous === "read" ? permissionsOf(role) : [];
+    const permissions = anonymous === "read" ? getRolePermissions(role) : [];
     return { role, permissions, jobs: jobs === "all" ? "all" : "none" };
   }
-  return { role, permissions: permissionsOf(role), jobs: role === "user" ? jobs : "all" };
+  return { role, permissions: getRolePermissions(role), jobs: role === "user" ? jobs : "all" };
 }

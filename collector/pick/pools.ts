@@ -1,59 +1,73 @@
-/** Keeps each pool's DNS name pointing to its best hosts, with nsupdate. A server that hangs delays only its own pools. */
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import type { Logger } from "../../core/base/log.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable } from "../../core/base/printable.js";
 import { formatDuration } from "../../core/model/util/duration.js";
-import { ipVersion } from "../../core/net/access-list.js";
+import { getIpVersion } from "../../core/net/access-list.js";
 import { formatAddress } from "../../core/net/address.js";
 import type { ProcessResult, RunningProcess, RunProcess } from "../../core/process/process-runner.js";
 import type { OwnSample } from "../ingest/own-series.js";
-import { type PoolConfig, takenNameFault } from "./config.js";
+import { findNameConflict, type PoolConfig } from "./config.js";
 import { Ranking } from "./ranking.js";
-import { summaryOf } from "./reasons.js";
-import { type Candidate, copyOf, freeCores, type PickSite, selectionOf, survey } from "./survey.js";
+import { summarizeExclusions } from "./reasons.js";
+import {
+  type Candidate,
+  copyCandidate,
+  countFreeCores,
+  createSelection,
+  type PickSite,
+  surveyHosts,
+} from "./survey.js";
 
-/** How often the hosts are ranked again, and a failed update is repeated. */
-const ROUND_MS = 30_000;
-/** How soon a host that is no longer suitable is noticed. */
-const CHECK_MS = 5_000;
-export const UPDATE_LIMIT_MS = 10_000;
-/** After a start, sources get this long to report their hosts before a name is removed. */
-const SETTLED_MS = 45_000;
-/** Busy hosts are suitable, or the name of a busy lab would disappear. */
-const NO_NEEDS = { cores: 0, memoryMb: 0, gpus: 0 };
+/** How often the hosts are ranked and a failed update is retried. */
+const RANK_INTERVAL_MS = 30_000;
+/** How often to check for hosts that are no longer suitable. */
+const CHECK_INTERVAL_MS = 5_000;
+export const UPDATE_TIMEOUT_MS = 10_000;
+/**
+ * Grace period after startup during which DNS names are not removed, so that sources have time to report their hosts.
+ */
+const STARTUP_GRACE_MS = 45_000;
+/**
+ * Pools have no resource requirements, so busy hosts still qualify. Otherwise, a busy lab's DNS name would disappear.
+ */
+const NO_REQUIREMENTS = { cores: 0, memoryMb: 0, gpus: 0 };
 
 export interface PoolsOptions {
-  /** As currently configured. */
+  /** Returns the currently configured pools. */
   readonly pools: () => readonly PoolConfig[];
   readonly site: PickSite;
-  /** Names of all known hosts. */
+  /** Returns the names of all known hosts. */
   readonly hosts: () => Iterable<string>;
   readonly runProcess: RunProcess;
-  /** Where nsupdate is searched. */
+  /** The search path for nsupdate. */
   readonly path: string;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 interface Pool {
-  /** Those of the last attempt, sorted. */
+  /** The sorted addresses from the last update attempt. */
   addresses?: readonly string[];
-  /** The script whose result the server is known to have. */
+  /** The last script that the server is known to have applied. */
   confirmed?: string | undefined;
-  /** Monotonic time of the next round. */
+  /** Monotonic time at which the hosts are next ranked. */
   dueMs: number;
-  /** "" if the last attempt succeeded; undefined before the first one. */
-  fault?: string;
+  /** The error from the last attempt; "" if it succeeded, or undefined before the first attempt. */
+  failure?: string;
   process?: RunningProcess | undefined;
 }
 
+/**
+ * Uses nsupdate to keep each pool's DNS name pointing to its best hosts. A hung DNS server delays only the pools that
+ * use it.
+ */
 export class Pools implements Component {
   readonly #options: PoolsOptions;
-  /** By name. */
+  /** The state of each pool, keyed by name. */
   readonly #pools = new Map<string, Pool>();
-  #settledMs = 0;
+  #graceEndMs = 0;
   #timer: Timer | undefined;
 
   constructor(options: PoolsOptions) {
@@ -61,25 +75,30 @@ export class Pools implements Component {
   }
 
   async start(): Promise<void> {
-    this.#settledMs = this.#options.clock.monotonicMs() + SETTLED_MS;
+    this.#graceEndMs = this.#options.clock.monotonicMs() + STARTUP_GRACE_MS;
     this.#schedule();
   }
 
-  /** The records stay, so that a restart locks nobody out. */
+  /** Stops updating DNS. The records are left in place so that a restart does not lock anyone out. */
   async stop(): Promise<void> {
     this.#timer?.cancel();
     for (const { process } of this.#pools.values()) process?.terminate(0);
   }
 
-  /** Failing pools, one line each. */
+  /** Returns one line for each failing pool. */
   messages(): string[] {
-    return [...this.#pools].flatMap(([name, { fault }]) => (fault ? [`pool ${name}: ${fault}`] : []));
+    return [...this.#pools].flatMap(([name, { failure }]) => (failure ? [`pool ${name}: ${failure}`] : []));
   }
 
   samples(): OwnSample[] {
     return this.#options.pools().map(({ name }) => {
-      const fault = this.#pools.get(name)?.fault;
-      return { labels: { pool: name }, metric: "pool_failing", value: fault ? 1 : 0, isAssumed: fault === undefined };
+      const failure = this.#pools.get(name)?.failure;
+      return {
+        labels: { pool: name },
+        metric: "pool_failing",
+        value: failure ? 1 : 0,
+        isAssumed: failure === undefined,
+      };
     });
   }
 
@@ -87,96 +106,106 @@ export class Pools implements Component {
     this.#timer = this.#options.clock.setTimer(() => {
       this.#schedule();
       const configs = this.#options.pools();
-      for (const name of this.#pools.keys()) if (!configs.some((one) => one.name === name)) this.#pools.delete(name);
+      for (const name of this.#pools.keys())
+        if (!configs.some((config) => config.name === name)) this.#pools.delete(name);
       for (const config of configs) {
         const pool = getOrInsert(this.#pools, config.name, (): Pool => ({ dueMs: 0 }));
         if (pool.process === undefined) this.#check(config, pool);
       }
-    }, CHECK_MS);
+    }, CHECK_INTERVAL_MS);
   }
 
   #check(config: PoolConfig, pool: Pool): void {
     const { site, hosts, clock, logger } = this.#options;
     const nowMs = clock.monotonicMs();
     const suitable: Candidate[] = [];
-    const found = survey(site, selectionOf(config.hosts), NO_NEEDS, clock.nowMs(), (host) => {
-      if (ipVersion(host.facts.ip) !== 0) suitable.push(copyOf(host));
+    const surveyResult = surveyHosts(site, createSelection(config.hosts), NO_REQUIREMENTS, clock.nowMs(), (host) => {
+      if (getIpVersion(host.facts.ip) !== 0) suitable.push(copyCandidate(host));
     });
-    const { addresses: before } = pool;
-    const isIntact = before?.every((address) => suitable.some(({ facts }) => facts.ip === address));
-    const isRecovered = before?.length === 0 && suitable.length > 0;
+    const { addresses: previous } = pool;
+    const isIntact = previous?.every((address) => suitable.some(({ facts }) => facts.ip === address));
+    const isRecovered = previous?.length === 0 && suitable.length > 0;
     if (nowMs < pool.dueMs && isIntact !== false && !isRecovered) return;
-    if (suitable.length === 0 && before === undefined && nowMs < this.#settledMs) return;
-    pool.dueMs = nowMs + ROUND_MS;
-    const taken = takenNameFault(config, hosts());
-    if (taken !== undefined) {
-      this.#report(config, pool, taken);
+    if (suitable.length === 0 && previous === undefined && nowMs < this.#graceEndMs) return;
+    pool.dueMs = nowMs + RANK_INTERVAL_MS;
+    const conflict = findNameConflict(config, hosts());
+    if (conflict !== undefined) {
+      this.#report(config, pool, conflict);
       return;
     }
-    pool.addresses = addressesOf(suitable, config.best, before ?? []);
-    if (suitable.length === 0 && before?.length !== 0) {
-      const excluded = new Map(found.excluded);
-      if (found.suitable > 0) excluded.set("address-unknown", found.suitable);
-      logger.warn(`pool ${config.name}: no host is suitable, removing the name. ${summaryOf(0, excluded)}`);
+    pool.addresses = chooseAddresses(suitable, config.best, previous ?? []);
+    if (suitable.length === 0 && previous?.length !== 0) {
+      const excluded = new Map(surveyResult.excluded);
+      if (surveyResult.suitable > 0) excluded.set("address-unknown", surveyResult.suitable);
+      logger.warn(
+        `pool ${config.name}: no host is suitable, removing the DNS records. ${summarizeExclusions(0, excluded)}`,
+      );
     }
     void this.#update(config, pool, pool.addresses);
   }
 
   async #update(config: PoolConfig, pool: Pool, addresses: readonly string[]): Promise<void> {
     const { runProcess, path, logger } = this.#options;
-    const input = scriptOf(config, addresses);
+    const input = buildScript(config, addresses);
     if (input === pool.confirmed) return this.#report(config, pool, "");
-    // -v: over TCP, so that a server that is not running is noticed at once.
+    // -v selects TCP, so that a stopped server is detected immediately.
     const argv = ["nsupdate", "-v", "-k", config.key.file];
-    pool.process = runProcess({ argv, env: { PATH: path }, input, timeoutMs: UPDATE_LIMIT_MS });
+    pool.process = runProcess({ argv, env: { PATH: path }, input, timeoutMs: UPDATE_TIMEOUT_MS });
     const result = await pool.process.result;
     pool.process = undefined;
     if (result.stopped) return;
-    const fault = faultOf(result, config);
-    // A server that was frozen may apply an old update after this one, so the first success is repeated.
-    pool.confirmed = fault || pool.fault ? undefined : input;
-    if (fault === "") logger.debug({ pool: config.name, addresses }, "pool updated");
-    this.#report(config, pool, fault);
+    const failure = describeFailure(result, config);
+    // Send the first successful update after a failure twice, because a server that was hung may still apply an older
+    // update afterwards.
+    pool.confirmed = failure || pool.failure ? undefined : input;
+    if (failure === "") logger.debug({ pool: config.name, addresses }, "pool updated");
+    this.#report(config, pool, failure);
   }
 
-  #report({ name }: PoolConfig, pool: Pool, fault: string): void {
+  #report({ name }: PoolConfig, pool: Pool, failure: string): void {
     const { logger } = this.#options;
-    if (fault !== "" && fault !== pool.fault) logger.warn(`pool ${name}: ${fault}`);
-    if (fault === "" && pool.fault) logger.info(`pool ${name}: updates work again`);
-    pool.fault = fault;
+    if (failure !== "" && failure !== pool.failure) logger.warn(`pool ${name}: ${failure}`);
+    if (failure === "" && pool.failure) logger.info(`pool ${name}: updates are working again`);
+    pool.failure = failure;
   }
 }
 
-/** @param current they stay unless other hosts are clearly better */
-function addressesOf(suitable: readonly Candidate[], count: number, current: readonly string[]): string[] {
-  const free = suitable.filter((host) => freeCores(host) > 0);
+/**
+ * Chooses the addresses of the best hosts.
+ * @param current the current addresses, which are retained unless other hosts are clearly better
+ */
+function chooseAddresses(suitable: readonly Candidate[], count: number, current: readonly string[]): string[] {
+  const free = suitable.filter((host) => countFreeCores(host) > 0);
   const tieBreak = ({ facts }: Candidate) => (current.includes(facts.ip) ? 0 : (1 + Math.random()) / 2);
-  const ranking = new Ranking({ needs: { ...NO_NEEDS, cores: 1 }, by: "cores", count, tieBreak });
+  const ranking = new Ranking({ needs: { ...NO_REQUIREMENTS, cores: 1 }, by: "cores", count, tieBreak });
   for (const host of free.length > 0 ? free : suitable) ranking.offer(host);
   return [...new Set(ranking.best().map(({ facts }) => facts.ip))].sort();
 }
 
-/** One transaction, so that the name is never empty in between. */
-function scriptOf({ name, server, ttl }: PoolConfig, addresses: readonly string[]): string {
-  const record = (address: string) =>
-    `${Math.round(ttl / 1_000)} ${ipVersion(address) === 4 ? "A" : "AAAA"} ${address}`;
+/** Builds the nsupdate script. It uses a single transaction so that the name never temporarily resolves to nothing. */
+function buildScript({ name, server, ttl }: PoolConfig, addresses: readonly string[]): string {
+  const formatRecord = (address: string) =>
+    `${Math.round(ttl / 1_000)} ${getIpVersion(address) === 4 ? "A" : "AAAA"} ${address}`;
   return [
     `server ${server.host} ${server.port}`,
     ...["A", "AAAA"].map((type) => `update delete ${name}. ${type}`),
-    ...addresses.map((address) => `update add ${name}. ${record(address)}`),
+    ...addresses.map((address) => `update add ${name}. ${formatRecord(address)}`),
     "send\n",
   ].join("\n");
 }
 
-/** @returns "" if the server has accepted the update */
-function faultOf({ error, timedOut, exitCode, stdout, stderr }: ProcessResult, { server, key }: PoolConfig): string {
-  if (error.includes("ENOENT")) return "nsupdate is not installed; it is in the package bind9-dnsutils or bind-utils";
-  // nsupdate also exits with 0 when it is terminated.
+/** Describes why an update failed, or returns "" if the server accepted it. */
+function describeFailure(
+  { error, timedOut, exitCode, stdout, stderr }: ProcessResult,
+  { server, key }: PoolConfig,
+): string {
+  if (error.includes("ENOENT")) return "nsupdate is not installed; install the bind9-dnsutils or bind-utils package";
+  // Check for a timeout too, because nsupdate exits with code 0 even when it is terminated.
   if (exitCode === 0 && !timedOut) return "";
-  // Its complaint about a file in the wrong format quotes the secret.
+  // Do not pass on nsupdate's error message for a malformed key file, because the message would reveal the secret.
   if (stderr.includes(key.file) || stderr.includes("could not read key"))
     return `cannot read a key from ${key.file}, expected the output of tsig-keygen`;
-  const said = printable((error || stderr || stdout).trim().split("\n").at(-1) ?? "", 200);
-  const why = timedOut ? `timed out after ${formatDuration(UPDATE_LIMIT_MS)}` : said || "nsupdate failed";
-  return `cannot update the name at ${formatAddress(server)}: ${why}`;
+  const output = printable((error || stderr || stdout).trim().split("\n").at(-1) ?? "", 200);
+  const reason = timedOut ? `timed out after ${formatDuration(UPDATE_TIMEOUT_MS)}` : output || "nsupdate failed";
+  return `cannot update the DNS records on ${formatAddress(server)}: ${reason}`;
 }

@@ -1,48 +1,63 @@
-/** Orders suitable hosts, counting recent recommendations: a load average shows a new process only after a minute. */
+/**
+ * Ranks suitable hosts. Recent recommendations are taken into account, because a new process takes a minute to show up
+ * in the load average.
+ */
 import { getOrInsert } from "../../core/base/maps.js";
 import type { PickOrder } from "../../core/wire/query-port/request.js";
-import { type Candidate, copyOf, type Needs } from "./survey.js";
+import { type Candidate, copyCandidate, type Requirements } from "./survey.js";
 
-/** Hosts within this share of each other are equally good, and are shuffled. */
-const STEP = 0.05;
-/** Hosts beyond this many steps are equally bad. */
-const STEPS = 1_000;
-/** The time constant of load_one: a recommendation fades as the process that it led to appears there. */
+/** Granularity of scores. Hosts whose scores fall in the same step are treated as tied and are ordered randomly. */
+const SCORE_STEP = 0.05;
+/** Number of score steps. Scores are capped at the last step. */
+const SCORE_STEP_COUNT = 1_000;
+/**
+ * Time constant for the decay of a recommendation's weight. It matches that of load_one, so the weight fades as the new
+ * process shows up in the load average.
+ */
 const DECAY_MS = 60_000;
-export const REMEMBERED_MS = 120_000;
-/** Beyond these limits, the oldest recommendations of the client are forgotten, or else those of all clients. */
+export const RETENTION_MS = 120_000;
+/**
+ * Limits on the number of tracked recommendations, per client and in total. When a limit is exceeded, the oldest
+ * recommendations are dropped.
+ */
 export const PER_CLIENT_MAX = 1_000;
 export const RECOMMENDATIONS_MAX = 10_000;
 
-const NOTHING: Needs = { cores: 0, memoryMb: 0, gpus: 0 };
+const NO_RESOURCES: Requirements = { cores: 0, memoryMb: 0, gpus: 0 };
 
-interface Recommendation extends Needs {
+interface Recommendation extends Requirements {
   readonly host: string;
   readonly client: string;
-  /** Monotonic. */
+  /** Monotonic time at which the recommendation was made. */
   readonly atMs: number;
 }
 
-/** They only change the order of hosts, so nobody can block a host by asking. */
+/**
+ * Tracks recent recommendations. Recommendations affect only the ranking, so a client cannot make a host unavailable by
+ * flooding the collector with requests.
+ */
 export class Recommendations {
-  #all: readonly Recommendation[] = [];
+  #recommendations: readonly Recommendation[] = [];
 
-  /** @param nowMs monotonic */
-  add(client: string, hosts: readonly (Needs & { readonly host: string })[], nowMs: number): void {
+  /**
+   * Records the hosts that were recommended to a client.
+   * @param nowMs monotonic time
+   */
+  add(client: string, hosts: readonly (Requirements & { readonly host: string })[], nowMs: number): void {
     const recent = this.#recent(nowMs);
     const own = [
-      ...recent.filter((one) => one.client === client),
-      ...hosts.map((one) => ({ ...one, client, atMs: nowMs })),
+      ...recent.filter((entry) => entry.client === client),
+      ...hosts.map((entry) => ({ ...entry, client, atMs: nowMs })),
     ];
-    const others = recent.filter((one) => one.client !== client);
-    this.#all = [...others, ...own.slice(-PER_CLIENT_MAX)].slice(-RECOMMENDATIONS_MAX);
+    const others = recent.filter((entry) => entry.client !== client);
+    this.#recommendations = [...others, ...own.slice(-PER_CLIENT_MAX)].slice(-RECOMMENDATIONS_MAX);
   }
 
-  /** @returns what is probably about to be used, by host name */
-  expected(nowMs: number): ReadonlyMap<string, Needs> {
+  /** Returns the resources that are expected to be used soon, keyed by host name. */
+  expected(nowMs: number): ReadonlyMap<string, Requirements> {
     const sums = new Map<string, { cores: number; memoryMb: number; gpus: number }>();
     for (const { host, cores, memoryMb, gpus, atMs } of this.#recent(nowMs)) {
-      const sum = getOrInsert(sums, host, () => ({ ...NOTHING }));
+      const sum = getOrInsert(sums, host, () => ({ ...NO_RESOURCES }));
       sum.cores += cores * Math.exp((atMs - nowMs) / DECAY_MS);
       sum.memoryMb += memoryMb;
       sum.gpus += gpus;
@@ -51,73 +66,76 @@ export class Recommendations {
   }
 
   #recent(nowMs: number): Recommendation[] {
-    return this.#all.filter(({ atMs }) => nowMs - atMs < REMEMBERED_MS);
+    return this.#recommendations.filter(({ atMs }) => nowMs - atMs < RETENTION_MS);
   }
 }
 
 export interface RankOptions {
-  readonly needs: Needs;
+  readonly needs: Requirements;
   readonly by: PickOrder;
   readonly count: number;
-  /** See Recommendations. */
-  readonly expected?: ReadonlyMap<string, Needs>;
-  /** Orders equally good hosts: 0 to below 1, lowest first. */
+  /** The resources expected to be used soon on each host; see Recommendations. */
+  readonly expected?: ReadonlyMap<string, Requirements>;
+  /** Breaks ties between equally good hosts. Returns a number in [0, 1); lower values rank first. */
   readonly tieBreak: (host: Candidate) => number;
 }
 
-/** Keeps the best of the hosts that it is offered. */
+/** Selects the top-ranked hosts from a stream of candidates. */
 export class Ranking {
   readonly #options: RankOptions;
-  #leaders: { readonly host: Candidate; readonly rank: number }[] = [];
+  #topHosts: { readonly host: Candidate; readonly rank: number }[] = [];
   #rankToBeat = Number.POSITIVE_INFINITY;
 
   constructor(options: RankOptions) {
     this.#options = options;
   }
 
-  /** @param host is copied if it is kept */
+  /** Considers a host for the ranking. The object is copied if it is retained. */
   offer(host: Candidate): void {
     const { needs, by, count, expected, tieBreak } = this.#options;
     const tie = tieBreak(host);
-    // Recommendations only make a host worse, so most hosts drop out before theirs are looked up.
-    if (wholeStepOf(host, needs, NOTHING, by) + tie > this.#rankToBeat) return;
-    const taken = expected?.get(host.facts.name) ?? NOTHING;
+    // Recommendations can only worsen a host's rank, so most hosts can be ruled out without looking up their
+    // recommendations.
+    if (computeWholeScore(host, needs, NO_RESOURCES, by) + tie > this.#rankToBeat) return;
+    const reserved = expected?.get(host.facts.name) ?? NO_RESOURCES;
     const overbooked =
-      overbooking(needs.gpus, host.freeGpus - taken.gpus) +
-      overbooking(needs.memoryMb, host.freeMemoryMb - taken.memoryMb);
-    // Any overbooking is worse than the highest load.
-    const rank = overbooked * STEPS + wholeStepOf(host, needs, taken, by) + tie;
-    if (this.#leaders.push({ host: copyOf(host), rank }) > 2 * count) this.#trim();
+      countOverbooking(needs.gpus, host.freeGpus - reserved.gpus) +
+      countOverbooking(needs.memoryMb, host.freeMemoryMb - reserved.memoryMb);
+    // An overbooked host always ranks below a host that is not overbooked, regardless of load.
+    const rank = overbooked * SCORE_STEP_COUNT + computeWholeScore(host, needs, reserved, by) + tie;
+    if (this.#topHosts.push({ host: copyCandidate(host), rank }) > 2 * count) this.#trim();
   }
 
-  /** @returns best first. A name appears only once, even if several clusters have it */
+  /** Returns the best hosts, best first. A name appears only once, even if it exists in several clusters. */
   best(): Candidate[] {
     this.#trim();
-    return this.#leaders.map(({ host }) => host);
+    return this.#topHosts.map(({ host }) => host);
   }
 
   #trim(): void {
     const { count } = this.#options;
     const names = new Set<string>();
-    this.#leaders = this.#leaders
+    this.#topHosts = this.#topHosts
       .sort((a, b) => a.rank - b.rank)
       .filter(({ host: { facts } }) => names.size < count && !names.has(facts.name) && names.add(facts.name));
-    this.#rankToBeat = this.#leaders[count - 1]?.rank ?? this.#rankToBeat;
+    this.#rankToBeat = this.#topHosts[count - 1]?.rank ?? this.#rankToBeat;
   }
 }
 
-function wholeStepOf(host: Candidate, needs: Needs, taken: Needs, by: PickOrder): number {
-  return Math.max(0, Math.min(STEPS - 1, Math.floor(stepOf(host, needs, taken, by))));
+function computeWholeScore(host: Candidate, needs: Requirements, reserved: Requirements, by: PickOrder): number {
+  return Math.max(0, Math.min(SCORE_STEP_COUNT - 1, Math.floor(computeScore(host, needs, reserved, by))));
 }
 
-/** @returns by how many requests of this size the host is overbooked, including this one */
-const overbooking = (needed: number, left: number) => (needed > 0 && left < needed ? Math.ceil(1 - left / needed) : 0);
+/** Returns the number of requests of this size that exceed the host's capacity, including the current request. */
+const countOverbooking = (needed: number, available: number) =>
+  needed > 0 && available < needed ? Math.ceil(1 - available / needed) : 0;
 
-/** Lower is better. */
-function stepOf(host: Candidate, needs: Needs, taken: Needs, by: PickOrder): number {
+/** Computes a host's score, measured in steps. Lower is better. */
+function computeScore(host: Candidate, needs: Requirements, reserved: Requirements, by: PickOrder): number {
   if (by === "random") return 0;
-  if (by === "cores") return (host.load + needs.cores + taken.cores) / host.cores / STEP;
-  // Those who were sent to a host will share its memory. Hosts with unknown memory come last.
-  const shareMb = (host.freeMemoryMb || 0) / (1 + taken.cores / Math.max(1, needs.cores));
-  return STEPS - Math.log1p(Math.max(0, shareMb)) / STEP;
+  if (by === "cores") return (host.load + needs.cores + reserved.cores) / host.cores / SCORE_STEP;
+  // Divide the host's free memory among the clients that were recently directed to it. Hosts with unknown memory rank
+  // last.
+  const shareMb = (host.freeMemoryMb || 0) / (1 + reserved.cores / Math.max(1, needs.cores));
+  return SCORE_STEP_COUNT - Math.log1p(Math.max(0, shareMb)) / SCORE_STEP;
 }

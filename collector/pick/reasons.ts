@@ -1,15 +1,18 @@
-/** Why hosts are not offered, in words for the people who asked. grate-sensor relies on ASCII without quotes or backslashes. */
+/**
+ * User-facing explanations of why hosts are not offered. grate-sensor requires these strings to be ASCII, with no
+ * quotes or backslashes.
+ */
 
-/** The wording for one host, and for several. */
-const OF_HOSTS = {
+/** The singular and plural wording of each reason. */
+const HOST_REASONS = {
   server: ["is a server (infra)", "are servers (infra)"],
   "scheduler-unknown": [
-    "may belong to a scheduler that has not answered yet",
-    "may belong to a scheduler that has not answered yet",
+    "may belong to a scheduler that has not responded yet",
+    "may belong to a scheduler that has not responded yet",
   ],
   "absence-unknown": [
-    "may be drained (planned-absence is being read)",
-    "may be drained (planned-absence is being read)",
+    "may be drained (planned-absence is still loading)",
+    "may be drained (planned-absence is still loading)",
   ],
   absent: ["is drained", "are drained"],
   maintenance: ["is in maintenance", "are in maintenance"],
@@ -23,45 +26,52 @@ const OF_HOSTS = {
   "gpus-unknown": ["reports no GPU data", "report no GPU data"],
   "no-gpu": ["has no free GPU", "have no free GPU"],
   gpus: ["has too few free GPUs", "have too few free GPUs"],
-  "load-unknown": ["reports no load or cores", "report no load or cores"],
+  "load-unknown": ["reports no load or core count", "report no load or core count"],
   small: ["has too few cores", "have too few cores"],
   "memory-unknown": ["reports no memory data", "report no memory data"],
-  memory: ["lacks memory", "lack memory"],
+  memory: ["has too little memory", "have too little memory"],
   busy: ["is too busy", "are too busy"],
 } as const;
 
-/** By `scheduler` in the configuration. Whether a job holds such a host is not revealed: anybody may ask. */
-const OF_SCHEDULERS = {
+/**
+ * The name and advice for each kind of scheduler, keyed by `scheduler` in the configuration. The text does not reveal
+ * whether a host is running a job, because the request is unauthenticated.
+ */
+const SCHEDULER_REASONS = {
   slurm: ["Slurm", "use sbatch, srun or salloc"],
   pbs: ["PBS", "use qsub"],
   "grid-engine": ["Grid Engine", "use qsub or qrsh"],
   scheduler: ["A scheduler", "submit a job to use them"],
 } as const;
 
-export type Reason = keyof typeof OF_HOSTS | keyof typeof OF_SCHEDULERS;
+export type Reason = keyof typeof HOST_REASONS | keyof typeof SCHEDULER_REASONS;
 
-const isScheduler = (reason: string): reason is keyof typeof OF_SCHEDULERS => Object.hasOwn(OF_SCHEDULERS, reason);
+const isScheduler = (reason: string): reason is keyof typeof SCHEDULER_REASONS =>
+  Object.hasOwn(SCHEDULER_REASONS, reason);
 
-export const schedulerReason = (kind = ""): Reason => (isScheduler(kind) ? kind : "scheduler");
+/** Returns the reason for excluding a scheduler's hosts, falling back to a generic one for unknown kinds. */
+export const getSchedulerReason = (kind = ""): Reason => (isScheduler(kind) ? kind : "scheduler");
 
-/** @returns "24 hosts: 17 have no free GPU, 3 are drained, 2 lack memory" */
-export function summaryOf(suitable: number, excluded: ReadonlyMap<Reason, number>): string {
+/** Summarises why hosts were excluded, for example "24 hosts: 17 have no free GPU, 3 are drained, 2 lack memory". */
+export function summarizeExclusions(suitable: number, excluded: ReadonlyMap<Reason, number>): string {
   const sentences: string[] = [];
   const reasons: string[] = [];
-  let others = suitable;
+  let otherCount = suitable;
   for (const [reason, count] of [...excluded].sort(([, a], [, b]) => b - a)) {
     if (isScheduler(reason)) {
-      const [name, advice] = OF_SCHEDULERS[reason];
-      const these = count === 1 ? "this host" : `these ${count} hosts`;
-      sentences.push(`${name} places jobs on ${suitable === 0 ? these : hosts(count)}: ${advice}`);
+      const [name, advice] = SCHEDULER_REASONS[reason];
+      const theseHosts = count === 1 ? "this host" : `these ${count} hosts`;
+      sentences.push(`${name} schedules jobs on ${suitable === 0 ? theseHosts : formatHostCount(count)}: ${advice}`);
     } else {
-      others += count;
-      reasons.push(`${count} ${OF_HOSTS[reason][count === 1 ? 0 : 1]}`);
+      otherCount += count;
+      reasons.push(`${count} ${HOST_REASONS[reason][count === 1 ? 0 : 1]}`);
     }
   }
-  const none = others === 1 ? "it is suitable" : "all are suitable";
-  if (others > 0) sentences.push(`${hosts(others, sentences.length > 0)}: ${reasons.join(", ") || none}`);
+  const allSuitable = otherCount === 1 ? "it is suitable" : "all are suitable";
+  if (otherCount > 0)
+    sentences.push(`${formatHostCount(otherCount, sentences.length > 0)}: ${reasons.join(", ") || allSuitable}`);
   return sentences.join(". ") || "no known host matches; grate hosts lists them";
 }
 
-const hosts = (count: number, isOther = false) => `${count} ${isOther ? "other " : ""}host${count === 1 ? "" : "s"}`;
+const formatHostCount = (count: number, isOther = false) =>
+  `${count} ${isOther ? "other " : ""}host${count === 1 ? "" : "s"}`;

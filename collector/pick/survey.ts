@@ -1,42 +1,45 @@
-/** Finds the hosts that may be offered, and counts why the others may not. Unknown is never free. */
+/**
+ * Finds the hosts that may be offered, and counts the excluded hosts by reason. A resource with unknown usage is never
+ * considered free.
+ */
 import { getOrInsert } from "../../core/base/maps.js";
-import type { NameTest } from "../../core/config/glob.js";
-import { hostTest, splitList } from "../../core/config/host-pattern.js";
+import type { NameMatcher } from "../../core/config/glob.js";
+import { compileHostPatterns, splitList } from "../../core/config/host-pattern.js";
 import type { Alert } from "../../core/model/alerts/alert.js";
 import { isPlainHost } from "../../core/model/alerts/runbook.js";
 import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import { type ClusterView, isServed, type NumberColumn } from "../../core/model/hosts/columns.js";
 import type { HostFacts } from "../../core/model/hosts/host.js";
-import { type ClusterAnswer, hostState, isStale } from "../../core/model/hosts/liveness.js";
+import { type ClusterReachability, getHostState, isStale } from "../../core/model/hosts/liveness.js";
 import type { Reason } from "./reasons.js";
 
-/** Rules out hosts of one cluster. */
+/** Returns the reason for excluding a host of one cluster, or undefined if the host is not excluded. */
 export type Exclusion = (host: string) => Reason | undefined;
 
-/** What the collector knows about hosts. */
+/** The host information that the collector provides for picking hosts. */
 export interface PickSite {
   views(): readonly ClusterView[];
-  answerOf(view: ClusterView): ClusterAnswer;
-  /** Patterns for the names of servers. */
+  getReachability(view: ClusterView): ClusterReachability;
+  /** Returns the name patterns of infrastructure servers. */
   infra(): readonly string[];
-  /** Schedulers, planned absences and maintenance; the first reason counts. */
+  /** Returns the exclusions for schedulers, planned absences and maintenance. The first reason that applies is used. */
   exclusions(cluster: string): readonly Exclusion[];
   alerts(): readonly Pick<Alert, "labels" | "severity" | "state">[];
 }
 
-/** What each host must have free. */
-export interface Needs {
+/** The resources that each host must have free. */
+export interface Requirements {
   readonly cores: number;
   readonly memoryMb: number;
   readonly gpus: number;
 }
 
 export interface Selection {
-  /** Other hosts are not even counted. */
-  readonly isSelected: NameTest;
+  /** Matches the selected hosts. Other hosts are not included in any count. */
+  readonly isSelected: NameMatcher;
   /** Whether selected hosts are offered even if they are in `infra`. */
   readonly offersServers: boolean;
-  /** The client's own conditions. */
+  /** Applies the conditions specified by the client. */
   readonly exclusion?: (cluster: string, host: string) => Reason | undefined;
 }
 
@@ -45,7 +48,7 @@ export interface Candidate {
   readonly facts: HostFacts;
   readonly load: number;
   readonly cores: number;
-  /** NaN if unknown. */
+  /** Free memory, or NaN if unknown. */
   readonly freeMemoryMb: number;
   readonly freeGpus: number;
 }
@@ -56,28 +59,35 @@ export interface Survey {
   readonly excluded: ReadonlyMap<Reason, number>;
 }
 
-/** Patterns name the servers that they match, but `*` names nothing. */
-export function selectionOf(patterns: readonly string[]): Selection {
+/**
+ * Creates a selection from host patterns. Infrastructure servers are excluded if the list is empty or contains
+ * `*`.
+ */
+export function createSelection(patterns: readonly string[]): Selection {
   const isAll = patterns.length === 0 || patterns.flatMap(splitList).includes("*");
-  return { isSelected: isAll ? () => true : hostTest(patterns), offersServers: !isAll };
+  return { isSelected: isAll ? () => true : compileHostPatterns(patterns), offersServers: !isAll };
 }
 
-/** The load is rounded, because daemons keep that of an idle host slightly above 0. */
-export const freeCores = ({ cores, load }: Candidate) => Math.max(0, Math.round(cores - load));
+/**
+ * Returns the number of free cores. The result is rounded, because daemons keep an idle host's load slightly above 0.
+ */
+export const countFreeCores = ({ cores, load }: Candidate) => Math.max(0, Math.round(cores - load));
 
-export function copyOf({ cluster, facts, load, cores, freeMemoryMb, freeGpus }: Candidate): Candidate {
+/** Takes a snapshot of a candidate, which remains valid after `surveyHosts` moves on to the next host. */
+export function copyCandidate({ cluster, facts, load, cores, freeMemoryMb, freeGpus }: Candidate): Candidate {
   return { cluster, facts, load, cores, freeMemoryMb, freeGpus };
 }
 
 /**
+ * Visits each suitable host, and counts the other hosts by exclusion reason.
  * @param nowMs epoch ms
- * @param visit is called with each suitable host. The object is reused, because creating 10,000 takes longer than ranking them:
- *   keep it with copyOf
+ * @param visit called with each suitable host. The object is reused, because allocating 10,000 objects takes longer
+ *   than ranking them; use copyCandidate to retain it
  */
-export function survey(
+export function surveyHosts(
   site: PickSite,
   selection: Selection,
-  needs: Needs,
+  requirements: Requirements,
   nowMs: number,
   visit: (host: Candidate) => void,
 ): Survey {
@@ -87,31 +97,35 @@ export function survey(
   for (const view of site.views()) {
     const { index, rowCount, reportedMs } = view;
     const { name: cluster } = index;
-    const [answer, exclusions, host] = [site.answerOf(view), site.exclusions(cluster), new MeasuredHost(view, nowMs)];
+    const [reachability, exclusions, host] = [
+      site.getReachability(view),
+      site.exclusions(cluster),
+      new MeasuredHost(view, nowMs),
+    ];
     const alerted = new Set(
       critical
         .filter(({ labels }) => (labels["cluster"] ?? cluster) === cluster)
         .map(({ labels }) => index.findRow(labels["host"] ?? "")),
     );
-    const { names, kinds, tmaxS } = rowsOf(index, site.infra());
-    const judge = (row: number, name: string): Reason | undefined => {
+    const { names, kinds, tmaxS } = getRows(index, site.infra());
+    const findReason = (row: number, name: string): Reason | undefined => {
       for (const exclusion of exclusions) {
         const reason = exclusion(name);
         if (reason !== undefined) return reason;
       }
       if (kinds[row] === "server" && !selection.offersServers) return "server";
-      const seen = { row, reportedMs: reportedMs[row] as number, tmaxS: tmaxS[row] as number };
-      const state = hostState(seen, answer, nowMs);
+      const lastReport = { row, reportedMs: reportedMs[row] as number, tmaxS: tmaxS[row] as number };
+      const state = getHostState(lastReport, reachability, nowMs);
       if (state !== "up") return state === "down" ? "down" : "silent";
       if (alerted.size > 0 && alerted.has(row)) return "alert";
       if (kinds[row] === "unsafe") return "name";
       host.moveTo(row);
-      return selection.exclusion?.(cluster, name) ?? shortage(host, needs);
+      return selection.exclusion?.(cluster, name) ?? findShortage(host, requirements);
     };
     for (let row = 0; row < rowCount; row++) {
       const name = names[row] as string;
       if (!isServed(view, row) || !selection.isSelected(name)) continue;
-      const reason = judge(row, name);
+      const reason = findReason(row, name);
       if (reason === undefined) {
         suitable++;
         visit(host);
@@ -121,7 +135,7 @@ export function survey(
   return { suitable, excluded };
 }
 
-/** What rarely changes about the hosts of a cluster, by row. */
+/** Rarely changing data about a cluster's hosts, indexed by row. */
 interface Rows {
   readonly infra: string;
   version: number;
@@ -130,16 +144,18 @@ interface Rows {
   readonly tmaxS: number[];
 }
 
-/** Matching the names of 10,000 hosts takes longer than everything else, so the results are kept. */
-const keptRows = new WeakMap<ClusterIndex, Rows>();
+/**
+ * Caches the row data of each cluster, because matching 10,000 host names takes longer than the rest of the request.
+ */
+const rowCache = new WeakMap<ClusterIndex, Rows>();
 
-function rowsOf(index: ClusterIndex, patterns: readonly string[]): Rows {
+function getRows(index: ClusterIndex, patterns: readonly string[]): Rows {
   const infra = patterns.join();
-  if (keptRows.get(index)?.infra !== infra) keptRows.delete(index);
-  const rows = getOrInsert(keptRows, index, (): Rows => ({ infra, version: -1, names: [], kinds: [], tmaxS: [] }));
+  if (rowCache.get(index)?.infra !== infra) rowCache.delete(index);
+  const rows = getOrInsert(rowCache, index, (): Rows => ({ infra, version: -1, names: [], kinds: [], tmaxS: [] }));
   if (rows.version === index.version) return rows;
   rows.version = index.version;
-  const isServer = hostTest(patterns);
+  const isServer = compileHostPatterns(patterns);
   for (let row = 0; row < index.rowCount; row++) {
     const { name = "", tmaxS = 0 } = index.host(row) ?? {};
     rows.tmaxS[row] = tmaxS;
@@ -150,7 +166,7 @@ function rowsOf(index: ClusterIndex, patterns: readonly string[]): Rows {
   return rows;
 }
 
-function shortage(host: Candidate, { cores, memoryMb, gpus }: Needs): Reason | undefined {
+function findShortage(host: Candidate, { cores, memoryMb, gpus }: Requirements): Reason | undefined {
   const freeGpus = gpus > 0 ? host.freeGpus : 0;
   if (Number.isNaN(freeGpus)) return "gpus-unknown";
   if (freeGpus < gpus) return gpus === 1 ? "no-gpu" : "gpus";
@@ -159,20 +175,25 @@ function shortage(host: Candidate, { cores, memoryMb, gpus }: Needs): Reason | u
   const freeMemoryMb = memoryMb > 0 ? host.freeMemoryMb : 0;
   if (Number.isNaN(freeMemoryMb)) return "memory-unknown";
   if (freeMemoryMb < memoryMb) return "memory";
-  return freeCores(host) < cores ? "busy" : undefined;
+  return countFreeCores(host) < cores ? "busy" : undefined;
 }
 
-/** One host of a cluster at a time. Memory and GPUs are read on demand, because most requests need them for few hosts. */
+/**
+ * A cursor over the hosts of a cluster. Memory and GPUs are read on demand, because most requests need them for only a
+ * few hosts.
+ */
 class MeasuredHost implements Candidate {
   readonly cluster: string;
   load = Number.NaN;
   cores = Number.NaN;
   #row = 0;
   readonly #index: ClusterIndex;
-  readonly #metrics: Readonly<Record<"load" | "cores" | "gpus" | "available" | "free" | "buffers" | "cached", Current>>;
+  readonly #metrics: Readonly<
+    Record<"load" | "cores" | "gpus" | "available" | "free" | "buffers" | "cached", CurrentValues>
+  >;
 
   constructor(view: ClusterView, nowMs: number) {
-    const metric = (name: string) => new Current(view, name, nowMs);
+    const metric = (name: string) => new CurrentValues(view, name, nowMs);
     this.cluster = view.index.name;
     this.#index = view.index;
     this.#metrics = {
@@ -204,14 +225,14 @@ class MeasuredHost implements Candidate {
     const { available, free, buffers, cached } = this.#metrics;
     const row = this.#row;
     let freeKb = available.at(row);
-    // gmond does not send the kernel's estimate; caches are the next best thing.
+    // gmond does not send the kernel's estimate of available memory, so approximate it by adding buffers and caches.
     if (Number.isNaN(freeKb)) freeKb = free.at(row) + (buffers.at(row) || 0) + (cached.at(row) || 0);
     return Math.floor(freeKb / 1_024);
   }
 }
 
-/** The values of a metric without labels, whose cells are indexed by row. */
-class Current {
+/** The current values of an unlabelled metric, whose cells are indexed by row. */
+class CurrentValues {
   readonly #index: ClusterIndex;
   readonly #column: NumberColumn | undefined;
   readonly #nowMs: number;
@@ -223,7 +244,7 @@ class Current {
     this.#nowMs = nowMs;
   }
 
-  /** @returns NaN if the value is missing, overdue or infinite */
+  /** Returns the value in a row, or NaN if it is missing, stale or infinite. */
   at(row: number): number {
     if (this.#column === undefined) return Number.NaN;
     const { values, timesMs, column } = this.#column;

@@ -1,10 +1,13 @@
-/** What the servers need from the rest of the collector. The composition root passes it in. */
+/**
+ * The interfaces through which the servers access the rest of the collector. The composition root provides the
+ * implementations.
+ */
 import type { Alert, AlertEvent } from "../../core/model/alerts/alert.js";
 import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
 import type { Note } from "../../core/model/alerts/note.js";
 import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
-import type { ClusterAnswer } from "../../core/model/hosts/liveness.js";
+import type { ClusterReachability } from "../../core/model/hosts/liveness.js";
 import type { ReceiverStatus, SourceHealth, StoreStatus } from "../../core/model/hosts/source.js";
 import type { ClusterSummary, ReportedSummary } from "../../core/model/hosts/summary.js";
 import type { Caller } from "../../core/model/people/people.js";
@@ -14,15 +17,17 @@ import type { GangliaQuery } from "./ganglia/path.js";
 
 /** The current state. Views are live, see ClusterView. */
 export interface StatePort {
-  /** New at each start, letters and digits. */
+  /** An alphanumeric ID that changes on every restart. */
   readonly instance: string;
   /** Number of the newest frame; always increases. */
   readonly frameNumber: number;
   views(): readonly ClusterView[];
-  /** Whether the sources of the cluster answer. */
-  answerOf(view: ClusterView): ClusterAnswer;
+  /** Reports whether the cluster's sources are responding. */
+  getReachability(view: ClusterView): ClusterReachability;
   summary(clusterName: string): ClusterSummary | undefined;
-  /** Grids and clusters known only from summaries, live or not (isSummaryLive). */
+  /**
+   * Returns the grids and clusters for which only summaries are available, including stale ones (see isSummaryLive).
+   */
   reportedSummaries(): readonly ReportedSummary[];
   /** Calls the listener after each frame, for the lifetime of the collector. */
   onFrame(listener: (view: ClusterView) => void): void;
@@ -33,36 +38,39 @@ export interface AlertsPort {
   incidents(): readonly IncidentStatus[];
   silences(): readonly SilenceStatus[];
   notes(): readonly Note[];
-  /** @param withNearest whether to include how near each is to its limit */
+  /**
+   * Lists the triggers.
+   * @param withNearest whether to include how close each one is to its threshold
+   */
   triggers(withNearest: boolean): TriggerList;
-  /** Newest first, at most `limit`, only those with a smaller sequence number than `before`. */
+  /** Lists up to `limit` events whose sequence number is less than `before`, newest first. */
   events(limit: number, before?: number): readonly AlertEvent[] | Promise<readonly AlertEvent[]>;
 }
 
 /**
- * Takes parsed JSON, the name of the person, and the id of the request; a repeated request changes nothing more.
- * @returns what JSON can express
+ * Applies a change, given the parsed JSON body, the user name and the request ID. Idempotent for a given request ID.
+ * @returns a JSON-serialisable value
  * @throws Rejection
  */
 type Operation = (body: unknown, by: string, requestId: string) => unknown;
 
-/** Changes that people make to alerts. */
+/** User-initiated operations on alerts. */
 export interface OperationsPort {
-  /** Shows what a silence would do. */
+  /** Previews the effect of a silence. */
   preview(body: unknown, by: string): unknown;
   readonly silence: Operation;
-  readonly endSilence: Operation;
+  readonly cancelSilence: Operation;
   readonly acknowledge: Operation;
-  readonly endAcknowledgement: Operation;
+  readonly withdrawAcknowledgement: Operation;
   /** Allows a stopped command to run again. */
   readonly resume: Operation;
   readonly notes: { readonly add: Operation; readonly end: Operation };
 }
 
-/** Commands that people run on hosts; see core/control-port/run-response.ts. Each method may throw a Rejection. */
-export interface HandPort {
+/** Commands that users run on hosts; see core/control-port/run-response.ts. Each method may throw a Rejection. */
+export interface ManualRunPort {
   list(caller: Caller): unknown;
-  /** Runs by all people. */
+  /** Lists the runs of all users. */
   runs(): unknown;
   preview(body: unknown, caller: Caller): unknown;
   run(body: unknown, caller: Caller, requestId: string): unknown;
@@ -70,27 +78,27 @@ export interface HandPort {
 }
 
 /** A document in Ganglia's format. */
-export interface GangliaAnswer {
-  /** Identifies the content: clients that ask for the same within a second get the same bytes. */
+export interface GangliaResponse {
+  /** Identifies the content. Clients that request the same content within a second get the same bytes. */
   readonly key: string;
-  /** Call it in the same turn of the event loop, because it reads live views. */
+  /** Builds the document. Must be called in the same event-loop turn, because it reads live views. */
   build(): Iterable<string>;
 }
 
 export interface GangliaPort {
-  answer(query: GangliaQuery): GangliaAnswer;
+  handle(query: GangliaQuery): GangliaResponse;
 }
 
 export interface SelfPort {
-  /** Version of the program. */
+  /** Grate's version. */
   readonly version: string;
   sources(): readonly SourceHealth[];
-  /** Health of the collector itself, without its sources. */
+  /** Returns the health of the collector itself, excluding its sources. */
   health(): Pick<CollectorHealth, "ready" | "messages" | "counters">;
-  /** Stores for history; absent if there are none. */
+  /** Lists the history stores; absent if there are none. */
   stores?(): readonly StoreStatus[];
-  /** Receivers of notifications; absent if there are none. */
+  /** Lists the notification receivers; absent if there are none. */
   receivers?(): readonly ReceiverStatus[];
-  /** Metrics from other parts for /metrics. */
+  /** Returns other components' metrics for /metrics. */
   families(): Iterable<MetricFamily>;
 }

@@ -1,5 +1,3 @@
-/** Creates the collector's three ports from the configuration. */
-
 import type { Server } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -20,72 +18,79 @@ import { AuditLog } from "../people/audit-log.js";
 import { People, type PeoplePorts } from "../people/people.js";
 import { readOrCreateToken, VIEWER_TOKEN_FILE } from "../people/token.js";
 import type { PickSite } from "../pick/survey.js";
-import { type ActionParts, actionsOf } from "./control-port/actions.js";
+import { type ActionParts, createActions } from "./control-port/actions.js";
 import { ControlServer } from "./control-port/control-server.js";
 import { writeMetrics } from "./control-port/prometheus.js";
-import { readiness } from "./control-port/readiness.js";
-import { selfMetrics, type Usage } from "./control-port/self-metrics.js";
+import { checkReadiness } from "./control-port/readiness.js";
+import { collectSelfMetrics, type Usage } from "./control-port/self-metrics.js";
 import { StatusReporter } from "./control-port/status-reporter.js";
 import { Documents } from "./ganglia/documents.js";
 import { createDumpServer } from "./ganglia/dump-server.js";
-import { GangliaAnswers, type Grid } from "./ganglia/responses.js";
+import { GangliaHandler, type Grid } from "./ganglia/ganglia-handler.js";
 import type { AlertsPort, SelfPort, StatePort } from "./ports.js";
 import { createQueryServer } from "./query-port/query-server.js";
-import { ExtensionAnswers } from "./query-port/request-router.js";
-import type { QuestionPort } from "./query-port/series-handlers.js";
+import { RequestRouter } from "./query-port/request-router.js";
+import type { DataRequestPort } from "./query-port/series-handlers.js";
 
 export interface ServersOptions extends ActionParts {
   readonly config: ServeConfig;
-  /** Contains the control token; relative paths in `serve.tls` start here. */
+  /** The state directory, which contains the control token. Relative paths in `serve.tls` are resolved against it. */
   readonly stateDir: string;
-  /** Who may use plain TCP even if `serve.tls` is set; by default, this machine. Only tests change it. */
+  /**
+   * Returns whether a client may use plain TCP even if `serve.tls` is set. By default, only local clients may. Only
+   * tests override this.
+   */
   readonly isPlain?: (remoteAddress: string | undefined) => boolean;
   /** Directories for private sockets of the query and control ports; if absent, there are none. */
   readonly privateSocketDirectories?: readonly string[];
-  /** The collector. */
+  /** The collector's current state. */
   readonly current: StatePort;
-  /** Answers questions about values over time. */
-  readonly questions: QuestionPort;
+  /** Handles time series requests. */
+  readonly dataRequests: DataRequestPort;
   readonly pickSite: PickSite;
   readonly alerts: AlertsPort;
   readonly self: SelfPort;
   readonly people: PeoplePorts;
-  /** What only the control port answers, such as jobs and their users. */
+  /** Endpoints that only the control port serves, such as jobs and their users. */
   readonly reads?: Reads;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Ports in use, for a configuration that leaves the choice to the system. */
+/** The actual port numbers, which the operating system assigns if the configured port is 0. */
 export interface ServedPorts {
   readonly dump: number;
   readonly query: number;
   readonly control: number;
 }
 
+/** Creates and runs the collector's dump, query and control ports according to the configuration. */
 export class CollectorServers implements Component {
   readonly #options: ServersOptions;
   readonly #documents: Documents;
   readonly #reporter: StatusReporter;
-  readonly #extension: ExtensionAnswers;
+  readonly #router: RequestRouter;
   readonly #dump: TcpServer;
   readonly #query: TcpServer;
   #control: ControlServer | undefined;
   readonly #privateSockets: Server[] = [];
-  /** One for each port, because a peer may connect to several of them from the same port of its own. */
+  /** One acceptor per port, because a peer may connect to several ports from the same source port. */
   #tlsAcceptors: Readonly<Record<"dump" | "query" | "control", TlsAcceptor>> | undefined;
 
-  /** @throws GrateError if `serve.allow` is wrong */
+  /**
+   * Creates the dump and query servers without starting them.
+   * @throws GrateError if `serve.allow` is invalid
+   */
   constructor(options: ServersOptions) {
     this.#options = options;
     const { config, current, alerts, self, clock, logger } = options;
-    const grid = gridOf(config);
+    const grid = getGrid(config);
     this.#documents = new Documents(clock);
     this.#reporter = new StatusReporter(current, self, clock);
-    const ganglia = new GangliaAnswers(current, grid, clock);
-    this.#extension = new ExtensionAnswers({
+    const ganglia = new GangliaHandler(current, grid, clock);
+    this.#router = new RequestRouter({
       current,
-      questions: options.questions,
+      dataRequests: options.dataRequests,
       pickSite: options.pickSite,
       ganglia,
       alerts,
@@ -106,7 +111,7 @@ export class CollectorServers implements Component {
       address: config.query,
       tls: () => this.#tlsAcceptors?.query,
       names: new Set([config.query.host, hostname(), ...config.names].map((name) => name.toLowerCase())),
-      extension: this.#extension,
+      router: this.#router,
     });
   }
 
@@ -118,10 +123,13 @@ export class CollectorServers implements Component {
     return { dump: this.#dump.counters, query: this.#query.counters };
   }
 
-  /** @throws GrateError naming the port that is not available, or the token or file that is unusable */
+  /**
+   * Opens all ports.
+   * @throws GrateError naming the unavailable port, or the unusable token or file
+   */
   async start(): Promise<void> {
-    const { config, stateDir, current, self, byHand, clock, logger } = this.#options;
-    this.#tlsAcceptors = this.#makeTlsAcceptors();
+    const { config, stateDir, current, self, manualRuns, clock, logger } = this.#options;
+    this.#tlsAcceptors = this.#createTlsAcceptors();
     const audit = new AuditLog(join(stateDir, "audit.log"), clock);
     const people = new People({
       ...this.#options.people,
@@ -135,24 +143,24 @@ export class CollectorServers implements Component {
       address: config.control,
       tls: this.#tlsAcceptors?.control,
       callers: people.callers,
-      readiness: () => readiness(self, clock.nowMs()),
-      metrics: () => this.#metrics(),
+      readiness: () => checkReadiness(self, clock.nowMs()),
+      metrics: () => this.#formatMetrics(),
       reads: {
         ...this.#options.reads,
         ...people.reads,
-        ...(byHand !== undefined && {
-          "/commands": { permission: "run", read: (_, caller) => byHand().list(caller) },
-          "/runs": { permission: "run", read: () => byHand().runs() },
+        ...(manualRuns !== undefined && {
+          "/commands": { permission: "run", read: (_, caller) => manualRuns().list(caller) },
+          "/runs": { permission: "run", read: () => manualRuns().runs() },
         }),
-        "/events": { permission: "output", read: (parameters) => this.#events(parameters) },
+        "/events": { permission: "output", read: (parameters) => this.#listEvents(parameters) },
       },
-      actions: { ...actionsOf(this.#options), ...people.actions },
+      actions: { ...createActions(this.#options), ...people.actions },
       audit,
       status: () => ({ instance: current.instance, nowMs: clock.nowMs(), ...this.#reporter.status() }),
       clock,
       logger,
     });
-    // The control port opens first, so that people can sign in as soon as the query port answers.
+    // The control port opens first, so that users can sign in as soon as the query port responds.
     await startAll([this.#control, this.#dump, this.#query]);
     await this.#openPrivateSockets(this.#control);
     logger.info(this.ports, "serving");
@@ -164,8 +172,10 @@ export class CollectorServers implements Component {
       [config.query, this.#query],
       [config.control, control],
     ] as const) {
-      const own = { ...address, port: server.port };
-      const listening = await listenOnPrivateSocket(own, privateSocketDirectories, (socket) => server.serve(socket));
+      const boundAddress = { ...address, port: server.port };
+      const listening = await listenOnPrivateSocket(boundAddress, privateSocketDirectories, (socket) =>
+        server.serve(socket),
+      );
       if (listening !== undefined) this.#privateSockets.push(listening);
     }
   }
@@ -177,52 +187,53 @@ export class CollectorServers implements Component {
     this.#documents.close();
   }
 
-  /** Includes confidential details, which the query port omits. */
-  async #events(parameters: URLSearchParams) {
+  /** Lists recent events, including the confidential details that the query port omits. */
+  async #listEvents(parameters: URLSearchParams) {
     const limit = Number(parameters.get("limit") ?? 50);
-    if (!(limit >= 1 && limit <= EVENTS_MAX)) throw new Rejection("invalid", `expected a limit of 1 to ${EVENTS_MAX}`);
+    if (!(limit >= 1 && limit <= EVENTS_MAX))
+      throw new Rejection("invalid", `limit must be between 1 and ${EVENTS_MAX}`);
     return { events: await this.#options.alerts.events(limit) };
   }
 
-  /** Files are read only once: new certificates need a restart. */
-  #makeTlsAcceptors() {
+  /** Creates the TLS acceptors. The files are read only once, so new certificates need a restart. */
+  #createTlsAcceptors() {
     const { config, clock, logger, isPlain } = this.#options;
     if (config.tls === undefined) return undefined;
     const files = readTlsFiles(config.tls, "serve.tls");
     for (const warning of files.warnings) logger.warn(warning);
-    const acceptor = () =>
+    const createAcceptor = () =>
       new TlsAcceptor({
         files,
         isPlain: isPlain ?? ((address) => address !== undefined && isLoopback(address)),
         clock,
       });
-    return { dump: acceptor(), query: acceptor(), control: acceptor() };
+    return { dump: createAcceptor(), query: createAcceptor(), control: createAcceptor() };
   }
 
-  #metrics(): string {
+  #formatMetrics(): string {
     const { alerts, self } = this.#options;
-    const families = selfMetrics({
+    const families = collectSelfMetrics({
       status: this.#reporter.status(),
       counters: self.health().counters,
       alerts,
       ports: this.counters,
-      waiting: this.#extension.waiting,
+      waiting: this.#router.waiting,
       documentBytes: this.#documents.liveBytes,
-      usage: processUsage(),
+      usage: getProcessUsage(),
     });
     return writeMetrics("grate_", families) + writeMetrics("grate_", self.families());
   }
 }
 
 /**
- * Uses gmetad's defaults. ganglia-web and gmetads above use the authority to build links to ganglia-web, so by default it is
- * not the address of our own viewer.
+ * Returns the grid's name and authority, with gmetad's defaults. ganglia-web and upstream gmetads use the authority to
+ * build links to ganglia-web, so it does not default to our own viewer's address.
  */
-function gridOf(config: ServeConfig): Grid {
+function getGrid(config: ServeConfig): Grid {
   return { name: config.grid, authority: config.authority ?? `http://${hostname()}/ganglia/` };
 }
 
-function processUsage(): Usage {
+function getProcessUsage(): Usage {
   const { user, system } = process.cpuUsage();
   return { residentBytes: process.memoryUsage.rss(), cpuS: (user + system) / 1_000_000 };
 }

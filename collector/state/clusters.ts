@@ -1,17 +1,13 @@
-/**
- * The clusters of a collector: their indexes and tables, created when a source first names a cluster. A cluster that no source
- * lists any more leaves the current state but keeps its index, which is needed for its history and in case it returns.
- */
 import type { Logger } from "../../core/base/log.js";
 import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
 import { ClusterIndex, type IndexLimits } from "../../core/model/hosts/cluster-index.js";
-import { nameFault, quoteName } from "../../core/model/hosts/names.js";
+import { findNameProblem, quoteName } from "../../core/model/hosts/names.js";
 import { isWithinShare } from "../../core/model/util/fair-share.js";
 import { ClusterTable } from "./cluster-table.js";
 import { ForgottenHosts } from "./forgotten-hosts.js";
 import { TableCells } from "./table-cells.js";
 
-/** See the configuration. */
+/** The limits from the configuration. */
 export interface ClusterLimits {
   readonly clusters: number;
   readonly hosts: number;
@@ -23,26 +19,37 @@ export interface ClusterLimits {
   readonly isReservedForRule?: IndexLimits["isReservedForRule"];
 }
 
-/** Rejected names that are remembered, so that each is logged only once; limits the memory that a hostile source can use. */
+/**
+ * Maximum number of rejected names that are remembered so that each is logged only once. This bounds the memory that a
+ * malicious source can consume.
+ */
 const REJECTED_NAMES_MAX = 100;
 
+/**
+ * Holds the indexes and tables of a collector's clusters, which are created when a source first reports a cluster. A
+ * cluster that is no longer listed by any source is removed from the current state, but its index is retained for its
+ * history and in case it returns.
+ */
 export class Clusters {
   readonly cells: TableCells;
   readonly forgotten: ForgottenHosts;
   readonly #limits: ClusterLimits;
-  readonly #directoryLimits: IndexLimits;
+  readonly #indexLimits: IndexLimits;
   readonly #logger: Logger;
   readonly #tables = new Map<string, ClusterTable>();
   /** Names of clusters that are not part of the current state. */
   readonly #absent = new Set<string>();
-  /** By cluster: the source that named it first. */
+  /** For each cluster, the source that first reported it. */
   readonly #owners = new Map<string, string>();
   readonly #rejectedNames = new Set<string>();
-  /** Number of the newest frame of all clusters. */
+  /** Number of the newest frame across all clusters. */
   frameNumber = 0;
-  /** Number of the newest frame that came from the log; clusters still at it have been silent since the start. */
+  /**
+   * Number of the newest frame replayed from the log. A cluster with no frame after this one has not reported since
+   * startup.
+   */
   lastReplayed = 0;
-  /** How often clusters were rejected, for a bad name or because of the limit. */
+  /** Number of times a cluster was rejected because its name was invalid or the limit was reached. */
   rejected = 0;
 
   constructor(limits: ClusterLimits, logger: Logger, forgotten = new ForgottenHosts(undefined)) {
@@ -50,7 +57,7 @@ export class Clusters {
     this.cells = new TableCells(limits.cells, logger);
     this.#limits = limits;
     const { hosts: hostsMax, metrics: columnsMax, isReservedForRule } = limits;
-    this.#directoryLimits = { hostsMax, columnsMax, cells: this.cells, isReservedForRule };
+    this.#indexLimits = { hostsMax, columnsMax, cells: this.cells, isReservedForRule };
     this.#logger = logger;
   }
 
@@ -58,62 +65,67 @@ export class Clusters {
     return this.#tables.get(name);
   }
 
-  /** All clusters, including absent ones, in the order in which they were first named. */
+  /** Returns all clusters, including absent ones, in the order in which they were first reported. */
   tables(): IterableIterator<ClusterTable> {
     return this.#tables.values();
   }
 
-  /** Clusters in the current state, in the same order, without our own (see own-series.ts). */
+  /**
+   * Returns the clusters in the current state, in the same order as tables(), excluding the collector's own cluster
+   * (see own-series.ts).
+   */
   current(): ClusterTable[] {
     return [...this.#tables.values()].filter(
       ({ index }) => index.name !== SELF_CLUSTER && !this.#absent.has(index.name),
     );
   }
 
-  /** @returns undefined if the cluster is not part of the current state */
+  /** Returns a cluster's table, or undefined if the cluster is not part of the current state. */
   currentTable(name: string): ClusterTable | undefined {
     return this.#absent.has(name) || name === SELF_CLUSTER ? undefined : this.#tables.get(name);
   }
 
-  leave(name: string): void {
+  markAbsent(name: string): void {
     this.#absent.add(name);
   }
 
-  enter(name: string): void {
+  markPresent(name: string): void {
     this.#absent.delete(name);
   }
 
-  /** Frees the table of an absent cluster once it has no rows; only the index stays. */
+  /** Frees the table of an absent cluster once it has no rows; only the index is kept. */
   shrink(name: string): void {
     const table = this.#tables.get(name);
     if (table === undefined || !this.#absent.has(name) || !table.isEmpty || table.rowCount === 0) return;
     table.index.freeAllRows();
-    const bare = new ClusterTable(table.index, this.#limits.silenceMsMax, this.forgotten);
-    bare.malformed = table.malformed;
-    bare.notNumbers = table.notNumbers;
-    this.#tables.set(name, bare);
+    const emptyTable = new ClusterTable(table.index, this.#limits.silenceMsMax, this.forgotten);
+    emptyTable.malformed = table.malformed;
+    emptyTable.notNumbers = table.notNumbers;
+    this.#tables.set(name, emptyTable);
   }
 
   /**
-   * @param source that names it; "" if there is none
-   * @returns undefined if the name is bad or there are too many
+   * Returns the index of a cluster, creating the cluster if it is new.
+   * @param source the source that reports the cluster; "" if there is none
+   * @returns undefined if the name is invalid or there are too many clusters
    */
   index(name: string, source = ""): ClusterIndex | undefined {
-    const known = this.#tables.get(name);
-    if (known !== undefined) return known.index;
-    const fault =
-      nameFault(name) ??
+    const existing = this.#tables.get(name);
+    if (existing !== undefined) return existing.index;
+    const problem =
+      findNameProblem(name) ??
       (this.#hasRoomFor(name, source)
         ? undefined
         : `there are ${this.current().length} clusters, at most ${this.#limits.clusters} are allowed, ` +
-          "and a single source may use nine tenths of what the others leave (limits.clusters)");
-    if (fault !== undefined) {
-      this.#reject(name, fault);
+          "and a single source may use 90% of the capacity left by other sources (limits.clusters)");
+    if (problem !== undefined) {
+      this.#reject(name, problem);
       return undefined;
     }
-    // Our own cluster, which alerting needs, has room for the hosts of all others.
+    // Exempt the collector's own cluster from the host limit. Alerting depends on it, and it must hold the hosts of all
+    // other clusters.
     const hostsMax = name === SELF_CLUSTER ? Number.POSITIVE_INFINITY : this.#limits.hosts;
-    const index = new ClusterIndex(name, { ...this.#directoryLimits, hostsMax }, source);
+    const index = new ClusterIndex(name, { ...this.#indexLimits, hostsMax }, source);
     this.#owners.set(name, source);
     this.#tables.set(name, new ClusterTable(index, this.#limits.silenceMsMax, this.forgotten));
     return index;
@@ -123,14 +135,14 @@ export class Clusters {
     if (name === SELF_CLUSTER) return true;
     const max = this.#limits.clusters;
     const owners = this.current().map(({ index }) => this.#owners.get(index.name));
-    const held = owners.filter((owner) => owner === source).length;
-    return owners.length < max && (source === "" || isWithinShare(max, owners.length - held, held + 1));
+    const ownedCount = owners.filter((owner) => owner === source).length;
+    return owners.length < max && (source === "" || isWithinShare(max, owners.length - ownedCount, ownedCount + 1));
   }
 
-  #reject(name: string, fault: string): void {
+  #reject(name: string, problem: string): void {
     this.rejected++;
     if (this.#rejectedNames.has(name) || this.#rejectedNames.size >= REJECTED_NAMES_MAX) return;
     this.#rejectedNames.add(name);
-    this.#logger.warn({ cluster: quoteName(name) }, `cluster rejected: ${fault}`);
+    this.#logger.warn({ cluster: quoteName(name) }, `cluster rejected: ${problem}`);
   }
 }

@@ -1,27 +1,28 @@
-/**
- * Hosts that somebody has marked as out of service. A gmond with DMAX 0 keeps listing them forever, which must not bring them
- * back; a new report from the host does.
- */
 import { z } from "zod";
-import { storedEntries, type TextStore } from "../../core/base/text-store.js";
+import { loadEntries, type TextStore } from "../../core/base/text-store.js";
 
-/** By cluster, then by host: when it was last seen, epoch ms. */
+/** When each host was last seen (epoch ms), by cluster and then by host. */
 const storedSchema = z.record(z.string(), z.record(z.string(), z.number()));
 
+/**
+ * Tracks the hosts that a user has marked as out of service. A gmond with DMAX 0 lists such hosts indefinitely, so a
+ * host is restored only when it sends a new report.
+ */
 export class ForgottenHosts {
   readonly #store: TextStore | undefined;
   #lastSeenMs = new Map<string, Map<string, number>>();
 
   constructor(store: TextStore | undefined) {
     this.#store = store;
-    for (const [cluster, hosts] of storedEntries(store, storedSchema)) {
+    for (const [cluster, hosts] of loadEntries(store, storedSchema)) {
       this.#lastSeenMs.set(cluster, new Map(Object.entries(hosts)));
     }
   }
 
   /**
-   * @param hosts by cluster, when each was last seen, epoch ms
-   * @throws errors of the store; then no host is forgotten
+   * Marks hosts as forgotten and saves the list.
+   * @param hosts when each host was last seen (epoch ms), by cluster
+   * @throws errors from the store, in which case no host is forgotten
    */
   add(hosts: readonly (readonly [cluster: string, lastSeenMs: ReadonlyMap<string, number>])[]): void {
     if (hosts.length === 0) return;
@@ -31,13 +32,16 @@ export class ForgottenHosts {
     this.#lastSeenMs = all;
   }
 
-  /** @returns whether a source only repeats an old report; after a newer one, the host is no longer forgotten */
-  covers(cluster: string, host: string, timeMs: number): boolean {
+  /**
+   * Returns whether a source is merely repeating an old report of a forgotten host. After a newer report, the host is
+   * no longer forgotten.
+   */
+  isRepeatedReport(cluster: string, host: string, timeMs: number): boolean {
     if (this.#lastSeenMs.size === 0) return false;
     const hosts = this.#lastSeenMs.get(cluster);
     const lastMs = hosts?.get(host);
     if (hosts === undefined || lastMs === undefined) return false;
-    if (timeMs <= lastMs + REPEATED_MS) return true;
+    if (timeMs <= lastMs + REPEAT_TOLERANCE_MS) return true;
     hosts.delete(host);
     if (hosts.size === 0) this.#lastSeenMs.delete(cluster);
     return false;
@@ -49,5 +53,8 @@ export class ForgottenHosts {
   }
 }
 
-/** Ages are in whole seconds, and documents take some time: the same report may seem this much later. */
-const REPEATED_MS = 5_000;
+/**
+ * Tolerance for recognising a repeated report. Ages are in whole seconds and documents take time to arrive, so the same
+ * report may appear this much newer.
+ */
+const REPEAT_TOLERANCE_MS = 5_000;

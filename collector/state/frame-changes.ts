@@ -1,21 +1,26 @@
-/** What is new in a frame: determined by the table, kept by the log and the window. */
+/**
+ * Describes the new data in a frame. The cluster table computes these changes, and the log and the window store only
+ * the new data.
+ */
 import type { Frame } from "../../core/model/hosts/frame.js";
 
 export interface FrameChanges {
-  /** Indexes of cells in the frame, ascending; the array is longer than the count. */
+  /** Indexes of the frame's new cells, in ascending order. Only the first `newCount` elements are valid. */
   readonly newCells: Uint32Array;
   readonly newCount: number;
-  /** Indexes of newly seen hosts in the frame, ascending; the array is longer than the count. */
+  /**
+   * Indexes of the frame's new last-seen times, in ascending order. Elements beyond the corresponding count are unused.
+   */
   readonly newSeen: Uint32Array;
   readonly newSeenCount: number;
 }
 
-/** For frames in which everything is new; reuses its array. */
+/** Creates FrameChanges that mark an entire frame as new. One index array is reused for all frames. */
 export class AllChanges {
-  /** 0, 1, 2 ... */
+  /** The sequence 0, 1, 2, and so on. */
   #indexes = new Uint32Array(0);
 
-  of(frame: Frame): FrameChanges {
+  forFrame(frame: Frame): FrameChanges {
     const count = Math.max(frame.count, frame.seenCount);
     if (this.#indexes.length < count) {
       this.#indexes = new Uint32Array(count * 2);

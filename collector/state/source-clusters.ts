@@ -1,39 +1,30 @@
-/**
- * Which source owns which clusters: one list, kept across restarts.
- *
- * A source owns the clusters in its `clusters:` setting, or those in its first complete document. Later, it may add clusters
- * that no other source owns, but never those of another source, so that a compromised gmond cannot report hosts of other
- * clusters. If the configuration changes what a source reads, its next complete document counts as its first one and
- * replaces its clusters. Summaries follow the same rules among themselves.
- *
- * A cluster leaves at once when the last source that owns it is removed. If sources merely stop listing something, it is
- * forgotten after they have answered without it for `forget-after`; while a source fails, nothing expires.
- */
-
 import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { RateLimitedLog } from "../../core/base/log.js";
-import { storedEntries, type TextStore } from "../../core/base/text-store.js";
+import { loadEntries, type TextStore } from "../../core/base/text-store.js";
 import { DEFAULT_HOST_TMAX_S } from "../../core/model/hosts/host.js";
-import { type ClusterAnswer, isHostUp } from "../../core/model/hosts/liveness.js";
+import { type ClusterReachability, isHostUp } from "../../core/model/hosts/liveness.js";
 import { quoteName } from "../../core/model/hosts/names.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 
 export interface SourceClaim {
-  /** As in the configuration and in frames. */
+  /** The source's name, as in the configuration and in frames. */
   readonly name: string;
-  /** Changes with what the source reads, not with how often. */
+  /** Identifies the endpoint that the source reads from, independently of the polling interval. */
   readonly reads: string;
-  /** From the configuration; learned from documents if undefined. */
+  /** The configured clusters. If undefined, they are learned from documents. */
   readonly clusters?: readonly string[] | undefined;
-  /** Each frame counts as an answer; otherwise, only a complete document does. */
+  /** If true, each frame counts as a response; otherwise, only a complete document does. */
   readonly isLive?: boolean;
-  /** It reports only some hosts, such as those with an exporter: its answers do not show that other hosts are silent. */
+  /**
+   * Whether the source reports only some hosts, such as those with an exporter. If so, its responses do not prove that
+   * other hosts are silent.
+   */
   readonly isPartial?: boolean;
-  /** It has recorded or emulated hosts. */
-  readonly isPlayed?: boolean;
-  /** It is asked so often; absent where hosts report by themselves. */
+  /** Whether the source's hosts are recorded or emulated. */
+  readonly isSimulated?: boolean;
+  /** The polling interval; absent if hosts push their data. */
   readonly everyMs?: number;
 }
 
@@ -42,19 +33,25 @@ export interface SourceClustersOptions {
   readonly forgetAfterMs: number;
   readonly clock: Clock;
   readonly log: RateLimitedLog;
-  /** Called when no source owns the cluster any more. */
+  /** Called when the cluster is no longer owned by any source. */
   readonly drop: (cluster: string) => void;
 }
 
-/** A summary's name in the list; no cluster can have it. */
-export function summaryOf(name: string): string {
+/** Returns the key under which a summary is listed. The key is never a valid cluster name. */
+export function toSummaryKey(name: string): string {
   return `${name}\t`;
 }
 
-/** Shorter outages do not restart the `forget-after` period, which takes days. Longer than any polling interval. */
+/**
+ * Minimum length of an outage that resets the `forget-after` period (typically several days). This value exceeds any
+ * polling interval.
+ */
 const OUTAGE_MS = 6 * HOUR_MS;
 
-/** How often the times of answers are saved; a crash must lose much less than OUTAGE_MS. */
+/**
+ * Interval at which the last response times are saved. It must be much shorter than OUTAGE_MS, because a crash loses
+ * the updates since the last save.
+ */
 const SAVE_EVERY_MS = HOUR_MS;
 
 const sourcesSchema = z.record(
@@ -63,75 +60,92 @@ const sourcesSchema = z.record(
 );
 
 interface Source {
-  /** Undefined until the configuration is known. */
+  /** The source's configuration; undefined until it is known. */
   readonly claim?: SourceClaim;
-  /** What it read when its clusters were learned. */
+  /** The endpoint that the source was reading from when its clusters were learned. */
   reads: string;
   clusters: Set<string>;
-  /** What its first document has listed so far. */
+  /** The clusters listed so far in the source's first document. */
   readonly first: Set<string>;
-  /** Since when it has answered without an outage, epoch ms. */
+  /** Time since which the source has been responding without an outage, epoch ms. */
   sinceMs: number;
-  /** Its last answer, epoch ms. */
+  /** Time of the source's last response, epoch ms. */
   answeredMs: number;
   /** The first rejection in the current document. */
   rejection?: string | undefined;
 }
 
+/**
+ * Tracks which source owns which clusters. The mapping persists across restarts.
+ *
+ * A source owns the clusters in its `clusters:` setting, or those in its first complete document. It may later add
+ * clusters that have no owner, but never clusters of another source, so that a compromised gmond cannot report hosts of
+ * other clusters. If a source is reconfigured to read from a different endpoint, its next complete document is treated
+ * as its first and replaces its clusters. The same rules apply separately to summaries.
+ *
+ * A cluster is removed immediately when its last owning source is removed. If the sources merely stop listing an item,
+ * it is forgotten once it has been missing from their responses for `forget-after`. Nothing expires while a source is
+ * failing.
+ */
 export class SourceClusters {
   readonly #options: SourceClustersOptions;
   #sources: Map<string, Source>;
   #isDirty = false;
   #savedMs = 0;
-  /** Clusters and summaries rejected because they belong to another source, counted with each document. */
+  /**
+   * Number of clusters and summaries rejected because they belong to another source, counted again for each document.
+   */
   rejected = 0;
 
   constructor(options: SourceClustersOptions) {
     this.#options = options;
-    this.#sources = storedSources(options.store);
+    this.#sources = loadSources(options.store);
   }
 
   /**
-   * Sets the current sources. Clusters that only removed sources spoke for are dropped.
-   * @returns whether a source is still there and reads the same as before
+   * Sets the current sources. Clusters that were owned only by removed sources are dropped.
+   * @returns a predicate that checks whether a source still exists and reads from the same endpoint
    */
   replace(claims: readonly SourceClaim[]): (source: string) => boolean {
     const before = this.#sources;
-    this.#sources = new Map(claims.map((claim) => [claim.name, continued(claim, before)]));
+    this.#sources = new Map(claims.map((claim) => [claim.name, carryOver(claim, before)]));
     this.#isDirty = true;
     for (const { clusters } of before.values()) this.#dropUnclaimed(clusters);
     return (name) => before.get(name)?.claim?.reads === this.#sources.get(name)?.claim?.reads;
   }
 
-  /** Counts and logs rejections. @returns whether the cluster, or summaryOf one, belongs to another source */
+  /**
+   * Returns whether the cluster, or the summary (see toSummaryKey), belongs to another source. Counts and logs such
+   * rejections.
+   */
   rejects(name: string, cluster: string): boolean {
     const source = this.#sources.get(name);
     if (source === undefined || source.claim?.clusters !== undefined) return false;
     if (isFirstContact(source) || source.clusters.has(cluster)) return false;
-    const owner = this.ownerOf(cluster);
+    const owner = this.findOwner(cluster);
     if (owner === "") return false;
     this.rejected++;
     const message =
       `reports cluster ${quoteName(cluster.trimEnd())}, which belongs to source ${owner}: rejected; ` +
-      "if that is right, list all clusters that it may report (clusters: [...])";
+      "if this is intended, list all clusters that this source may report (clusters: [...])";
     source.rejection ??= message;
     this.#options.log.warn(`claims ${name}`, { source: name }, `source ${name} ${message}`);
     return true;
   }
 
-  /** @returns the first source that reports the cluster; "" if there is none */
-  ownerOf(cluster: string): string {
+  /** Returns the first source that reports the cluster, or "" if there is none. */
+  findOwner(cluster: string): string {
     return [...this.#sources].find(([, { clusters }]) => clusters.has(cluster))?.[0] ?? "";
   }
 
   /**
-   * Records that the source has listed the cluster or a summary. Needs only a few look-ups per frame.
-   * @returns whether it is new to this source, and another source owns it
+   * Records that the source has listed the cluster or a summary. Needs only a few lookups per frame.
+   * @returns whether the cluster is new to this source and is owned by another source
    */
-  listed(name: string, cluster: string): boolean {
+  recordListing(name: string, cluster: string): boolean {
     const source = this.#sources.get(name);
     if (source === undefined) return false;
-    if (source.claim?.isLive === true) this.#answered(source);
+    if (source.claim?.isLive === true) this.#recordResponse(source);
     const clusters = isFirstContact(source) ? source.first : source.clusters;
     if (clusters.has(cluster)) return false;
     clusters.add(cluster);
@@ -139,11 +153,11 @@ export class SourceClusters {
     return [...this.#sources.values()].some((other) => other !== source && other.clusters.has(cluster));
   }
 
-  /** See FrameSink. */
+  /** Records that the source has sent a complete document (see FrameSink). */
   endDocument(name: string): string | undefined {
     const source = this.#sources.get(name);
     if (source === undefined) return undefined;
-    this.#answered(source);
+    this.#recordResponse(source);
     // A gmetad that has just started may still be empty.
     if (isFirstContact(source) && source.first.size > 0) {
       const before = source.clusters;
@@ -158,68 +172,81 @@ export class SourceClusters {
   }
 
   /**
-   * @returns epoch ms: whatever was last listed before this time has been missing for `forget-after` from the answers of all
-   *   sources that own the cluster; -Infinity if one of them has not answered for that long
+   * Computes a cluster's expiry cutoff. An item last listed before the cutoff has been missing for `forget-after` from
+   * the responses of every source that owns the cluster.
+   * @returns epoch ms; -Infinity if one of the sources has been responding for less than `forget-after`
    */
-  forgetBefore(cluster: string): number {
+  getForgetCutoffMs(cluster: string): number {
     const all = [...this.#sources.values()];
-    const speakers = all.filter(({ clusters }) => clusters.has(cluster));
-    const asked = speakers.length > 0 ? speakers : all;
-    if (asked.length === 0) return Number.NEGATIVE_INFINITY;
-    const beforeMs = Math.min(...asked.map(({ answeredMs }) => answeredMs)) - this.#options.forgetAfterMs;
-    return asked.every(({ sinceMs }) => sinceMs <= beforeMs) ? beforeMs : Number.NEGATIVE_INFINITY;
+    const owners = all.filter(({ clusters }) => clusters.has(cluster));
+    const relevant = owners.length > 0 ? owners : all;
+    if (relevant.length === 0) return Number.NEGATIVE_INFINITY;
+    const beforeMs = Math.min(...relevant.map(({ answeredMs }) => answeredMs)) - this.#options.forgetAfterMs;
+    return relevant.every(({ sinceMs }) => sinceMs <= beforeMs) ? beforeMs : Number.NEGATIVE_INFINITY;
   }
 
-  /** Clusters that several sources report completely without naming them in the configuration; one line each. */
-  shared(): string[] {
-    const whole = [...this.#sources].filter(([, { claim }]) => claim?.isLive !== true);
-    const learnt = whole.flatMap(([name, { claim }]) => (claim?.clusters === undefined ? this.clustersOf(name) : []));
-    return [...new Set(learnt)].flatMap((cluster) => {
-      const names = whole.flatMap(([name, { clusters }]) => (clusters.has(cluster) ? [name] : []));
+  /**
+   * Returns a warning for each cluster that is reported in full by several sources that do not list it in their
+   * configuration.
+   */
+  describeSharedClusters(): string[] {
+    const fullSources = [...this.#sources].filter(([, { claim }]) => claim?.isLive !== true);
+    const learned = fullSources.flatMap(([name, { claim }]) =>
+      claim?.clusters === undefined ? this.listSourceClusters(name) : [],
+    );
+    return [...new Set(learned)].flatMap((cluster) => {
+      const names = fullSources.flatMap(([name, { clusters }]) => (clusters.has(cluster) ? [name] : []));
       if (names.length < 2) return [];
-      const speakers = new Intl.ListFormat("en").format(names);
+      const sourceList = new Intl.ListFormat("en").format(names);
       return [
-        `cluster ${quoteName(cluster)} is reported by the sources ${speakers}, and the newest value of each host counts: ` +
-          "list in each the clusters that it may report (clusters: [...])",
+        `cluster ${quoteName(cluster)} is reported by the sources ${sourceList}, so the newest value for each host is used; ` +
+          "for each source, list the clusters that it may report (clusters: [...])",
       ];
     });
   }
 
-  /** As far as is known, without summaries. */
-  clustersOf(name: string): readonly string[] {
+  /** Returns the clusters that the source is known to report, excluding summaries. */
+  listSourceClusters(name: string): readonly string[] {
     return [...(this.#sources.get(name)?.clusters ?? [])].filter((cluster) => !cluster.endsWith("\t"));
   }
 
-  /** Whether the hosts of the cluster exist. */
+  /** Whether the cluster's hosts really exist, as opposed to being recorded or emulated. */
   isReal(cluster: string): boolean {
-    return [...this.#sources.values()].every(({ claim, clusters }) => !(claim?.isPlayed && clusters.has(cluster)));
+    return [...this.#sources.values()].every(({ claim, clusters }) => !(claim?.isSimulated && clusters.has(cluster)));
   }
 
-  /** @param frameTimeMs of the cluster's newest frame, epoch ms */
-  answerOf(cluster: string, nowMs: number, frameTimeMs: number): ClusterAnswer {
-    const speakers = [...this.#sources.values()].filter(({ clusters }) => clusters.has(cluster));
-    const whole = speakers.filter(({ claim }) => claim?.isPartial !== true);
-    // Hosts of a silent gmond must not look dead because exporters in the cluster answer, unless the gmond never did.
-    const isMixed = whole.length < speakers.length && whole.some(({ answeredMs }) => answeredMs > 0);
-    const asked = isMixed ? whole : speakers;
-    if (asked.some(({ claim }) => claim?.isLive)) return {};
-    const newestMs = Math.max(isMixed ? 0 : frameTimeMs, ...asked.map((source) => source.answeredMs));
-    // Our clock may have been set back: compared with an answer in the future, hosts that have just reported would seem silent.
+  /**
+   * Returns the time of the last response from any of the cluster's sources. If all of them are silent, also returns
+   * their names.
+   * @param frameTimeMs time of the cluster's newest frame, epoch ms
+   */
+  getReachability(cluster: string, nowMs: number, frameTimeMs: number): ClusterReachability {
+    const owners = [...this.#sources.values()].filter(({ clusters }) => clusters.has(cluster));
+    const fullSources = owners.filter(({ claim }) => claim?.isPartial !== true);
+    // If the cluster has both a gmond and exporters, use only the gmond's responses, provided that it has ever
+    // responded. Otherwise, a gmond outage would make its hosts appear dead.
+    const isMixed = fullSources.length < owners.length && fullSources.some(({ answeredMs }) => answeredMs > 0);
+    const relevant = isMixed ? fullSources : owners;
+    if (relevant.some(({ claim }) => claim?.isLive)) return {};
+    const newestMs = Math.max(isMixed ? 0 : frameTimeMs, ...relevant.map((source) => source.answeredMs));
+    // Our clock may have been set back. If the response time were in the future, hosts that have just reported would
+    // appear silent.
     const answeredMs = Math.min(newestMs, nowMs);
-    // Answers may be as late as reports of hosts, because one may take longer than the polling interval.
-    const everyS = Math.max(DEFAULT_HOST_TMAX_S, ...asked.map(({ claim }) => (claim?.everyMs ?? 0) / 1_000));
+    // Responses get the same grace period as host reports, because a response may take longer than the polling
+    // interval.
+    const everyS = Math.max(DEFAULT_HOST_TMAX_S, ...relevant.map(({ claim }) => (claim?.everyMs ?? 0) / 1_000));
     if (isHostUp((nowMs - answeredMs) / 1_000, everyS)) return { answeredMs };
-    return { answeredMs, silentSources: asked.flatMap(({ claim }) => claim?.name ?? []) };
+    return { answeredMs, silentSources: relevant.flatMap(({ claim }) => claim?.name ?? []) };
   }
 
-  /** Call this when the cluster has expired: it no longer belongs to any source. */
+  /** Removes an expired cluster from the sources that learned it from documents. */
   forget(cluster: string): void {
     for (const { claim, clusters } of this.#sources.values()) {
       if (claim?.clusters === undefined && clusters.delete(cluster)) this.#isDirty = true;
     }
   }
 
-  /** Saves changes. Call it from time to time; after an error, the next call tries again. */
+  /** Saves any changes. Should be called periodically; after an error, the next call retries. */
   save(): void {
     const { store, clock, log } = this.#options;
     const nowMs = clock.monotonicMs();
@@ -229,14 +256,14 @@ export class SourceClusters {
       this.#isDirty = false;
       this.#savedMs = nowMs;
     } catch (error) {
-      log.warn("claims", { error: messageOf(error) }, "cannot save which source reports which clusters");
+      log.warn("claims", { error: getErrorMessage(error) }, "cannot save the source-to-cluster assignments");
     }
   }
 
-  #answered(source: Source): void {
+  #recordResponse(source: Source): void {
     const nowMs = this.#options.clock.nowMs();
     const silentMs = nowMs - source.answeredMs;
-    // Negative if our clock was set back.
+    // The difference is negative if our clock was set back.
     if (silentMs < 0 || silentMs > OUTAGE_MS) source.sinceMs = nowMs;
     source.answeredMs = nowMs;
   }
@@ -248,16 +275,16 @@ export class SourceClusters {
   }
 }
 
-/** A source keeps its clusters, even under another name. */
-function continued(claim: SourceClaim, before: ReadonlyMap<string, Source>): Source {
-  const known = before.get(claim.name) ?? [...before.values()].find(({ reads }) => reads === claim.reads);
+/** Carries a source's state over to a new configuration. A source keeps its clusters even if it is renamed. */
+function carryOver(claim: SourceClaim, before: ReadonlyMap<string, Source>): Source {
+  const previous = before.get(claim.name) ?? [...before.values()].find(({ reads }) => reads === claim.reads);
   return {
     claim,
-    reads: claim.clusters === undefined ? (known?.reads ?? "") : claim.reads,
-    clusters: new Set(claim.clusters ?? known?.clusters),
+    reads: claim.clusters === undefined ? (previous?.reads ?? "") : claim.reads,
+    clusters: new Set(claim.clusters ?? previous?.clusters),
     first: new Set(),
-    sinceMs: known?.sinceMs ?? 0,
-    answeredMs: known?.answeredMs ?? 0,
+    sinceMs: previous?.sinceMs ?? 0,
+    answeredMs: previous?.answeredMs ?? 0,
   };
 }
 
@@ -265,9 +292,9 @@ function isFirstContact({ claim, reads }: Source): boolean {
   return claim !== undefined && claim.reads !== reads;
 }
 
-/** @returns an empty map if the text is invalid; then everything is learned again */
-function storedSources(store: TextStore | undefined): Map<string, Source> {
-  const stored = storedEntries(store, sourcesSchema);
+/** Loads the saved sources. Returns an empty map if the saved data is invalid, in which case ownership is relearned. */
+function loadSources(store: TextStore | undefined): Map<string, Source> {
+  const stored = loadEntries(store, sourcesSchema);
   return new Map(
     stored.map(([name, source]) => [name, { ...source, clusters: new Set(source.clusters), first: new Set() }]),
   );

@@ -1,8 +1,3 @@
-/**
- * The summary of a cluster by gmetad's rules: every number of every host that is up, fresh or not, including constants (slope
- * zero), but nothing past its DMAX. A metric that only hosts that are down have is included with SUM 0 and NUM 0, because
- * ganglia-web looks for it.
- */
 import type { Clock } from "../../core/base/clock.js";
 import { isGangliaMetric } from "../../core/model/hosts/column-name.js";
 import type { ClusterView, NumberColumn } from "../../core/model/hosts/columns.js";
@@ -10,35 +5,40 @@ import { isExpired, isHostUp } from "../../core/model/hosts/liveness.js";
 import type { ExtraPair, MetricMeta, MetricType } from "../../core/model/hosts/metric.js";
 import type { ClusterSummary, MetricSum } from "../../core/model/hosts/summary.js";
 
-const INTEGERS: ReadonlySet<MetricType> = new Set(["int8", "uint8", "int16", "uint16", "int32", "uint32"]);
+const INTEGER_TYPES: ReadonlySet<MetricType> = new Set(["int8", "uint8", "int16", "uint16", "int32", "uint32"]);
 
-/** Marks values sent on behalf of another host; meaningless in a sum. */
+/** Key that marks values sent on behalf of another host. It is meaningless in a sum. */
 const SPOOF_HOST = "SPOOF_HOST";
 
-/** Without new frames, summaries are recalculated after this time, because hosts may fall silent. */
-const KEPT_MS = 1_000;
+/** Maximum age of a cached summary. Summaries are recomputed even without new frames, because hosts may fall silent. */
+const CACHE_MS = 1_000;
 
-/** Calculates each summary once for all requests within a second. */
-export class Summaries {
+/** Caches each cluster's summary until the next frame, for at most a second. */
+export class SummaryCache {
   readonly #clock: Clock;
-  readonly #known = new WeakMap<ClusterView, { frame: number; atMs: number; summary: ClusterSummary }>();
+  readonly #cache = new WeakMap<ClusterView, { frame: number; atMs: number; summary: ClusterSummary }>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  of(view: ClusterView): ClusterSummary {
+  get(view: ClusterView): ClusterSummary {
     const nowMs = this.#clock.nowMs();
-    const known = this.#known.get(view);
-    const ageMs = nowMs - (known?.atMs ?? 0);
-    if (known?.frame === view.frameNumber && ageMs >= 0 && ageMs < KEPT_MS) return known.summary;
+    const cached = this.#cache.get(view);
+    const ageMs = nowMs - (cached?.atMs ?? 0);
+    if (cached?.frame === view.frameNumber && ageMs >= 0 && ageMs < CACHE_MS) return cached.summary;
     const summary = summarize(view, nowMs);
-    this.#known.set(view, { frame: view.frameNumber, atMs: nowMs, summary });
+    this.#cache.set(view, { frame: view.frameNumber, atMs: nowMs, summary });
     return summary;
   }
 }
 
-/** @param nowMs our clock, epoch ms: which hosts are up depends on it */
+/**
+ * Summarizes a cluster by gmetad's rules. It sums every numeric value of every host that is up, including stale values
+ * and constants (slope zero), but excluding values past their DMAX. A metric that exists only on hosts that are down is
+ * included with SUM 0 and NUM 0, because ganglia-web looks for it.
+ * @param nowMs our clock, epoch ms; determines which hosts are up
+ */
 export function summarize(view: ClusterView, nowMs: number): ClusterSummary {
   const hosts = new Uint8Array(view.rowCount);
   let hostsUp = 0;
@@ -67,10 +67,14 @@ export function summarize(view: ClusterView, nowMs: number): ClusterSummary {
 const UP = 1;
 const DOWN = 2;
 
-/** @param hosts by row: UP, DOWN or neither @returns undefined if no host has the metric */
+/**
+ * Sums one metric over the hosts that are up.
+ * @param hosts the state of each row: UP, DOWN or neither
+ * @returns undefined if no host has the metric
+ */
 function sumColumn(view: ClusterView, column: NumberColumn, hosts: Uint8Array, nowMs: number): MetricSum | undefined {
   const metas = new Set<MetricMeta>();
-  let ofDown: MetricMeta | undefined;
+  let downHostMeta: MetricMeta | undefined;
   let sum = 0;
   let num = 0;
   let firstRow = 0;
@@ -78,11 +82,11 @@ function sumColumn(view: ClusterView, column: NumberColumn, hosts: Uint8Array, n
     const value = column.values[row] as number;
     if (hosts[row] === 0 || Number.isNaN(value)) continue;
     const meta = view.index.meta(row, column.column);
-    // For gmetad, a timestamp is not a number.
+    // gmetad does not treat timestamps as numbers.
     if (meta === undefined || meta.type === "timestamp") continue;
     if (isExpired((nowMs - (column.timesMs[row] as number)) / 1_000, meta.dmaxS)) continue;
     if (hosts[row] === DOWN) {
-      ofDown ??= meta;
+      downHostMeta ??= meta;
       continue;
     }
     if (num === 0) firstRow = row;
@@ -90,15 +94,15 @@ function sumColumn(view: ClusterView, column: NumberColumn, hosts: Uint8Array, n
     sum += value;
     num++;
   }
-  if (num === 0 && ofDown !== undefined) metas.add(ofDown);
+  if (num === 0 && downHostMeta !== undefined) metas.add(downHostMeta);
   const [first] = metas;
   if (first === undefined) return undefined;
-  const decimals = num === 0 || INTEGERS.has(first.type) ? 0 : (column.decimals[firstRow] as number);
-  return { meta: { ...first, type: "double", extra: mergedExtra(metas) }, sum, num, decimals };
+  const decimals = num === 0 || INTEGER_TYPES.has(first.type) ? 0 : (column.decimals[firstRow] as number);
+  return { meta: { ...first, type: "double", extra: mergeExtra(metas) }, sum, num, decimals };
 }
 
-/** Extra data of all hosts, each pair once, in order of first appearance. */
-function mergedExtra(metas: ReadonlySet<MetricMeta>): ExtraPair[] {
+/** Merges the extra data of all hosts, keeping each pair once, in order of first appearance. */
+function mergeExtra(metas: ReadonlySet<MetricMeta>): ExtraPair[] {
   const merged = new Map<string, ExtraPair>();
   for (const meta of metas) {
     for (const pair of meta.extra) {

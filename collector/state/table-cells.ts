@@ -1,29 +1,33 @@
-/**
- * The cells in the tables of all clusters, which share one limit: they are most of the memory that names from the network can
- * use. The collector's own cluster, which alerting needs, may have as many again and is never refused any; if it needs more,
- * the other clusters get no further cells.
- */
 import type { Logger } from "../../core/base/log.js";
 import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
 import type { CellBudget } from "../../core/model/hosts/cluster-index.js";
 import { quoteName } from "../../core/model/hosts/names.js";
 import { isWithinShare } from "../../core/model/util/fair-share.js";
 
-interface Wanted {
+interface CellRequest {
   readonly sender: string;
   readonly cells: number;
 }
 
+/**
+ * Enforces the cell limit shared by the tables of all clusters. Cells account for most of the memory allocated for host
+ * and metric names from the network. The collector's own cluster is needed for alerting, so it has a separate allowance
+ * of the same size and its requests are never rejected. If it exceeds that allowance, the other clusters cannot
+ * allocate additional cells.
+ */
 export class TableCells implements CellBudget {
-  /** How often hosts and metrics were rejected, counted with each document that names them. */
+  /**
+   * Number of hosts and metrics rejected because of the limit. A name is counted once for every document that contains
+   * it.
+   */
   rejected = 0;
   readonly #cellsMax: number;
   readonly #logger: Logger;
   #used = 0;
-  #usedByUs = 0;
+  #usedBySelf = 0;
   readonly #bySender = new Map<string, number>();
-  /** By cluster: its last request that was rejected. */
-  readonly #wanted = new Map<string, Wanted>();
+  /** The last rejected request of each cluster. */
+  readonly #rejectedRequests = new Map<string, CellRequest>();
 
   constructor(cellsMax: number, logger: Logger) {
     this.#cellsMax = cellsMax;
@@ -32,7 +36,7 @@ export class TableCells implements CellBudget {
 
   take(cluster: string, cells: number, sender: string): boolean {
     if (cluster === SELF_CLUSTER) {
-      this.#usedByUs += cells;
+      this.#usedBySelf += cells;
       return true;
     }
     if (cells <= 0 || this.#hasRoom({ sender, cells })) {
@@ -41,8 +45,9 @@ export class TableCells implements CellBudget {
       return true;
     }
     this.rejected++;
-    if (!this.#wanted.has(cluster)) this.#logger.warn({ cluster: quoteName(cluster) }, this.#describe(cluster));
-    this.#wanted.set(cluster, { sender, cells });
+    if (!this.#rejectedRequests.has(cluster))
+      this.#logger.warn({ cluster: quoteName(cluster) }, this.#describe(cluster));
+    this.#rejectedRequests.set(cluster, { sender, cells });
     return false;
   }
 
@@ -51,23 +56,26 @@ export class TableCells implements CellBudget {
     this.#bySender.set(to, (this.#bySender.get(to) ?? 0) + cells);
   }
 
-  /** Clusters that lack room at the moment, one line each. */
+  /** Returns one message for each cluster that is currently out of room. */
   messages(): string[] {
-    const lacking = [...this.#wanted].filter(([, wanted]) => !this.#hasRoom(wanted));
-    return lacking.map(([cluster]) => this.#describe(cluster));
+    const fullClusters = [...this.#rejectedRequests].filter(([, request]) => !this.#hasRoom(request));
+    return fullClusters.map(([cluster]) => this.#describe(cluster));
   }
 
-  /** Without a sender, as when the log is restored, only the common limit applies. */
-  #hasRoom({ sender, cells }: Wanted): boolean {
-    if (this.#usedByUs > this.#cellsMax || this.#used + cells > this.#cellsMax) return false;
-    const held = this.#bySender.get(sender) ?? 0;
-    return sender === "" || isWithinShare(this.#cellsMax, this.#used - held, held + cells);
+  /**
+   * Returns whether the request fits within the limits. If there is no sender, as during log replay, only the overall
+   * limit applies.
+   */
+  #hasRoom({ sender, cells }: CellRequest): boolean {
+    if (this.#usedBySelf > this.#cellsMax || this.#used + cells > this.#cellsMax) return false;
+    const usedBySender = this.#bySender.get(sender) ?? 0;
+    return sender === "" || isWithinShare(this.#cellsMax, this.#used - usedBySender, usedBySender + cells);
   }
 
   #describe(cluster: string): string {
     return (
-      `cluster ${quoteName(cluster)}: new hosts and metrics are rejected, existing ones stay; all clusters together ` +
-      `may have ${this.#cellsMax} values, hosts x metrics of each, and a single source nine tenths of what the others leave (limits.cells)`
+      `cluster ${quoteName(cluster)}: new hosts and metrics are being rejected (existing ones are kept); the total across all clusters ` +
+      `is limited to ${this.#cellsMax} values (hosts x metrics), and a single source may use 90% of the capacity left by other sources (limits.cells)`
     );
   }
 }

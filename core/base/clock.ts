@@ -5,58 +5,66 @@
 import { GrateError } from "./errors.js";
 
 export interface Timer {
-  /** Afterwards, the callback does not run. Idempotent. */
+  /** Prevents the callback from running. Idempotent. */
   cancel(): void;
 }
 
 export interface Clock {
-  /** Epoch ms. Follows the machine's clock, but never jumps back by minutes, see steadyClock. */
+  /**
+   * Returns the Unix time in ms. It follows the system clock, but never jumps back by minutes; see createSteadyClock.
+   */
   nowMs(): number;
-  /** Never goes back. Only differences are meaningful, ms. */
+  /** Returns a monotonic time in ms. Only differences are meaningful. */
   monotonicMs(): number;
-  /** Runs the callback once, not before delayMs have passed. */
+  /** Runs the callback once, after at least delayMs. */
   setTimer(callback: () => void, delayMs: number): Timer;
 }
 
-/** setTimeout runs at once if the delay exceeds a 32-bit number of ms. */
+/** Maximum timer delay. setTimeout fires immediately if the delay in ms does not fit in 32 bits. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** NTP adjusts clocks gradually. A larger jump means that the clock was set. */
-const SET_MS_MIN = 1_000;
-
-/** A clock that was set back further was completely wrong, so the new time applies at once. */
-const SET_BACK_MS_MAX = 5 * 60_000;
-
-/** How much slower time passes until the machine's clock has caught up: 45 s take seven minutes. */
-const SLEWED = 0.1;
+/**
+ * Smallest change that counts as a clock jump. NTP adjusts clocks gradually, so a larger change means that the clock
+ * was set.
+ */
+const JUMP_MS_MIN = 1_000;
 
 /**
- * If the machine's clock is set back by up to a few minutes, the returned time continues, only slower, until both agree.
- * Ages are differences between the current time and stored times. If time jumped back, recent events would be in the
- * future, and a silence would go unnoticed for that long. Tests pass a clock that they set.
+ * Largest backward clock jump that is smoothed out. A larger jump means that the previous time was wrong, so the new
+ * time applies immediately.
  */
-export function steadyClock(machine: Clock): Clock {
+const SET_BACK_MS_MAX = 5 * 60_000;
+
+/** Fraction by which time is slowed until the system clock catches up. Absorbing 45 s takes seven minutes. */
+const SLEW_RATE = 0.1;
+
+/**
+ * Wraps a clock so that time does not jump backwards. If the clock is set back by up to a few minutes, the returned
+ * time advances more slowly until the clock catches up. Otherwise, stored timestamps would be in the future, and
+ * detection of silent hosts would be delayed by the size of the jump. Tests pass in a fake clock.
+ */
+export function createSteadyClock(baseClock: Clock): Clock {
   let aheadMs = 0;
-  let readMs = machine.monotonicMs();
-  let offsetMs = machine.nowMs() - readMs;
+  let readMs = baseClock.monotonicMs();
+  let offsetMs = baseClock.nowMs() - readMs;
   return Object.freeze({
     nowMs() {
-      const wallMs = machine.nowMs();
-      const monotonicMs = machine.monotonicMs();
+      const wallMs = baseClock.nowMs();
+      const monotonicMs = baseClock.monotonicMs();
       const setBackMs = offsetMs - (wallMs - monotonicMs);
-      if (Math.abs(setBackMs) >= SET_MS_MIN) aheadMs += setBackMs;
+      if (Math.abs(setBackMs) >= JUMP_MS_MIN) aheadMs += setBackMs;
       if (aheadMs > SET_BACK_MS_MAX) aheadMs = 0;
-      aheadMs = Math.max(0, aheadMs - (monotonicMs - readMs) * SLEWED);
+      aheadMs = Math.max(0, aheadMs - (monotonicMs - readMs) * SLEW_RATE);
       readMs = monotonicMs;
       offsetMs = wallMs - monotonicMs;
       return Math.round(wallMs + aheadMs);
     },
-    monotonicMs: () => machine.monotonicMs(),
-    setTimer: (callback: () => void, delayMs: number) => machine.setTimer(callback, delayMs),
+    monotonicMs: () => baseClock.monotonicMs(),
+    setTimer: (callback: () => void, delayMs: number) => baseClock.setTimer(callback, delayMs),
   });
 }
 
-export const systemClock: Clock = steadyClock({
+export const systemClock: Clock = createSteadyClock({
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   setTimer(callback: () => void, delayMs: number): Timer {
@@ -65,7 +73,7 @@ export const systemClock: Clock = steadyClock({
   },
 });
 
-/** Resolves after delayMs, or at once when the signal aborts. Never rejects. */
+/** Resolves after delayMs, or as soon as the signal aborts. Never rejects. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted) return resolve();
@@ -81,7 +89,7 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
 
 /**
  * Waits for the promise until the deadline. A later result is ignored.
- * @throws the error of makeError at the deadline; a GrateError if the signal aborts
+ * @throws the error returned by makeError at the deadline, or a GrateError if the signal aborts
  */
 export function withDeadline<T>(
   clock: Clock,
@@ -109,33 +117,33 @@ export function withDeadline<T>(
 
 export interface WorkLimits {
   readonly timeoutMs: number;
-  /** Why the work failed at its deadline, and why if it was stopped. */
+  /** The errors to throw on timeout and on cancellation. */
   readonly late: Error;
   readonly stopped: Error;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Does work that ends at its deadline, or when the signal aborts.
- * @param work must end soon after its own signal aborts
- * @throws the reason why the work was ended, whatever else broke because of that
+ * Runs work that is aborted at its deadline, or when the signal aborts.
+ * @param work must finish soon after its own signal aborts
+ * @throws the reason for the abort, rather than any error that the abort caused
  */
 export async function withAbort<T>(
   clock: Clock,
   { timeoutMs, late, stopped, signal }: WorkLimits,
-  work: (ending: AbortController) => Promise<T>,
+  work: (controller: AbortController) => Promise<T>,
 ): Promise<T> {
-  const ending = new AbortController();
-  const stop = () => ending.abort(stopped);
-  const timer = clock.setTimer(() => ending.abort(late), timeoutMs);
+  const controller = new AbortController();
+  const stop = () => controller.abort(stopped);
+  const timer = clock.setTimer(() => controller.abort(late), timeoutMs);
   signal?.addEventListener("abort", stop);
   try {
     if (signal?.aborted) stop();
-    return await work(ending);
+    return await work(controller);
   } catch (error) {
-    const reason: unknown = ending.signal.aborted ? ending.signal.reason : error;
-    // What it has opened is of no use any more.
-    ending.abort();
+    const reason: unknown = controller.signal.aborted ? controller.signal.reason : error;
+    // Abort the work so that it releases any resources it still holds.
+    controller.abort();
     throw reason;
   } finally {
     timer.cancel();

@@ -1,8 +1,14 @@
-/** The life cycle of everything that runs. The creator of a component stops it; components are stopped in reverse order. */
+/**
+ * The lifecycle interface of all long-running components. A component is stopped by its creator, and components are
+ * stopped in reverse start order.
+ */
 export interface Component {
-  /** Resolves when the component is working, rejects if it cannot. Called once, unless the component allows more. */
+  /**
+   * Starts the component. Resolves once it is running, and rejects if it cannot start. Called only once, unless the
+   * component supports restarting.
+   */
   start(): Promise<void>;
-  /** Idempotent. Nothing is emitted after it resolves. Never rejects. */
+  /** Stops the component. No events are emitted after the promise resolves. Idempotent, and never rejects. */
   stop(): Promise<void>;
 }
 
@@ -20,6 +26,7 @@ export async function startAll(components: readonly Component[]): Promise<void> 
   }
 }
 
+/** Stops components one at a time, in reverse order. */
 export async function stopAll(components: readonly Component[]): Promise<void> {
   for (const component of [...components].reverse()) await component.stop();
 }

@@ -1,25 +1,25 @@
 /**
- * Errors shown to users. The message names the action, the value and what was expected; the class determines how the
- * process reacts.
+ * User-facing errors. Each message states what failed, the offending value and what was expected. The error class
+ * determines how the process responds.
  */
 
-/** Exit codes of every command. */
+/** Exit codes shared by all commands. */
 export const EXIT = Object.freeze({ ok: 0, runtime: 1, usage: 2, config: 78 });
 
-/** An expected failure: printed as one line, without a stack. */
+/** An expected failure, printed on one line without a stack trace. */
 export class GrateError extends Error {
   override readonly name: string = "GrateError";
   readonly exitCode: number = EXIT.runtime;
 }
 
-/** The command line is wrong. */
+/** Thrown when the command line is invalid. */
 export class UsageError extends GrateError {
   override readonly name = "UsageError";
   override readonly exitCode = EXIT.usage;
 }
 
-/** One fault of a configuration file; lines and columns count from 1. */
-export interface ConfigFault {
+/** One problem in a configuration file. Lines and columns start at 1. */
+export interface ConfigProblem {
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -27,28 +27,30 @@ export interface ConfigFault {
   readonly message: string;
 }
 
-/** The configuration is wrong; all faults are reported at once, one line each. */
+/** Thrown when the configuration is invalid. All problems are reported together, one per line. */
 export class ConfigError extends GrateError {
   override readonly name = "ConfigError";
   override readonly exitCode = EXIT.config;
-  readonly faults: readonly ConfigFault[];
+  readonly problems: readonly ConfigProblem[];
 
-  constructor(faults: readonly ConfigFault[]) {
-    super(faults.map((fault) => `${fault.file}:${fault.line}:${fault.column}: ${fault.message}`).join("\n"));
-    this.faults = faults;
+  constructor(problems: readonly ConfigProblem[]) {
+    super(
+      problems.map((problem) => `${problem.file}:${problem.line}:${problem.column}: ${problem.message}`).join("\n"),
+    );
+    this.problems = problems;
   }
 }
 
-/** @returns the message of anything thrown, on one line */
-export function messageOf(error: unknown): string {
-  // If a name has several addresses, each of them has a reason.
-  if (error instanceof AggregateError) return error.errors.map(messageOf).join("; ") || error.message;
+/** Returns the message of any thrown value, on one line. */
+export function getErrorMessage(error: unknown): string {
+  // If a host name resolves to several addresses, each has its own error.
+  if (error instanceof AggregateError) return error.errors.map(getErrorMessage).join("; ") || error.message;
   const text = error instanceof Error ? error.message || error.name : String(error);
   return text.replaceAll(/\s*\n\s*/g, " ");
 }
 
-/** @returns a system error's code such as ECONNREFUSED, "" for anything else */
-export function codeOf(error: unknown): string {
+/** Returns the code of a system error, such as ECONNREFUSED, or "" for anything else. */
+export function getErrorCode(error: unknown): string {
   const code = (error as { code?: unknown } | null | undefined)?.code;
   return typeof code === "string" ? code : "";
 }

@@ -1,36 +1,39 @@
-/**
- * Limits concurrent work and shares the slots fairly: clients take turns, and none can use the last slot. Without this, forty
- * expensive requests of one client delayed a small one of another by 37 s.
- */
 export interface FairLimitOptions {
-  readonly atOnce: number;
-  /** How many requests of a client can wait; further ones are rejected. */
+  readonly concurrency: number;
+  /** Maximum number of waiting requests per client. Additional requests are rejected. */
   readonly waitingMax: number;
   /** Creates the error for rejected requests. */
   readonly tooMany: (waitingMax: number) => Error;
 }
 
+/**
+ * Limits concurrent work and shares the slots fairly: clients take turns, and no client can occupy all slots. Without
+ * this, forty expensive requests from one client delayed another client's small request by 37 s.
+ */
 export class FairLimit {
   readonly #options: FairLimitOptions;
   /** Slots in use, by client. */
   readonly #used = new Map<string, number>();
-  /** Waiting requests by client, in the order of the clients' turns. */
+  /** Waiting requests by client, in round-robin order. */
   readonly #waiting = new Map<string, (() => void)[]>();
-  #usedInAll = 0;
+  #totalUsed = 0;
 
   constructor(options: FairLimitOptions) {
     this.#options = options;
   }
 
-  /** @param client identifies the client, such as an address */
+  /**
+   * Runs the work as soon as a slot is available to the client.
+   * @param client identifies the client, for example by address
+   */
   async run<T>(client: string, work: () => Promise<T>): Promise<T> {
     const { waitingMax, tooMany } = this.#options;
     const waiting = this.#waiting.get(client) ?? [];
-    if (waiting.length > 0 || !this.#mayStart(client)) {
+    if (waiting.length > 0 || !this.#canStart(client)) {
       if (waiting.length >= waitingMax) throw tooMany(waitingMax);
       this.#waiting.set(client, waiting);
       await new Promise<void>((start) => waiting.push(start));
-    } else this.#take(client);
+    } else this.#acquire(client);
     try {
       return await work();
     } finally {
@@ -38,32 +41,32 @@ export class FairLimit {
     }
   }
 
-  #mayStart(client: string): boolean {
-    const { atOnce } = this.#options;
-    return this.#usedInAll < atOnce && (this.#used.get(client) ?? 0) < Math.max(1, atOnce - 1);
+  #canStart(client: string): boolean {
+    const { concurrency } = this.#options;
+    return this.#totalUsed < concurrency && (this.#used.get(client) ?? 0) < Math.max(1, concurrency - 1);
   }
 
-  #take(client: string): void {
-    this.#usedInAll++;
+  #acquire(client: string): void {
+    this.#totalUsed++;
     this.#used.set(client, (this.#used.get(client) ?? 0) + 1);
   }
 
   #release(client: string): void {
-    this.#usedInAll--;
-    const left = (this.#used.get(client) ?? 0) - 1;
-    if (left > 0) this.#used.set(client, left);
+    this.#totalUsed--;
+    const remaining = (this.#used.get(client) ?? 0) - 1;
+    if (remaining > 0) this.#used.set(client, remaining);
     else this.#used.delete(client);
     this.#moveToEnd(client);
     for (const [next, waiting] of this.#waiting) {
-      if (!this.#mayStart(next)) continue;
-      this.#take(next);
+      if (!this.#canStart(next)) continue;
+      this.#acquire(next);
       waiting.shift()?.();
       this.#moveToEnd(next);
       return;
     }
   }
 
-  /** Keeps clients in the order of their next turn, by moving the one just served to the end. */
+  /** Moves the client that was just served to the end of the round-robin order. */
   #moveToEnd(client: string): void {
     const waiting = this.#waiting.get(client);
     this.#waiting.delete(client);

@@ -1,13 +1,13 @@
 /**
- * Binary search.
- * @param isBehind false up to some index, true from there on
- * @returns the first index for which it is true; `end` if there is none
+ * Finds the first index that satisfies a predicate, using binary search.
+ * @param predicate must be false up to some index and true from then on
+ * @returns `end` if there is no such index
  */
-export function firstIndex(start: number, end: number, isBehind: (index: number) => boolean): number {
+export function findFirstIndex(start: number, end: number, predicate: (index: number) => boolean): number {
   let [low, high] = [start, end];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (isBehind(middle)) high = middle;
+    if (predicate(middle)) high = middle;
     else low = middle + 1;
   }
   return low;

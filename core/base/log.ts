@@ -1,14 +1,17 @@
-/** Logging: JSON lines to stderr through pino; stdout belongs to data. */
+/** Logs JSON lines to stderr through pino. stdout is reserved for data. */
 
 import { type DestinationStream, destination, type Logger, pino } from "pino";
 import type { Clock } from "./clock.js";
 import type { LogLevel } from "./log-levels.js";
-import { keepNewest } from "./maps.js";
+import { setAndEvictOldest } from "./maps.js";
 import { escapeJson } from "./printable.js";
 
 export type { Logger } from "pino";
 
-/** @param component shown on every line: "collector", "viewer" ... */
+/**
+ * Creates a logger that writes JSON lines, by default to stderr.
+ * @param component shown on every line, such as "collector" or "viewer"
+ */
 export function createLogger(component: string, level: LogLevel, stream?: DestinationStream): Logger {
   return pino(
     {
@@ -16,40 +19,50 @@ export function createLogger(component: string, level: LogLevel, stream?: Destin
       base: { component },
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
-      // Names and errors may come from the network. Escaping them here covers all callers.
+      // Names and errors may come from the network, so escape them here, once for all callers.
       hooks: { streamWrite: escapeJson },
     },
-    stream ?? logDestination(2),
+    stream ?? createLogDestination(2),
   );
 }
 
-/** A few thousand lines. While the log cannot be written, further ones are lost. */
-const WAITING_BYTES_MAX = 2 ** 20;
+/**
+ * Size of the buffer used while the log is unwritable, enough for a few thousand lines. Additional lines are dropped.
+ */
+const BUFFERED_BYTES_MAX = 2 ** 20;
 
-/** A log that cannot be written, usually because the disk is full, must not end the process. */
-export function logDestination(descriptor: number): DestinationStream {
-  const stream = destination({ dest: descriptor, sync: true, maxLength: WAITING_BYTES_MAX });
-  // Without a listener, the error would be thrown. Each further line retries the waiting ones.
+/**
+ * Creates a log stream that ignores write errors. An unwritable log, usually due to a full disk, must not crash the
+ * process.
+ */
+export function createLogDestination(descriptor: number): DestinationStream {
+  const stream = destination({ dest: descriptor, sync: true, maxLength: BUFFERED_BYTES_MAX });
+  // Without a listener, the error would be thrown. Buffered lines are retried whenever a new line is logged.
   stream.on("error", () => {});
   return stream;
 }
 
-/** Logs nothing; for tests and embedding. */
+/** A logger that discards all output, for tests and embedding. */
 export const silentLogger: Logger = pino({ level: "silent" });
 
 export interface RateLimitedLog {
-  /** Logs a warning, or only counts it if the key was logged less than the interval ago. */
+  /**
+   * Logs a warning. If a warning with the same key was logged within the interval, suppresses it and increments the
+   * suppressed count.
+   */
   warn(key: string, fields: Record<string, unknown>, message: string): void;
 }
 
-/** Number of keys remembered. Beyond it, the oldest is forgotten, and may be logged again early. */
+/**
+ * Maximum number of tracked keys. Beyond this limit, the oldest key is evicted, so its warning may be repeated early.
+ */
 const KEYS_MAX = 1_000;
 
 /**
- * Logs one line for each key and interval, with the number of suppressed ones. A peer that sends garbage a thousand times a
- * second must not fill the disk.
+ * Creates a log that writes at most one line per key and interval, including the number of suppressed lines. This
+ * prevents a peer that sends garbage a thousand times a second from filling the disk.
  */
-export function rateLimited(logger: Logger, clock: Clock, intervalMs = 60_000): RateLimitedLog {
+export function createRateLimitedLog(logger: Logger, clock: Clock, intervalMs = 60_000): RateLimitedLog {
   const seen = new Map<string, { loggedAtMs: number; suppressed: number }>();
   return {
     warn(key, fields, message) {
@@ -60,7 +73,7 @@ export function rateLimited(logger: Logger, clock: Clock, intervalMs = 60_000): 
         return;
       }
       const suppressed = entry?.suppressed ?? 0;
-      keepNewest(seen, key, { loggedAtMs: nowMs, suppressed: 0 }, KEYS_MAX);
+      setAndEvictOldest(seen, key, { loggedAtMs: nowMs, suppressed: 0 }, KEYS_MAX);
       logger.warn(suppressed > 0 ? { ...fields, suppressed } : fields, message);
     },
   };

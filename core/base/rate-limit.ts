@@ -1,6 +1,5 @@
-/** Limits how often something happens within a time, for each person or address. */
 import type { Clock } from "./clock.js";
-import { keepNewest } from "./maps.js";
+import { setAndEvictOldest } from "./maps.js";
 
 export interface RateLimitOptions {
   readonly countMax: number;
@@ -8,31 +7,32 @@ export interface RateLimitOptions {
   readonly clock: Clock;
 }
 
-/** The oldest is dropped first. */
+/** Maximum number of tracked keys. The oldest key is evicted first. */
 const KEYS_MAX = 10_000;
 
+/** Limits the number of attempts per user or address within a sliding window. */
 export class RateLimit {
   readonly #options: RateLimitOptions;
-  /** Monotonic times, by key. */
+  /** Monotonic timestamps of recent attempts, by key. */
   readonly #times = new Map<string, readonly number[]>();
 
   constructor(options: RateLimitOptions) {
     this.#options = options;
   }
 
-  /** @returns 0 if it may happen, which counts then; else how long to wait, ms */
+  /** Counts an attempt and returns 0 if it is allowed. Otherwise, returns how long to wait, in ms. */
   take(key: string): number {
     const { countMax, windowMs, clock } = this.#options;
     const nowMs = clock.monotonicMs();
     const recent = (this.#times.get(key) ?? []).filter((atMs) => atMs > nowMs - windowMs);
     const [firstMs = nowMs] = recent;
     if (recent.length >= countMax) return firstMs + windowMs - nowMs;
-    keepNewest(this.#times, key, [...recent, nowMs], KEYS_MAX);
+    setAndEvictOldest(this.#times, key, [...recent, nowMs], KEYS_MAX);
     return 0;
   }
 
-  /** The last one that was counted does not count any more. */
-  giveBack(key: string): void {
+  /** Removes the most recent attempt from the count. */
+  refund(key: string): void {
     this.#times.set(key, (this.#times.get(key) ?? []).slice(0, -1));
   }
 

@@ -2,8 +2,8 @@ import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 
 /**
- * Reads a small file that another program writes.
- * @throws if it cannot be read, exceeds bytesMax, or is not a regular file (a FIFO would block forever)
+ * Reads a small third-party file.
+ * @throws if the file cannot be read, exceeds bytesMax, or is not a regular file (a FIFO would block forever)
  */
 export async function readTextFile(path: string, bytesMax: number): Promise<string> {
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);

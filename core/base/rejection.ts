@@ -1,9 +1,12 @@
-/** A user's request is rejected. The message explains why, to that user. */
-
 /**
- * invalid: the request is malformed. unknown: the user has to sign in. forbidden: the user lacks a permission. conflict: the
- * state has changed since the user looked. unconfirmed: the request
- * affects more than usual, and must be confirmed. excessive: too many attempts. unavailable: it cannot be carried out now.
+ * Why a request was rejected.
+ * - invalid: the request is malformed.
+ * - unknown: the user must sign in.
+ * - forbidden: the user lacks a permission.
+ * - conflict: the state has changed since the user last saw it.
+ * - unconfirmed: the request has an unusually broad effect and must be confirmed.
+ * - excessive: there have been too many attempts.
+ * - unavailable: the request cannot be carried out at the moment.
  */
 export type RejectionKind =
   | "invalid"
@@ -14,6 +17,7 @@ export type RejectionKind =
   | "excessive"
   | "unavailable";
 
+/** An error that rejects a user's request. The message explains the reason to that user. */
 export class Rejection extends Error {
   override readonly name = "Rejection";
   readonly kind: RejectionKind;
@@ -27,7 +31,7 @@ export class Rejection extends Error {
   }
 }
 
-/** For a FairLimit. */
-export function tooManyWaiting(waitingMax: number): Rejection {
-  return new Rejection("unavailable", `${waitingMax} of your requests are already waiting, try again later`);
+/** Creates the rejection that a FairLimit throws when a client's queue is full. */
+export function createQueueFullRejection(waitingMax: number): Rejection {
+  return new Rejection("unavailable", `${waitingMax} of your requests are already waiting; try again later`);
 }

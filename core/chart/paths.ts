@@ -1,13 +1,15 @@
-/** Lines and areas as SVG paths, interrupted where values are missing. */
+/** Builds SVG paths for lines and areas, with gaps where values are missing. */
 
 export type Values = readonly (number | null)[];
-/** Horizontal position of the value with this index, px. */
-export type Across = (position: number) => number;
-/** Vertical position of a value, px from the top. */
-export type Down = (value: number) => number;
+/** Maps the index of a value to its horizontal position in px. */
+export type XScale = (position: number) => number;
+/** Maps a value to its vertical position, in px from the top. */
+export type YScale = (value: number) => number;
 
-/** A value without neighbors becomes a line of length zero, which round line caps turn into a dot. */
-export function linePath(values: Values, x: Across, y: Down): string {
+/**
+ * Builds the SVG path of a line. An isolated value becomes a zero-length line, which round line caps render as a dot.
+ */
+export function buildLinePath(values: Values, x: XScale, y: YScale): string {
   let path = "";
   let isDrawing = false;
   for (let i = 0; i < values.length; i++) {
@@ -16,7 +18,7 @@ export function linePath(values: Values, x: Across, y: Down): string {
       isDrawing = false;
       continue;
     }
-    const at = `${px(x(i))} ${px(y(value))}`;
+    const at = `${formatPx(x(i))} ${formatPx(y(value))}`;
     if (isDrawing) path += `L${at}`;
     else path += typeof values[i + 1] === "number" ? `M${at}` : `M${at}h0`;
     isDrawing = true;
@@ -24,8 +26,17 @@ export function linePath(values: Values, x: Across, y: Down): string {
   return path;
 }
 
-/** @param lower one entry for each value; the area ends at `ground` where it is missing or null */
-export function areaPath(values: Values, lower: Values | undefined, ground: number, x: Across, y: Down): string {
+/**
+ * Builds the SVG path of the area below a line.
+ * @param lower the lower bound for each value; the area extends to `baseline` where the bound is missing or null
+ */
+export function buildAreaPath(
+  values: Values,
+  lower: Values | undefined,
+  baseline: number,
+  x: XScale,
+  y: YScale,
+): string {
   let path = "";
   for (let start = 0; start < values.length; start++) {
     if (typeof values[start] !== "number") continue;
@@ -34,8 +45,8 @@ export function areaPath(values: Values, lower: Values | undefined, ground: numb
     const top: string[] = [];
     const bottom: string[] = [];
     for (let i = start; i <= end; i++) {
-      top.push(`${px(x(i))} ${px(y(values[i] ?? 0))}`);
-      bottom.push(`${px(x(i))} ${px(y(lower?.[i] ?? ground))}`);
+      top.push(`${formatPx(x(i))} ${formatPx(y(values[i] ?? 0))}`);
+      bottom.push(`${formatPx(x(i))} ${formatPx(y(lower?.[i] ?? baseline))}`);
     }
     if (lower === undefined) bottom.splice(1, bottom.length - 2);
     path += `M${top.join("L")}L${bottom.reverse().join("L")}Z`;
@@ -44,7 +55,7 @@ export function areaPath(values: Values, lower: Values | undefined, ground: numb
   return path;
 }
 
-/** A tenth of a pixel is finer than any screen. */
-function px(value: number): string {
+/** Formats a coordinate, rounded to a tenth of a pixel, which is finer than any screen can display. */
+function formatPx(value: number): string {
   return String(Math.round(value * 10) / 10);
 }

@@ -1,16 +1,16 @@
-/** File access of the configuration loader. Tests use a map of texts instead. */
+/** File access for the configuration loader. Tests substitute an in-memory implementation. */
 import { closeSync, openSync, readdirSync, readSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
-import { globTest, hasWildcard } from "./glob.js";
+import { compileGlobs, hasWildcard } from "./glob.js";
 
 export interface ConfigFiles {
   /**
-   * @returns the content, truncated to bytesMax bytes
+   * Returns the contents of a file, truncated to bytesMax bytes.
    * @throws a system error with a code
    */
   read(path: string, bytesMax: number): Uint8Array;
   /**
-   * @returns the names in a directory, in any order
+   * Returns the names in a directory, in any order.
    * @throws a system error with a code
    */
   list(directory: string): readonly string[];
@@ -20,7 +20,7 @@ export const nodeConfigFiles: ConfigFiles = Object.freeze({
   read(path: string, bytesMax: number): Uint8Array {
     const file = openSync(path, "r");
     try {
-      // Read in a loop, because /dev/stdin and files in /proc do not have a size.
+      // Read in a loop, because /dev/stdin and files in /proc do not report a size.
       const chunks: Uint8Array[] = [];
       let length = 0;
       while (length < bytesMax) {
@@ -39,7 +39,7 @@ export const nodeConfigFiles: ConfigFiles = Object.freeze({
 });
 
 /**
- * Wildcards do not match slashes, or the dot at the beginning of a name.
+ * Expands a glob pattern to file paths. Wildcards do not match slashes or a leading dot.
  * @param base directory for relative patterns
  * @param list returns the names in a directory; throws if it does not exist
  * @returns sorted paths; a pattern without wildcards is returned unchanged, even if the file does not exist
@@ -52,10 +52,10 @@ export function expandGlob(base: string, pattern: string, list: (directory: stri
       paths = paths.map((path) => join(path, segment));
       continue;
     }
-    const matches = globTest([segment]);
-    const isShown = (name: string) => matches(name) && (segment.startsWith(".") || !name.startsWith("."));
+    const matches = compileGlobs([segment]);
+    const isIncluded = (name: string) => matches(name) && (segment.startsWith(".") || !name.startsWith("."));
     paths = paths.flatMap((path) => {
-      const names = list(path).filter(isShown).sort();
+      const names = list(path).filter(isIncluded).sort();
       return names.map((name) => join(path, name));
     });
   }

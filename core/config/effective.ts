@@ -1,77 +1,81 @@
-/** The effective configuration, in the notation of the file: the contents of all files, with defaults and without secrets. */
+/**
+ * Formats the effective configuration in configuration file syntax: the contents of all files, with defaults applied
+ * and secrets masked.
+ */
 
 import { stringify } from "yaml";
 import { DAY_MS, HOUR_MS } from "../model/util/duration.js";
 import { formatAddress } from "../net/address.js";
-import { type JsonSchema, schemasAt } from "./json-schema.js";
+import { findSchemasAt, type JsonSchema } from "./json-schema.js";
 import { isSecretKey, MASK, maskUrls } from "./secrets.js";
 
-type Plain = Readonly<Record<string, unknown>>;
+type PlainObject = Readonly<Record<string, unknown>>;
 
 /**
+ * Formats the effective configuration as equivalent YAML, with secrets masked.
  * @param written contents of the files, without defaults
- * @param parsed the result of the schema, with defaults
- * @returns YAML for the same configuration, except for masked secrets
+ * @param parsed the output of the schema, with defaults
  */
-export function effectiveYaml(written: unknown, parsed: unknown, schema: JsonSchema): string {
-  return stringify(mask(fill(written, parsed, schema, written, [])), { lineWidth: 0 });
+export function formatEffectiveYaml(written: unknown, parsed: unknown, schema: JsonSchema): string {
+  return stringify(maskSecrets(fillDefaults(written, parsed, schema, written, [])), { lineWidth: 0 });
 }
 
-/** Keeps written values unchanged, and adds those that only the schema defines. */
-function fill(
+/** Fills in the schema's default values, leaving explicitly configured values unchanged. */
+function fillDefaults(
   written: unknown,
   parsed: unknown,
   root: JsonSchema,
-  whole: unknown,
+  document: unknown,
   path: readonly PropertyKey[],
 ): unknown {
   if (Array.isArray(written)) {
     const values: readonly unknown[] = Array.isArray(parsed) ? parsed : [];
-    return written.map((item, i) => fill(item, values[i], root, whole, [...path, i]));
+    return written.map((item, i) => fillDefaults(item, values[i], root, document, [...path, i]));
   }
-  if (!isPlain(written)) return written;
+  if (!isPlainObject(written)) return written;
   const result: Record<string, unknown> = {};
-  const values = isPlain(parsed) ? parsed : {};
+  const values = isPlainObject(parsed) ? parsed : {};
   for (const [key, value] of Object.entries(written)) {
-    result[key] = fill(value, values[key], root, whole, [...path, key]);
+    result[key] = fillDefaults(value, values[key], root, document, [...path, key]);
   }
-  for (const here of schemasAt(root, whole, path)) {
-    for (const [key, property] of Object.entries(here.properties ?? {})) {
+  for (const candidate of findSchemasAt(root, document, path)) {
+    for (const [key, property] of Object.entries(candidate.properties ?? {})) {
       if (key in result || values[key] === undefined) continue;
-      const text = inNotation(values[key], property);
+      const text = toFileNotation(values[key], property);
       if (text !== undefined) result[key] = text;
     }
   }
   return result;
 }
 
-/** @returns a default value in the notation of the file; undefined if that is not possible */
-function inNotation(value: unknown, schema: JsonSchema): unknown {
-  if (typeof value === "number" && allows(schema, "string") && !allows(schema, "integer")) return exactDuration(value);
+/** Converts a default value to configuration file syntax. Returns undefined if the value cannot be represented. */
+function toFileNotation(value: unknown, schema: JsonSchema): unknown {
+  if (typeof value === "number" && allowsType(schema, "string") && !allowsType(schema, "integer"))
+    return formatExactDuration(value);
   if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") return value;
   if (Array.isArray(value)) {
-    const items = value.map((item) => inNotation(item, schema.items ?? {}));
+    const items = value.map((item) => toFileNotation(item, schema.items ?? {}));
     return items.includes(undefined) ? undefined : items;
   }
-  if (!isPlain(value)) return undefined;
+  if (!isPlainObject(value)) return undefined;
   const { host, port } = value;
-  if (allows(schema, "string") && typeof host === "string" && typeof port === "number")
+  if (allowsType(schema, "string") && typeof host === "string" && typeof port === "number")
     return formatAddress({ host, port });
   const result: Record<string, unknown> = {};
   for (const [key, inner] of Object.entries(value)) {
     const property = [schema, ...(schema.anyOf ?? [])].find((branch) => branch.properties?.[key])?.properties?.[key];
-    const text = property === undefined ? undefined : inNotation(inner, property);
+    const text = property === undefined ? undefined : toFileNotation(inner, property);
     if (text !== undefined) result[key] = text;
   }
   return result;
 }
 
-function allows(schema: JsonSchema, type: string): boolean {
-  return schema.type === type || (schema.anyOf ?? []).some((branch) => allows(branch, type));
+function allowsType(schema: JsonSchema, type: string): boolean {
+  return schema.type === type || (schema.anyOf ?? []).some((branch) => allowsType(branch, type));
 }
 
-/** Exact, unlike formatDuration: 90000 becomes "90s". */
-function exactDuration(valueMs: number): string {
+/** Formats a duration without rounding, unlike formatDuration: 90000 becomes "90s". */
+function formatExactDuration(valueMs: number): string {
   for (const [unit, unitMs] of [
     ["d", DAY_MS],
     ["h", HOUR_MS],
@@ -83,19 +87,22 @@ function exactDuration(valueMs: number): string {
   return `${valueMs}ms`;
 }
 
-function isPlain(value: unknown): value is Plain {
+function isPlainObject(value: unknown): value is PlainObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Masks passwords in URLs and values of keys such as "password"; { file: PATH } contains no secret and is kept. */
-function mask(value: unknown): unknown {
+/**
+ * Masks passwords in URLs and the values of keys such as "password". A { file: PATH } reference contains no secret and
+ * is left unchanged.
+ */
+function maskSecrets(value: unknown): unknown {
   if (typeof value === "string") return maskUrls(value);
-  if (Array.isArray(value)) return value.map(mask);
-  if (!isPlain(value)) return value;
+  if (Array.isArray(value)) return value.map(maskSecrets);
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, inner]) => [
       key,
-      isSecretKey(key) && (typeof inner === "string" || typeof inner === "number") ? MASK : mask(inner),
+      isSecretKey(key) && (typeof inner === "string" || typeof inner === "number") ? MASK : maskSecrets(inner),
     ]),
   );
 }

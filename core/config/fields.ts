@@ -3,38 +3,41 @@
  * docs/reference/configuration.md.
  */
 import { z } from "zod";
-import { nameFault } from "../model/hosts/names.js";
+import { findNameProblem } from "../model/hosts/names.js";
 import { DURATION_EXPECTED, parseDuration } from "../model/util/duration.js";
 import { ADDRESS_EXPECTED, parseAddress } from "../net/address.js";
 
 /**
- * A transform that uses a parser.
+ * Creates a schema transform from a parser.
  * @param parse returns undefined for invalid values
- * @param faultOf returns a message with the value and what was expected
+ * @param describeProblem returns a message that states the actual and the expected value
  */
-export function parsedWith<I, T>(parse: (value: I) => T | undefined, faultOf: (value: I) => string) {
+export function createTransform<I, T>(parse: (value: I) => T | undefined, describeProblem: (value: I) => string) {
   return (value: I, context: z.RefinementCtx): T => {
     const parsed = parse(value);
     if (parsed !== undefined) return parsed;
-    context.addIssue({ code: "custom", message: faultOf(value) });
+    context.addIssue({ code: "custom", message: describeProblem(value) });
     return z.NEVER;
   };
 }
 
-/** For superRefine. @param faultOf returns undefined for valid values */
-export function checkedBy<T>(faultOf: (value: T) => string | undefined) {
+/**
+ * Creates a callback for superRefine from a validation function.
+ * @param describeProblem returns undefined for valid values
+ */
+export function createRefinement<T>(describeProblem: (value: T) => string | undefined) {
   return (value: T, context: z.RefinementCtx) => {
-    const message = faultOf(value);
+    const message = describeProblem(value);
     if (message !== undefined) context.addIssue({ code: "custom", message });
   };
 }
 
-/** Converts text to milliseconds. */
+/** Schema for a duration, which converts a string to milliseconds. */
 export function duration({ minMs = 0, maxMs = Number.POSITIVE_INFINITY } = {}) {
   return z
     .string(`expected ${DURATION_EXPECTED}`)
     .transform(
-      parsedWith(
+      createTransform(
         (text) => {
           const valueMs = parseDuration(text) ?? Number.NaN;
           return valueMs >= minMs && valueMs <= maxMs ? valueMs : undefined;
@@ -48,32 +51,35 @@ export function duration({ minMs = 0, maxMs = Number.POSITIVE_INFINITY } = {}) {
     .meta({ title: "duration" });
 }
 
-/** Converts text to { host, port }. */
+/** Schema for an address, which converts a string to { host, port }. */
 export function address() {
   return z
     .string(`expected ${ADDRESS_EXPECTED}`)
     .transform(
-      parsedWith(parseAddress, (text) => `${JSON.stringify(text)} is not an address, expected ${ADDRESS_EXPECTED}`),
+      createTransform(
+        parseAddress,
+        (text) => `${JSON.stringify(text)} is not an address, expected ${ADDRESS_EXPECTED}`,
+      ),
     )
     .meta({ title: "address" });
 }
 
-/** Maximum number of additional names for a port. */
+/** Maximum number of additional host names for a port. */
 const NAMES_MAX = 64;
 
-/** Names that browsers may use for a port, see core/net/browser-guard.ts. */
-export function ownNames() {
+/** Schema for the host names that browsers may use to reach a port; see core/net/browser-guard.ts. */
+export function allowedHostNames() {
   const name = /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/;
   return z.array(z.string().regex(name, "expected a host name such as monitor.example.org")).max(NAMES_MAX).default([]);
 }
 
 const pattern = () => z.string().min(1).max(512);
 
-/** Accepts a pattern or a list, and returns a list. See host-pattern.ts. */
-export function hostPatterns(least = 1) {
+/** Schema that accepts a host pattern or a list of them, and always returns a list. See host-pattern.ts. */
+export function hostPatterns(minCount = 1) {
   return z
     .union(
-      [pattern(), z.array(pattern()).min(least).max(1_000)],
+      [pattern(), z.array(pattern()).min(minCount).max(1_000)],
       'expected a pattern such as "node[01-40]", or a list of them',
     )
     .transform((value) => (typeof value === "string" ? [value] : value))
@@ -88,17 +94,20 @@ function parseSize(raw: string | number): number | undefined {
   return match === null ? undefined : Number(match[1]) * (SIZE_UNITS[(match[2] as string).toLowerCase()] as number);
 }
 
-/** Converts text or a number to bytes. */
+/** Schema for a size, which converts a string or a number to bytes. */
 export function size() {
   return z
     .union([z.string(), z.number().int().nonnegative()], `expected ${SIZE_EXPECTED}`)
-    .transform(parsedWith(parseSize, (raw) => `${JSON.stringify(raw)} is not a size, expected ${SIZE_EXPECTED}`))
+    .transform(createTransform(parseSize, (raw) => `${JSON.stringify(raw)} is not a size, expected ${SIZE_EXPECTED}`))
     .meta({ title: "size" });
 }
 
 export const SECRET_EXPECTED = 'a secret as { file: "/path" } or { env: "NAME" }';
 
-/** Secrets are stored in a separate file or in the environment, never in the configuration. */
+/**
+ * Schema for a reference to a secret. Secrets are stored in a separate file or in the environment, never in the
+ * configuration.
+ */
 export const secret = () =>
   z
     .union(
@@ -110,18 +119,18 @@ export const secret = () =>
     )
     .meta({ title: "secret" });
 
-/** Displayed name of a cluster or host, with the same rules as for names from the network. */
-export const shownName = () =>
+/** Schema for the display name of a cluster or host. It is validated like names received from the network. */
+export const displayName = () =>
   z.string("expected a name").superRefine(
-    checkedBy((text) => {
-      const fault = nameFault(text);
-      return fault && `not usable as a name: ${fault}`;
+    createRefinement((text) => {
+      const problem = findNameProblem(text);
+      return problem && `invalid name: ${problem}`;
     }),
   );
 
-/** Names of sources, triggers and receivers, which are also used as keys and in file names. */
+/** Schema for the names of sources, triggers and receivers, which are also used as keys and in file names. */
 export const name = () =>
   z
     .string()
-    .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, "expected a name of letters, digits, dots, dashes, at most 64")
+    .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, "expected a name of at most 64 letters, digits, dots or dashes")
     .meta({ title: "name" });

@@ -1,51 +1,55 @@
 /**
- * Patterns for names: * matches any text, ? one character, and all other characters themselves. Brackets have no special
- * meaning, because there are hosts with names such as node[1-9]. The running time is at most the length of the name times the
- * length of the pattern.
+ * Tests a name against a glob pattern, in which * matches any sequence of characters, ? matches a single character, and
+ * all other characters match literally. Brackets have no special meaning, because some hosts have names such as
+ * node[1-9]. The worst-case running time is proportional to the name length times the pattern length.
  */
-export type NameTest = (name: string) => boolean;
+export type NameMatcher = (name: string) => boolean;
 
+/** Returns whether a pattern contains * or ?. */
 export const hasWildcard = (pattern: string): boolean => /[*?]/.test(pattern);
 
-/** @returns whether any of the patterns matches */
-export function globTest(patterns: readonly string[]): NameTest {
+/** Compiles patterns into a function that tests whether a name matches any of them. */
+export function compileGlobs(patterns: readonly string[]): NameMatcher {
   const [only] = patterns;
-  if (patterns.length === 1 && only !== undefined) return onePattern(only);
+  if (patterns.length === 1 && only !== undefined) return compileGlob(only);
   const names = new Set(patterns.filter((pattern) => !hasWildcard(pattern)));
-  const tests = patterns.filter(hasWildcard).map(onePattern);
-  return (name) => names.has(name) || tests.some((test) => test(name));
+  const matchers = patterns.filter(hasWildcard).map(compileGlob);
+  return (name) => names.has(name) || matchers.some((test) => test(name));
 }
 
-/** Optimized for "*", plain names and "node*", which are the most common, and are tested for each host and trigger. */
-function onePattern(pattern: string): NameTest {
+/**
+ * Compiles one pattern, with fast paths for "*", plain names and "node*". These are the most common, and are tested for
+ * each host and trigger.
+ */
+function compileGlob(pattern: string): NameMatcher {
   if (pattern === "*") return () => true;
   if (!hasWildcard(pattern)) return (name) => name === pattern;
   const start = pattern.slice(0, -1);
   if (pattern.endsWith("*") && !hasWildcard(start)) return (name) => name.startsWith(start);
-  const wanted = [...pattern];
-  return (name) => matches(wanted, [...name]);
+  const patternChars = [...pattern];
+  return (name) => matches(patternChars, [...name]);
 }
 
-function matches(wanted: readonly string[], given: readonly string[]): boolean {
+function matches(patternChars: readonly string[], nameChars: readonly string[]): boolean {
   let w = 0;
   let g = 0;
-  /** Where to continue if the text after the last star does not match. */
+  /** The position to backtrack to if the text after the last star does not match. */
   let star = -1;
-  let taken = 0;
-  while (g < given.length) {
-    if (wanted[w] === "*") {
+  let resumeAt = 0;
+  while (g < nameChars.length) {
+    if (patternChars[w] === "*") {
       star = w++;
-      taken = g;
-    } else if (w < wanted.length && (wanted[w] === "?" || wanted[w] === given[g])) {
+      resumeAt = g;
+    } else if (w < patternChars.length && (patternChars[w] === "?" || patternChars[w] === nameChars[g])) {
       w++;
       g++;
     } else if (star >= 0) {
       w = star + 1;
-      g = ++taken;
+      g = ++resumeAt;
     } else {
       return false;
     }
   }
-  while (wanted[w] === "*") w++;
-  return w === wanted.length;
+  while (patternChars[w] === "*") w++;
+  return w === patternChars.length;
 }

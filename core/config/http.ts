@@ -1,9 +1,11 @@
-/** URLs, headers and credentials of HTTP requests, for all parts of the configuration. */
+/** Settings for the URLs, headers and credentials of HTTP requests, shared by all configuration sections. */
 import { z } from "zod";
 import { SECRET_EXPECTED, secret } from "./fields.js";
 import { readSecret, type Secret } from "./read-secret.js";
 
-/** Rejects credentials in URLs, because they would appear in logs. */
+/**
+ * Returns whether the string is an HTTP or HTTPS URL without credentials. Credentials in a URL would leak into logs.
+ */
 export function isHttpUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const { protocol, username, password } = new URL(text);
@@ -11,33 +13,40 @@ export function isHttpUrl(text: string): boolean {
 }
 
 /**
+ * Schema for an HTTP or HTTPS URL without credentials.
  * @param example a valid URL for the error message
- * @param key the setting for credentials
+ * @param key the setting to use for credentials
  */
 export const httpUrl = (example: string, key = "headers") =>
   z
     .string(`expected a URL such as "${example}"`)
     .max(2_000)
-    .refine(isHttpUrl, `expected a URL such as "${example}", without user and password ("${key}" is for them)`);
+    .refine(isHttpUrl, `expected a URL such as "${example}", without a user name or password (use "${key}" for those)`);
 
 const headerValue = z.union(
   [z.string().regex(/^[\x20-\x7e]*$/, "expected printable ASCII"), secret()],
-  `expected a text or ${SECRET_EXPECTED}`,
+  `expected a string or ${SECRET_EXPECTED}`,
 );
 
-/** @param own headers that Grate sets itself */
-export const httpHeaders = (own: RegExp) =>
+/**
+ * Schema for additional HTTP headers.
+ * @param reserved matches the headers that Grate sets itself
+ */
+export const httpHeaders = (reserved: RegExp) =>
   z
     .record(
       z
         .string()
-        .regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, "expected the name of an HTTP header")
-        .refine((name) => !own.test(name), "this header is set by Grate"),
+        .regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, "expected an HTTP header name")
+        .refine((name) => !reserved.test(name), "this header is set by Grate"),
       headerValue,
     )
     .default({});
 
-/** A password in the form "user:password" must not appear in a message, so this uses custom issues, which omit the value. */
+/**
+ * Schema for basic authentication. A password in the form "user:password" must not appear in a message, so this uses
+ * custom issues, which omit the value.
+ */
 export const basicAuth = () =>
   z.union([
     z.strictObject({
@@ -58,7 +67,7 @@ export const basicAuth = () =>
 
 type Values = Readonly<Record<string, string | Secret>>;
 
-/** The configured settings. */
+/** The configured settings for an HTTP request. */
 export interface RequestConfig {
   readonly headers?: Values;
   readonly "basic-auth"?: { readonly user: string; readonly password: Secret } | undefined;
@@ -66,34 +75,35 @@ export interface RequestConfig {
 }
 
 /**
- * Reads all secrets for each request, so that a new one does not require a restart.
- * @throws Error with the name of the invalid file or variable, never its contents
+ * Builds the headers for a request. Secrets are reread on every call, so that they can be rotated without a restart.
+ * @throws Error that names the invalid file or variable but never includes its contents
  */
-export async function requestHeaders(config: RequestConfig): Promise<Record<string, string>> {
+export async function buildRequestHeaders(config: RequestConfig): Promise<Record<string, string>> {
   const { headers = {}, "basic-auth": basic, "bearer-token": bearer } = config;
-  const read = await readValues(headers, "the header");
+  const resolved = await readValues(headers, "the header");
   if (basic !== undefined) {
-    const pair = `${basic.user}:${await readSecret(basic.password, "the password of basic-auth")}`;
-    read["authorization"] = `Basic ${Buffer.from(pair, "utf8").toString("base64")}`;
+    const pair = `${basic.user}:${await readSecret(basic.password, "the basic-auth password")}`;
+    resolved["authorization"] = `Basic ${Buffer.from(pair, "utf8").toString("base64")}`;
   }
   if (bearer !== undefined) {
     const token = await readSecret(bearer, "the access token");
     if (!/^[\x21-\x7e]+$/.test(token)) {
-      throw new Error("cannot use the access token: expected printable ASCII without blanks");
+      throw new Error("cannot use the access token: expected printable ASCII without spaces");
     }
-    read["authorization"] = `Bearer ${token}`;
+    resolved["authorization"] = `Bearer ${token}`;
   }
-  return read;
+  return resolved;
 }
 
 /**
- * @param what their name for error messages: "the header"
- * @throws Error that names the one whose secret cannot be read
+ * Resolves a map of literal values and secrets to strings.
+ * @param description how error messages refer to an entry, such as "the header"
+ * @throws Error that names the entry whose secret cannot be read
  */
-export async function readValues(values: Values, what: string): Promise<Record<string, string>> {
-  const read: Record<string, string> = {};
+export async function readValues(values: Values, description: string): Promise<Record<string, string>> {
+  const resolved: Record<string, string> = {};
   for (const [name, value] of Object.entries(values)) {
-    read[name] = typeof value === "string" ? value : await readSecret(value, `${what} ${name}`);
+    resolved[name] = typeof value === "string" ? value : await readSecret(value, `${description} ${name}`);
   }
-  return read;
+  return resolved;
 }

@@ -1,7 +1,7 @@
 /** Generates the JSON Schema of the configuration from the zod schema that validates it. */
 import { z } from "zod";
 
-/** The properties that Grate itself uses; there are more. */
+/** The subset of JSON Schema that Grate itself uses. */
 export interface JsonSchema {
   readonly type?: string | readonly string[];
   readonly title?: string;
@@ -24,26 +24,26 @@ export interface JsonSchema {
   readonly $defs?: Readonly<Record<string, JsonSchema>>;
 }
 
-/** Describes the input of users, in which durations and addresses are text. */
-export function jsonSchemaOf(schema: z.ZodType): JsonSchema {
+/** Returns the JSON Schema of the input format, in which durations and addresses are strings. */
+export function toJsonSchema(schema: z.ZodType): JsonSchema {
   return z.toJSONSchema(schema, { io: "input", unrepresentable: "any" }) as JsonSchema;
 }
 
 /**
- * Returns the schemas that may apply at a path of a given configuration, without alternatives that contradict a constant in it
- * (type: sensor).
+ * Returns the schemas that may apply at a path in the given configuration. Union branches that contradict a constant in
+ * the configuration, such as `type: sensor`, are omitted.
  * @param value the whole configuration as written
  */
-export function schemasAt(root: JsonSchema, value: unknown, path: readonly PropertyKey[]): JsonSchema[] {
+export function findSchemasAt(root: JsonSchema, value: unknown, path: readonly PropertyKey[]): JsonSchema[] {
   let schemas = flatten(root, root, value);
-  let here = value;
+  let current = value;
   for (const step of path) {
-    here = (here as Record<PropertyKey, unknown> | null | undefined)?.[step];
+    current = (current as Record<PropertyKey, unknown> | null | undefined)?.[step];
     const next: JsonSchema[] = [];
     for (const schema of schemas) {
-      const below =
+      const child =
         typeof step === "number" ? schema.items : (schema.properties?.[String(step)] ?? schema.additionalProperties);
-      if (typeof below === "object") next.push(...flatten(root, below, here));
+      if (typeof child === "object") next.push(...flatten(root, child, current));
     }
     schemas = next;
   }
@@ -58,8 +58,8 @@ function flatten(root: JsonSchema, schema: JsonSchema, value: unknown): JsonSche
   const branches = [...(schema.anyOf ?? []), ...(schema.oneOf ?? [])];
   if (branches.length === 0 && schema.allOf === undefined) return [schema];
   const chosen = branches.filter((branch) => !contradicts(branch, value));
-  const kept = chosen.length > 0 ? chosen : branches;
-  return [...kept, ...(schema.allOf ?? [])].flatMap((branch) => flatten(root, branch, value));
+  const candidates = chosen.length > 0 ? chosen : branches;
+  return [...candidates, ...(schema.allOf ?? [])].flatMap((branch) => flatten(root, branch, value));
 }
 
 function contradicts(schema: JsonSchema, value: unknown): boolean {
@@ -69,7 +69,7 @@ function contradicts(schema: JsonSchema, value: unknown): boolean {
   );
 }
 
-/** @returns valid keys of the map at this path, in the order of the schema */
-export function knownKeys(root: JsonSchema, value: unknown, path: readonly PropertyKey[]): string[] {
-  return [...new Set(schemasAt(root, value, path).flatMap((schema) => Object.keys(schema.properties ?? {})))];
+/** Returns the valid keys of the map at this path, in schema order. */
+export function listKnownKeys(root: JsonSchema, value: unknown, path: readonly PropertyKey[]): string[] {
+  return [...new Set(findSchemasAt(root, value, path).flatMap((schema) => Object.keys(schema.properties ?? {})))];
 }

@@ -1,42 +1,45 @@
-/**
- * Finds patterns that match nothing, and suggests what was probably meant. Used for the configuration and for silences before
- * they are made.
- */
 import { getOrInsert } from "../base/maps.js";
 import { printable } from "../base/printable.js";
 import type { AlertLabels } from "../model/alerts/alert.js";
-import { foldedParts } from "../model/hosts/host-list.js";
+import { foldHostGroups } from "../model/hosts/host-list.js";
 import { hasWildcard } from "./glob.js";
-import { domainOf, expandLists, nameTest, splitList } from "./host-pattern.js";
-import { closest } from "./suggest.js";
+import { compileNamePatterns, expandLists, getDomain, splitList } from "./host-pattern.js";
+import { findClosest } from "./suggest.js";
 
 export interface NamePatterns {
-  /** What the patterns match: "trigger", a label of hosts such as "cluster", "host" or "rack", or "label" for label names. */
+  /**
+   * What the patterns match: "trigger", a host label such as "cluster", "host" or "rack", or "label" for label names.
+   */
   readonly of: string;
   readonly patterns: readonly string[];
-  /** Patterns of the clusters that the hosts are in; absent: any. */
+  /** Patterns for the clusters that the hosts are in. If absent, any cluster qualifies. */
   readonly clusters?: readonly string[] | undefined;
 }
 
 /**
- * Names in the lists of one question; longer lists are matched as a whole. With wildcards the limit is lower, because each pattern is
- * compared with each name.
+ * Maximum number of names to which host lists are expanded in one check. Longer lists are matched without expansion.
+ * The limit for wildcards is lower, because each wildcard pattern is compared with every name.
  */
-const LISTED_MAX = 10_000;
+const EXPANDED_NAMES_MAX = 10_000;
 const WILDCARDS_MAX = 100;
-/** The rest is only counted. */
+/** Maximum number of unmatched patterns listed in a message. The message gives only a count for the rest. */
 const PARTS_SHOWN_MAX = 5;
 const PART_LENGTH_MAX = 100;
 
+/**
+ * Finds patterns that do not match any name, and suggests corrections. Used to validate the configuration and new
+ * silences.
+ */
 export class KnownNames {
-  /** By NamePatterns.of. */
+  /** Known names, keyed by NamePatterns.of. */
   readonly #names = new Map<string, Names>();
   readonly #hosts = new Map<string, string[]>();
-  readonly #ofClusters = new Map<string, Names>();
+  readonly #namesByClusters = new Map<string, Names>();
 
   /**
-   * @param others names that are not labels of hosts, by NamePatterns.of
-   * @param hosts the labels of each host; if absent, patterns of hosts are not checked
+   * Indexes the known names.
+   * @param others names that are not host labels, keyed by NamePatterns.of
+   * @param hosts the labels of each host; if absent, host patterns are not checked
    */
   constructor(others: Readonly<Record<string, Iterable<string>>>, hosts?: Iterable<AlertLabels>) {
     const values = new Map(Object.entries(others).map(([of, names]) => [of, new Set(names)]));
@@ -53,49 +56,56 @@ export class KnownNames {
   }
 
   /**
-   * @param isPartEnough whether a list is good if some of its hosts exist
-   * @returns one line, such as "gup* matches no host (did you mean gpu*?)"; undefined if every pattern matches something or
-   * cannot be checked
+   * Describes the patterns that do not match any name.
+   * @param allowPartial whether a list is accepted if only some of its hosts exist
+   * @returns one line, such as "gup* matches no host (did you mean gpu*?)"; undefined if every pattern has a match or
+   *   cannot be checked
    */
-  fault({ of, patterns, clusters }: NamePatterns, isPartEnough = false): string | undefined {
-    const isOfSome = of === "host" && clusters !== undefined && !clusters.includes("*");
-    const names = isOfSome ? this.#namesIn(clusters) : this.#names.get(of);
-    const share = 1 / patterns.flatMap(splitList).length;
-    const unmatched = foldedParts(patterns.flatMap((one) => names?.unmatched(one, isPartEnough, share) ?? []));
-    const near = unmatched.slice(0, PARTS_SHOWN_MAX).flatMap((part) => names?.near(part) ?? []);
-    // A label that hosts do not have may belong to a metric, so only likely typos are reported.
-    if (unmatched.length === 0 || (of === "label" && near.length === 0)) return undefined;
+  findProblem({ of, patterns, clusters }: NamePatterns, allowPartial = false): string | undefined {
+    const isClusterScoped = of === "host" && clusters !== undefined && !clusters.includes("*");
+    const names = isClusterScoped ? this.#getClusterNames(clusters) : this.#names.get(of);
+    const fraction = 1 / patterns.flatMap(splitList).length;
+    const unmatched = foldHostGroups(
+      patterns.flatMap((candidate) => names?.findUnmatched(candidate, allowPartial, fraction) ?? []),
+    );
+    const suggestions = unmatched.slice(0, PARTS_SHOWN_MAX).flatMap((part) => names?.suggest(part) ?? []);
+    // An unknown label may be a metric label rather than a host label, so report it only if it looks like a typo.
+    if (unmatched.length === 0 || (of === "label" && suggestions.length === 0)) return undefined;
     const shown = unmatched.slice(0, PARTS_SHOWN_MAX).map((part) => printable(part, PART_LENGTH_MAX));
     const more = unmatched.length > shown.length ? ` and ${unmatched.length - shown.length} more` : "";
-    const place = isOfSome ? ` of cluster ${printable(clusters.join(), PART_LENGTH_MAX)}` : "";
-    const hint = near.length === 0 ? "" : ` (did you mean ${printable(near.join(", "), PART_LENGTH_MAX)}?)`;
-    return `${shown.join(", ")}${more} ${unmatched.length === 1 ? "matches" : "match"} no ${of}${place}${hint}`;
+    const scope = isClusterScoped ? ` of cluster ${printable(clusters.join(), PART_LENGTH_MAX)}` : "";
+    const hint =
+      suggestions.length === 0 ? "" : ` (did you mean ${printable(suggestions.join(", "), PART_LENGTH_MAX)}?)`;
+    return `${shown.join(", ")}${more} ${unmatched.length === 1 ? "matches" : "match"} no ${of}${scope}${hint}`;
   }
 
-  /** @returns undefined if no such cluster exists, which is reported separately */
-  #namesIn(clusters: readonly string[]): Names | undefined {
+  /**
+   * Returns the host names in the matching clusters, or undefined if no cluster matches. An unmatched cluster pattern
+   * is reported separately.
+   */
+  #getClusterNames(clusters: readonly string[]): Names | undefined {
     const key = clusters.join("\0");
-    const known = this.#ofClusters.get(key);
+    const known = this.#namesByClusters.get(key);
     if (known !== undefined) return known;
-    const isMeant = nameTest(clusters);
-    const hosts = [...this.#hosts].flatMap(([cluster, ofCluster]) => (isMeant(cluster) ? ofCluster : []));
+    const matches = compileNamePatterns(clusters);
+    const hosts = [...this.#hosts].flatMap(([cluster, clusterHosts]) => (matches(cluster) ? clusterHosts : []));
     if (hosts.length === 0) return undefined;
     const names = new Names(withShortNames(hosts));
-    this.#ofClusters.set(key, names);
+    this.#namesByClusters.set(key, names);
     return names;
   }
 }
 
-/** Patterns may leave out the domain, as in hostTest. */
+/** Adds each host's name without its domain, because patterns may omit it, as in compileHostPatterns. */
 function withShortNames(hosts: Iterable<string>): string[] {
   return [...hosts].flatMap((host) => {
-    const domain = domainOf(host);
+    const domain = getDomain(host);
     return domain === "" ? [host] : [host, host.slice(0, -domain.length)];
   });
 }
 
-/** Numbers, lists of numbers and wildcards, which are ignored when looking for a similar name. */
-const VARIABLE = /\[[\d,-]+\]|\d+|[*?]+/g;
+/** Matches numbers, number lists and wildcards, which are ignored when looking for a similar name. */
+const VARIABLE_PART = /\[[\d,-]+\]|\d+|[*?]+/g;
 
 class Names {
   readonly #names: ReadonlySet<string>;
@@ -105,44 +115,47 @@ class Names {
     this.#names = new Set(names);
   }
 
-  /** @param share of the limits for lists @returns the names in the pattern that match nothing */
-  unmatched(pattern: string, isPartEnough: boolean, share: number): string[] {
+  /**
+   * Returns the names in the pattern that have no match.
+   * @param fraction the fraction of the list expansion limits that this pattern may use
+   */
+  findUnmatched(pattern: string, allowPartial: boolean, fraction: number): string[] {
     if (pattern === "*" || this.#names.has(pattern)) return [];
     return splitList(pattern).flatMap((part) => {
-      const all = expanded(part, share);
-      const missing = all.filter((one) => !this.#has(one));
-      return isPartEnough && missing.length < all.length ? [] : missing;
+      const all = expandPart(part, fraction);
+      const missing = all.filter((candidate) => !this.#has(candidate));
+      return allowPartial && missing.length < all.length ? [] : missing;
     });
   }
 
-  /** @returns the pattern, rewritten for the most similar names */
-  near(pattern: string): string | undefined {
-    this.#shapes ??= new Set(Array.from(this.#names, shapeOf));
-    const shape = closest(shapeOf(pattern), this.#shapes);
-    const numbers = pattern.match(VARIABLE) ?? [];
-    // node[1-40] may be node[01-40].
-    const written = [undefined, 1, 2, 3, 4, 5].flatMap((width) => {
-      const left = numbers.map((text) =>
+  /** Returns the pattern, rewritten to match the most similar names. */
+  suggest(pattern: string): string | undefined {
+    this.#shapes ??= new Set(Array.from(this.#names, toShape));
+    const shape = findClosest(toShape(pattern), this.#shapes);
+    const numbers = pattern.match(VARIABLE_PART) ?? [];
+    // The user may have written node[1-40] but meant node[01-40].
+    const variants = [undefined, 1, 2, 3, 4, 5].flatMap((width) => {
+      const remaining = numbers.map((text) =>
         width === undefined ? text : text.replace(/\d+/g, (digits) => String(Number(digits)).padStart(width, "0")),
       );
-      const one = shape?.replaceAll("#", () => left.shift() ?? "*") ?? "";
-      const count = expanded(one).filter((name) => this.#has(name)).length;
-      return count === 0 ? [] : [{ one, count }];
+      const candidate = shape?.replaceAll("#", () => remaining.shift() ?? "*") ?? "";
+      const count = expandPart(candidate).filter((name) => this.#has(name)).length;
+      return count === 0 ? [] : [{ one: candidate, count }];
     });
-    return written.sort((a, b) => b.count - a.count)[0]?.one;
+    return variants.sort((a, b) => b.count - a.count)[0]?.one;
   }
 
   #has(name: string): boolean {
     if (this.#names.has(name)) return true;
-    // A list that is still here was too long to expand.
+    // Any list that remains at this point was too long to expand.
     if (!hasWildcard(name) && !name.includes("[")) return false;
-    const isMeant = nameTest([name]);
-    for (const known of this.#names) if (isMeant(known)) return true;
+    const matches = compileNamePatterns([name]);
+    for (const known of this.#names) if (matches(known)) return true;
     return false;
   }
 }
 
-const expanded = (part: string, share = 1) =>
-  expandLists(part, share * (hasWildcard(part) ? WILDCARDS_MAX : LISTED_MAX)) ?? [part];
+const expandPart = (part: string, fraction = 1) =>
+  expandLists(part, fraction * (hasWildcard(part) ? WILDCARDS_MAX : EXPANDED_NAMES_MAX)) ?? [part];
 
-const shapeOf = (name: string) => name.replace(VARIABLE, "#");
+const toShape = (name: string) => name.replace(VARIABLE_PART, "#");

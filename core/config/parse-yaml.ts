@@ -1,7 +1,4 @@
-/**
- * Parses YAML 1.2 into values with their positions. Rejects features that a configuration does not need: tags, keys that are
- * not text, duplicate keys, and aliases that are recursive or expand excessively.
- */
+/** Parses configuration files as YAML 1.2. */
 import {
   type Document,
   isAlias,
@@ -13,12 +10,15 @@ import {
   parseDocument,
   type YAMLMap,
 } from "yaml";
-import type { ConfigFault } from "../base/errors.js";
-import { formatPlace, type Located, type LocatedEntry, type LocatedScalar, type SourceText } from "./located.js";
+import type { ConfigProblem } from "../base/errors.js";
+import { formatPosition, type Located, type LocatedEntry, type LocatedScalar, type SourceText } from "./located.js";
 
 /** Maximum number of values in a file after expanding aliases. Enough for 10,000 triggers with ten keys each. */
 export const VALUES_MAX = 200_000;
-/** No real configuration is nested more deeply, and the recursion below cannot exhaust the stack. */
+/**
+ * Maximum nesting depth. It is more than any real configuration needs, and low enough that the recursion below cannot
+ * overflow the stack.
+ */
 const DEPTH_MAX = 50;
 
 const STYLES: Readonly<Record<string, LocatedScalar["style"]>> = Object.freeze({
@@ -30,86 +30,98 @@ const STYLES: Readonly<Record<string, LocatedScalar["style"]>> = Object.freeze({
 });
 
 export interface ParsedYaml {
-  /** undefined if the file is empty or has faults. */
+  /** The root value, or undefined if the file is empty or has problems. */
   readonly root: Located | undefined;
-  readonly faults: readonly ConfigFault[];
+  readonly problems: readonly ConfigProblem[];
 }
 
+/**
+ * Parses YAML into values with their positions. Rejects features that a configuration does not need: tags, non-string
+ * keys, duplicate keys, and aliases that are recursive or expand excessively.
+ */
 export function parseYaml(source: SourceText): ParsedYaml {
   let document: Document.Parsed;
   try {
     document = parseDocument(source.text, { prettyErrors: false, uniqueKeys: false, schema: "core", version: "1.2" });
   } catch (error) {
-    // The parser is recursive, so a file that contains only brackets exhausts its stack.
+    // The parser is recursive, so a file full of brackets overflows the stack.
     const reason = error instanceof RangeError ? "it is nested too deeply" : String(error);
-    return { root: undefined, faults: [{ ...source.place(0), message: `cannot parse the file as YAML: ${reason}` }] };
-  }
-  const problems = [...document.errors, ...document.warnings];
-  if (problems.length > 0) {
     return {
       root: undefined,
-      faults: problems.map((problem) => ({
-        ...source.place(problem.pos[0]),
-        message: `bad YAML: ${PROBLEMS[problem.code] ?? problem.message}`,
+      problems: [{ ...source.getPosition(0), message: `cannot parse the file as YAML: ${reason}` }],
+    };
+  }
+  const parserErrors = [...document.errors, ...document.warnings];
+  if (parserErrors.length > 0) {
+    return {
+      root: undefined,
+      problems: parserErrors.map((problem) => ({
+        ...source.getPosition(problem.pos[0]),
+        message: `invalid YAML: ${MESSAGE_OVERRIDES[problem.code] ?? problem.message}`,
       })),
     };
   }
   if (document.directives?.yaml.version !== "1.2") {
     return {
       root: undefined,
-      faults: [{ ...source.place(0), message: "bad YAML: expected version 1.2 of the language" }],
+      problems: [{ ...source.getPosition(0), message: "invalid YAML: only YAML 1.2 is supported" }],
     };
   }
-  if (document.contents === null) return { root: undefined, faults: [] };
+  if (document.contents === null) return { root: undefined, problems: [] };
   const converter = new Converter(source);
   const root = converter.convert(document.contents, 0);
-  return converter.faults.length > 0 ? { root: undefined, faults: converter.faults } : { root, faults: [] };
+  return converter.problems.length > 0 ? { root: undefined, problems: converter.problems } : { root, problems: [] };
 }
 
-/** Replaces messages of the parser that are intended for programmers. */
-const PROBLEMS: Readonly<Record<string, string>> = Object.freeze({
-  MULTIPLE_DOCS: "a second document begins here, expected one in each file",
-  TAB_AS_INDENT: "a tab is used as indentation, expected blanks",
-  BLOCK_AS_IMPLICIT_KEY: 'a second ":" on this line; put the value in quotes, or the inner map on separate lines',
+/** User-friendly replacements for YAML parser messages that were written for programmers. */
+const MESSAGE_OVERRIDES: Readonly<Record<string, string>> = Object.freeze({
+  MULTIPLE_DOCS: "a second document begins here; only one is allowed per file",
+  TAB_AS_INDENT: "a tab is used as indentation, expected spaces",
+  BLOCK_AS_IMPLICIT_KEY: 'a second ":" on this line; quote the value, or put the nested map on separate lines',
   BAD_SCALAR_START:
-    "a value that begins with this sign needs quotes; a metric's name with a blank is written '{\"CPU Temp\"} > 70'",
+    "a value that begins with this character needs quotes; a metric name with a space is written as '{\"CPU Temp\"} > 70'",
   BAD_ALIAS: 'a value that begins with * needs quotes: "*"',
-  TAG_RESOLVE_FAILED: "tags (!name) are not used here",
+  TAG_RESOLVE_FAILED: "tags (!name) are not supported",
 });
 
 class Converter {
-  readonly faults: ConfigFault[] = [];
+  readonly problems: ConfigProblem[] = [];
   readonly #source: SourceText;
-  /** The latest node for each anchor. The parser's own look-up searches the whole document for every alias. */
+  /**
+   * The most recent node for each anchor. This avoids the parser's own lookup, which searches the whole document for
+   * every alias.
+   */
   readonly #anchors = new Map<string, Node>();
   #expanding = 0;
-  #values = 0;
+  #valueCount = 0;
 
   constructor(source: SourceText) {
     this.#source = source;
   }
 
-  /** @returns undefined if a fault was reported */
+  /** Converts a node. Returns undefined if a problem was reported. */
   convert(node: Node, depth: number): Located | undefined {
     const source = this.#source;
     const offset = node.range?.[0] ?? 0;
-    if (++this.#values > VALUES_MAX) {
-      if (this.#values === VALUES_MAX + 1) this.#fault(offset, `more than ${VALUES_MAX} values, aliases counted`);
+    if (++this.#valueCount > VALUES_MAX) {
+      if (this.#valueCount === VALUES_MAX + 1)
+        this.#addProblem(offset, `more than ${VALUES_MAX} values after expanding aliases`);
       return undefined;
     }
-    if (depth > DEPTH_MAX) return this.#fault(offset, `nested more than ${DEPTH_MAX} deep, or an alias of itself`);
+    if (depth > DEPTH_MAX)
+      return this.#addProblem(offset, `nested more than ${DEPTH_MAX} levels deep, or a recursive alias`);
     if (isAlias(node)) {
       const target = this.#anchors.get(node.source);
-      if (target === undefined) return this.#fault(offset, `the alias *${node.source} has no anchor before it`);
+      if (target === undefined) return this.#addProblem(offset, `the alias *${node.source} has no preceding anchor`);
       this.#expanding++;
       const value = this.convert(target, depth + 1);
       this.#expanding--;
-      // Text keeps its original position, so that offsets within it can be found.
+      // Scalars keep their original position, so that offsets within them can be located.
       return value === undefined || value.kind === "scalar" ? value : { ...value, offset };
     }
-    this.#remember(node);
-    if (node.tag !== undefined) return this.#fault(offset, "tags (!name) are not used here");
-    if (isMap(node)) return this.#map(node, offset, depth);
+    this.#recordAnchor(node);
+    if (node.tag !== undefined) return this.#addProblem(offset, "tags (!name) are not supported");
+    if (isMap(node)) return this.#convertMap(node, offset, depth);
     if (isSeq(node)) {
       const items: Located[] = [];
       for (const item of node.items) {
@@ -118,10 +130,10 @@ class Converter {
       }
       return { kind: "list", source, offset, items };
     }
-    if (!isScalar(node)) return this.#fault(offset, "expected a value");
+    if (!isScalar(node)) return this.#addProblem(offset, "expected a value");
     const { value } = node;
-    const good = value === null || ["string", "number", "boolean"].includes(typeof value);
-    if (!good) return this.#fault(offset, "expected text, a number, true or false");
+    const isSupported = value === null || ["string", "number", "boolean"].includes(typeof value);
+    if (!isSupported) return this.#addProblem(offset, "expected a string, a number, true or false");
     return {
       kind: "scalar",
       source,
@@ -132,53 +144,54 @@ class Converter {
     };
   }
 
-  #map(node: YAMLMap, offset: number, depth: number): Located {
+  #convertMap(node: YAMLMap, offset: number, depth: number): Located {
     const entries = new Map<string, LocatedEntry>();
     for (const pair of node.items as Pair<Node, Node | null>[]) {
       const keyOffset = pair.key.range?.[0] ?? offset;
-      const key = this.#key(pair.key);
+      const key = this.#convertKey(pair.key);
       if (key === undefined) continue;
       const earlier = entries.get(key);
       if (earlier !== undefined) {
-        const first = formatPlace(this.#source.place(earlier.keyOffset));
-        this.#fault(keyOffset, `the key ${JSON.stringify(key)} is given twice, first at ${first}`);
+        const first = formatPosition(this.#source.getPosition(earlier.keyOffset));
+        this.#addProblem(keyOffset, `the key ${JSON.stringify(key)} is defined twice, first at ${first}`);
         continue;
       }
-      const value = pair.value === null ? this.#nothing(keyOffset + key.length) : this.convert(pair.value, depth + 1);
+      const value =
+        pair.value === null ? this.#createNull(keyOffset + key.length) : this.convert(pair.value, depth + 1);
       if (value !== undefined) entries.set(key, { source: this.#source, keyOffset, value });
     }
     return { kind: "map", source: this.#source, offset, entries };
   }
 
-  #remember(node: Node): void {
+  #recordAnchor(node: Node): void {
     const { anchor } = node as { anchor?: string };
-    // While an alias is expanded, its target must not replace newer anchors.
+    // While an alias is being expanded, anchors in its target must not replace newer anchors.
     if (anchor !== undefined && this.#expanding === 0) this.#anchors.set(anchor, node);
   }
 
-  #key(node: Node): string | undefined {
+  #convertKey(node: Node): string | undefined {
     const offset = node.range?.[0] ?? 0;
-    this.#remember(node);
+    this.#recordAnchor(node);
     if (!isScalar(node) || node.tag !== undefined) {
-      this.#fault(offset, "expected a name as key");
+      this.#addProblem(offset, "expected a name as the key");
       return undefined;
     }
     // A key such as 007 or 1e3 is used as written, not as a number.
     const key = typeof node.value === "string" ? node.value : (node.source ?? "");
     if (key === "__proto__") {
-      this.#fault(offset, "__proto__ cannot be used as a key");
+      this.#addProblem(offset, "__proto__ cannot be used as a key");
       return undefined;
     }
     return key;
   }
 
-  /** For "key:" without a value inside braces, which has no node. */
-  #nothing(offset: number): LocatedScalar {
+  /** Creates the null value for a bare "key:" in a flow mapping, for which the parser produces no node. */
+  #createNull(offset: number): LocatedScalar {
     return { kind: "scalar", source: this.#source, offset, end: offset, value: null, style: "plain" };
   }
 
-  #fault(offset: number, message: string): undefined {
-    this.faults.push({ ...this.#source.place(offset), message });
+  #addProblem(offset: number, message: string): undefined {
+    this.problems.push({ ...this.#source.getPosition(offset), message });
     return undefined;
   }
 }

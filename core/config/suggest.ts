@@ -1,18 +1,18 @@
-/** Finds the known name that is most similar to a mistyped one, for "did you mean". */
+/** Finds the known name that is most similar to a mistyped name, for "did you mean" suggestions. */
 
-/** @returns the most similar candidate; undefined if none is similar enough */
-export function closest(name: string, candidates: Iterable<string>): string | undefined {
-  // Allows one typo in a short name, and one for every three letters in a longer one.
+/** Returns the most similar candidate, or undefined if none is similar enough. */
+export function findClosest(name: string, candidates: Iterable<string>): string | undefined {
+  // Allow one typo in a short name, and one typo per three letters in a longer name.
   const limit = Math.max(1, Math.floor(name.length / 3));
-  const words = wordsOf(name);
+  const words = splitWords(name);
   const isShortened = (candidate: string) =>
-    words.length > 1 && words.every((word) => wordsOf(candidate).includes(word));
+    words.length > 1 && words.every((word) => splitWords(candidate).includes(word));
   let best: string | undefined;
   let bestDistance = limit + 1;
   for (const candidate of candidates) {
-    const slips = editDistance(name.toLowerCase(), candidate.toLowerCase(), bestDistance);
-    // Missing words are accepted regardless of their length: cpu-hot matches cpu-too-hot.
-    const distance = slips > limit && isShortened(candidate) ? limit : slips;
+    const edits = computeEditDistance(name.toLowerCase(), candidate.toLowerCase(), bestDistance);
+    // A name that only omits words still matches, however long those words are: cpu-hot matches cpu-too-hot.
+    const distance = edits > limit && isShortened(candidate) ? limit : edits;
     if (distance < bestDistance) {
       best = candidate;
       bestDistance = distance;
@@ -21,10 +21,13 @@ export function closest(name: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-const wordsOf = (name: string) => name.toLowerCase().split(/[-_. ]/);
+const splitWords = (name: string) => name.toLowerCase().split(/[-_. ]/);
 
-/** Counts insertions, deletions, substitutions and swaps of adjacent characters; may return `limit` for anything above it. */
-export function editDistance(a: string, b: string, limit: number): number {
+/**
+ * Computes the edit distance, counting insertions, deletions, substitutions and transpositions of adjacent characters.
+ * May return `limit` for any larger distance.
+ */
+export function computeEditDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) >= limit) return limit;
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j);

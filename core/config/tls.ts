@@ -1,4 +1,4 @@
-/** The setting `tls` of several sections: PEM files for mutual TLS. */
+/** The `tls` setting shared by several sections, which names the PEM files for mutual TLS. */
 import { resolve } from "node:path";
 import { z } from "zod";
 import { isLoopback } from "../net/access-list.js";
@@ -6,24 +6,25 @@ import { type Address, formatAddress } from "../net/address.js";
 import type { TlsPeer } from "../net/tls-client.js";
 import type { TlsPaths } from "../net/tls-files.js";
 
-const pemFile = (what: string) => {
-  const expected = `expected the path of a PEM file with ${what}`;
+const pemFile = (contents: string) => {
+  const expected = `expected the path of a PEM file with ${contents}`;
   return z.string(expected).min(1, expected);
 };
 
 const files = {
-  cert: pemFile("our certificate").describe("Grate's certificate, with any intermediate ones"),
-  key: pemFile("the key of our certificate").describe("The private key of that certificate, readable only by Grate"),
-  ca: pemFile("the certificates that the peer's must be signed by").describe(
-    "The authority that signs the peer's certificate",
+  cert: pemFile("Grate's certificate").describe("Grate's certificate, with any intermediate certificates"),
+  key: pemFile("the private key for Grate's certificate").describe(
+    "The certificate's private key; it must be readable only by Grate",
   ),
+  ca: pemFile("the trusted CA certificates").describe("The certificate authority that signs the peer's certificate"),
 };
 
 const DESCRIPTION = "Mutual TLS; paths are relative to the configuration file";
 
-/** For servers. */
+/** Schema for the TLS settings of a server. */
 export const tlsServer = () => z.strictObject(files).meta({ description: DESCRIPTION });
 
+/** Schema for the optional host name that is expected in the peer's certificate. */
 export const serverName = () =>
   z
     .string()
@@ -31,7 +32,7 @@ export const serverName = () =>
     .optional()
     .describe("The name in the peer's certificate, if it differs from the host in its address");
 
-/** For clients. */
+/** Schema for the TLS settings of a client. */
 export const tlsClient = () =>
   z.strictObject({ ...files, "server-name": serverName() }).meta({ description: DESCRIPTION });
 
@@ -45,15 +46,15 @@ export function requireControlTls(part: "serve" | "viewer") {
   };
 }
 
-type TlsClientKey = z.output<ReturnType<typeof tlsClient>>;
+type TlsClientConfig = z.output<ReturnType<typeof tlsClient>>;
 
-/** @returns the parameters for a connection; undefined for plain TCP */
-export function tlsPeer(key: TlsClientKey | undefined): TlsPeer | undefined {
+/** Converts a client's TLS settings to connection parameters. Returns undefined for plain TCP. */
+export function toTlsPeer(key: TlsClientConfig | undefined): TlsPeer | undefined {
   return key === undefined ? undefined : { cert: key.cert, key: key.key, ca: key.ca, serverName: key["server-name"] };
 }
 
-/** @returns the same settings, with paths relative to the directory made absolute */
-export function withTlsFilesIn<T extends TlsPaths>(tls: T, directory: string): T {
-  const at = (path: string) => resolve(directory, path);
-  return { ...tls, cert: at(tls.cert), key: at(tls.key), ca: at(tls.ca) };
+/** Returns the settings with relative paths resolved against the directory. */
+export function resolveTlsPaths<T extends TlsPaths>(tls: T, directory: string): T {
+  const toAbsolute = (path: string) => resolve(directory, path);
+  return { ...tls, cert: toAbsolute(tls.cert), key: toAbsolute(tls.key), ca: toAbsolute(tls.ca) };
 }

@@ -1,28 +1,28 @@
 /** Response of `GET /duty` on the control port: duty rosters. */
 import { z } from "zod";
 
-/** A period with the same receivers on duty. */
-const turnSchema = z.object({
+/** A period during which the same receivers are on duty. */
+const shiftSchema = z.object({
   receivers: z.array(z.string()),
   fromMs: z.number(),
   untilMs: z.number(),
-  /** Nobody is on duty; `receivers` are the ones configured for gaps. */
+  /** Whether nobody is on duty, in which case `receivers` lists the fallback receivers for gaps. */
   isGap: z.boolean(),
 });
 
-export type Turn = z.output<typeof turnSchema>;
+export type Shift = z.output<typeof shiftSchema>;
 
-export const dutyAnswerSchema = z.object({
+export const dutyResponseSchema = z.object({
   rosters: z.array(
     z.object({
       /** The receiver that represents the person on duty. */
       name: z.string(),
-      /** The current one first, without gaps in time. */
-      turns: z.array(turnSchema),
-      /** Problems of the roster, one sentence each. */
+      /** Consecutive shifts, starting with the current one. */
+      turns: z.array(shiftSchema),
+      /** Problems with the roster, one sentence each. */
       faults: z.array(z.string()),
     }),
   ),
 });
 
-export type DutyAnswer = z.output<typeof dutyAnswerSchema>;
+export type DutyResponse = z.output<typeof dutyResponseSchema>;

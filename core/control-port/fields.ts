@@ -1,15 +1,18 @@
-/** Fields that the bodies of several requests have. */
+/** Fields shared by several request bodies. */
 import { z } from "zod";
 import { hasWildcard } from "../config/glob.js";
 import { splitList } from "../config/host-pattern.js";
 
-/** Some thousand hosts of a selection. */
+/** Maximum number of patterns, enough for a selection of several thousand hosts. */
 const PATTERNS_MAX = 10_000;
-/** The others are names, which take no time to find. These are compared with each host, for silences again and again. */
+/**
+ * Maximum numbers of host lists and wildcard patterns. Plain names are cheap to look up, but these patterns must be
+ * matched against every host, and silences repeat the match regularly.
+ */
 const LISTS_MAX = 500;
 const WILDCARDS_MAX = 50;
 
-/** node[01-04], gpu* */
+/** Creates the schema for a list of name patterns, such as node[01-04] or gpu*. */
 export const namePatterns = () =>
   z
     .array(z.string().min(1).max(512))
@@ -22,8 +25,8 @@ export const namePatterns = () =>
 
 const hasList = (pattern: string) => pattern.includes("[");
 
-/** One line, kept as written and encoded at each way out. */
-export const lineOf = (lengthMax: number) =>
+/** Creates the schema for a single line of text, which is stored verbatim and escaped whenever it is output. */
+export const singleLine = (lengthMax: number) =>
   z
     .string()
     .trim()

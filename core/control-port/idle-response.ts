@@ -1,16 +1,19 @@
-/** Responses of `GET /idle`, `/explain-job` and `/explain` (for one host) on the control port: hosts that jobs occupy but hardly use. */
+/**
+ * Responses of `GET /idle`, `/explain-job` and `/explain` (for one host) on the control port, which describe allocated
+ * but underused hosts.
+ */
 import { z } from "zod";
-import { IDLE_REASONS, type IdleReason, MEASURES, type Measured } from "../model/jobs/idle.js";
+import { IDLE_REASONS, type IdleMeasurement, type IdleReason, MEASUREMENT_TEMPLATES } from "../model/jobs/idle.js";
 import { nodeSchema } from "./scheduler-response.js";
 
 const wordsSchema = z.record(z.string(), z.union([z.string(), z.number()]));
 
-const measuredSchema = z.object({
-  measure: z.enum(Object.keys(MEASURES) as Measured["measure"][]),
+const measurementSchema = z.object({
+  measure: z.enum(Object.keys(MEASUREMENT_TEMPLATES) as IdleMeasurement["measure"][]),
   words: wordsSchema,
 });
 
-/** An IdleFinding. */
+/** The schema of an IdleFinding. */
 const idleFindingSchema = z.object({
   cluster: z.string(),
   host: z.string(),
@@ -18,57 +21,57 @@ const idleFindingSchema = z.object({
   sinceMs: z.number(),
   reason: z.enum(Object.keys(IDLE_REASONS) as IdleReason[]),
   words: wordsSchema,
-  evidence: z.array(measuredSchema),
+  evidence: z.array(measurementSchema),
 });
 
-const holdingJobSchema = z.object({
+const occupyingJobSchema = z.object({
   id: z.string(),
   name: z.string(),
   user: z.string(),
   partition: z.string(),
-  /** Epoch ms; 0 is unknown. */
+  /** The job's start time, epoch ms; 0 if unknown. */
   startMs: z.number(),
   hosts: z.number(),
   cores: z.number(),
 });
 
-/** A job, reduced to what matters when asking about its hosts. */
-export type HoldingJob = z.output<typeof holdingJobSchema>;
+/** A job, reduced to the fields needed to explain its hosts. */
+export type OccupyingJob = z.output<typeof occupyingJobSchema>;
 
-export const idleAnswerSchema = z.object({
+export const idleResponseSchema = z.object({
   idle: z.array(idleFindingSchema),
   /** The jobs that the findings refer to. */
-  jobs: z.array(holdingJobSchema).default([]),
-  /** false: the trigger that finds such hosts is disabled. */
+  jobs: z.array(occupyingJobSchema).default([]),
+  /** Whether the allocated-but-idle trigger is enabled. */
   isWatched: z.boolean().default(true),
 });
 
-export type IdleAnswer = z.output<typeof idleAnswerSchema>;
+export type IdleResponse = z.output<typeof idleResponseSchema>;
 
 const hostExplanationSchema = z.object({
   cluster: z.string(),
   host: z.string(),
-  /** For how long it has been silent, seconds; 0 while it reports. */
+  /** How long the host has been silent, in seconds; 0 if it is reporting. */
   silentS: z.number(),
-  /** It answers the collector, even if it is silent. */
+  /** Whether the host responds to the collector's probes, even if it is not reporting metrics. */
   isRunning: z.boolean().default(false),
-  /** While no source answers for its cluster: whether it is still up is not known. */
+  /** Set while none of the sources for the host's cluster are responding. The host's current state is then unknown. */
   unanswered: z
     .object({ answeredMs: z.number(), silentSources: z.array(z.string()) })
     .nullable()
     .default(null),
-  /** Estimated time until its fullest disk is full, seconds; null if unknown. */
+  /** Estimated time until the host's fullest disk fills up, in seconds; null if unknown. */
   diskFullS: z.number().nullable().default(null),
-  /** The scheduler's view of the host; null if no scheduler knows it. */
+  /** The scheduler's view of the host; null if the host is not known to any scheduler. */
   node: nodeSchema
     .pick({ state: true, reason: true, reasonBy: true, reasonSinceMs: true, cores: true, allocatedCores: true })
     .nullable(),
-  jobs: z.array(holdingJobSchema),
-  /** Measurements of the last half hour. */
-  use: z.array(measuredSchema),
-  /** Open notes by users. */
+  jobs: z.array(occupyingJobSchema),
+  /** Measurements from the last half hour. */
+  use: z.array(measurementSchema),
+  /** Open notes written by users. */
   notes: z.array(z.object({ text: z.string(), by: z.string(), atMs: z.number() })).default([]),
-  /** null: no job has allocated it, or it is well used. */
+  /** Why the host is idle; null if it is not allocated to a job or is well utilised. */
   finding: idleFindingSchema.nullable(),
   alerts: z.array(
     z.object({
@@ -84,6 +87,6 @@ const hostExplanationSchema = z.object({
 export type HostExplanation = z.output<typeof hostExplanationSchema>;
 
 /** All hosts with this name, one per cluster. */
-export const explainAnswerSchema = z.object({ hosts: z.array(hostExplanationSchema) });
+export const explainResponseSchema = z.object({ hosts: z.array(hostExplanationSchema) });
 
-export type ExplainAnswer = z.output<typeof explainAnswerSchema>;
+export type ExplainResponse = z.output<typeof explainResponseSchema>;

@@ -1,6 +1,6 @@
 /** Response of `GET /jobs` on the control port. Clients validate it with this schema. */
 import { z } from "zod";
-import { type AnsweringScheduler, JOB_STATES, type JobRecord } from "../model/jobs/scheduler.js";
+import { JOB_STATES, type JobRecord, type RespondingScheduler } from "../model/jobs/scheduler.js";
 
 const jobRecordSchema: z.ZodType<JobRecord> = z.object({
   id: z.string(),
@@ -26,7 +26,7 @@ const jobRecordSchema: z.ZodType<JobRecord> = z.object({
   isHidden: z.literal(true).exactOptional(),
 });
 
-const schedulerSchema: z.ZodType<AnsweringScheduler> = z.object({
+const schedulerSchema: z.ZodType<RespondingScheduler> = z.object({
   source: z.string(),
   kind: z.string().exactOptional(),
   timeMs: z.number(),
@@ -36,14 +36,14 @@ const schedulerSchema: z.ZodType<AnsweringScheduler> = z.object({
     .exactOptional(),
 });
 
-export const jobsAnswerSchema = z.object({
-  /** In the requested order. */
+export const jobsResponseSchema = z.object({
+  /** The matching jobs, in the requested order. */
   jobs: z.array(jobRecordSchema),
   schedulers: z.array(schedulerSchema),
-  /** Whether further jobs match, beyond the limit. */
+  /** Whether more jobs match than the limit allows. */
   more: z.boolean().default(false),
   /** Number of matching jobs that are running, including those beyond the limit. */
   running: z.number().default(0),
 });
 
-export type JobsAnswer = z.output<typeof jobsAnswerSchema>;
+export type JobsResponse = z.output<typeof jobsResponseSchema>;

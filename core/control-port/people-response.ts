@@ -1,46 +1,49 @@
-/** Responses on the control port about people: the current user, sessions and tokens. */
+/** Control port responses about the current user, sessions and tokens. */
 import { z } from "zod";
 import { JOB_SCOPES, PERMISSIONS, ROLES } from "../model/people/people.js";
 
 export const SIGN_IN_METHODS = ["link", "proxy", "munge", "password"] as const;
 
-/** `GET /me`. */
+/** Response of `GET /me`. */
 export const meSchema = z.object({
-  /** Empty: not signed in. */
+  /** The user name; empty if the user is not signed in. */
   name: z.string(),
   role: z.enum(ROLES),
   via: z.enum(["anonymous", "session", "proxy", "token", "shell"]),
   permissions: z.array(z.enum(PERMISSIONS)),
   jobs: z.enum(JOB_SCOPES),
   signInMethods: z.array(z.enum(SIGN_IN_METHODS)),
-  /** For signing in with munge: the user id that its credentials must be restricted to. */
+  /** The user ID to which munge credentials must be restricted when signing in with munge. */
   mungeUid: z.number().optional(),
-  /** Set if a proxy signs users in. */
+  /** The sign-out URL, set if a proxy handles sign-in. */
   signOutUrl: z.string().optional(),
 });
 export type Me = z.output<typeof meSchema>;
 
-/** `POST /sign-in/create` and `/sign-in/munge` (whose proof comes from a terminal): a link that signs in one browser, once. */
+/**
+ * Response of `POST /sign-in/create` and `/sign-in/munge` (authenticated from a terminal): a single-use link that signs
+ * in one browser.
+ */
 export const linkSchema = z.object({
   /** The code for `POST /sign-in/link`. The link is ADDRESS/sign-in#CODE, so the code never reaches a server or log. */
   secret: z.string(),
   name: z.string(),
   role: z.enum(ROLES),
   expiresMs: z.number(),
-  /** Addresses where the link can be opened, best first, each ending with a slash. */
+  /** Addresses at which the link can be opened, in order of preference. Each ends with a slash. */
   pages: z.array(z.string()),
 });
 
-/** `POST /sign-in/link` and `/sign-in/password`. */
+/** Response of `POST /sign-in/link` and `/sign-in/password`. */
 export const signedInSchema = z.object({
-  /** 256 random bits, the value of the cookie. */
+  /** The value of the session cookie, 256 random bits. */
   session: z.string(),
   me: meSchema,
 });
 
 const timeMs = z.number();
 
-/** `GET /people/sessions`: the user's own sessions, or all for admins. */
+/** Response of `GET /people/sessions`: the user's own sessions or, for admins, all sessions. */
 export const sessionsSchema = z.object({
   sessions: z.array(
     z.object({
@@ -49,7 +52,7 @@ export const sessionsSchema = z.object({
       name: z.string(),
       role: z.enum(ROLES),
       method: z.enum(SIGN_IN_METHODS),
-      /** Address of the browser when it signed in. */
+      /** The browser's address at sign-in. */
       from: z.string(),
       createdMs: timeMs,
       usedMs: timeMs,
@@ -60,26 +63,26 @@ export const sessionsSchema = z.object({
 
 const token = z.object({
   id: z.string(),
-  /** What it is for. */
+  /** What the token is for. */
   title: z.string(),
   owner: z.string(),
   role: z.enum(ROLES),
   createdMs: timeMs,
   expiresMs: timeMs,
-  /** 0: never. */
+  /** When the token was last used; 0 if it has never been used. */
   usedMs: timeMs,
 });
 
-/** `GET /people/tokens`: the user's own tokens, or all for admins. */
+/** Response of `GET /people/tokens`: the user's own tokens or, for admins, all tokens. */
 export const tokensSchema = z.object({ tokens: z.array(token) });
 
-/** `POST /token`. */
+/** Response of `POST /token`. */
 export const newTokenSchema = token.extend({
   /** The token itself; shown only once. */
   secret: z.string(),
 });
 
-/** `GET /people/audit?before=&by=`, newest first. */
+/** Response of `GET /people/audit?before=&by=`: audit records, newest first. */
 export const auditSchema = z.object({
   records: z.array(
     z.object({

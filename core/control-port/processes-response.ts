@@ -1,26 +1,29 @@
-/** What `GET /processes?cluster=&host=` of the control port answers: who uses a host now. */
+/** Response of `GET /processes?cluster=&host=` on the control port: who is currently using a host. */
 import { z } from "zod";
 
-const shownProcessSchema = z.object({
-  /** With those of the other texts empty and the pid 0 if the reader may not know whose it is. */
+const processInfoSchema = z.object({
+  /**
+   * The process owner. If the caller is not allowed to see the owner, this and the other strings are empty, and the PID
+   * is 0.
+   */
   user: z.string(),
   pid: z.number(),
   name: z.string(),
   state: z.string(),
-  /** null: not measured yet. */
+  /** CPU usage in cores; null if it has not been measured yet. */
   cores: z.number().nullable(),
   memoryMb: z.number(),
 });
 
-export type ShownProcess = z.output<typeof shownProcessSchema>;
+export type ProcessInfo = z.output<typeof processInfoSchema>;
 
-export const processesAnswerSchema = z.object({
-  /** false: nothing on the host can tell, so the lists are empty. */
+export const processesResponseSchema = z.object({
+  /** False if nothing on the host reports processes, in which case the lists are empty. */
   isKnown: z.boolean(),
-  /** Those that use the most, the largest first. */
-  processes: z.array(shownProcessSchema),
-  /** People who are logged in, as far as the reader may know. */
+  /** The processes with the highest resource usage, in descending order. */
+  processes: z.array(processInfoSchema),
+  /** The logged-in users that the caller is allowed to see. */
   logins: z.array(z.object({ user: z.string(), terminal: z.string(), sinceMs: z.number() })),
 });
 
-export type ProcessesAnswer = z.output<typeof processesAnswerSchema>;
+export type ProcessesResponse = z.output<typeof processesResponseSchema>;

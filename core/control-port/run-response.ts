@@ -1,40 +1,40 @@
-/** Requests and responses on the control port for commands run by hand: `POST /run/preview`, `POST /run`, `GET /runs`. */
+/** Control port requests and responses for manually run commands: `POST /run/preview`, `POST /run`, `GET /runs`. */
 import { z } from "zod";
-import { lineOf, namePatterns } from "./fields.js";
+import { namePatterns, singleLine } from "./fields.js";
 
 const timeMs = z.number();
 const host = z.object({ cluster: z.string(), host: z.string() });
 
-/** `GET /commands`: commands with `by-hand` that the user may run. */
-export const handCommandsSchema = z.object({
+/** Response of `GET /commands`: the `by-hand` commands that the user is allowed to run. */
+export const manualCommandsSchema = z.object({
   commands: z.array(
     z.object({
       name: z.string(),
-      /** Arguments with placeholders, as configured; requires the permission `output`. */
+      /** The configured arguments, including placeholders. Requires the `output` permission. */
       run: z.array(z.string()).optional(),
       canUndo: z.boolean(),
     }),
   ),
 });
 
-export type HandCommands = z.output<typeof handCommandsSchema>;
+export type ManualCommands = z.output<typeof manualCommandsSchema>;
 
 /** Body of `POST /run/preview` and `POST /run`. */
 export const runRequestSchema = z.strictObject({
   command: z.string().min(1).max(100),
   hosts: namePatterns(),
   cluster: z.string().min(1).max(512).optional(),
-  why: lineOf(500).default(""),
-  /** The effect ends by itself after this time. */
+  why: singleLine(500).default(""),
+  /** Duration in ms after which the command's effect is automatically undone. */
   forMs: z.number().int().positive().optional(),
-  /** Number of hosts that the user has confirmed; required if the preview has `mustConfirm`. */
+  /** Number of hosts that the user has confirmed; required if the preview sets `mustConfirm`. */
   confirmedHosts: z.number().int().positive().optional(),
 });
 
 export const JOBS_SHOWN_MAX = 1_000;
 
 export const runPreviewSchema = z.object({
-  /** Of the command, as configured. */
+  /** The command's description, as configured. */
   description: z.string().default(""),
   hosts: z.array(host),
   excluded: z.array(host.extend({ reason: z.string() })),
@@ -44,54 +44,58 @@ export const runPreviewSchema = z.object({
       id: z.string(),
       name: z.string(),
       user: z.string(),
-      /** When its time limit ends; 0: unknown. */
+      /** When the job reaches its time limit; 0 if unknown. */
       untilMs: timeMs,
       hosts: z.array(z.string()),
     }),
   ),
   /** Number of jobs not listed. */
   moreJobs: z.number().default(0),
-  /** Resources of the command: "3 of 5 hosts are free". */
+  /** The resources that the command needs: "3 of 5 hosts are free". */
   capacity: z.array(z.object({ resource: z.string(), free: z.number(), total: z.number() })),
-  /** `confirmedHosts` is required: there are ten or more, or jobs run there. */
+  /**
+   * Whether `confirmedHosts` is required. This is the case if ten or more hosts are selected, or if jobs are running on
+   * the selected hosts.
+   */
   mustConfirm: z.boolean(),
 });
 
 export type RunPreview = z.output<typeof runPreviewSchema>;
 
 /**
- * State of a command on one host. stopped: it was not run there, for example because it had failed on three others; the
- * message gives the reason. undone: the host is in its previous state again.
+ * State of a command on one host. "stopped" means that the command was not run on the host, for example because it had
+ * failed on three other hosts; the message gives the reason. "undone" means that the host has been restored to its
+ * previous state.
  */
-export const HAND_STATES = ["waiting", "running", "done", "failed", "stopped", "undone"] as const;
-export type HandState = (typeof HAND_STATES)[number];
+export const MANUAL_RUN_STATES = ["waiting", "running", "done", "failed", "stopped", "undone"] as const;
+export type ManualRunState = (typeof MANUAL_RUN_STATES)[number];
 
-const handRunSchema = z.object({
+const manualRunSchema = z.object({
   id: z.string(),
   command: z.string(),
   by: z.string(),
   why: z.string(),
   atMs: timeMs,
-  /** When the effect ends; 0: not automatically. */
+  /** When the effect expires; 0 if it never expires. */
   untilMs: timeMs.default(0),
-  /** Who has undone it; empty if nobody has. */
+  /** The user who undid the run; empty if it has not been undone. */
   endedBy: z.string().default(""),
   hosts: z.array(
     host.extend({
-      state: z.enum(HAND_STATES),
-      /** One line, for example why it failed. */
+      state: z.enum(MANUAL_RUN_STATES),
+      /** A one-line message, such as the reason for a failure. */
       message: z.string(),
     }),
   ),
 });
 /** A command that a user has run on some hosts. */
-export type HandRun = z.output<typeof handRunSchema>;
+export type ManualRun = z.output<typeof manualRunSchema>;
 
-/** `POST /run` and `POST /run/undo`. */
-export const runSchema = handRunSchema.extend({ canUndo: z.boolean() });
+/** Response of `POST /run` and `POST /run/undo`. */
+export const runSchema = manualRunSchema.extend({ canUndo: z.boolean() });
 export type RunStatus = z.output<typeof runSchema>;
 
-/** `GET /runs`, the newest first. */
+/** Response of `GET /runs`: the runs, newest first. */
 export const runsSchema = z.object({ runs: z.array(runSchema) });
 
 /** Body of `POST /run/undo`. */

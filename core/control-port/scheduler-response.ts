@@ -3,7 +3,7 @@ import { z } from "zod";
 import { NODE_STATES } from "../model/jobs/scheduler.js";
 
 export const nodeSchema = z.object({
-  /** Name in the scheduler. */
+  /** The node's name in the scheduler. */
   name: z.string(),
   /** Cluster and host name in Ganglia. */
   cluster: z.string(),
@@ -18,15 +18,15 @@ export const nodeSchema = z.object({
   features: z.array(z.string()),
 });
 
-export const schedulerAnswerSchema = z.object({
+export const schedulerResponseSchema = z.object({
   schedulers: z.array(
     z.object({
       source: z.string(),
-      /** When it last answered, epoch ms. */
+      /** When the scheduler last responded, epoch ms. */
       timeMs: z.number(),
       everyMs: z.number(),
       nodes: z.array(nodeSchema),
-      /** Names of nodes that Ganglia does not know. */
+      /** Names of nodes that are unknown to Ganglia. */
       unmatched: z.array(z.string()),
     }),
   ),

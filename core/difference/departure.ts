@@ -1,41 +1,51 @@
-/** Whether one series left its usual range. A series has a value for each step of a Plan; NaN where it has no samples. */
+/**
+ * Detects whether a series left its usual range. A series has one value for each step of a Plan, with NaN for steps
+ * without samples.
+ */
 import type { Metric } from "./metrics.js";
 import type { Plan } from "./plan.js";
 
 export type Values = Float64Array;
 export type Band = readonly [low: number, high: number];
-/** 1: upwards. */
+/** The direction of a change: 1 for up, -1 for down. */
 export type Direction = 1 | -1;
 
 export interface Departure {
   readonly usual: Band;
-  /** Averages of the baseline, and of the longest episode outside the usual range. */
+  /** The averages of the baseline and of the longest episode outside the usual range. */
   readonly before: number;
   readonly during: number;
-  /** How far `during` is outside. */
+  /** How far `during` is outside the usual range. */
   readonly distance: number;
-  /** The first step of that episode, and the step after its last. */
+  /** Step range of the episode (`since` inclusive, `until` exclusive). */
   readonly since: number;
   readonly until: number;
-  /** Steps from the last usual value to the first unusual one; Infinity if there is no usual one. */
+  /** Number of steps from the last normal value to the first anomalous value; Infinity if there is no normal value. */
   readonly uncertainty: number;
 }
 
-/** An episode continues across this many usual values. */
-const DIP_MAX = 2;
-/** How far a value must be outside a range, in widths of it. A few days are a small sample, which chance exceeds by more. */
+/** Maximum number of consecutive normal values allowed within an episode. */
+const EPISODE_GAP_MAX = 2;
+/**
+ * Margin by which a value must exceed the usual range, in multiples of the range's width. The margin for earlier days
+ * is larger, because a sample of only a few days is more easily exceeded by chance.
+ */
 const MARGIN = { before: 0.75, earlier: 1.25 } as const;
-/** Traffic has a long tail. */
+/** Additional margin factor for traffic, which has a long-tailed distribution. */
 const TRAFFIC_MARGIN = 1.33;
 
-export function countOf(values: Values, from: number, to: number): number {
+/** Counts the values that are not NaN, from index `from` up to but excluding `to`. */
+export function countValues(values: Values, from: number, to: number): number {
   let count = 0;
   for (let i = from; i < to; i++) if (!Number.isNaN(values[i])) count++;
   return count;
 }
 
-/** @returns NaN without values */
-export function meanOf(values: Values, from: number, to: number): number {
+/**
+ * Returns the mean of the values that are not NaN, from index `from` up to but excluding `to`, or NaN if there are
+ * none.
+ */
+export function computeMean(values: Values, from: number, to: number): number {
   let [sum, count] = [0, 0];
   for (let i = from; i < to; i++) {
     const value = values[i] as number;
@@ -47,20 +57,24 @@ export function meanOf(values: Values, from: number, to: number): number {
 }
 
 /**
- * The range of some steps without brief spikes: one busy minute must not make a busy hour look usual.
- * @returns undefined without values
+ * Returns the range of values over the given steps. Brief spikes are ignored, so that one busy minute does not make a
+ * busy hour look normal.
+ * @returns undefined if there are no values
  */
-export function bandOf(values: Values, from: number, to: number, { lasting }: Plan): Band | undefined {
-  const count = countOf(values, from, to);
+export function computeBand(values: Values, from: number, to: number, { lasting }: Plan): Band | undefined {
+  const count = countValues(values, from, to);
   if (count === 0) return undefined;
   const spikes = Math.min(Math.floor(((lasting / 3) * count) / (to - from)), count >> 3);
-  return [-highest(values, from, to, -1, spikes), highest(values, from, to, 1, spikes)];
+  return [-findHighest(values, from, to, -1, spikes), findHighest(values, from, to, 1, spikes)];
 }
 
 const TOP = new Float64Array(64);
 
-/** Hot, so it does not sort. @returns the highest of direction x value, after skipping some */
-function highest(values: Values, from: number, to: number, direction: Direction, skipped: number): number {
+/**
+ * Returns the highest value of direction * value, ignoring the top `skipped` values. This is a hot path, so it avoids
+ * sorting.
+ */
+function findHighest(values: Values, from: number, to: number, direction: Direction, skipped: number): number {
   for (let at = 0; at <= skipped; at++) TOP[at] = Number.NEGATIVE_INFINITY;
   for (let i = from; i < to; i++) {
     const value = direction * (values[i] as number);
@@ -72,16 +86,26 @@ function highest(values: Values, from: number, to: number, direction: Direction,
   return TOP[skipped] as number;
 }
 
-export function widened(band: Band, other: Band | undefined): Band {
+/** Returns the smallest band that contains both bands. */
+export function mergeBands(band: Band, other: Band | undefined): Band {
   return other === undefined ? band : [Math.min(band[0], other[0]), Math.max(band[1], other[1])];
 }
 
-export const edgeOf = (band: Band, direction: Direction) => (direction > 0 ? band[1] : band[0]);
+/** Returns the upper or lower edge of a band, depending on the direction. */
+export const getEdge = (band: Band, direction: Direction) => (direction > 0 ? band[1] : band[0]);
 
-/** @returns direction x the value that must be exceeded: chance alone often leaves a range by a little */
-function limitOf(band: Band, direction: Direction, { units, isTraffic, relativeMin }: Metric, widths: number): number {
-  const edge = edgeOf(band, direction);
-  // A wide range must not make it impossible to be saturated, or to stop.
+/**
+ * Returns the detection threshold, multiplied by the direction. The threshold includes a margin, because values often
+ * exceed the usual range slightly by chance.
+ */
+function computeThreshold(
+  band: Band,
+  direction: Direction,
+  { units, isTraffic, relativeMin }: Metric,
+  widths: number,
+): number {
+  const edge = getEdge(band, direction);
+  // Cap the margin so that saturation or a drop to zero is detected even if the usual range is wide.
   const room = direction < 0 ? edge : units === "%" ? 100 - edge : 0;
   const margin = Math.min(
     (band[1] - band[0]) * widths * (isTraffic ? TRAFFIC_MARGIN : 1),
@@ -90,8 +114,12 @@ function limitOf(band: Band, direction: Direction, { units, isTraffic, relativeM
   return direction * edge + Math.max(margin, relativeMin * Math.abs(edge));
 }
 
-/** @param earlier the range of the same hours on earlier days */
-export function departureOf(
+/**
+ * Finds the longest episode in which a series left its usual range in the given direction. Returns undefined if there
+ * is no significant episode.
+ * @param earlier the range of values during the same hours on earlier days
+ */
+export function findDeparture(
   values: Values,
   direction: Direction,
   metric: Metric,
@@ -99,23 +127,24 @@ export function departureOf(
   earlier?: Band,
 ): Departure | undefined {
   const { first, count, isJoined } = plan;
-  // Most series end here, after a single pass.
-  const extreme = highest(values, first, count, direction, 0);
-  const settled = isJoined && countOf(values, 0, first >> 1) > 2 ? first >> 1 : first;
-  const typical = meanOf(values, 0, settled);
+  // Most series are ruled out here, after a single pass.
+  const extreme = findHighest(values, first, count, direction, 0);
+  const stableEnd = isJoined && countValues(values, 0, first >> 1) > 2 ? first >> 1 : first;
+  const typical = computeMean(values, 0, stableEnd);
   if (!(extreme > direction * typical + metric.relativeMin * Math.abs(typical))) return undefined;
 
-  // People select a range by eye, so the change may have begun earlier. That part is no baseline.
-  const settledEdge = direction * edgeOf(bandOf(values, 0, settled, plan) as Band, direction);
+  // Users select time ranges by eye, so the change may have begun before the range. Exclude those earlier steps from
+  // the baseline.
+  const stableEdge = direction * getEdge(computeBand(values, 0, stableEnd, plan) as Band, direction);
   let end = first;
-  while (end > settled && !(direction * (values[end - 1] as number) <= settledEdge)) end--;
-  const usual = widened(bandOf(values, 0, end, plan) as Band, earlier);
-  const limit = limitOf(usual, direction, metric, earlier === undefined ? MARGIN.before : MARGIN.earlier);
+  while (end > stableEnd && !(direction * (values[end - 1] as number) <= stableEdge)) end--;
+  const usual = mergeBands(computeBand(values, 0, end, plan) as Band, earlier);
+  const limit = computeThreshold(usual, direction, metric, earlier === undefined ? MARGIN.before : MARGIN.earlier);
   if (!(extreme > limit)) return undefined;
 
   const isOutside = (step: number) => direction * (values[step] as number) > limit;
-  const episode = longestEpisode(values, isOutside, plan);
-  const density = countOf(values, first, count) / (count - first);
+  const episode = findLongestEpisode(values, isOutside, plan);
+  const density = countValues(values, first, count) / (count - first);
   const needed = metric.isEvent ? 1 : Math.max(Math.min(2, plan.lasting), plan.lasting * density);
   if (episode.outside < needed) return undefined;
 
@@ -123,22 +152,25 @@ export function departureOf(
   const earliest = isJoined ? 0 : first;
   let last = since - 1;
   for (; last >= earliest && (isOutside(last) || Number.isNaN(values[last])); last--) if (isOutside(last)) since = last;
-  const during = meanOf(values, since, episode.until);
-  const distance = direction * (during - edgeOf(usual, direction));
+  const during = computeMean(values, since, episode.until);
+  const distance = direction * (during - getEdge(usual, direction));
   if (!(distance > 0)) return undefined;
   const uncertainty = last < earliest ? Number.POSITIVE_INFINITY : since - last;
-  return { usual, before: meanOf(values, 0, end), during, distance, since, until: episode.until, uncertainty };
+  return { usual, before: computeMean(values, 0, end), during, distance, since, until: episode.until, uncertainty };
 }
 
-/** @returns 0 to 1. Percentages count by points, because 0.01 to 0.5 % is a large factor but no load */
-export function magnitudeOf(departure: Pick<Departure, "during" | "usual" | "distance">, metric: Metric): number {
+/**
+ * Returns the magnitude of a departure, from 0 to 1. Percentages are compared in percentage points, because a rise from
+ * 0.01% to 0.5% is a large factor but a negligible load.
+ */
+export function computeMagnitude(departure: Pick<Departure, "during" | "usual" | "distance">, metric: Metric): number {
   const { during, usual, distance } = departure;
   if (metric.units === "%") return Math.min(1, distance / 50);
   return distance / (Math.max(Math.abs(during), ...usual.map(Math.abs)) + 10 * metric.absoluteMin);
 }
 
-/** @returns its steps, and the number of unusual values in the whole range */
-function longestEpisode(values: Values, isOutside: (step: number) => boolean, { first, count }: Plan) {
+/** Returns the steps of the longest episode, and the number of anomalous values in the whole range. */
+function findLongestEpisode(values: Values, isOutside: (step: number) => boolean, { first, count }: Plan) {
   const longest = { since: first, until: first, outside: 0 };
   let [since, dip] = [first, Number.POSITIVE_INFINITY];
   for (let step = first; step < count; step++) {
@@ -146,7 +178,7 @@ function longestEpisode(values: Values, isOutside: (step: number) => boolean, { 
       if (!Number.isNaN(values[step])) dip++;
       continue;
     }
-    if (dip > DIP_MAX) since = step;
+    if (dip > EPISODE_GAP_MAX) since = step;
     dip = 0;
     longest.outside++;
     if (step + 1 - since > longest.until - longest.since) [longest.since, longest.until] = [since, step + 1];
@@ -154,8 +186,11 @@ function longestEpisode(values: Values, isOutside: (step: number) => boolean, { 
   return longest;
 }
 
-/** @returns the values, or a copy in which gaps of up to `stepsMax` have the value before them, or after them at the start */
-export function filled(values: Values, stepsMax: number): Values {
+/**
+ * Fills gaps of up to `stepsMax` steps with the preceding value, or with the following one at the start. Returns a copy
+ * if anything was filled.
+ */
+export function fillGaps(values: Values, stepsMax: number): Values {
   const { length } = values;
   let result = values;
   for (let from = 0; from < length; from++) {
@@ -171,8 +206,8 @@ export function filled(values: Values, stepsMax: number): Values {
   return result;
 }
 
-/** @returns for each step the average of the series that have a value */
-export function averageOf(series: readonly Values[], count: number): Values {
+/** Returns the average for each step, ignoring series that have no value in that step. */
+export function averageSeries(series: readonly Values[], count: number): Values {
   const [sums, counts] = [new Float64Array(count), new Float64Array(count)];
   for (const values of series) {
     for (let i = 0; i < count; i++) {

@@ -1,24 +1,30 @@
-/** Ranks jobs by what their hosts used. Nothing is attributed to a job that another job on the same host may have used. */
+/**
+ * Ranks jobs by the resource usage of their hosts. Usage is not attributed to a job if another job on the same host
+ * could account for it.
+ */
 import { getOrInsert } from "../base/maps.js";
 import type {
   Change,
   Difference,
-  DifferenceAnswer,
+  DifferenceResponse,
   HostUsage,
   JobRanking,
   JobShare,
   MeasuredDifference,
   NamedJob,
 } from "../model/history/difference.js";
-import { type JobRecord, jobNamer, runName } from "../model/jobs/scheduler.js";
-import { meanOf } from "./departure.js";
-import { termOf } from "./metrics.js";
+import { createJobNamer, formatRunName, type JobRecord } from "../model/jobs/scheduler.js";
+import { computeMean } from "./departure.js";
+import { findUsageTerm } from "./metrics.js";
 import { isExchange } from "./usage.js";
 
 const TOP_MAX = 5;
-/** Use is different if it grew by this factor, and by this share of what a change amounts to. */
+/**
+ * Thresholds for reporting a job's usage as changed. It must grow by at least GROWTH_MIN times and account for at least
+ * FRACTION_MIN of the total change.
+ */
 const GROWTH_MIN = 2;
-const SHARE_MIN = 0.25;
+const FRACTION_MIN = 0.25;
 
 export type RankedJob = Pick<
   JobRecord,
@@ -26,75 +32,88 @@ export type RankedJob = Pick<
 >;
 
 /** The jobs that ran on a host in the same step. */
-interface Party {
+interface JobGroup {
   readonly jobs: readonly RankedJob[];
-  /** The parties that have one more job. */
-  readonly with: Map<RankedJob, Party>;
+  /** Cache that maps a job to the group consisting of these jobs plus that job. */
+  readonly with: Map<RankedJob, JobGroup>;
 }
 
-interface Total {
+interface GroupUsage {
   readonly jobs: readonly RankedJob[];
   readonly hosts: string[];
-  /** Averages over the range. */
+  /** Average usage over the range. */
   during: number;
   before: number;
-  /** For each step, how much more than before. */
+  /** The increase over the baseline in each step. */
   readonly growth: Float64Array;
 }
 
-/** @param jobs all that ran in the range; undefined if they are not all known */
+/**
+ * Replaces the per-host usage of a difference with a ranking of jobs for each resource.
+ * @param jobs all jobs that ran in the range; undefined if the complete list is not known
+ */
 export function withJobs(
   { usage, ...difference }: MeasuredDifference,
   jobs: readonly RankedJob[] | undefined,
-): DifferenceAnswer {
+): DifferenceResponse {
   if (jobs === undefined) return { ...difference, jobs: null };
-  const idOf = jobNamer(jobs);
-  const named = (job: RankedJob): NamedJob => {
+  const getJobId = createJobNamer(jobs);
+  const toNamedJob = (job: RankedJob): NamedJob => {
     const { name, user, startMs, isHidden } = job;
-    return { id: idOf(job), run: runName(job, idOf(job)), name, user, startMs, ...(isHidden && { isHidden }) };
+    return {
+      id: getJobId(job),
+      run: formatRunName(job, getJobId(job)),
+      name,
+      user,
+      startMs,
+      ...(isHidden && { isHidden }),
+    };
   };
-  const parties = partiesOf(jobs, difference);
-  const rankings = usage.map((used) => rankingOf(used, parties, difference, named));
-  // Swapping says more than the memory use that comes with it.
-  const interestOf = ({ resource, top }: JobRanking) =>
+  const parties = groupJobsByHost(jobs, difference);
+  const rankings = usage.map((hostUsage) => rankJobs(hostUsage, parties, difference, toNamedJob));
+  // Rank swap above memory, because swapping is more informative than the high memory usage that accompanies it.
+  const getRelevance = ({ resource, top }: JobRanking) =>
     top.some(({ isDifferent }) => isDifferent) ? (resource === "memory" ? 1 : 2) : 0;
-  return { ...difference, jobs: rankings.sort((a, b) => interestOf(b) - interestOf(a)) };
+  return { ...difference, jobs: rankings.sort((a, b) => getRelevance(b) - getRelevance(a)) };
 }
 
-/** @returns a function for the party of a host in each step */
-function partiesOf(jobs: readonly RankedJob[], { fromMs, toMs, stepMs }: Difference): (host: string) => Party[] {
+/** Returns a function that looks up the group of jobs on a host in each step. */
+function groupJobsByHost(
+  jobs: readonly RankedJob[],
+  { fromMs, toMs, stepMs }: Difference,
+): (host: string) => JobGroup[] {
   const steps = (toMs - fromMs) / stepMs;
-  const nobody: Party[] = new Array(steps).fill({ jobs: [], with: new Map() });
-  const byHost = new Map<string, Party[]>();
+  const idleGroups: JobGroup[] = new Array(steps).fill({ jobs: [], with: new Map() });
+  const byHost = new Map<string, JobGroup[]>();
   for (const job of jobs) {
     const first = Math.max(0, Math.floor((job.startMs - fromMs) / stepMs));
     const end = job.endMs === 0 ? steps : Math.min(steps, Math.ceil((job.endMs - fromMs) / stepMs));
     for (const host of new Set(job.hosts)) {
-      const parties = getOrInsert(byHost, host, () => [...nobody]);
+      const groups = getOrInsert(byHost, host, () => [...idleGroups]);
       for (let step = first; step < end; step++) {
-        const party = parties[step] as Party;
-        parties[step] = getOrInsert(party.with, job, () => ({ jobs: [...party.jobs, job], with: new Map() }));
+        const group = groups[step] as JobGroup;
+        groups[step] = getOrInsert(group.with, job, () => ({ jobs: [...group.jobs, job], with: new Map() }));
       }
     }
   }
-  return (host) => byHost.get(host) ?? nobody;
+  return (host) => byHost.get(host) ?? idleGroups;
 }
 
-function rankingOf(
+function rankJobs(
   { resource, units, hosts }: HostUsage,
-  partiesOn: (host: string) => readonly Party[],
+  getGroups: (host: string) => readonly JobGroup[],
   difference: Difference,
-  named: (job: RankedJob) => NamedJob,
+  toNamedJob: (job: RankedJob) => NamedJob,
 ): JobRanking {
-  const totals = new Map<Party, Total>();
+  const totals = new Map<JobGroup, GroupUsage>();
   for (const { host, before, during } of hosts) {
-    const parties = partiesOn(host);
+    const groups = getGroups(host);
     const steps = during.filter((value) => value !== null).length;
     for (const [step, value] of during.entries()) {
-      const party = parties[step];
-      if (value === null || party === undefined) continue;
-      const total = getOrInsert(totals, party, () => ({
-        jobs: party.jobs,
+      const group = groups[step];
+      if (value === null || group === undefined) continue;
+      const total = getOrInsert(totals, group, () => ({
+        jobs: group.jobs,
         hosts: [],
         during: 0,
         before: 0,
@@ -107,9 +126,14 @@ function rankingOf(
     }
   }
   const all = [...totals.values()].sort((a, b) => Math.abs(b.during) - Math.abs(a.during));
-  const measured = new Set(hosts.filter(({ during }) => during.some((one) => one !== null)).map(({ host }) => host));
-  /** Whether the traffic may have gone to the job's other hosts, shared or unmeasured ones. */
-  const mayBeInternal = ({ jobs, during }: Total) =>
+  const measured = new Set(
+    hosts.filter(({ during }) => during.some((value) => value !== null)).map(({ host }) => host),
+  );
+  /**
+   * Returns whether the traffic may be internal to a job, because some of the job's hosts are shared with other jobs or
+   * are not measured.
+   */
+  const mayBeInternal = ({ jobs, during }: GroupUsage) =>
     jobs.some((job) => {
       const net = all.reduce((sum, other) => sum + (other.jobs.includes(job) ? other.during : 0), 0);
       return net / during < 0.5 || job.hosts.some((host) => !measured.has(host));
@@ -121,13 +145,13 @@ function rankingOf(
     units,
     top: top.map(
       (total): JobShare => ({
-        jobs: total.jobs.map(named),
+        jobs: total.jobs.map(toNamedJob),
         hosts: total.hosts,
         during: Math.abs(total.during),
         before: Number.isNaN(total.before) ? null : Math.abs(total.before),
         isReceived: total.during < 0,
         isDifferent:
-          difference.changes.some((change) => isPartOf(total, resource, change, difference)) &&
+          difference.changes.some((change) => contributesTo(total, resource, change, difference)) &&
           !(isExchange(resource) && mayBeInternal(total)),
       }),
     ),
@@ -138,17 +162,20 @@ function rankingOf(
   };
 }
 
-/** Amounts only rule jobs out: a small job that happened to start at the same time is not worth naming. */
-function isPartOf(total: Total, resource: HostUsage["resource"], change: Change, range: Difference): boolean {
-  const [changed, sign = 1] = termOf({ name: change.metric, units: change.units }) ?? [];
+/**
+ * Returns whether a group's usage could have contributed to a change. The amount of usage is only used to rule out
+ * small jobs that happened to start at the same time.
+ */
+function contributesTo(total: GroupUsage, resource: HostUsage["resource"], change: Change, range: Difference): boolean {
+  const [changed, sign = 1] = findUsageTerm({ name: change.metric, units: change.units }) ?? [];
   if (changed !== resource || resource === "cpu" || !(Math.abs(total.during) > GROWTH_MIN * Math.abs(total.before))) {
     return false;
   }
   const rise = change.during - change.before;
-  const stepOf = (timeMs: number) => Math.max(0, (timeMs - range.fromMs) / range.stepMs);
-  const growth = meanOf(total.growth, stepOf(change.sinceMs), stepOf(change.untilMs));
-  // What a server receives is what others send.
-  if (change.of === "server") return isExchange(resource) && rise > 0 && -sign * growth > SHARE_MIN * rise;
+  const toStep = (timeMs: number) => Math.max(0, (timeMs - range.fromMs) / range.stepMs);
+  const growth = computeMean(total.growth, toStep(change.sinceMs), toStep(change.untilMs));
+  // Traffic that a server receives is traffic that other hosts send.
+  if (change.of === "server") return isExchange(resource) && rise > 0 && -sign * growth > FRACTION_MIN * rise;
   if ((isExchange(resource) && rise < 0) || !total.hosts.some((host) => change.hosts.includes(host))) return false;
-  return growth / (sign * rise * (change.of === "cluster" ? change.measured : change.hosts.length)) > SHARE_MIN;
+  return growth / (sign * rise * (change.of === "cluster" ? change.measured : change.hosts.length)) > FRACTION_MIN;
 }

@@ -1,4 +1,4 @@
-/** What the comparison knows about metrics. Unknown ones are judged by their units. */
+/** Metric-specific rules for the comparison. Unrecognised metrics are classified by their units. */
 
 import type { Resource } from "../model/history/difference.js";
 import type { MetricMeta } from "../model/hosts/metric.js";
@@ -7,31 +7,34 @@ export type KnownMetric = Pick<MetricMeta, "name" | "units" | "slope" | "tmaxS">
 
 export interface Metric {
   readonly name: string;
-  /** Of the compared values: per second for a counter. */
+  /** Units of the compared values. Counters are compared as per-second rates. */
   readonly units: string;
   readonly isRate: boolean;
-  /** Counts rare events, of which a single one matters. */
+  /** Whether the metric counts rare events, for which even a single occurrence matters. */
   readonly isEvent: boolean;
-  /** Ordinary jobs differ in it by orders of magnitude. */
+  /** Whether the metric varies by orders of magnitude between ordinary jobs. */
   readonly isTraffic: boolean;
-  /** It follows what runs on the host, so an extreme value of one host is no fault. */
+  /** Whether the metric depends on the workload, so that an extreme value on one host is not a problem. */
   readonly isWorkload: boolean;
-  /** A smaller change, as a part of the value, is no change. */
+  /** Changes smaller than this fraction of the value are ignored. */
   readonly relativeMin: number;
-  /** A smaller change, in `units`, is slight. */
+  /** Changes smaller than this, in `units`, count as slight. */
   readonly absoluteMin: number;
   readonly tmaxS: number;
 }
 
-/** Clocks, and averages of other metrics over a longer time. */
-const SKIPPED = /^(boottime|sys_clock|heartbeat|cpu_aidle|load_five|load_fifteen)$/;
-/** These count from the last boot, although their slope does not say so. */
-const EVENTS = /^(oom_kills|ecc_(un)?corrected|net_lost|cpu_throttled)$/;
-const WORKLOAD = /^(cpu_(user|nice|system|idle|wio)|load_|proc_|mem_|io_|power$|gpu\d*_(util|mem|free|power))/;
+/** Metrics that are not compared: clocks, and long-term averages of other metrics. */
+const SKIPPED_METRICS = /^(boottime|sys_clock|heartbeat|cpu_aidle|load_five|load_fifteen)$/;
+/** Metrics that count events since the last boot, although their slope does not mark them as counters. */
+const EVENT_METRICS = /^(oom_kills|ecc_(un)?corrected|net_lost|cpu_throttled)$/;
+const WORKLOAD_METRICS = /^(cpu_(user|nice|system|idle|wio)|load_|proc_|mem_|io_|power$|gpu\d*_(util|mem|free|power))/;
 const BYTES_PER_S = /^(bytes|B)\/s(ec)?$/i;
 const OPERATIONS_PER_S = /^(packets|reads|writes|ops|requests|calls)\/s(ec)?$/i;
 
-/** By "name units"; the first match counts. */
+/**
+ * Minimum absolute change for each kind of metric. Patterns are matched against "name units", and the first match
+ * applies.
+ */
 const ABSOLUTE_MIN: readonly (readonly [RegExp, number])[] = [
   [/^io_busymax /, 15],
   [/ %$/, 5],
@@ -46,10 +49,10 @@ const ABSOLUTE_MIN: readonly (readonly [RegExp, number])[] = [
   [/^io_max_\w+ s$/, 0.01],
 ];
 
-/** @returns undefined for constants and other metrics that are not compared */
-export function metricOf({ name, units: declared, slope, tmaxS }: KnownMetric): Metric | undefined {
-  if (slope === "zero" || SKIPPED.test(name)) return undefined;
-  const isEvent = EVENTS.test(name);
+/** Determines how a metric is compared. Returns undefined for constants and other metrics that are not compared. */
+export function classifyMetric({ name, units: declared, slope, tmaxS }: KnownMetric): Metric | undefined {
+  if (slope === "zero" || SKIPPED_METRICS.test(name)) return undefined;
+  const isEvent = EVENT_METRICS.test(name);
   const isRate = isEvent || slope === "positive";
   const units = isRate ? `${declared}/s` : declared.replace(/^percent$/i, "%");
   const isTraffic = BYTES_PER_S.test(units) || OPERATIONS_PER_S.test(units);
@@ -60,14 +63,17 @@ export function metricOf({ name, units: declared, slope, tmaxS }: KnownMetric): 
     isEvent,
     isTraffic,
     tmaxS,
-    isWorkload: isTraffic || WORKLOAD.test(name),
-    // A host that fills a hundredth of its swap space is already slow.
+    isWorkload: isTraffic || WORKLOAD_METRICS.test(name),
+    // A host that has used 1% of its swap space is already slow.
     relativeMin: name === "swap_free" ? 0.01 : isTraffic ? 0.25 : 0.1,
     absoluteMin: ABSOLUTE_MIN.find(([pattern]) => pattern.test(`${name} ${units}`))?.[1] ?? 0,
   };
 }
 
-/** Metrics that measure the same thing, or a sum and its parts; the most telling one first. */
+/**
+ * Groups of metrics that measure the same thing, or a sum and its parts. The most informative metric of each group
+ * comes first.
+ */
 const FAMILIES = [
   ["cpu_user", "cpu_system", "cpu_nice", "cpu_idle", "cpu_intr", "cpu_sintr"],
   ["load_one", "proc_run", "proc_total"],
@@ -80,14 +86,14 @@ const FAMILIES = [
   ["part_max_used", "disk_free"],
 ];
 
-/** @returns the first metric of its family */
-export function familyOf(metric: string): string {
+/** Returns the first metric of the family that a metric belongs to, or the metric itself if it has no family. */
+export function getFamily(metric: string): string {
   return FAMILIES.find((family) => family.includes(metric))?.[0] ?? metric;
 }
 
-/** Without these, a common reason for slowness cannot be ruled out, so their absence is reported. */
-export const EXPECTED = ["cpu_user", "cpu_wio", "swap_free", "bytes_in", "bytes_out", "io_busymax", "cpu_temp"];
-export const EXPECTED_OF_SERVERS = ["io_busymax", "bytes_in", "bytes_out"];
+/** Metrics whose absence is reported, because without them a common cause of slowness cannot be ruled out. */
+export const EXPECTED_METRICS = ["cpu_user", "cpu_wio", "swap_free", "bytes_in", "bytes_out", "io_busymax", "cpu_temp"];
+export const EXPECTED_ON_SERVERS = ["io_busymax", "bytes_in", "bytes_out"];
 
 export const USAGE_UNITS: Readonly<Record<Resource, string>> = {
   network: "bytes/sec",
@@ -114,7 +120,7 @@ const TERMS = new Map<string, Term>([
   ["cpu_system", ["cpu", 1]],
 ]);
 
-/** The constants that turn the sum of a resource's terms into what is used. */
+/** The constant metrics that convert the sum of a resource's terms to the amount in use. */
 export const CAPACITIES: Readonly<Partial<Record<Resource, string>>> = {
   memory: "mem_total",
   swap: "swap_total",
@@ -125,9 +131,9 @@ const RDMA = /(^|_)(ib|rdma|infiniband|opa|roce)\d*_/i;
 const SENT = /(^|_)(out|tx|xmit|sent|transmit(ted)?)(_|$|\{)/i;
 const RECEIVED = /(^|_)(in|rx|rcv|recv|received?)(_|$|\{)/i;
 
-/** @returns how the metric counts towards what a host uses; undefined if it does not */
-export function termOf({ name, units }: Pick<Metric, "name" | "units">): Term | undefined {
-  // Ganglia has no standard names for RDMA.
+/** Returns how a metric contributes to a host's resource usage, or undefined if it does not contribute. */
+export function findUsageTerm({ name, units }: Pick<Metric, "name" | "units">): Term | undefined {
+  // Ganglia has no standard names for RDMA metrics.
   if (!RDMA.test(name) || !BYTES_PER_S.test(units)) return TERMS.get(name);
   if (SENT.test(name)) return ["rdma", 1];
   return RECEIVED.test(name) ? ["rdma", -1] : undefined;

@@ -1,17 +1,17 @@
-/** Adds up the metrics of compute hosts to what each of them used, for comparing jobs. */
 import { getOrInsert } from "../base/maps.js";
 import { type HostUsage, RESOURCES, type Resource } from "../model/history/difference.js";
-import { meanOf, type Values } from "./departure.js";
+import { computeMean, type Values } from "./departure.js";
 import type { Table } from "./findings.js";
-import { type Metric, termOf, USAGE_UNITS } from "./metrics.js";
+import { findUsageTerm, type Metric, USAGE_UNITS } from "./metrics.js";
 import type { Plan } from "./plan.js";
 
 interface Sum {
   readonly values: Values;
-  /** Sent counts 1, received -1. */
+  /** Sum of the signs of the terms: 1 for sent traffic, -1 for received traffic. */
   balance: number;
 }
 
+/** Sums the metrics of compute hosts into the resource usage of each host, for comparing jobs. */
 export class Usage {
   readonly #plan: Plan;
   readonly #sums = new Map<Resource, Map<string, Sum>>();
@@ -21,7 +21,7 @@ export class Usage {
   }
 
   add(metric: Metric, table: Table): void {
-    const term = termOf(metric);
+    const term = findUsageTerm(metric);
     if (term === undefined) return;
     const [resource, sign] = term;
     const sums = getOrInsert(this.#sums, resource, () => new Map());
@@ -32,27 +32,30 @@ export class Usage {
     }
   }
 
-  /** @param capacitiesOf by host, see CAPACITIES; undefined for resources without one */
+  /**
+   * Returns the usage of each resource by host.
+   * @param readCapacities returns the capacities by host (see CAPACITIES), or undefined for resources without one
+   */
   async finish(
-    capacitiesOf: (resource: Resource) => Promise<ReadonlyMap<string, number> | undefined>,
+    readCapacities: (resource: Resource) => Promise<ReadonlyMap<string, number> | undefined>,
   ): Promise<HostUsage[]> {
     const { first } = this.#plan;
     const usage: HostUsage[] = [];
     for (const resource of RESOURCES) {
       const sums = this.#sums.get(resource);
       if (sums === undefined) continue;
-      const capacities = await capacitiesOf(resource);
+      const capacities = await readCapacities(resource);
       const hosts = [...sums].flatMap(([host, { values, balance }]) => {
         const capacity = capacities === undefined ? 0 : capacities.get(host);
-        // With only one direction, traffic between a job's hosts cannot be told from the rest.
+        // If only one direction is measured, traffic between a job's hosts cannot be distinguished from other traffic.
         if (capacity === undefined || (isExchange(resource) && balance !== 0)) return [];
-        const used = (sum: number) => {
+        const toUsage = (sum: number) => {
           const value = resource === "cpu" ? Math.round(sum * capacity) / 100 : Math.round(sum + capacity);
           return Number.isFinite(value) ? value : null;
         };
         const during: (number | null)[] = [];
-        for (let step = first; step < values.length; step++) during.push(used(values[step] as number));
-        return [{ host, before: used(meanOf(values, 0, first)), during }];
+        for (let step = first; step < values.length; step++) during.push(toUsage(values[step] as number));
+        return [{ host, before: toUsage(computeMean(values, 0, first)), during }];
       });
       if (hosts.length > 0) usage.push({ resource, units: USAGE_UNITS[resource], hosts });
     }
@@ -60,4 +63,5 @@ export class Usage {
   }
 }
 
+/** Returns whether a resource is traffic that hosts exchange with each other. */
 export const isExchange = (resource: Resource) => resource === "network" || resource === "rdma";

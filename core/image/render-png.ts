@@ -1,6 +1,6 @@
 /**
- * Pictures are drawn by a separate process: drawing takes 50 ms and 30 MB that a server cannot spare, and a crash of the native
- * code must not end the server.
+ * Images are rendered in a separate process: rendering takes 50 ms and 30 MB that a server cannot spare, and a crash in
+ * the native code must not bring down the server.
  */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
@@ -11,8 +11,9 @@ const PNG_BYTES_MAX = 8 * 2 ** 20;
 export const TIMEOUT_MS = 5_000;
 
 /**
- * @param zoom pixels per px of the drawing; 2 looks good on high-resolution screens
- * @throws Error if the drawing package is not installed, or takes too long
+ * Converts an SVG drawing to PNG in a child process.
+ * @param zoom output pixels per SVG pixel; 2 looks good on high-resolution screens
+ * @throws Error if the rendering package is not installed, or rendering times out
  */
 export function renderPng(svg: string, zoom = 2): Promise<Buffer> {
   return new Promise((resolve, reject) => {
@@ -26,7 +27,7 @@ export function renderPng(svg: string, zoom = 2): Promise<Buffer> {
     const child = execFile(process.execPath, [RENDERER, String(zoom)], options, (error, png) =>
       error === null ? resolve(png) : reject(error),
     );
-    // The renderer may end before it has read everything.
+    // The renderer may exit before it has read all its input.
     child.stdin?.on("error", () => {});
     child.stdin?.end(svg);
   });

@@ -1,4 +1,4 @@
-/** Lists of addresses and networks in the configuration, and checks whether a peer is in them. */
+/** Parses the lists of addresses and networks in the configuration, and matches peers against them. */
 import { BlockList, isIP } from "node:net";
 import { GrateError } from "../base/errors.js";
 
@@ -10,7 +10,7 @@ export interface Network {
   readonly family: "ipv4" | "ipv6";
 }
 
-/** @returns undefined if the text is neither an address nor a network */
+/** Parses an IP address or a network in CIDR notation. Returns undefined if the string is neither. */
 export function parseNetwork(text: string): Network | undefined {
   const match = /^([0-9a-fA-F.:]+)(?:\/(\d{1,3}))?$/.exec(text);
   const address = match?.[1] ?? "";
@@ -21,14 +21,19 @@ export function parseNetwork(text: string): Network | undefined {
   return prefix > bits ? undefined : { address, prefix, family: version === 4 ? "ipv4" : "ipv6" };
 }
 
-/** @returns 4 or 6; 0 for anything else, including addresses with a zone, which mean nothing to other machines */
-export const ipVersion = (text: string): number => (text.includes("%") ? 0 : isIP(text));
+/**
+ * Returns 4 or 6 for an IP address, and 0 for anything else. It also returns 0 for an address with a zone ID, because
+ * zone IDs are only meaningful on the local machine.
+ */
+export const getIpVersion = (text: string): number => (text.includes("%") ? 0 : isIP(text));
 
+/** A list of IP addresses and networks to match peers against. */
 export class NetworkList {
   readonly #list = new BlockList();
 
   /**
-   * @param setting the configuration key of the list, for the message
+   * Parses the entries of a list.
+   * @param setting the configuration key of the list, for the error message
    * @throws GrateError if an entry is neither an address nor a network
    */
   constructor(texts: readonly string[], setting: string) {
@@ -41,9 +46,9 @@ export class NetworkList {
     }
   }
 
-  /** @param remoteAddress as reported by a socket */
+  /** Whether the list matches a remote address, as reported by a socket. */
   has(remoteAddress: string): boolean {
-    const address = normalAddress(remoteAddress);
+    const address = normalizeAddress(remoteAddress);
     const version = isIP(address);
     return version !== 0 && this.#list.check(address, version === 4 ? "ipv4" : "ipv6");
   }
@@ -54,15 +59,18 @@ export const LOOPBACK: readonly string[] = Object.freeze(["127.0.0.0/8", "::1"])
 const loopback = new NetworkList(LOOPBACK, "loopback");
 
 /**
- * @param host an address as reported by a socket, or a host from the configuration; names other than localhost are not
- *   resolved
+ * Whether the host is localhost or a loopback address. Other names are not resolved.
+ * @param host an address as reported by a socket, or a host from the configuration
  */
 export function isLoopback(host: string): boolean {
   return host === "localhost" || loopback.has(host);
 }
 
-/** Dual-stack sockets report IPv4 peers as ::ffff:10.1.2.3, and link-local ones with their zone. */
-export function normalAddress(address: string): string {
+/**
+ * Normalizes a peer's address by removing the IPv4-mapped prefix (::ffff:10.1.2.3) that dual-stack sockets add, and the
+ * zone ID of link-local addresses.
+ */
+export function normalizeAddress(address: string): string {
   const withoutZone = address.replace(/%.*$/, "");
   return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(withoutZone)?.[1] ?? withoutZone;
 }

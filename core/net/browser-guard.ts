@@ -1,19 +1,22 @@
 /**
- * Pages of other sites can send requests to every HTTP port, through a browser on this machine. They get only pages and
- * pictures, which is decided before any work is done. Headers that let other sites read an answer
+ * Guards against requests that third-party sites send to an HTTP port through a browser on this machine. Cross-site
+ * requests may only fetch pages and images, and this is checked before the request is processed. CORS headers
  * (Access-Control-Allow-Origin) are never sent.
  */
 import { isIP } from "node:net";
 import { isLoopback } from "./access-list.js";
 
-/** @param fetchSite the header Sec-Fetch-Site. Only browsers send it, and not to every address */
-export function isFromOtherSite(fetchSite: string | string[] | undefined): boolean {
+/**
+ * Whether a browser sent the request on behalf of another site.
+ * @param fetchSite the Sec-Fetch-Site header; only browsers send it, and they omit it for some addresses
+ */
+export function isCrossSiteRequest(fetchSite: string | string[] | undefined): boolean {
   return fetchSite !== undefined && fetchSite !== "same-origin" && fetchSite !== "none";
 }
 
 /**
- * A foreign page can point its own domain name at our address, and then read answers as its own origin (DNS rebinding).
- * This requires a name, so IP addresses are safe.
+ * Whether the Host header refers to this machine. A third-party page can point its own domain name at our address and
+ * then read responses as same-origin (DNS rebinding). That attack requires a name, so IP addresses are safe.
  * @param header the Host header
  * @param names additional names of this machine, in lower case
  */
@@ -26,8 +29,8 @@ export function isAllowedHost(header: string, names: ReadonlySet<string>): boole
 }
 
 /**
- * Whether the browser runs on the machine that it asks, as far as the address of the page tells.
- * @param origin "http://grate.localhost:8660"
+ * Whether the browser runs on the same machine as the server, judging by the page's origin.
+ * @param origin for example "http://grate.localhost:8660"
  */
 export function isLocalOrigin(origin: string): boolean {
   if (!URL.canParse(origin)) return false;

@@ -1,99 +1,113 @@
-/**
- * Limits the clients of a port, so that no client can use all connections. When the limit is reached, a new client replaces
- * the oldest idle one, or else the oldest one of an address that has more connections than the new client's would.
- */
+/** Connection limits that are shared fairly between clients. */
 import type { Server } from "node:http";
-import { isLoopback, normalAddress } from "./access-list.js";
+import { isLoopback, normalizeAddress } from "./access-list.js";
 
-export interface Place {
-  /** Nothing is being done for the client: it has not sent a request, or has received its answer. */
+export interface ClientSlot {
+  /** Whether the client is idle: it has not sent a request yet, or has already received its response. */
   isIdle: boolean;
-  /** Idempotent. */
+  /** Frees the slot. Idempotent. */
   leave(): void;
 }
 
-interface Held extends Place {
+interface OccupiedSlot extends ClientSlot {
   readonly owner: string;
   readonly drop: () => void;
 }
 
+/**
+ * Limits the number of connections to a port, so that no single client can use them all. When the limit is reached, a
+ * new connection evicts the oldest idle connection of the client with the most connections. If no connection is idle,
+ * it evicts that client's oldest connection, but only if that client has more connections than the new client would
+ * have.
+ */
 export class ClientLimit {
   readonly #max: number;
-  /** Oldest first. */
-  readonly #held = new Set<Held>();
+  /** The occupied slots, oldest first. */
+  readonly #slots = new Set<OccupiedSlot>();
 
-  /** @param max concurrent clients, at least 1 */
+  /** Creates a limit of `max` concurrent clients, which must be at least 1. */
   constructor(max: number) {
     this.#max = max;
   }
 
   get taken(): number {
-    return this.#held.size;
+    return this.#slots.size;
   }
 
   /**
+   * Acquires a slot for a new client, evicting another client if necessary.
    * @param remoteAddress as reported by a socket
-   * @param drop disconnects this client if another one replaces it
-   * @returns a place, initially idle; undefined if all clients are busy and none has more connections
+   * @param drop disconnects this client if it is evicted
+   * @returns a slot, initially idle; undefined if the limit is reached and no connection can be evicted
    */
-  take(remoteAddress: string | undefined, drop: () => void): Place | undefined {
-    const owner = clientOf(remoteAddress);
-    if (this.#held.size >= this.#max) {
-      const given = this.#evictionCandidate(owner);
-      if (given === undefined) return undefined;
-      given.leave();
-      given.drop();
+  take(remoteAddress: string | undefined, drop: () => void): ClientSlot | undefined {
+    const owner = getClientKey(remoteAddress);
+    if (this.#slots.size >= this.#max) {
+      const victim = this.#findEvictionCandidate(owner);
+      if (victim === undefined) return undefined;
+      victim.leave();
+      victim.drop();
     }
-    const place: Held = { owner, drop, isIdle: true, leave: () => void this.#held.delete(place) };
-    this.#held.add(place);
-    return place;
+    const slot: OccupiedSlot = { owner, drop, isIdle: true, leave: () => void this.#slots.delete(slot) };
+    this.#slots.add(slot);
+    return slot;
   }
 
-  #evictionCandidate(newcomer: string): Held | undefined {
+  #findEvictionCandidate(newClientKey: string): OccupiedSlot | undefined {
     const counts = new Map<string, number>();
-    for (const { owner } of this.#held) counts.set(owner, (counts.get(owner) ?? 0) + 1);
-    const count = ({ owner }: Held) => counts.get(owner) ?? 0;
-    const oldestOfMost = (places: readonly Held[]) =>
-      places.reduce<Held | undefined>((most, one) => (most && count(most) >= count(one) ? most : one), undefined);
-    const held = [...this.#held];
-    const idle = oldestOfMost(held.filter(({ isIdle }) => isIdle));
+    for (const { owner } of this.#slots) counts.set(owner, (counts.get(owner) ?? 0) + 1);
+    const getConnectionCount = ({ owner }: OccupiedSlot) => counts.get(owner) ?? 0;
+    const findOldestOfBusiest = (slots: readonly OccupiedSlot[]) =>
+      slots.reduce<OccupiedSlot | undefined>(
+        (busiest, candidate) =>
+          busiest && getConnectionCount(busiest) >= getConnectionCount(candidate) ? busiest : candidate,
+        undefined,
+      );
+    const occupied = [...this.#slots];
+    const idle = findOldestOfBusiest(occupied.filter(({ isIdle }) => isIdle));
     if (idle !== undefined) return idle;
-    const most = oldestOfMost(held);
-    return most !== undefined && count(most) > (counts.get(newcomer) ?? 0) + 1 ? most : undefined;
+    const busiest = findOldestOfBusiest(occupied);
+    return busiest !== undefined && getConnectionCount(busiest) > (counts.get(newClientKey) ?? 0) + 1
+      ? busiest
+      : undefined;
   }
 }
 
 /**
- * Identifies a client for limits and turns. All addresses of this machine count as one client, and so does an IPv6 /64.
- * @param remoteAddress as reported by a socket; undefined for a Unix socket, which gives ""
+ * Returns the key that identifies a client for limits and fair scheduling. All addresses of this machine share one key,
+ * as do all addresses in the same IPv6 /64.
+ * @param remoteAddress as reported by a socket; undefined for a Unix socket, whose key is ""
  */
-export function clientOf(remoteAddress = ""): string {
-  const address = normalAddress(remoteAddress);
+export function getClientKey(remoteAddress = ""): string {
+  const address = normalizeAddress(remoteAddress);
   if (isLoopback(address)) return "loopback";
   if (!address.includes(":")) return address;
   const [start = ""] = address.split("::");
   return [...start.split(":"), "0", "0", "0"].slice(0, 4).join(":");
 }
 
-/** Replaces maxConnections, with which the first clients could stay forever. */
+/**
+ * Applies a ClientLimit to an HTTP server. Node's maxConnections is not used, because it would let the first clients
+ * occupy all connections indefinitely.
+ */
 export function limitHttpClients(server: Server, max: number): void {
   const limit = new ClientLimit(max);
-  const places = new WeakMap<object, Place>();
+  const slots = new WeakMap<object, ClientSlot>();
   server.on("connection", (socket) => {
-    const place = limit.take(socket.remoteAddress, () => socket.destroy());
-    if (place === undefined) {
+    const slot = limit.take(socket.remoteAddress, () => socket.destroy());
+    if (slot === undefined) {
       socket.destroy();
       return;
     }
-    places.set(socket, place);
-    socket.once("close", place.leave);
+    slots.set(socket, slot);
+    socket.once("close", slot.leave);
   });
   server.on("request", (request, response) => {
-    const place = places.get(request.socket);
-    if (place === undefined) return;
-    place.isIdle = false;
+    const slot = slots.get(request.socket);
+    if (slot === undefined) return;
+    slot.isIdle = false;
     response.once("close", () => {
-      place.isIdle = true;
+      slot.isIdle = true;
     });
   });
 }

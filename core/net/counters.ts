@@ -1,9 +1,9 @@
-/** Statistics of a port since the start, shown by /metrics. */
+/** Per-port statistics since startup, exposed at /metrics. */
 
 /**
  * How a connection ended:
- * - answered: the kernel accepted the whole answer
- * - refused: the client may not connect, or did not complete the required TLS handshake
+ * - answered: the kernel accepted the whole response
+ * - refused: the client is not allowed to connect, or did not complete the required TLS handshake
  * - busy: too many clients, or too much data waiting to be sent
  * - rejected: the request was invalid
  * - slow: the client did not send or read in time
@@ -15,11 +15,12 @@ export type Outcome = (typeof OUTCOMES)[number];
 export interface PortCounters {
   readonly connections: Record<Outcome, number>;
   sentBytes: number;
-  /** Currently connected. */
+  /** Number of clients currently connected. */
   clients: number;
 }
 
-export function newPortCounters(): PortCounters {
+/** Creates the counters for a port, all set to zero. */
+export function createPortCounters(): PortCounters {
   return {
     connections: { answered: 0, refused: 0, busy: 0, rejected: 0, slow: 0, left: 0 },
     sentBytes: 0,

@@ -1,33 +1,33 @@
-/** Reads one line from a client, with limits for length and time. */
+/** Reads a request line or HTTP headers from a client, with length and time limits. */
 import type { Socket } from "node:net";
 import type { Clock } from "../base/clock.js";
 
 export type LineResult =
-  /** Without its line end. Closing the sending side also ends a line. */
+  /** A line without its terminator. EOF from the client also terminates a line. */
   | {
       readonly kind: "line";
       readonly bytes: Buffer;
-      /** Data received after the line, including the line end. */
+      /** Data received after the line, including the line terminator. */
       readonly rest: Buffer;
     }
   /** The client disconnected without sending a line. */
   | { readonly kind: "left" }
-  /** With the part received so far. */
+  /** The line exceeded the limit; `start` is the part received so far. */
   | { readonly kind: "too-long"; readonly start: Buffer }
   | { readonly kind: "too-late" };
 
 export interface LineLimits {
   readonly timeMs: number;
-  /** Maximum length of the line, depending on the part received so far. */
+  /** Returns the maximum line length, given the bytes received so far. */
   readonly bytesMax: (start: Buffer) => number;
 }
 
-/** Never rejects. The socket is left paused. */
+/** Reads one line from a socket and leaves the socket paused. Never rejects. */
 export function readLine(socket: Socket, clock: Clock, limits: LineLimits): Promise<LineResult> {
   return new Promise((resolve) => {
-    // Grows by doubling, so that a client that sends single bytes does not cause a copy for each.
-    let room: Buffer = Buffer.alloc(0);
-    let bytes = room;
+    // The buffer grows by doubling, so a client that sends one byte at a time does not cause a copy per byte.
+    let buffer: Buffer = Buffer.alloc(0);
+    let bytes = buffer;
     const finish = (result: LineResult) => {
       timer.cancel();
       socket.off("data", onData).off("end", onEnd).off("close", onEnd);
@@ -35,12 +35,12 @@ export function readLine(socket: Socket, clock: Clock, limits: LineLimits): Prom
       resolve(result);
     };
     const onData = (chunk: Buffer) => {
-      const end = lineEnd(chunk);
-      const piece = end < 0 ? chunk : chunk.subarray(0, end);
-      const length = bytes.length + piece.length;
-      if (length > room.length) room = Buffer.concat([bytes], length * 2);
-      piece.copy(room, bytes.length);
-      bytes = room.subarray(0, length);
+      const end = findLineEnd(chunk);
+      const part = end < 0 ? chunk : chunk.subarray(0, end);
+      const length = bytes.length + part.length;
+      if (length > buffer.length) buffer = Buffer.concat([bytes], length * 2);
+      part.copy(buffer, bytes.length);
+      bytes = buffer.subarray(0, length);
       if (bytes.length > limits.bytesMax(bytes)) finish({ kind: "too-long", start: bytes });
       else if (end >= 0) finish({ kind: "line", bytes, rest: chunk.subarray(end) });
     };
@@ -52,7 +52,7 @@ export function readLine(socket: Socket, clock: Clock, limits: LineLimits): Prom
 
 /**
  * Reads the headers after an HTTP request line. Never rejects; the socket is left paused.
- * @param start data received after the request line, including the line end
+ * @param start data received after the request line, including the line terminator
  * @returns the headers; undefined if they exceed a limit
  */
 export function readHeaders(
@@ -70,11 +70,11 @@ export function readHeaders(
       resolve(result);
     };
     const onData = (chunk: Buffer) => {
-      // The empty line may arrive in two pieces.
-      const newFrom = Math.max(0, head.length - 2);
+      // The empty line may be split across two chunks.
+      const searchFrom = Math.max(0, head.length - 2);
       head += chunk.toString("latin1");
       if (head.length > bytesMax) finish(undefined);
-      else if (/\n\r?\n/.test(head.slice(newFrom))) finish(head);
+      else if (/\n\r?\n/.test(head.slice(searchFrom))) finish(head);
     };
     const onEnd = () => finish(head);
     const timer = clock.setTimer(() => finish(undefined), timeMs);
@@ -85,7 +85,7 @@ export function readHeaders(
   });
 }
 
-function lineEnd(chunk: Buffer): number {
+function findLineEnd(chunk: Buffer): number {
   const lf = chunk.indexOf("\n");
   const cr = chunk.indexOf("\r");
   return lf < 0 || cr < 0 ? Math.max(lf, cr) : Math.min(lf, cr);

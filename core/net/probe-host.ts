@@ -1,42 +1,53 @@
-/** Checks whether a host is running. It needs no privileges, and no program there: the kernel refuses a datagram to a closed port. */
+/**
+ * Checks whether a host is running by sending a UDP datagram to a closed port and waiting for the host's kernel to
+ * reject it. This requires neither privileges nor any software on the host.
+ */
 import { createSocket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import type { Clock } from "../base/clock.js";
-import { codeOf } from "../base/errors.js";
+import { getErrorCode } from "../base/errors.js";
 import { NetworkList } from "./access-list.js";
 
-/** The first port that traceroute uses: it relies on the port being closed, so no service should use it. */
+/** The UDP port to probe. This is traceroute's base port, which is conventionally unused. */
 const CLOSED_PORT = 33_434;
-export const LIMIT_MS = 400;
+export const TIMEOUT_MS = 400;
 
 /**
- * Contacts only other hosts in this machine's own networks. Beyond a router, a firewall may refuse datagrams on behalf of a dead
- * host, and a forged document could make the collector send packets to strangers.
- * @returns a function that resolves to true only if the host is certainly running; it accepts any text and never rejects
+ * Creates a prober that contacts only remote hosts on directly connected networks. Other networks are excluded for two
+ * reasons: a firewall might reject datagrams on behalf of a dead host, and a forged document could make the collector
+ * send packets to third parties.
+ * @returns a function that resolves to true only if the host is definitely running; it accepts any string and never
+ *   rejects
  */
-export function hostAsker(clock: Clock): (address: string) => Promise<boolean> {
-  const own = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).filter(({ internal }) => !internal));
+export function createHostProber(clock: Clock): (address: string) => Promise<boolean> {
+  const interfaces = Object.values(networkInterfaces()).flatMap((addresses) =>
+    (addresses ?? []).filter(({ internal }) => !internal),
+  );
   const networks = new NetworkList(
-    own.flatMap(({ cidr }) => cidr ?? []),
+    interfaces.flatMap(({ cidr }) => cidr ?? []),
     "networks of this machine",
   );
-  const isAsked = (address: string) => networks.has(address) && own.every((one) => one.address !== address);
-  return async (address) => isAsked(address) && refuses(address, clock);
+  const shouldProbe = (address: string) =>
+    networks.has(address) && interfaces.every((entry) => entry.address !== address);
+  return async (address) => shouldProbe(address) && refusesDatagram(address, clock);
 }
 
-/** The kernel itself rejects broadcast addresses, because the socket does not ask for them. */
-function refuses(address: string, clock: Clock): Promise<boolean> {
+/**
+ * Whether the host rejects a datagram sent to the closed port. The local kernel rejects broadcast addresses, because
+ * broadcasting is not enabled on the socket.
+ */
+function refusesDatagram(address: string, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
-    const end = (isRefused: boolean) => {
+    const finish = (isRefused: boolean) => {
       timer.cancel();
       socket.removeAllListeners().on("error", () => {});
       socket.close();
       resolve(isRefused);
     };
-    const timer = clock.setTimer(() => end(false), LIMIT_MS);
-    socket.once("error", (error) => end(codeOf(error) === "ECONNREFUSED"));
+    const timer = clock.setTimer(() => finish(false), TIMEOUT_MS);
+    socket.once("error", (error) => finish(getErrorCode(error) === "ECONNREFUSED"));
     socket.once("connect", () => socket.send(""));
     socket.connect(CLOSED_PORT, address);
   });

@@ -1,6 +1,9 @@
-/** Limits the memory for answers that clients have not read yet. A slow client leaves a share of it to others. */
 import { isWithinShare } from "../model/util/fair-share.js";
 
+/**
+ * Limits the memory used by responses that clients have not read yet. Each client is limited to a fair share, so a slow
+ * client cannot starve the others.
+ */
 export class SharedBytes {
   readonly #max: number;
   readonly #byClient = new Map<string, number>();
@@ -19,30 +22,30 @@ export class SharedBytes {
   }
 
   /**
-   * A single answer above the limit is accepted if there is no other.
-   * @param client see clientOf; "" is not limited to a share
-   * @returns a function that releases the memory, to be called once; undefined if there is too little
+   * Reserves memory for a response. A response that exceeds the limit is accepted if no other response is pending.
+   * @param client the client's key (see getClientKey); "" is exempt from the fair-share limit
+   * @returns a function that releases the memory, to be called once; undefined if there is not enough memory
    */
   take(client: string, bytes: number): (() => void) | undefined {
     if (this.#used > 0 && !this.#hasRoom(client, bytes)) return undefined;
     this.#add(client, bytes);
-    let isTaken = true;
+    let isReserved = true;
     return () => {
-      if (isTaken) this.#add(client, -bytes);
-      isTaken = false;
+      if (isReserved) this.#add(client, -bytes);
+      isReserved = false;
     };
   }
 
   #hasRoom(client: string, bytes: number): boolean {
     if (this.#used + bytes > this.#max) return false;
-    const own = this.#byClient.get(client) ?? 0;
-    return client === "" || isWithinShare(this.#max, this.#used - own, own + bytes);
+    const clientBytes = this.#byClient.get(client) ?? 0;
+    return client === "" || isWithinShare(this.#max, this.#used - clientBytes, clientBytes + bytes);
   }
 
   #add(client: string, bytes: number): void {
     this.#used += bytes;
-    const own = (this.#byClient.get(client) ?? 0) + bytes;
-    if (own > 0) this.#byClient.set(client, own);
+    const clientBytes = (this.#byClient.get(client) ?? 0) + bytes;
+    if (clientBytes > 0) this.#byClient.set(client, clientBytes);
     else this.#byClient.delete(client);
   }
 }

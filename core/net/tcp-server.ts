@@ -1,39 +1,44 @@
-/** Common parts of the dump and the query port: access, connection limit, TLS, and a stop that disconnects all clients. */
 import { createServer, type Server, type Socket } from "node:net";
 import type { Clock } from "../base/clock.js";
 import type { Component } from "../base/component.js";
-import { messageOf } from "../base/errors.js";
-import { type Logger, type RateLimitedLog, rateLimited } from "../base/log.js";
-import { type NetworkList, normalAddress } from "./access-list.js";
+import { getErrorMessage } from "../base/errors.js";
+import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../base/log.js";
+import { type NetworkList, normalizeAddress } from "./access-list.js";
 import type { Address } from "./address.js";
-import { ClientLimit, type Place } from "./client-limit.js";
-import { newPortCounters, type Outcome } from "./counters.js";
+import { ClientLimit, type ClientSlot } from "./client-limit.js";
+import { createPortCounters, type Outcome } from "./counters.js";
 import { listen } from "./listening.js";
 import type { TlsAcceptor } from "./tls-acceptor.js";
 
-/** gmetad has 4 threads for queries, and a page of ganglia-web sends one. */
+/**
+ * Maximum number of connections. By comparison, gmetad has 4 request threads, and a ganglia-web page sends one request.
+ */
 export const CLIENTS_MAX = 64;
 
 export interface TcpServerOptions {
-  /** Key under `serve` in the configuration: dump, query. */
+  /** The port's key under `serve` in the configuration: dump or query. */
   readonly name: string;
   readonly address: Address;
-  /** Who may connect; absent: everybody. */
+  /** The addresses that may connect; unrestricted if absent. */
   readonly access?: NetworkList | undefined;
-  /** Returns the current TLS settings for each new client; undefined: all clients use plain TCP. */
+  /** Returns the current TLS settings for each new client. Without TLS settings, all clients use plain TCP. */
   readonly tls?: (() => TlsAcceptor | undefined) | undefined;
   readonly clientsMax?: number;
   readonly clock: Clock;
   readonly logger: Logger;
   /**
-   * Serves one client until it disconnects, and marks its place as idle while waiting for a request. The socket is
-   * half-open on purpose, because a client may close its side after sending. Errors on it are handled.
+   * Serves one client until it disconnects, and marks its slot as idle while waiting for a request. The socket is
+   * deliberately half-open, because a client may close its side after sending. Socket errors are already handled.
    */
-  readonly serveClient: (socket: Socket, place: Pick<Place, "isIdle">) => Promise<Outcome>;
+  readonly serveClient: (socket: Socket, slot: Pick<ClientSlot, "isIdle">) => Promise<Outcome>;
 }
 
+/**
+ * The TCP server behind the dump port and the query port. It handles access control, the connection limit and TLS, and
+ * disconnects all clients when it stops.
+ */
 export class TcpServer implements Component {
-  readonly counters = newPortCounters();
+  readonly counters = createPortCounters();
   readonly #options: TcpServerOptions;
   readonly #clientLimit: ClientLimit;
   readonly #server: Server;
@@ -45,11 +50,11 @@ export class TcpServer implements Component {
   constructor(options: TcpServerOptions) {
     this.#options = options;
     this.#clientLimit = new ClientLimit(options.clientsMax ?? CLIENTS_MAX);
-    this.#log = rateLimited(options.logger, options.clock);
+    this.#log = createRateLimitedLog(options.logger, options.clock);
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
   }
 
-  /** The port in use; 0 before the start. */
+  /** The bound port; 0 until the server has started. */
   get port(): number {
     return this.#port;
   }
@@ -58,11 +63,11 @@ export class TcpServer implements Component {
     const { address, name } = this.#options;
     this.#port = await listen(this.#server, address, `serve.${name}`);
     this.#server.on("error", (error) => {
-      this.#log.warn("accept", { port: name, error: messageOf(error) }, "cannot accept a connection");
+      this.#log.warn("accept", { port: name, error: getErrorMessage(error) }, "cannot accept a connection");
     });
   }
 
-  /** Disconnects all clients at once. */
+  /** Stops listening and disconnects all clients immediately. */
   stop(): Promise<void> {
     this.#stopped = true;
     for (const socket of this.#sockets) socket.destroy();
@@ -72,31 +77,31 @@ export class TcpServer implements Component {
   }
 
   #accept(socket: Socket): void {
-    // Without a listener, an error on a socket would end the process.
+    // Without a listener, a socket error would crash the process.
     socket.on("error", () => {});
     const { access, name } = this.#options;
-    const peer = normalAddress(socket.remoteAddress ?? "");
+    const peer = normalizeAddress(socket.remoteAddress ?? "");
     if (access?.has(peer) === false) {
-      this.#log.warn("rejected", { port: name, peer }, "a peer that is not in serve.allow was rejected");
+      this.#log.warn("rejected", { port: name, peer }, "rejected a peer that is not in serve.allow");
       this.#reject(socket, "refused");
       return;
     }
     const drop = () => this.#reject(socket, "busy");
-    const place = this.#stopped ? undefined : this.#clientLimit.take(peer, drop);
-    if (place === undefined) {
+    const slot = this.#stopped ? undefined : this.#clientLimit.take(peer, drop);
+    if (slot === undefined) {
       const fields = { port: name, peer, clients: this.#clientLimit.taken };
-      this.#log.warn("busy", fields, "too many clients, one was turned away");
+      this.#log.warn("busy", fields, "rejected a connection: too many clients");
       this.#reject(socket, "busy");
       return;
     }
-    socket.once("close", place.leave);
-    this.#serve(socket, place);
+    socket.once("close", slot.leave);
+    this.#serve(socket, slot);
   }
 
-  /** Serves a client of the private Unix socket, which always has access and does not count towards the limit. */
+  /** Serves a client of the private Unix socket. These clients bypass both the access list and the connection limit. */
   serve(socket: Socket): void {
     socket.on("error", () => {});
-    this.#hold(socket);
+    this.#track(socket);
     this.#handle(socket, { isIdle: false });
   }
 
@@ -105,7 +110,7 @@ export class TcpServer implements Component {
     socket.destroy();
   }
 
-  #hold(socket: Socket): void {
+  #track(socket: Socket): void {
     this.#sockets.add(socket);
     this.counters.clients = this.#sockets.size;
     socket.once("close", () => {
@@ -114,35 +119,35 @@ export class TcpServer implements Component {
     });
   }
 
-  #serve(socket: Socket, place: Place): void {
-    this.#hold(socket);
+  #serve(socket: Socket, slot: ClientSlot): void {
+    this.#track(socket);
     const acceptor = this.#options.tls?.();
     if (acceptor === undefined) {
-      this.#handle(socket, place);
+      this.#handle(socket, slot);
       return;
     }
-    const peer = normalAddress(socket.remoteAddress ?? "");
+    const peer = normalizeAddress(socket.remoteAddress ?? "");
     acceptor.accept(socket, {
       accepted: (accepted) => {
         if (accepted !== socket) accepted.on("error", () => {});
-        this.#handle(accepted, place);
+        this.#handle(accepted, slot);
       },
       rejected: (reason) => {
         this.counters.connections.refused++;
         const fields = { port: this.#options.name, peer, reason };
-        this.#log.warn("tls", fields, "a peer without a certificate of serve.tls.ca was rejected");
+        this.#log.warn("tls", fields, "rejected a peer without a certificate signed by serve.tls.ca");
       },
     });
   }
 
-  #handle(socket: Socket, place: Pick<Place, "isIdle">): void {
-    place.isIdle = false;
-    this.#options.serveClient(socket, place).then(
+  #handle(socket: Socket, slot: Pick<ClientSlot, "isIdle">): void {
+    slot.isIdle = false;
+    this.#options.serveClient(socket, slot).then(
       (outcome) => {
         this.counters.connections[outcome]++;
       },
       (error: unknown) => {
-        this.#options.logger.error({ port: this.#options.name, error: messageOf(error) }, "a request failed");
+        this.#options.logger.error({ port: this.#options.name, error: getErrorMessage(error) }, "a request failed");
         socket.destroy();
       },
     );

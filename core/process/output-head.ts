@@ -1,42 +1,42 @@
-/** Keeps the beginning of a program's output, and counts the rest. */
 import { printableLines } from "../base/printable.js";
 
-/** Limit for standard output and standard error, each. */
+/** Maximum number of bytes kept from standard output, and likewise from standard error. */
 export const OUTPUT_BYTES_MAX = 4_096;
 
+/** Keeps the beginning of a process's output, and counts the remaining bytes. */
 export class OutputHead {
   readonly #bytesMax: number;
   readonly #chunks: Buffer[] = [];
-  #kept = 0;
-  #total = 0;
+  #retainedBytes = 0;
+  #totalBytes = 0;
 
   constructor(bytesMax = OUTPUT_BYTES_MAX) {
     this.#bytesMax = bytesMax;
   }
 
   push(chunk: Buffer): void {
-    this.#total += chunk.length;
-    const room = this.#bytesMax - this.#kept;
-    if (room <= 0) return;
-    // Copied if truncated: a slice would keep the whole chunk in memory.
-    const head = chunk.length <= room ? chunk : Buffer.from(chunk.subarray(0, room));
+    this.#totalBytes += chunk.length;
+    const freeBytes = this.#bytesMax - this.#retainedBytes;
+    if (freeBytes <= 0) return;
+    // A truncated chunk is copied, because a slice would keep the whole chunk in memory.
+    const head = chunk.length <= freeBytes ? chunk : Buffer.from(chunk.subarray(0, freeBytes));
     this.#chunks.push(head);
-    this.#kept += head.length;
+    this.#retainedBytes += head.length;
   }
 
-  /** Whether output is missing. */
-  get isCut(): boolean {
-    return this.#total > this.#kept;
+  /** Whether some of the output was discarded. */
+  get isTruncated(): boolean {
+    return this.#totalBytes > this.#retainedBytes;
   }
 
-  /** The unchanged output, for programs. */
+  /** Returns the unmodified output, for parsing. */
   data(): string {
     return Buffer.concat(this.#chunks).toString("utf8");
   }
 
-  /** Printable output with a note about missing bytes, for people. */
+  /** Returns the output in printable form, with a note if any bytes were omitted. */
   text(): string {
     const head = printableLines(this.data());
-    return this.isCut ? `${head}\n(${this.#total - this.#kept} more bytes)` : head;
+    return this.isTruncated ? `${head}\n(${this.#totalBytes - this.#retainedBytes} more bytes)` : head;
   }
 }

@@ -1,8 +1,7 @@
-/** Runs a program without a shell, in its own environment, with a time limit for the whole process group. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
 import type { Clock, Timer } from "../base/clock.js";
-import { messageOf } from "../base/errors.js";
+import { getErrorMessage } from "../base/errors.js";
 import { OutputHead } from "./output-head.js";
 
 export interface ProcessJob {
@@ -14,34 +13,37 @@ export interface ProcessJob {
   /** Standard input; empty by default. */
   readonly input?: string | Buffer;
   /**
-   * If set, standard output is data of at most this size, and a program that prints more is terminated. Otherwise, the first
-   * few lines are kept to show to people.
+   * Maximum size of standard output when it is captured as data. A process that exceeds this size is terminated. If
+   * unset, only the first few lines are kept for display.
    */
   readonly dataBytesMax?: number;
 }
 
-/** Where programs without a path are searched. */
+/** The search path for programs specified without a directory. */
 export const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export interface ProcessResult {
-  /** undefined if the program was ended by a signal or never started. */
+  /** The exit code; undefined if the process was killed by a signal or never started. */
   readonly exitCode: number | undefined;
   readonly signal: string | undefined;
-  /** Why the program could not be started; "" if it was. */
+  /** Why the program could not be started; "" if it started successfully. */
   readonly error: string;
   readonly timedOut: boolean;
-  /** terminate() was called before the program ended. */
+  /** Whether terminate() was called before the process exited. */
   readonly stopped: boolean;
   readonly durationMs: number;
-  /** With dataBytesMax: unchanged, or "" if the program was terminated before it had printed everything. */
+  /**
+   * Standard output. If dataBytesMax is set, this is the unmodified output, or "" if the process was terminated before
+   * it finished printing.
+   */
   readonly stdout: string;
-  /** Output is missing. With dataBytesMax, the program was terminated for that reason. */
+  /** Whether the output was truncated. If dataBytesMax is set, this also means that the process was terminated. */
   readonly isCut: boolean;
   readonly stderr: string;
 }
 
 export interface RunningProcess {
-  /** Never rejects. */
+  /** Resolves when the process has exited; never rejects. */
   readonly result: Promise<ProcessResult>;
   /** Sends SIGTERM to the process group, and SIGKILL after graceMs. */
   terminate(graceMs: number): void;
@@ -52,10 +54,17 @@ export type RunProcess = (job: ProcessJob) => RunningProcess;
 /** Time between SIGTERM and SIGKILL. */
 export const KILL_GRACE_MS = 5_000;
 
-/** How long to wait for output after the program has ended: a daemon that it started may keep its output open. */
+/**
+ * How long to wait for remaining output after the process exits. The wait is bounded because a daemon started by the
+ * process may keep the pipes open.
+ */
 const DRAIN_MS = 1_000;
 
-export function processRunner(clock: Clock): RunProcess {
+/**
+ * Creates a function that runs a program without a shell, in its own environment, with a time limit for the whole
+ * process group.
+ */
+export function createProcessRunner(clock: Clock): RunProcess {
   return (job) => {
     const [program, ...args] = job.argv;
     const startedMs = clock.monotonicMs();
@@ -64,23 +73,23 @@ export function processRunner(clock: Clock): RunProcess {
         cwd: "/",
         env: { ...job.env },
         shell: false,
-        // In its own process group, so that its children can be terminated too.
+        // The child gets its own process group, so that its children can be terminated too.
         detached: true,
         stdio: ["pipe", "pipe", "pipe"],
       });
-      // The program may end without reading all its input.
+      // The process may exit without reading all its input.
       child.stdin.on("error", () => {});
       child.stdin.end(job.input ?? "");
       return watch(child, job, clock, startedMs);
     } catch (error) {
-      // Invalid arguments, for example longer than the system's limit.
-      const result = { ...NOT_STARTED, error: messageOf(error) };
+      // The arguments are invalid, for example longer than the system limit.
+      const result = { ...NOT_STARTED_RESULT, error: getErrorMessage(error) };
       return { result: Promise.resolve(result), terminate: () => {} };
     }
   };
 }
 
-const NOT_STARTED: ProcessResult = {
+const NOT_STARTED_RESULT: ProcessResult = {
   exitCode: undefined,
   signal: undefined,
   error: "",
@@ -100,10 +109,10 @@ function watch(
 ): RunningProcess {
   const stdout = new OutputHead(job.dataBytesMax);
   const stderr = new OutputHead();
-  const isTooMuch = () => job.dataBytesMax !== undefined && stdout.isCut;
+  const exceedsOutputLimit = () => job.dataBytesMax !== undefined && stdout.isTruncated;
   child.stdout.on("data", (chunk: Buffer) => {
     stdout.push(chunk);
-    if (!isTooMuch()) return;
+    if (!exceedsOutputLimit()) return;
     child.stdout.destroy();
     terminate(KILL_GRACE_MS);
   });
@@ -113,10 +122,10 @@ function watch(
   let killTimer: Timer | undefined;
   let drainTimer: Timer | undefined;
 
-  let end: (error: string) => void = () => {};
+  let finish: (error: string) => void = () => {};
 
   const drain = () => {
-    drainTimer ??= clock.setTimer(() => end(""), DRAIN_MS);
+    drainTimer ??= clock.setTimer(() => finish(""), DRAIN_MS);
   };
   const terminate = (graceMs: number) => {
     signalGroup(child.pid, "SIGTERM");
@@ -134,13 +143,13 @@ function watch(
   const result = new Promise<ProcessResult>((resolve) => {
     let exitCode: number | undefined;
     let signal: string | undefined;
-    end = (error) => {
+    finish = (error) => {
       timeLimit.cancel();
       killTimer?.cancel();
       drainTimer?.cancel();
-      // After a termination, children that are still running are killed too.
-      const isEnded = timedOut || stopped || isTooMuch();
-      if (isEnded) signalGroup(child.pid, "SIGKILL");
+      // If the process was terminated, any children that are still running are killed too.
+      const wasTerminated = timedOut || stopped || exceedsOutputLimit();
+      if (wasTerminated) signalGroup(child.pid, "SIGKILL");
       child.stdin.destroy();
       child.stdout.destroy();
       child.stderr.destroy();
@@ -152,23 +161,23 @@ function watch(
         timedOut,
         stopped,
         durationMs,
-        stdout: job.dataBytesMax === undefined ? stdout.text() : isEnded ? "" : stdout.data(),
-        isCut: stdout.isCut,
+        stdout: job.dataBytesMax === undefined ? stdout.text() : wasTerminated ? "" : stdout.data(),
+        isCut: stdout.isTruncated,
         stderr: stderr.text(),
       });
     };
     child.once("error", (error) => {
-      // This event also reports signals that could not be sent to a running process.
-      if (child.pid === undefined) end(messageOf(error));
+      // The "error" event is also emitted when a running process cannot be signalled.
+      if (child.pid === undefined) finish(getErrorMessage(error));
     });
-    child.once("exit", (code, endSignal) => {
+    child.once("exit", (code, exitSignal) => {
       timeLimit.cancel();
       exitCode = code ?? undefined;
-      signal = endSignal ?? undefined;
-      // After a SIGTERM, its children keep the rest of the grace period.
+      signal = exitSignal ?? undefined;
+      // After a SIGTERM, the children get the rest of the grace period.
       if (killTimer === undefined) drain();
     });
-    child.once("close", () => end(""));
+    child.once("close", () => finish(""));
   });
 
   return {
@@ -180,7 +189,7 @@ function watch(
   };
 }
 
-/** The group has the number of its first process, which is the program. */
+/** Sends a signal to the process group, whose ID is the PID of its leader. */
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
   if (pid === undefined) return;
   try {

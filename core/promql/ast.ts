@@ -1,4 +1,4 @@
-/** A PromQL expression as a tree. Positions are offsets into its text, for error messages. */
+/** The syntax tree of a PromQL expression. Positions are offsets into its text, for error messages. */
 
 export interface Position {
   readonly from: number;
@@ -11,28 +11,28 @@ export interface Matcher {
   readonly label: string;
   readonly operator: "=" | "!=" | "=~" | "!~";
   readonly value: string;
-  /** For =~ and !~: whether the pattern matches the whole text. */
+  /** For =~ and !~, tests whether the pattern matches the entire string. */
   readonly test?: (text: string) => boolean;
-  /** Set if the pattern is only a list of texts: "n1|n2". */
+  /** The alternatives, if the pattern is just a list of literal strings such as "n1|n2". */
   readonly texts?: ReadonlySet<string>;
 }
 
-/** The time that a selector or subquery uses instead of the time of evaluation. */
+/** The offset and @ modifiers of a selector or subquery. */
 export interface TimeShift {
-  /** How much earlier, ms; negative if later. */
+  /** How far to shift back, in ms. Negative values shift forward. */
   readonly offsetMs: number;
-  /** A fixed time, independent of the time of evaluation: epoch ms, or the start or end of the query. */
+  /** A fixed time, independent of the evaluation time: epoch ms, or the start or end of the query. */
   readonly at?: number | "start" | "end" | undefined;
 }
 
 export interface Selector extends Position {
   readonly kind: "selector";
-  /** The metric's name is a normal matcher, and the first one if present. */
+  /** The label matchers. The metric name is an ordinary matcher, and comes first if present. */
   readonly matchers: readonly Matcher[];
   readonly shift: TimeShift;
 }
 
-/** Samples of the last `rangeMs`, left-open: a sample at exactly t - rangeMs is excluded. */
+/** Selects the samples from the last `rangeMs`. The range is left-open: a sample at exactly t - rangeMs is excluded. */
 export interface RangeSelector extends Position {
   readonly kind: "range";
   readonly selector: Selector;
@@ -43,7 +43,7 @@ export interface Subquery extends Position {
   readonly kind: "subquery";
   readonly operand: Expression;
   readonly rangeMs: number;
-  /** undefined: the default step. */
+  /** The subquery's step; undefined selects the default. */
   readonly stepMs: number | undefined;
   readonly shift: TimeShift;
 }
@@ -71,14 +71,18 @@ export type ComparisonOperator = (typeof COMPARISON)[number];
 export type SetOperator = (typeof SET_OPERATORS)[number];
 export type BinaryOperator = ArithmeticOperator | ComparisonOperator | SetOperator;
 
+/** Returns whether a binary operator is a comparison. */
 export const isComparison = (operator: BinaryOperator): operator is ComparisonOperator =>
   (COMPARISON as readonly string[]).includes(operator);
 
 export interface Matching {
-  /** on: only these labels are compared; ignoring: all others. The default is ignoring none. */
+  /**
+   * How `labels` is used: "on" matches only on the listed labels, and "ignoring" matches on all other labels. By
+   * default, no labels are ignored.
+   */
   readonly by: "on" | "ignoring";
   readonly labels: readonly string[];
-  /** left: many series on the left match one on the right. */
+  /** The group modifier. "left" (group_left) means that many series on the left match one series on the right. */
   readonly group: "none" | "left" | "right";
   /** Labels that the result takes from the "one" side. */
   readonly include: readonly string[];
@@ -91,20 +95,20 @@ export interface Binary extends Position {
   readonly right: Expression;
   /** Whether a comparison returns 0 or 1 instead of removing series. */
   readonly bool: boolean;
-  /** Only relevant if both sides are vectors. */
+  /** How series are matched; only relevant if both sides are vectors. */
   readonly matching: Matching;
 }
 
 export const AGGREGATIONS = [
   "sum", "min", "max", "avg", "group", "stddev", "stdvar", "count", "count_values", "bottomk", "topk", "quantile",
-] as const; // biome-ignore format: one glance
+] as const; // biome-ignore format: easier to scan as a compact list
 export type AggregationOperator = (typeof AGGREGATIONS)[number];
 
 export interface Aggregation extends Position {
   readonly kind: "aggregation";
   readonly operator: AggregationOperator;
   readonly operand: Expression;
-  /** For topk, bottomk, quantile and count_values. */
+  /** The parameter of topk, bottomk, quantile and count_values. */
   readonly parameter: Expression | undefined;
   readonly grouping: "by" | "without";
   readonly labels: readonly string[];

@@ -1,8 +1,8 @@
-/** Traverses and modifies the parts of expressions. */
+/** Traverses and transforms the children of expressions. */
 import type { Expression, Selector } from "./ast.js";
 
-/** @returns the direct parts, from left to right */
-export function childrenOf(expression: Expression): readonly Expression[] {
+/** Returns the direct children of an expression, from left to right. */
+export function getChildren(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case "range":
       return [expression.selector];
@@ -20,24 +20,25 @@ export function childrenOf(expression: Expression): readonly Expression[] {
   }
 }
 
-/** @returns the expression after applying `change` to each selector */
-export function withSelectors(node: Expression, change: (selector: Selector) => Selector): Expression {
-  return node.kind === "selector" ? change(node) : withChildren(node, (part) => withSelectors(part, change));
+/** Returns a copy of the expression with `transform` applied to each selector. */
+export function withSelectors(node: Expression, transform: (selector: Selector) => Selector): Expression {
+  return node.kind === "selector" ? transform(node) : withChildren(node, (child) => withSelectors(child, transform));
 }
 
-export function withChildren(node: Expression, change: (part: Expression) => Expression): Expression {
+/** Returns a copy of the expression with `transform` applied to each direct child. */
+export function withChildren(node: Expression, transform: (child: Expression) => Expression): Expression {
   switch (node.kind) {
     case "range":
-      return { ...node, selector: change(node.selector) as Selector };
+      return { ...node, selector: transform(node.selector) as Selector };
     case "subquery":
     case "negate":
-      return { ...node, operand: change(node.operand) };
+      return { ...node, operand: transform(node.operand) };
     case "binary":
-      return { ...node, left: change(node.left), right: change(node.right) };
+      return { ...node, left: transform(node.left), right: transform(node.right) };
     case "aggregation":
-      return { ...node, operand: change(node.operand), parameter: node.parameter && change(node.parameter) };
+      return { ...node, operand: transform(node.operand), parameter: node.parameter && transform(node.parameter) };
     case "call":
-      return { ...node, parameters: node.parameters.map(change) };
+      return { ...node, parameters: node.parameters.map(transform) };
     default:
       return node;
   }

@@ -1,9 +1,15 @@
-/** An error of a query, with a message for its author. */
+/** An error in a query, with a message intended for the query's author. */
 export class QueryError extends Error {
   override readonly name = "QueryError";
-  /** syntax: of the text; evaluation: the data does not fit; limit: it needs too much; canceled: the client has left. */
+  /**
+   * The kind of error:
+   * - syntax: the query text is invalid
+   * - evaluation: the query cannot be evaluated on this data
+   * - limit: the query exceeded a resource limit
+   * - canceled: the client disconnected
+   */
   readonly reason: "syntax" | "evaluation" | "limit" | "timeout" | "canceled";
-  /** Position in the text; undefined if the error has none. */
+  /** Offset in the query text; undefined if the error has no position. */
   readonly offset: number | undefined;
 
   constructor(reason: QueryError["reason"], message: string, offset?: number) {

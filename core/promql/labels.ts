@@ -1,11 +1,11 @@
-/** The labels that identify a series, except the metric's name, which is stored separately (vector.ts). */
+/** The labels that identify a series, except the metric name, which is stored separately (see vector.ts). */
 
-/** Label for the metric's name in PromQL. */
+/** The label that holds the metric name in PromQL. */
 export const METRIC_NAME = "__name__";
 
-/** Immutable. An empty value is equivalent to a missing label. */
+/** An immutable set of labels. An empty value is equivalent to a missing label. */
 export class Labels {
-  /** Name, value, name, value ..., sorted by name. */
+  /** Alternating names and values, sorted by name. */
   readonly pairs: readonly string[];
   #key: string | undefined;
 
@@ -15,17 +15,17 @@ export class Labels {
 
   static of(labels: Readonly<Record<string, string>> | Iterable<readonly [string, string]>): Labels {
     const entries = Symbol.iterator in labels ? [...labels] : Object.entries(labels);
-    const kept = entries.filter(([, value]) => value !== "").sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
-    return new Labels(kept.flat());
+    const retained = entries.filter(([, value]) => value !== "").sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+    return new Labels(retained.flat());
   }
 
-  /** Equal if and only if the labels are. */
+  /** A string key. Two label sets have the same key if and only if they are equal. */
   get key(): string {
-    this.#key ??= keyOf(this.pairs);
+    this.#key ??= buildKey(this.pairs);
     return this.#key;
   }
 
-  /** @returns "" if there is no such label */
+  /** Returns the value of a label, or "" if there is no such label. */
   get(name: string): string {
     const { pairs } = this;
     for (let i = 0; i < pairs.length; i += 2) if (pairs[i] === name) return pairs[i + 1] as string;
@@ -36,17 +36,17 @@ export class Labels {
     for (let i = 0; i < this.pairs.length; i += 2) yield [this.pairs[i] as string, this.pairs[i + 1] as string];
   }
 
-  /** @returns only the labels with these names */
+  /** Returns only the labels with these names. */
   only(names: ReadonlySet<string>): Labels {
     return this.#filter((name) => names.has(name));
   }
 
-  /** @returns the labels except those with these names */
+  /** Returns all labels except those with these names. */
   without(names: ReadonlySet<string>): Labels {
     return this.#filter((name) => !names.has(name));
   }
 
-  /** @param value "" removes the label */
+  /** Returns a copy with one label set. An empty value removes the label. */
   with(name: string, value: string): Labels {
     if (this.get(name) === value) return this;
     return Labels.of([...this.without(new Set([name])).entries(), [name, value] as const]);
@@ -58,11 +58,11 @@ export class Labels {
     return Labels.of(new Map([...this.entries(), ...pairs]));
   }
 
-  #filter(isWanted: (name: string) => boolean): Labels {
-    const kept: string[] = [];
-    for (const [name, value] of this.entries()) if (isWanted(name)) kept.push(name, value);
-    if (kept.length === this.pairs.length) return this;
-    return new Labels(kept);
+  #filter(shouldKeep: (name: string) => boolean): Labels {
+    const retained: string[] = [];
+    for (const [name, value] of this.entries()) if (shouldKeep(name)) retained.push(name, value);
+    if (retained.length === this.pairs.length) return this;
+    return new Labels(retained);
   }
 
   toObject(): Record<string, string> {
@@ -72,8 +72,10 @@ export class Labels {
 
 export const NO_LABELS = Labels.of([]);
 
-/** Each part is preceded by its length, so that different labels never have the same key. */
-function keyOf(pairs: readonly string[]): string {
+/**
+ * Builds a key in which each part is prefixed with its length, so that different label sets never have the same key.
+ */
+function buildKey(pairs: readonly string[]): string {
   let key = "";
   for (const part of pairs) key += `${part.length}:${part}`;
   return key;

@@ -1,7 +1,7 @@
 /** The interface through which servers and commands run queries. */
 import type { Matcher } from "./ast.js";
 import type { Labels } from "./labels.js";
-import type { Answer, Query } from "./run.js";
+import type { Query, QueryResult } from "./run.js";
 
 export interface SeriesName {
   readonly name: string;
@@ -9,12 +9,15 @@ export interface SeriesName {
 }
 
 export interface QueryPort {
-  /** @throws QueryError */
-  query(query: Query, signal?: AbortSignal): Promise<Answer>;
+  /**
+   * Runs an instant or range query.
+   * @throws QueryError
+   */
+  query(query: Query, signal?: AbortSignal): Promise<QueryResult>;
 
   /**
    * Returns the series that match any of the selectors and had a value in the range.
-   * @param selectors lists of matchers, all of which must match
+   * @param selectors each selector is a list of matchers, all of which must match
    * @throws QueryError
    */
   series(

@@ -1,8 +1,10 @@
-/** Which labels the result of an expression can have, to warn about labels that it can never have. */
+/**
+ * Determines which labels the result of an expression can have, so that references to impossible labels can be flagged.
+ */
 import type { Binary, Expression } from "./ast.js";
-import { childrenOf } from "./children.js";
+import { getChildren } from "./children.js";
 import { METRIC_NAME } from "./labels.js";
-import { metricNameOf } from "./metric-name.js";
+import { getMetricName } from "./metric-name.js";
 import { matches } from "./parse/matcher.js";
 
 /** Whether a series of the metric can have the label. */
@@ -13,82 +15,87 @@ export interface MissingLabel {
   readonly message: string;
 }
 
-/** Return some of the original series. */
-const PICKING = new Set(["topk", "bottomk"]);
+/** Aggregations that return some of the original series. */
+const SELECTING_AGGREGATIONS = new Set(["topk", "bottomk"]);
 
-const SETS = new Set(["and", "unless"]);
+const FILTERING_OPERATORS = new Set(["and", "unless"]);
 
-export function canHaveLabel(node: Expression, label: string, has: HasLabel): boolean {
-  const isIn = (one: Expression | undefined) => one !== undefined && canHaveLabel(one, label, has);
-  const isText = (one: Expression | undefined) => one?.kind === "string" && one.text === label;
+/** Returns whether any series in the result of an expression could have the label. */
+export function canHaveLabel(node: Expression, label: string, hasLabel: HasLabel): boolean {
+  const canHave = (child: Expression | undefined) => child !== undefined && canHaveLabel(child, label, hasLabel);
+  const isLabelLiteral = (child: Expression | undefined) => child?.kind === "string" && child.text === label;
   switch (node.kind) {
     case "selector": {
-      const metric = metricNameOf(node.matchers);
-      return metric === undefined || has(metric, label);
+      const metric = getMetricName(node.matchers);
+      return metric === undefined || hasLabel(metric, label);
     }
     case "aggregation":
-      if (PICKING.has(node.operator)) return isIn(node.operand);
-      if (node.operator === "count_values" && isText(node.parameter)) return true;
-      return node.labels.includes(label) === (node.grouping === "by") && isIn(node.operand);
+      if (SELECTING_AGGREGATIONS.has(node.operator)) return canHave(node.operand);
+      if (node.operator === "count_values" && isLabelLiteral(node.parameter)) return true;
+      return node.labels.includes(label) === (node.grouping === "by") && canHave(node.operand);
     case "binary":
-      return canBinaryHave(node, label, has);
+      return canBinaryHave(node, label, hasLabel);
     case "call":
       // label_replace and label_join create the label named in their second parameter.
-      if (node.name.startsWith("label_") && isText(node.parameters[1])) return true;
+      if (node.name.startsWith("label_") && isLabelLiteral(node.parameters[1])) return true;
       if (node.name === "absent" || node.name === "absent_over_time") return true;
-      return node.parameters.some(isIn);
+      return node.parameters.some(canHave);
     default:
-      return childrenOf(node).some(isIn);
+      return getChildren(node).some(canHave);
   }
 }
 
-function canBinaryHave({ operator, left, right, matching }: Binary, label: string, has: HasLabel): boolean {
-  const [isLeft, isRight] = [left, right].map((side) => canHaveLabel(side, label, has));
+function canBinaryHave({ operator, left, right, matching }: Binary, label: string, hasLabel: HasLabel): boolean {
+  const [isLeft, isRight] = [left, right].map((side) => canHaveLabel(side, label, hasLabel));
   const { by, labels, group, include } = matching;
-  if (SETS.has(operator)) return isLeft === true;
+  if (FILTERING_OPERATORS.has(operator)) return isLeft === true;
   if (operator === "or") return isLeft === true || isRight === true;
   if (group === "left") return isLeft === true || include.includes(label);
   if (group === "right") return isRight === true || include.includes(label);
   return labels.includes(label) === (by === "on") && (isLeft === true || isRight === true);
 }
 
-const IN_TEXTS = /\$labels\.(\w+)/g;
+const LABEL_REFERENCE = /\$labels\.(\w+)/g;
 
 /**
- * @param text a template for results of the expression
- * @returns the labels used in it that no result can have
+ * Finds the labels that a template uses but that no result can have.
+ * @param text a template that is applied to the expression's results
  */
-export function missingInText(text: string, node: Expression, has: HasLabel): MissingLabel[] {
-  return Array.from(text.matchAll(IN_TEXTS), ({ index, 1: label = "" }) => ({ offset: index, label }))
-    .filter(({ label }) => !canHaveLabel(node, label, has))
-    .map(({ offset, label }) => ({ offset, message: `$labels.${label} is empty: ${missingLabelMessage(label)}` }));
+export function findMissingTemplateLabels(text: string, node: Expression, hasLabel: HasLabel): MissingLabel[] {
+  return Array.from(text.matchAll(LABEL_REFERENCE), ({ index, 1: label = "" }) => ({ offset: index, label }))
+    .filter(({ label }) => !canHaveLabel(node, label, hasLabel))
+    .map(({ offset, label }) => ({ offset, message: `$labels.${label} is empty: ${formatMissingLabel(label)}` }));
 }
 
-/** @returns the labels in selectors, `by` and `on` that none of the series can have */
-export function missingLabels(node: Expression, has: HasLabel): MissingLabel[] {
+/**
+ * Finds labels that are referenced in a selector, `by` clause or `on` clause but cannot exist on any of the input
+ * series.
+ */
+export function findMissingLabels(node: Expression, hasLabel: HasLabel): MissingLabel[] {
   if (node.kind === "selector") {
     return node.matchers
       .filter((matcher) => matcher.label !== METRIC_NAME && !matches(matcher, ""))
-      .filter(({ label }) => !canHaveLabel(node, label, has))
-      .map(({ label }) => ({ offset: node.from, message: `this matches nothing: ${missingLabelMessage(label)}` }));
+      .filter(({ label }) => !canHaveLabel(node, label, hasLabel))
+      .map(({ label }) => ({ offset: node.from, message: `this matches nothing: ${formatMissingLabel(label)}` }));
   }
-  // absent() is true if nothing has the labels.
+  // Missing labels are not a problem for absent(), which is true when nothing matches.
   if (node.kind === "call" && node.name.startsWith("absent")) return [];
-  const found = childrenOf(node).flatMap((child) => missingLabels(child, has));
-  const check = (labels: readonly string[], operands: readonly Expression[], what: string) => {
+  const missing = getChildren(node).flatMap((child) => findMissingLabels(child, hasLabel));
+  const check = (labels: readonly string[], operands: readonly Expression[], clause: string) => {
     for (const label of labels) {
-      if (operands.every((operand) => canHaveLabel(operand, label, has))) continue;
-      found.push({ offset: node.from, message: `${what} (${label}): ${missingLabelMessage(label)}` });
+      if (operands.every((operand) => canHaveLabel(operand, label, hasLabel))) continue;
+      missing.push({ offset: node.from, message: `${clause} (${label}): ${formatMissingLabel(label)}` });
     }
   };
   if (node.kind === "aggregation" && node.grouping === "by") check(node.labels, [node.operand], "by");
   if (node.kind === "binary" && node.matching.by === "on") {
     check(node.matching.labels, [node.left, node.right], "on");
   }
-  return found;
+  return missing;
 }
 
-function missingLabelMessage(label: string): string {
-  const hint = label === "instance" || label === "job" ? "; only exporters send it; use host to tell hosts apart" : "";
-  return `no series there has the label ${JSON.stringify(label)}${hint}`;
+function formatMissingLabel(label: string): string {
+  const hint =
+    label === "instance" || label === "job" ? "; only exporters set this label, so use host to distinguish hosts" : "";
+  return `no series in the expression has the label ${JSON.stringify(label)}${hint}`;
 }

@@ -1,19 +1,19 @@
-/** Runs queries in short slices, so that they do not block other work on the thread. */
+/** Runs queries in short time slices, so that they do not block other work on the thread. */
 import { type Clock, withDeadline } from "../base/clock.js";
-import { Turns } from "../base/turns.js";
+import { TimeSlicer } from "../base/time-slicer.js";
 import type { Expression } from "./ast.js";
 import type { QueryData } from "./data.js";
 import { QueryError } from "./error.js";
 import { CellBudget } from "./evaluate/budget.js";
 import { Evaluator } from "./evaluate/evaluator.js";
-import { LoadedInputs } from "./loaded.js";
-import { typeOf } from "./parse/types.js";
+import { LoadedInputs } from "./loaded-inputs.js";
+import { inferType } from "./parse/types.js";
 import type { Matrix, Value } from "./vector.js";
 
 export interface QueryLimits {
   /** Maximum number of series that match a selector. */
   readonly seriesMax: number;
-  /** Maximum number of samples, read and calculated. */
+  /** Maximum number of samples, counting both loaded and computed samples. */
   readonly samplesMax: number;
   readonly stepsMax: number;
   readonly timeoutMs: number;
@@ -21,7 +21,8 @@ export interface QueryLimits {
 
 export const DEFAULT_QUERY_LIMITS: QueryLimits = Object.freeze({
   seriesMax: 50_000,
-  // 107 MiB; test/deploy/memory.test.ts adds up everything that can run at the same time.
+  // This many samples take 107 MiB. test/deploy/memory.test.ts checks the total memory of everything that can run
+  // concurrently.
   samplesMax: 7_000_000,
   stepsMax: 11_000,
   timeoutMs: 30_000,
@@ -29,15 +30,15 @@ export const DEFAULT_QUERY_LIMITS: QueryLimits = Object.freeze({
 
 export interface Query {
   readonly expression: Expression;
-  /** The first point in time, epoch ms. */
+  /** The first evaluation time, in epoch ms. */
   readonly startMs: number;
-  /** The last point in time; equal to startMs for an instant query. */
+  /** The last evaluation time; equal to startMs for an instant query. */
   readonly endMs: number;
-  /** Interval between two points; any positive number if there is only one. */
+  /** Interval between evaluation times. For an instant query, any positive number is accepted. */
   readonly stepMs: number;
 }
 
-export interface Answer {
+export interface QueryResult {
   readonly value: Value | Matrix;
   readonly timesMs: Float64Array;
 }
@@ -47,73 +48,77 @@ export interface RunOptions {
   readonly clock: Clock;
   readonly limits?: QueryLimits | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Step of subqueries without one. */
+  /** The step for subqueries that do not specify one. */
   readonly defaultStepMs?: number;
 }
 
 const DEFAULT_STEP_MS = 60_000;
 
-/** @throws QueryError */
-export async function runQuery(query: Query, options: RunOptions): Promise<Answer> {
+/**
+ * Loads the data for a query and evaluates it, within the limits.
+ * @throws QueryError
+ */
+export async function runQuery(query: Query, options: RunOptions): Promise<QueryResult> {
   const { data, clock, limits = DEFAULT_QUERY_LIMITS, defaultStepMs = DEFAULT_STEP_MS, signal } = options;
   const { expression, startMs, endMs, stepMs } = query;
   const steps = Math.floor((endMs - startMs) / stepMs) + 1;
-  if (!(steps >= 1)) throw new QueryError("evaluation", "the end of the query is before its start");
+  if (!(steps >= 1)) throw new QueryError("evaluation", "the query's end time is before its start time");
   if (steps > limits.stepsMax) {
     throw new QueryError(
       "limit",
-      `a query has at most ${limits.stepsMax} points in time, found ${steps}; ask for a larger step`,
+      `a query can have at most ${limits.stepsMax} steps, found ${steps}; use a larger step`,
     );
   }
-  const isMatrix = typeOf(expression) === "matrix";
+  const isMatrix = inferType(expression) === "matrix";
   if (isMatrix && steps > 1) {
-    const message = "a range has no value at each time; put it into a function such as avg_over_time(...)";
+    const message = "a range has no single value per step; pass it to a function such as avg_over_time(...)";
     throw new QueryError("syntax", message, expression.from);
   }
   const timesMs = Float64Array.from({ length: steps }, (_, i) => startMs + i * stepMs);
-  const evaluate = async (stopped: AbortSignal): Promise<Answer> => {
+  const evaluate = async (stopSignal: AbortSignal): Promise<QueryResult> => {
     const budget = new CellBudget(limits.samplesMax);
     const times = { startMs, endMs, stepMs, defaultStepMs };
-    const turns = new Turns(clock, stopped);
-    const inputs = await LoadedInputs.load(expression, times, data, budget, limits, turns, stopped);
+    const slicer = new TimeSlicer(clock, stopSignal);
+    const inputs = await LoadedInputs.load(expression, times, data, budget, limits, slicer, stopSignal);
     const evaluator = new Evaluator({ inputs, budget, ...times });
     const work = isMatrix ? evaluator.matrix(expression, startMs) : evaluator.evaluate(expression, timesMs);
-    return { value: await inSlices<Answer["value"]>(work, turns), timesMs };
+    return { value: await runInSlices<QueryResult["value"]>(work, slicer), timesMs };
   };
-  return inTime(evaluate, clock, limits.timeoutMs, signal);
+  return withQueryTimeout(evaluate, clock, limits.timeoutMs, signal);
 }
 
 /**
- * Waits for the work at most until its deadline, even if the work ignores its signal.
- * @throws QueryError at the deadline, or if the caller's signal aborts
+ * Runs the work with a timeout, which is enforced even if the work ignores its abort signal.
+ * @throws QueryError on timeout, or if the caller's signal is aborted
  */
-export async function inTime<T>(
-  work: (stopped: AbortSignal) => Promise<T>,
+export async function withQueryTimeout<T>(
+  work: (stopSignal: AbortSignal) => Promise<T>,
   clock: Clock,
   timeoutMs: number,
   signal?: AbortSignal,
 ): Promise<T> {
   const deadlineMs = clock.monotonicMs() + timeoutMs;
-  const late = () => new QueryError("timeout", `the query took longer than ${timeoutMs / 1_000} s`);
-  const canceled = () => new QueryError("canceled", "the query was canceled");
-  if (signal?.aborted) throw canceled();
-  // Not AbortSignal.any: Node keeps such a signal, and with it the answer, forever while it has a listener.
-  const stopping = new AbortController();
+  const createTimeoutError = () => new QueryError("timeout", `the query took longer than ${timeoutMs / 1_000} s`);
+  const createCanceledError = () => new QueryError("canceled", "the query was canceled");
+  if (signal?.aborted) throw createCanceledError();
+  // Avoid AbortSignal.any, because Node retains the combined signal (and with it the query result) for as long as the
+  // signal has a listener.
+  const controller = new AbortController();
   try {
-    return await withDeadline(clock, work(stopping.signal), timeoutMs, late, signal);
+    return await withDeadline(clock, work(controller.signal), timeoutMs, createTimeoutError, signal);
   } catch (error) {
     if (signal?.aborted !== true) throw error;
-    throw clock.monotonicMs() >= deadlineMs ? late() : canceled();
+    throw clock.monotonicMs() >= deadlineMs ? createTimeoutError() : createCanceledError();
   } finally {
-    stopping.abort();
+    controller.abort();
   }
 }
 
-async function inSlices<T>(work: Generator<void, T>, turns: Turns): Promise<T> {
+async function runInSlices<T>(work: Generator<void, T>, slicer: TimeSlicer): Promise<T> {
   for (;;) {
     const next = work.next();
     if (next.done) return next.value;
-    const pause = turns.next();
+    const pause = slicer.next();
     if (pause !== undefined) await pause;
   }
 }

@@ -3,60 +3,63 @@ import { type Binary, COMPARISON, type Expression, type Matcher, SET_OPERATORS }
 import { METRIC_NAME } from "./labels.js";
 import { matches } from "./parse/matcher.js";
 
-const COUNTS = new Set(["count", "group", "count_values", "stdvar"]);
-const KEEPING =
+const UNITLESS_AGGREGATIONS = new Set(["count", "group", "count_values", "stdvar"]);
+const UNIT_PRESERVING_FUNCTION_PATTERN =
   /^(?:abs|ceil|floor|round|clamp|clamp_max|clamp_min|sort|sort_desc|label_replace|label_join|scalar|delta|idelta|increase|predict_linear|(?:avg|min|max|sum|last|stddev|quantile)_over_time)$/;
-const PER_SECOND = new Set(["rate", "irate", "deriv"]);
+const PER_SECOND_FUNCTIONS = new Set(["rate", "irate", "deriv"]);
 
-/** @returns the unit that senders declare for the metrics that pass; undefined if it is unknown or differs between them */
-export type DeclaredUnits = (isMeant: (metric: string) => boolean) => string | undefined;
+/**
+ * Returns the declared unit of the metrics that match the predicate, or undefined if the unit is unknown or
+ * inconsistent.
+ */
+export type DeclaredUnits = (isSelected: (metric: string) => boolean) => string | undefined;
 
-/** @returns "" if the values have no unit, or it cannot be derived */
-export function unitsOf(expression: Expression, declared: DeclaredUnits): string {
-  const of = (part: Expression | undefined) => (part === undefined ? "" : unitsOf(part, declared));
+/** Infers the unit of an expression. Returns "" if the values are unitless or the unit cannot be inferred. */
+export function inferUnits(expression: Expression, declared: DeclaredUnits): string {
+  const infer = (part: Expression | undefined) => (part === undefined ? "" : inferUnits(part, declared));
   switch (expression.kind) {
     case "selector":
-      return declared(nameTest(expression.matchers)) ?? "";
+      return declared(createNameTest(expression.matchers)) ?? "";
     case "range":
-      return of(expression.selector);
+      return infer(expression.selector);
     case "subquery":
     case "negate":
-      return of(expression.operand);
+      return infer(expression.operand);
     case "aggregation":
-      return COUNTS.has(expression.operator) ? "" : of(expression.operand);
+      return UNITLESS_AGGREGATIONS.has(expression.operator) ? "" : infer(expression.operand);
     case "call": {
-      const units = expression.parameters.map(of).find((one) => one !== "") ?? "";
-      if (PER_SECOND.has(expression.name)) return units === "" ? "" : `${units}/s`;
-      return KEEPING.test(expression.name) ? units : "";
+      const units = expression.parameters.map(infer).find((candidate) => candidate !== "") ?? "";
+      if (PER_SECOND_FUNCTIONS.has(expression.name)) return units === "" ? "" : `${units}/s`;
+      return UNIT_PRESERVING_FUNCTION_PATTERN.test(expression.name) ? units : "";
     }
     case "binary": {
       const { operator, left, right } = expression;
-      const isChoice = [...COMPARISON, ...SET_OPERATORS].some((one) => one === operator);
-      if (isChoice) return expression.bool ? "" : of(left) || of(right);
-      if (operator === "+" || operator === "-") return of(left) || of(right);
-      return isShare(expression, of) ? "%" : "";
+      const isFilter = [...COMPARISON, ...SET_OPERATORS].some((candidate) => candidate === operator);
+      if (isFilter) return expression.bool ? "" : infer(left) || infer(right);
+      if (operator === "+" || operator === "-") return infer(left) || infer(right);
+      return isPercentage(expression, infer) ? "%" : "";
     }
     default:
       return "";
   }
 }
 
-function nameTest(matchers: readonly Matcher[]): (metric: string) => boolean {
-  const ofName = matchers.filter(({ label }) => label === METRIC_NAME);
-  return (metric) => ofName.length > 0 && ofName.every((matcher) => matches(matcher, metric));
+function createNameTest(matchers: readonly Matcher[]): (metric: string) => boolean {
+  const nameMatchers = matchers.filter(({ label }) => label === METRIC_NAME);
+  return (metric) => nameMatchers.length > 0 && nameMatchers.every((matcher) => matches(matcher, metric));
 }
 
-/** Matches 100 * used / total, with or without brackets around the quotient. */
-function isShare({ operator, left, right }: Binary, of: (part: Expression) => string): boolean {
+/** Matches 100 * used / total, with or without parentheses around the quotient. */
+function isPercentage({ operator, left, right }: Binary, infer: (part: Expression) => string): boolean {
   if (operator === "/") {
-    const part = left.kind === "binary" && left.operator === "*" ? besideHundred(left) : undefined;
-    return part !== undefined && of(part) === of(right);
+    const part = left.kind === "binary" && left.operator === "*" ? findFactorBesideHundred(left) : undefined;
+    return part !== undefined && infer(part) === infer(right);
   }
-  const part = operator === "*" ? besideHundred({ left, right }) : undefined;
-  return part?.kind === "binary" && part.operator === "/" && of(part.left) === of(part.right);
+  const part = operator === "*" ? findFactorBesideHundred({ left, right }) : undefined;
+  return part?.kind === "binary" && part.operator === "/" && infer(part.left) === infer(part.right);
 }
 
-function besideHundred({ left, right }: Pick<Binary, "left" | "right">): Expression | undefined {
+function findFactorBesideHundred({ left, right }: Pick<Binary, "left" | "right">): Expression | undefined {
   const isHundred = (part: Expression) => part.kind === "number" && part.value === 100;
   return isHundred(left) ? right : isHundred(right) ? left : undefined;
 }

@@ -1,19 +1,22 @@
 /**
- * The result of an expression in columns: a row for each series, and a cell for each point in time. Instant queries and
- * triggers have one point in time, range queries several.
+ * The result of an expression in columnar form, with one row per series and one cell per evaluation time. Instant
+ * queries and triggers have a single evaluation time; range queries have several.
  */
 import type { Labels } from "./labels.js";
 import { NO_ROWS, type Rows } from "./rows.js";
 
 export interface Vector {
   readonly kind: "vector";
-  /** Distinct for each metric name. Vectors with the same object are matched without comparing labels. */
+  /**
+   * The labels of each row. Rows with the same metric name always have distinct labels. Vectors that share this object
+   * are matched without comparing labels.
+   */
   readonly rows: Rows;
-  /** The metric's name, either common to all rows or one per row; "" if there is none. */
+  /** The metric name, either common to all rows or one per row. "" means that there is none. */
   readonly name: string | readonly string[];
-  /** Row by row: the cell of row r at step s is r * steps + s. */
+  /** The values in row-major order: the cell for row r at step s is at index r * steps + s. */
   readonly values: Float64Array;
-  /** 1 if the series has a value at that step, which may be NaN; otherwise 0. */
+  /** For each cell, 1 if it has a value (which may be NaN) and 0 otherwise. */
   readonly present: Uint8Array;
 }
 
@@ -30,19 +33,20 @@ export interface Text {
 
 export type Value = Vector | Scalar | Text;
 
-export function nameOf({ name }: Vector, row: number): string {
+/** Returns the metric name of a row, or "" if it has none. */
+export function getRowName({ name }: Vector, row: number): string {
   return typeof name === "string" ? name : (name[row] ?? "");
 }
 
-/** @returns a single name if all are the same, which makes later steps faster */
-export function commonName(names: readonly string[]): string | readonly string[] {
+/** Collapses the names to a single string if they are all the same, which makes later steps faster. */
+export function collapseNames(names: readonly string[]): string | readonly string[] {
   const first = names[0] ?? "";
   return names.every((name) => name === first) ? first : names;
 }
 
 /**
- * Samples of one series, the input of functions of ranges.
- * Times strictly increase, epoch ms; a value may be NaN.
+ * The samples of one series, as passed to range functions. Times are in epoch ms and strictly increasing. Values may be
+ * NaN.
  */
 export interface Samples {
   readonly name: string;
@@ -54,11 +58,11 @@ export interface Samples {
 /** The result of a query that consists only of a range, such as load_one[5m]. */
 export interface Matrix {
   readonly kind: "matrix";
-  /** Each has at least one sample. */
+  /** The series, each of which has at least one sample. */
   readonly series: readonly Samples[];
 }
 
-export const NOTHING: Vector = {
+export const EMPTY_VECTOR: Vector = {
   kind: "vector",
   rows: NO_ROWS,
   name: "",

@@ -1,51 +1,53 @@
-/** Stores log segments as files in a directory. */
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { codeOf, GrateError, messageOf } from "../base/errors.js";
+import { GrateError, getErrorCode, getErrorMessage } from "../base/errors.js";
 import type { LogFile, LogFiles } from "./record-log.js";
 
-/** Logs contain everything the monitoring knows, so other users must not read them. */
+/** Permissions for log files. They contain all monitoring data, so other users must not be able to read them. */
 const FILE_MODE = 0o600;
 const DIRECTORY_MODE = 0o700;
 
-/** @param directory created at the first write if it is missing */
-export function nodeLogFiles(directory: string): LogFiles {
+/**
+ * Returns a LogFiles implementation that stores segments as files in a directory.
+ * @param directory created on the first write if it is missing
+ */
+export function createNodeLogFiles(directory: string): LogFiles {
   return {
     list() {
       try {
         return fs.readdirSync(directory);
       } catch (error) {
-        if (codeOf(error) === "ENOENT") return [];
-        throw unreadable(directory, error);
+        if (getErrorCode(error) === "ENOENT") return [];
+        throw createReadError(directory, error);
       }
     },
     read(name) {
       try {
         return fs.readFileSync(join(directory, name));
       } catch (error) {
-        throw unreadable(join(directory, name), error);
+        throw createReadError(join(directory, name), error);
       }
     },
     open(name) {
       const path = join(directory, name);
-      const made = !fs.existsSync(path);
-      if (made) fs.mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
-      return new NodeLogFile(fs.openSync(path, "a", FILE_MODE), made ? directory : undefined);
+      const isNew = !fs.existsSync(path);
+      if (isNew) fs.mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
+      return new NodeLogFile(fs.openSync(path, "a", FILE_MODE), isNew ? directory : undefined);
     },
-    remove: (name) => removeFreeingLater(join(directory, name)),
+    remove: (name) => removeInBackground(join(directory, name)),
   };
 }
 
 /**
- * Removes the name at once, but frees the space in another thread when the file is closed, because that takes a few ms for
- * megabytes.
+ * Unlinks the file immediately, but defers freeing its disk space to a background close, because that takes a few
+ * milliseconds for a file of several megabytes.
  */
-function removeFreeingLater(path: string): void {
+function removeInBackground(path: string): void {
   let descriptor: number | undefined;
   try {
     descriptor = fs.openSync(path, "r");
   } catch {
-    // The file is missing, or cannot be opened. The next line reports whether it can be deleted.
+    // The file is missing or cannot be opened. The rmSync call below throws if it cannot be deleted.
   }
   try {
     fs.rmSync(path, { force: true });
@@ -54,27 +56,33 @@ function removeFreeingLater(path: string): void {
   }
 }
 
-/** Usually the file belongs to another user, after a start as root. The user must correct this; it is not a bug. */
-function unreadable(path: string, error: unknown): GrateError {
-  return new GrateError(`cannot read ${path}: ${messageOf(error)}, expected what an earlier run of this account left`);
+/**
+ * Creates the error for an unreadable file. The usual cause is that Grate was once started as root, so the file belongs
+ * to another user. This is not a bug, and the user has to fix it.
+ */
+function createReadError(path: string, error: unknown): GrateError {
+  return new GrateError(
+    `cannot read ${path}: ${getErrorMessage(error)}, expected files from an earlier run by this user`,
+  );
 }
 
 class NodeLogFile implements LogFile {
   readonly #descriptor: number;
   /**
-   * Directory to sync: a new file survives a power failure only after its directory entry is synced. undefined once it is.
+   * The directory that still needs to be synced, if any. A new file survives a power failure only once its directory
+   * entry has been synced.
    */
-  #newIn: string | undefined;
+  #unsyncedDirectory: string | undefined;
   #flushes = 0;
   #writes = 0;
   /** Number of writes that have been synced. */
   #syncedWrites = 0;
-  #fault: Error | undefined;
+  #flushError: Error | undefined;
   #closed = false;
 
-  constructor(descriptor: number, newIn: string | undefined) {
+  constructor(descriptor: number, unsyncedDirectory: string | undefined) {
     this.#descriptor = descriptor;
-    this.#newIn = newIn;
+    this.#unsyncedDirectory = unsyncedDirectory;
   }
 
   write(bytes: Uint8Array): number {
@@ -83,34 +91,34 @@ class NodeLogFile implements LogFile {
   }
 
   sync(): void {
-    const fault = this.#fault;
-    this.#fault = undefined;
-    // The kernel reports a failure only once.
-    if (fault !== undefined) throw fault;
-    // Skipped if nothing was written, because the disk would still flush its cache, and block this thread.
+    const flushError = this.#flushError;
+    this.#flushError = undefined;
+    // Rethrow any error from a background flush, because the kernel reports a write-back failure only once.
+    if (flushError !== undefined) throw flushError;
+    // Skip the sync if nothing was written. Even an unnecessary sync flushes the disk's cache and blocks this thread.
     if (this.#syncedWrites < this.#writes) fs.fdatasyncSync(this.#descriptor);
     this.#syncedWrites = this.#writes;
-    if (this.#newIn !== undefined) syncDirectory(this.#newIn);
-    this.#newIn = undefined;
+    if (this.#unsyncedDirectory !== undefined) syncDirectory(this.#unsyncedDirectory);
+    this.#unsyncedDirectory = undefined;
   }
 
   flush(done: () => void): void {
     this.#flushes++;
-    const newIn = this.#newIn;
+    const unsyncedDirectory = this.#unsyncedDirectory;
     const writes = this.#writes;
     const finish = (error: Error | null) => {
       this.#flushes--;
-      if (error !== null) this.#fault ??= error;
+      if (error !== null) this.#flushError ??= error;
       else {
         this.#syncedWrites = Math.max(this.#syncedWrites, writes);
-        if (newIn !== undefined) this.#newIn = undefined;
+        if (unsyncedDirectory !== undefined) this.#unsyncedDirectory = undefined;
       }
       if (this.#closed && this.#flushes === 0) fs.closeSync(this.#descriptor);
       done();
     };
     fs.fdatasync(this.#descriptor, (error) => {
-      if (error !== null || newIn === undefined) finish(error);
-      else syncDirectoryLater(newIn, finish);
+      if (error !== null || unsyncedDirectory === undefined) finish(error);
+      else syncDirectoryAsync(unsyncedDirectory, finish);
     });
   }
 
@@ -119,7 +127,10 @@ class NodeLogFile implements LogFile {
     fs.ftruncateSync(this.#descriptor, lengthBytes);
   }
 
-  /** Closes the file after a running flush, which still uses the descriptor: another file must not get the same number meanwhile. */
+  /**
+   * Closes the file once any pending flush has finished. Closing earlier would let the file descriptor be reused while
+   * the flush still needs it.
+   */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -136,7 +147,7 @@ function syncDirectory(directory: string): void {
   }
 }
 
-function syncDirectoryLater(directory: string, done: (error: Error | null) => void): void {
+function syncDirectoryAsync(directory: string, done: (error: Error | null) => void): void {
   fs.open(directory, "r", (openError, descriptor) => {
     if (openError !== null) return done(openError);
     fs.fsync(descriptor, (error) => fs.close(descriptor, (closeError) => done(error ?? closeError ?? null)));

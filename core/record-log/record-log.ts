@@ -1,64 +1,58 @@
-/**
- * An append-only log of checksummed records in segment files. A record is passed to the kernel before it is used, so it
- * survives a kill -9 at any instruction, and written to the disk at each sync. Layout: RECORD-LOG.md.
- *
- * Synchronous on purpose: a write to the page cache takes microseconds, and the owner must not continue before it is done.
- * Only the disk is slow, so a flush before a sync lets it work while this thread continues.
- */
 import { randomInt } from "node:crypto";
-import { GrateError, messageOf } from "../base/errors.js";
-import { encodeRecord, recordHeaderBytes, scanSegment, segmentHeader } from "./record-log-format.js";
+import { GrateError, getErrorMessage } from "../base/errors.js";
+import { createSegmentHeader, encodeRecord, getRecordHeaderBytes, scanSegment } from "./record-log-format.js";
 
-/** A segment that is open for appending. Every method throws the system's error. */
+/** A segment that is open for appending. All methods throw system errors unchanged. */
 export interface LogFile {
-  /** Appends at the end, possibly only a part, like write(2). @returns number of bytes written */
+  /** Appends bytes and returns the number written. Like write(2), it may perform a partial write. */
   write(bytes: Uint8Array): number;
-  /** Afterwards, everything written survives a power failure. Also throws errors of an earlier flush. */
+  /** Makes everything written so far durable across a power failure. Also throws any error from an earlier flush. */
   sync(): void;
   /**
-   * Starts writing to the disk without waiting, so that a sync() after `done` has little left to do. `done` is always
-   * called later, possibly after close(). If the method is absent, each sync() waits for everything.
+   * Starts writing to disk in the background, so that a sync() called after `done` returns quickly. `done` is always
+   * called asynchronously, possibly after close(). If this method is absent, each sync() blocks until everything is
+   * written.
    */
   flush?(done: () => void): void;
   truncate(lengthBytes: number): void;
   close(): void;
 }
 
-/** The directory of the segments; an interface, so that tests can simulate disk errors. */
+/** The directory that contains the segments. This is an interface so that tests can simulate disk errors. */
 export interface LogFiles {
-  /** Returns the names of all files; none if the directory does not exist yet. */
+  /** Returns the names of all files, or an empty list if the directory does not exist yet. */
   list(): string[];
-  /** Returns the whole file. */
+  /** Reads the entire file. */
   read(name: string): Uint8Array;
-  /** Opens a file for appending, and creates it if it is missing. */
+  /** Opens a file for appending, creating it if necessary. */
   open(name: string): LogFile;
-  /** Removes a file, without an error if it does not exist. */
+  /** Removes a file; does nothing if it does not exist. */
   remove(name: string): void;
 }
 
-/** The disk could not be written. Nothing of the record remains, and the call can be repeated. */
+/** Thrown when writing to disk fails. No partial record is left in the log, and the call can be retried. */
 export class LogWriteError extends GrateError {
   override readonly name = "LogWriteError";
 }
 
-/** A file has the name of a segment, but not the format of any version. */
+/** Thrown when a file is named like a segment but has an unrecognized format. */
 export class LogFormatError extends GrateError {
   override readonly name = "LogFormatError";
 }
 
 export interface RecordLogOptions {
-  /** Segments are named <prefix>-<number>.log. */
+  /** The file name prefix. Segments are named <prefix>-<number>.log. */
   readonly prefix: string;
   /**
-   * Maximum size of a segment; a record that would exceed it begins a new one. Segments are read into memory as a whole at
-   * startup.
+   * Maximum size of a segment. If a record does not fit, a new segment is started. Each segment is read into memory in
+   * full at startup.
    */
   readonly segmentBytesMax: number;
-  /** Maximum size of a payload. Larger ones are rejected, and treated as damage when reading. */
+  /** Maximum size of a payload. Larger payloads are rejected when writing, and treated as corruption when reading. */
   readonly recordBytesMax?: number;
   /**
-   * Whether each record begins with a mark (version 2), so that a damaged one affects no others. For owners whose records
-   * are useful without the preceding ones.
+   * Whether each record begins with a sync marker (format version 2), so that reading can resume after a corrupt
+   * record. Enable this if records are independent of each other.
    */
   readonly marked?: boolean;
 }
@@ -68,26 +62,40 @@ export interface ReplayReport {
   readonly records: number;
   /** Size of valid records, including headers. */
   readonly bytes: number;
-  /** Size of skipped data: an incomplete end, damaged records and, without marks, everything after them. */
+  /**
+   * Size of the skipped data: an incomplete tail, damaged records and, in unmarked segments, everything after a damaged
+   * record.
+   */
   readonly tornBytes: number;
-  /** One line for each fault, with the segment's name. */
+  /** One line for each problem, including the segment's name. */
   readonly faults: readonly string[];
 }
 
 export const RECORD_BYTES_MAX = 64 * 2 ** 20;
 
-/** The buffer for header and payload is reused up to this size, so that one huge record does not occupy memory forever. */
-const SCRATCH_KEPT_BYTES = 2 ** 20;
+/**
+ * Maximum size of the reusable buffer for header and payload. The limit prevents one huge record from occupying memory
+ * forever.
+ */
+const SCRATCH_BYTES_MAX = 2 ** 20;
 
+/**
+ * An append-only log of checksummed records in segment files. Each record is handed to the kernel before it is used, so
+ * it survives a kill -9 at any point, and it is written to disk by the next sync. RECORD-LOG.md describes the layout.
+ *
+ * The log is deliberately synchronous: a write to the page cache takes microseconds, and the caller must not continue
+ * until it has completed. Only the disk is slow, so calling flush before sync lets the disk work while this thread
+ * continues.
+ */
 export class RecordLog {
   readonly #files: LogFiles;
   readonly #options: Required<RecordLogOptions>;
 
-  /** Number and valid size of all segments, ascending; the last one is the current one. */
+  /** The number and valid size of each segment, in ascending order. The last entry is the current segment. */
   readonly #segments: { readonly number: number; bytes: number }[] = [];
   /** Mark of the current segment. */
   #mark: number | undefined;
-  /** undefined if no file is open; the next append then begins a new segment. */
+  /** The open segment. If there is none, the next append starts a new segment. */
   #file: LogFile | undefined;
   #unsynced = false;
   #flushing = false;
@@ -100,11 +108,10 @@ export class RecordLog {
   }
 
   /**
-   * Replays the existing log, oldest record first, and prepares it for appending. An incomplete end is removed and
-   * reported. After a damaged record, reading continues with the next one, or without marks at the next segment.
-   *
-   * @param onRecord receives the payload, valid only during the call, and the number of the segment
-   * @throws LogFormatError if a file with a segment's name has another format
+   * Replays the existing log, oldest record first, and prepares it for appending. An incomplete tail is removed and
+   * reported. After a damaged record, reading resumes at the next record, or at the next segment if there are no marks.
+   * @param onRecord receives the payload, which is valid only during the call, and the segment number
+   * @throws LogFormatError if a file is named like a segment but has a different format
    */
   static open(
     files: LogFiles,
@@ -115,7 +122,7 @@ export class RecordLog {
     return { log, report: log.#replay(onRecord) };
   }
 
-  /** Number of the current segment; 0 before the first. */
+  /** Number of the current segment; 0 if no segment has been created yet. */
   get segment(): number {
     return this.#segments.at(-1)?.number ?? 0;
   }
@@ -125,15 +132,15 @@ export class RecordLog {
     return this.#segments.at(-1)?.bytes ?? 0;
   }
 
-  /** Size of all segments. */
+  /** Total size of all segments. */
   get bytes(): number {
     return this.#segments.reduce((sum, segment) => sum + segment.bytes, 0);
   }
 
   /**
-   * Appends a record. Afterwards, it survives the end of the process.
+   * Appends a record. Once this returns, the record survives a crash of the process.
    * @param type 0 .. 255
-   * @throws LogWriteError if the disk cannot be written; nothing of the record then remains
+   * @throws LogWriteError if writing to disk fails; no part of the record remains
    * @throws RangeError if the payload is longer than recordBytesMax
    */
   append(type: number, payload: Uint8Array): void {
@@ -141,21 +148,21 @@ export class RecordLog {
     const { prefix, segmentBytesMax, recordBytesMax, marked } = this.#options;
     if (payload.length > recordBytesMax) {
       throw new RangeError(
-        `appending to log ${prefix}: a record of ${payload.length} bytes, at most ${recordBytesMax} are allowed`,
+        `cannot append to log ${prefix}: a record of ${payload.length} bytes exceeds the limit of ${recordBytesMax}`,
       );
     }
-    const size = recordHeaderBytes(marked ? 0 : undefined) + payload.length;
-    const isEmpty = this.segmentBytes <= segmentHeader(this.#mark).length;
+    const size = getRecordHeaderBytes(marked ? 0 : undefined) + payload.length;
+    const isEmpty = this.segmentBytes <= createSegmentHeader(this.#mark).length;
     if (this.#file === undefined || (!isEmpty && this.segmentBytes + size > segmentBytesMax)) this.startSegment();
-    const record = this.#room(size);
+    const record = this.#getBuffer(size);
     encodeRecord(record, type, payload, this.#mark);
     this.#write(record);
   }
 
   /**
-   * Afterwards, everything appended survives a power failure. Does nothing if nothing was appended.
-   * @throws LogWriteError if the disk cannot be written. It is then unknown which records since the last sync are on the
-   *   disk; later ones go to a new segment.
+   * Makes everything appended so far durable across a power failure. Does nothing if there are no new records.
+   * @throws LogWriteError if writing to disk fails. It is then unknown which records since the last sync are on disk,
+   *   and subsequent records go to a new segment.
    */
   sync(): void {
     this.#requireOpen();
@@ -165,17 +172,17 @@ export class RecordLog {
       this.#unsynced = false;
     } catch (error) {
       // After a failed sync, the kernel may consider the pages clean, so a second attempt would falsely succeed.
-      this.#abandon();
-      throw this.#writeError("sync", error);
+      this.#abandonSegment();
+      throw this.#createWriteError("sync", error);
     }
   }
 
   /**
-   * Starts writing to the disk before a sync(), so that this thread does not have to wait for it: a few ms, and far more
-   * while other files are written.
-   * @param done called when sync() can follow. Not called if another flush is running, whose own `done` comes after these
-   *   records
-   * @returns false if there is nothing to wait for; call sync() at once
+   * Starts a background write ahead of sync(), so that this thread does not block on disk I/O. A blocking sync takes a
+   * few milliseconds, or far longer while other files are being written.
+   * @param done called when it is time to call sync(). It is not called if another flush is in progress, because that
+   *   flush's `done` also covers these records.
+   * @returns false if there is nothing to wait for; the caller should then call sync() immediately
    */
   flush(done: () => void): boolean {
     if (this.#flushing) return true;
@@ -190,28 +197,28 @@ export class RecordLog {
   }
 
   /**
-   * Begins a new segment for later records.
-   * @returns its number
-   * @throws LogWriteError if the disk cannot be written; the call can be repeated
+   * Starts a new segment for subsequent records.
+   * @returns the new segment's number
+   * @throws LogWriteError if writing to disk fails; the call can be retried
    */
   startSegment(): number {
     this.#requireOpen();
     this.sync();
-    this.#abandon();
+    this.#abandonSegment();
     const number = this.segment + 1;
-    const name = this.#name(number);
+    const name = this.#getFileName(number);
     const mark = this.#options.marked ? randomInt(2 ** 32) : undefined;
-    const header = segmentHeader(mark);
+    const header = createSegmentHeader(mark);
     let file: LogFile | undefined;
     try {
       file = this.#files.open(name);
-      // Removes the remains of a failed attempt.
+      // Remove anything left over from a failed attempt.
       file.truncate(0);
       writeAll(file, header);
     } catch (error) {
-      if (file !== undefined) quietly(() => file?.close());
-      quietly(() => this.#files.remove(name));
-      throw this.#writeError("begin", error, number);
+      if (file !== undefined) ignoreErrors(() => file?.close());
+      ignoreErrors(() => this.#files.remove(name));
+      throw this.#createWriteError("begin", error, number);
     }
     this.#file = file;
     this.#mark = mark;
@@ -221,26 +228,27 @@ export class RecordLog {
   }
 
   /**
-   * Deletes the current segment with all its records; the next record begins a new one. For owners whose first records of a
-   * segment belong together and did not all fit.
-   * @throws LogWriteError if it cannot be deleted; its records then remain
+   * Deletes the current segment with all its records. The next record starts a new segment. Use this if the first
+   * records of a segment belong together and could not all be written.
+   * @throws LogWriteError if the segment cannot be deleted, in which case its records remain
    */
   discardSegment(): void {
     this.#requireOpen();
     const newest = this.#segments.at(-1);
     if (newest === undefined) return;
-    this.#abandon();
+    this.#abandonSegment();
     try {
-      this.#files.remove(this.#name(newest.number));
+      this.#files.remove(this.#getFileName(newest.number));
     } catch (error) {
-      throw this.#writeError("delete", error);
+      throw this.#createWriteError("delete", error);
     }
     this.#segments.pop();
   }
 
   /**
-   * Deletes older segments, oldest first, after syncing what replaces them. The current segment is never deleted.
-   * @throws LogWriteError if one cannot be deleted; older ones are already deleted
+   * Deletes older segments, oldest first, after syncing the records that supersede them. The current segment is never
+   * deleted.
+   * @throws LogWriteError if a segment cannot be deleted. Earlier deletions are not rolled back.
    */
   dropSegmentsBefore(number: number): void {
     this.#requireOpen();
@@ -250,48 +258,50 @@ export class RecordLog {
       const oldest = this.#segments[0];
       if (oldest === undefined || oldest.number >= number) return;
       try {
-        this.#files.remove(this.#name(oldest.number));
+        this.#files.remove(this.#getFileName(oldest.number));
       } catch (error) {
-        throw this.#writeError("delete", error, oldest.number);
+        throw this.#createWriteError("delete", error, oldest.number);
       }
       this.#segments.shift();
     }
   }
 
-  /** Syncs and closes. Idempotent; any other call afterwards throws. */
+  /** Syncs and closes the log. Closing is idempotent, but any other call afterwards throws. */
   close(): void {
     if (this.#closed) return;
     try {
       this.sync();
     } finally {
-      this.#abandon();
+      this.#abandonSegment();
       this.#closed = true;
     }
   }
 
   #replay(onRecord: (type: number, payload: Uint8Array, segment: number) => void): ReplayReport {
     const numbers = this.#listSegments();
-    const faults: string[] = [];
+    const problems: string[] = [];
     let records = 0;
     let bytes = 0;
     let tornBytes = 0;
     for (const number of numbers) {
-      const name = this.#name(number);
+      const name = this.#getFileName(number);
       const content = this.#files.read(name);
       const scan = scanSegment(content, this.#options.recordBytesMax, (type, payload) =>
         onRecord(type, payload, number),
       );
       if (scan.unrecognized) {
-        throw new LogFormatError(`reading log segment ${name}: ${scan.faults[0]}; move it away if it is not Grate's`);
+        throw new LogFormatError(
+          `cannot read log segment ${name}: ${scan.problems[0]}; move it elsewhere if it does not belong to Grate`,
+        );
       }
-      for (const fault of scan.faults) faults.push(`${name}: ${fault}`);
+      for (const problem of scan.problems) problems.push(`${name}: ${problem}`);
       records += scan.records;
-      bytes += Math.max(0, scan.goodBytes - scan.damagedBytes - segmentHeader(scan.mark).length);
+      bytes += Math.max(0, scan.goodBytes - scan.damagedBytes - createSegmentHeader(scan.mark).length);
       tornBytes += content.length - scan.goodBytes + scan.damagedBytes;
       this.#segments.push({ number, bytes: scan.goodBytes });
-      if (number === numbers.at(-1)) this.#continueIn(name, scan.goodBytes, content.length, scan.mark);
+      if (number === numbers.at(-1)) this.#resumeSegment(name, scan.goodBytes, content.length, scan.mark);
     }
-    return { segments: numbers.length, records, bytes, tornBytes, faults };
+    return { segments: numbers.length, records, bytes, tornBytes, faults: problems };
   }
 
   #listSegments(): number[] {
@@ -303,8 +313,10 @@ export class RecordLog {
     return numbers.sort((a, b) => a - b);
   }
 
-  /** Continues the last segment after its last valid record. If that fails, a new one begins later. */
-  #continueIn(name: string, goodBytes: number, lengthBytes: number, mark: number | undefined): void {
+  /**
+   * Resumes appending to the last segment after its last valid record. If that fails, a new segment is started later.
+   */
+  #resumeSegment(name: string, goodBytes: number, lengthBytes: number, mark: number | undefined): void {
     let file: LogFile | undefined;
     try {
       file = this.#files.open(name);
@@ -316,70 +328,72 @@ export class RecordLog {
         this.#mark = mark;
       }
     } catch {
-      if (file !== undefined) quietly(() => file?.close());
+      if (file !== undefined) ignoreErrors(() => file?.close());
     }
   }
 
   #write(bytes: Uint8Array): void {
     const segment = this.#segments.at(-1);
     const file = this.#file;
-    if (segment === undefined || file === undefined) throw new Error("BUG: a log writes with no segment open");
+    if (segment === undefined || file === undefined) throw new Error("BUG: write to a log with no open segment");
     try {
       writeAll(file, bytes);
     } catch (error) {
       try {
         file.truncate(segment.bytes);
       } catch {
-        // The incomplete record remains at the end; nothing may be written after it.
-        quietly(() => file.sync());
-        this.#abandon();
+        // The incomplete record remains at the end of the segment, so nothing may be written after it.
+        ignoreErrors(() => file.sync());
+        this.#abandonSegment();
       }
-      throw this.#writeError("write", error);
+      throw this.#createWriteError("write", error);
     }
     segment.bytes += bytes.length;
     this.#unsynced = true;
   }
 
-  #abandon(): void {
+  #abandonSegment(): void {
     const file = this.#file;
     this.#file = undefined;
     this.#unsynced = false;
-    if (file !== undefined) quietly(() => file.close());
+    if (file !== undefined) ignoreErrors(() => file.close());
   }
 
-  #room(size: number): Uint8Array {
-    if (size > SCRATCH_KEPT_BYTES) return new Uint8Array(size);
-    if (size > this.#scratch.length) this.#scratch = new Uint8Array(Math.min(size * 2, SCRATCH_KEPT_BYTES));
+  #getBuffer(size: number): Uint8Array {
+    if (size > SCRATCH_BYTES_MAX) return new Uint8Array(size);
+    if (size > this.#scratch.length) this.#scratch = new Uint8Array(Math.min(size * 2, SCRATCH_BYTES_MAX));
     return this.#scratch.subarray(0, size);
   }
 
-  #name(number: number): string {
+  #getFileName(number: number): string {
     return `${this.#options.prefix}-${String(number).padStart(8, "0")}.log`;
   }
 
-  #writeError(action: string, error: unknown, number = this.segment): LogWriteError {
-    return new LogWriteError(`cannot ${action} ${this.#name(number)}: ${messageOf(error)}`, { cause: error });
+  #createWriteError(action: string, error: unknown, number = this.segment): LogWriteError {
+    return new LogWriteError(`cannot ${action} ${this.#getFileName(number)}: ${getErrorMessage(error)}`, {
+      cause: error,
+    });
   }
 
   #requireOpen(): void {
-    if (this.#closed) throw new Error(`BUG: log ${this.#options.prefix} is used after it was closed`);
+    if (this.#closed) throw new Error(`BUG: log ${this.#options.prefix} was used after it was closed`);
   }
 }
 
 function writeAll(file: LogFile, bytes: Uint8Array): void {
   let done = 0;
   while (done < bytes.length) {
-    const taken = file.write(bytes.subarray(done));
-    if (taken <= 0) throw new Error(`only ${done} of ${bytes.length} bytes were written`);
-    done += taken;
+    const written = file.write(bytes.subarray(done));
+    if (written <= 0) throw new Error(`only ${done} of ${bytes.length} bytes were written`);
+    done += written;
   }
 }
 
-/** Ignores errors while cleaning up after another error. */
-function quietly(action: () => void): void {
+/** Runs a cleanup action after an error, ignoring any additional errors. */
+function ignoreErrors(action: () => void): void {
   try {
     action();
   } catch {
-    // The first error is the relevant one.
+    // Only the original error is relevant.
   }
 }

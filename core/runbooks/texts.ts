@@ -1,15 +1,18 @@
 /// <reference types="vite/types/importMeta.d.ts" />
-/** The runbooks of built-in triggers, built into the program: a machine room may have no internet. */
+/**
+ * The runbooks of built-in triggers. They are bundled with the program, because a machine room may have no internet
+ * access.
+ */
 
-const FILES = import.meta.glob<string>("./*.md", { eager: true, query: "?raw", import: "default" });
+const RUNBOOK_FILES = import.meta.glob<string>("./*.md", { eager: true, query: "?raw", import: "default" });
 
-/** Markdown, by the name of the trigger. */
+/** The Markdown source of each runbook, keyed by trigger name. */
 export const RUNBOOKS: ReadonlyMap<string, string> = new Map(
-  Object.entries(FILES).map(([path, text]) => [path.slice("./".length, -".md".length), text]),
+  Object.entries(RUNBOOK_FILES).map(([path, text]) => [path.slice("./".length, -".md".length), text]),
 );
 
-/** @returns the first sentence, which says what is wrong */
-export function meaningOf(runbook: string): string {
+/** Returns the first sentence of a runbook, which describes the problem. */
+export function getRunbookSummary(runbook: string): string {
   const [, paragraph = ""] = runbook.split("\n\n");
   return paragraph.replaceAll("\n", " ").replace(/\. .*/, ".");
 }

@@ -8,7 +8,7 @@ receivers:
     url: https://ntfy.sh
     # Anyone who knows the name of the topic can read it, so choose one that is hard to guess.
     tokens: { topic: { file: /etc/grate/ntfy-topic } }
-    # For a topic that is protected; the file holds "Bearer tk_...".
+    # For a protected topic. The file contains "Bearer tk_...".
     # headers: { Authorization: { file: /etc/grate/ntfy-authorization } }
     template: |
       {{- $priority := 3 }}{{ $tag := "white_check_mark" }}{{ $click := "" }}

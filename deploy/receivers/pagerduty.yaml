@@ -1,7 +1,7 @@
-# Incidents in PagerDuty. Add the integration "Events API v2" to a service there: it has an integration key.
+# Incidents in PagerDuty. Add the "Events API v2" integration to a service there to get an integration key.
 #
 #   install -m 0644 /opt/grate/deploy/receivers/pagerduty.yaml /etc/grate/conf.d/
-#   grate notify-test pagerduty          # opens an incident of the severity "info"; resolve it there
+#   grate notify-test pagerduty          # opens an incident with severity "info"; resolve it there
 receivers:
   pagerduty:
     type: webhook
@@ -9,7 +9,7 @@ receivers:
     url: https://events.pagerduty.com/v2/enqueue
     tokens: { key: { file: /etc/grate/pagerduty-key } }
     per-incident: true
-    # An incident is triggered and resolved by the same dedup_key. The weekly report gives no text and is not sent.
+    # An incident is triggered and resolved by the same dedup_key. The weekly report produces no text, so it is not sent.
     template: |
       {{- range .incidents }}
       {

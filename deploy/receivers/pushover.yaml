@@ -1,4 +1,4 @@
-# Alerts on a phone with Pushover (https://pushover.net). Register an application there: it has a token, and you have a user key.
+# Alerts on a phone with Pushover (https://pushover.net). Register an application there to get a token; you also need your user key.
 #
 #   install -m 0644 /opt/grate/deploy/receivers/pushover.yaml /etc/grate/conf.d/
 #   grate notify-test pushover
@@ -9,7 +9,7 @@ receivers:
     tokens:
       application: { file: /etc/grate/pushover-token }
       user: { file: /etc/grate/pushover-user }
-    # Priority 1 makes a sound in quiet hours too, -1 makes none.
+    # Priority 1 plays a sound even during quiet hours, and -1 is silent.
     template: |
       {{- $priority := -1 }}{{ $url := "" }}
       {{- range .incidents }}

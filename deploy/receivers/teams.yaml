@@ -1,4 +1,4 @@
-# Messages in a channel of Microsoft Teams. In the channel's menu choose "Workflows" and the template "Send webhook alerts to a
+# Messages in a Microsoft Teams channel. In the channel's menu, choose "Workflows" and the template "Send webhook alerts to a
 # channel"; its last step shows the URL.
 #
 #   install -m 0644 /opt/grate/deploy/receivers/teams.yaml /etc/grate/conf.d/
@@ -6,9 +6,9 @@
 receivers:
   teams:
     type: webhook
-    # Anyone who knows it can post to the channel.
+    # Anyone who knows the URL can post to the channel.
     url: { file: /etc/grate/teams-url }
-    # An adaptive card. Its RichTextBlock shows names as they are; a TextBlock would take some of them for links.
+    # An adaptive card. Its RichTextBlock shows names as they are; a TextBlock would turn some of them into links.
     template: |
       {{- $color := "default" }}{{ if .incidents }}{{ $color = "good" }}{{ end }}
       {{- range .incidents }}

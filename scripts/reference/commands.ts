@@ -1,8 +1,8 @@
-/** Generates docs/reference/commands.md from the definitions of the commands. */
+/** Generates docs/reference/commands.md from the command definitions. */
 import { Command, Help } from "commander";
 import { RRD_HELP } from "../../cli/commands/administer/rrd-help.js";
 import { COMMANDS_BY_HEADING, type ListedCommand } from "../../cli/commands/list.js";
-import { terminalOptions } from "../../cli/commands/options.js";
+import { addTerminalOptions } from "../../cli/commands/options.js";
 import { EXIT } from "../../core/base/errors.js";
 import { code, escapeText, formatPage, formatTable, linkToHeading } from "./markdown.js";
 
@@ -15,9 +15,9 @@ function listOptions({ options }: Command): Entry[] {
   return options.map((option) => [option.flags, help.optionDescription(option)]);
 }
 
-const COMMON_OPTIONS = listOptions(terminalOptions(new Command()));
+const COMMON_OPTIONS = listOptions(addTerminalOptions(new Command()));
 
-/** Returns the text of the page. */
+/** Generates the Markdown for the command reference. */
 export async function generateCommandsPage(): Promise<string> {
   const groups = Object.entries(COMMANDS_BY_HEADING);
   const overview = groups.flatMap(([heading, commands]) =>
@@ -28,7 +28,7 @@ export async function generateCommandsPage(): Promise<string> {
     ]),
   );
   const blocks = [
-    "`grate COMMAND --help` prints the same for one command. In a clone of the repository, the program is `dist/cli/grate.js`.",
+    "`grate COMMAND --help` prints the same information for a single command. In a clone of the repository, the program is `dist/cli/grate.js`.",
     formatTable(["Purpose", "Command", "Description"], overview),
     "## Exit codes",
     "Data is printed to standard output, and messages to standard error. Unless a command's description says otherwise, it exits with:",
@@ -36,7 +36,7 @@ export async function generateCommandsPage(): Promise<string> {
       ["Code", "Meaning"],
       [
         [String(EXIT.ok), "success"],
-        [String(EXIT.runtime), "runtime error, such as a collector that cannot be reached"],
+        [String(EXIT.runtime), "runtime error, such as an unreachable collector"],
         [String(EXIT.usage), "invalid arguments"],
         [String(EXIT.config), "invalid configuration"],
       ],
@@ -53,7 +53,7 @@ export async function generateCommandsPage(): Promise<string> {
 }
 
 async function describeCommand({ name, summary, load }: ListedCommand): Promise<string[]> {
-  // It parses its arguments itself, as rrdtool does.
+  // This command parses its own arguments, as rrdtool does.
   if (name === "rrd") return [summary, ...describeRrdCommands()];
   const { command: definition } = await load();
   const command = new Command(name);
@@ -70,7 +70,9 @@ async function describeCommand({ name, summary, load }: ListedCommand): Promise<
     `Usage: ${code(`grate ${name} ${command.usage()}`)}`,
     ...(entries.length > 0 ? [formatEntries("Argument or option", entries)] : []),
     ...(hasCommon
-      ? [`It takes the ${linkToHeading("common options", "Common options")}${entries.length > 0 ? " too" : ""}.`]
+      ? [
+          `This command ${entries.length > 0 ? "also " : ""}accepts the ${linkToHeading("common options", "Common options")}.`,
+        ]
       : []),
     formatExamples(definition.examples ?? []),
   ];
@@ -92,7 +94,10 @@ function formatEntries(title: string, entries: readonly Entry[]): string {
   );
 }
 
-/** The remarks to the right of the examples become comments, so that the lines can be pasted into a shell. */
+/**
+ * Formats examples as a code block. Trailing explanations become comments, so that the lines can be pasted into a
+ * shell.
+ */
 function formatExamples(examples: readonly string[]): string {
   return ["```sh", ...examples.map((line) => line.replace(/ {2,}/, "$&# ")), "```"].join("\n");
 }

@@ -1,32 +1,34 @@
 /** Generates docs/reference/configuration.md from the schema that validates the configuration. */
 import { stringify } from "yaml";
-import { configurationJsonSchema } from "../../app/config/configuration.js";
+import { getConfigurationJsonSchema } from "../../app/config/configuration.js";
 import { RELOAD_TABLE, type ReloadRule } from "../../app/config/reload-table.js";
 import type { JsonSchema } from "../../core/config/json-schema.js";
 import { code, escapeText, formatPage, formatTable, linkToHeading } from "./markdown.js";
 
-/** The titles that the schema gives to its own types, and how their values are written. */
+/** Describes the value syntax of each custom type, keyed by its title in the schema. */
 const TYPES: Readonly<Record<string, string>> = {
   address: '`host:port`, with brackets around an IPv6 address: `"10.0.0.1:8649"`, `"[::1]:8649"`',
   duration: "`500ms`, `15s`, `10m`, `1h30m`, `7d`",
   name: "up to 64 letters, digits, dots, dashes and underscores",
   patterns:
-    'a pattern or a list of them, in which `*` is any text, `?` one character, and `[01-40,45]` a set of numbers: `"node[01-40]"`',
+    'a pattern or a list of patterns, in which `*` matches any string, `?` a single character, and `[01-40,45]` a set of numbers: `"node[01-40]"`',
   schedule:
     'minute, hour, day, month and weekday as in crontab, in the time zone of `notifications.timezone`: `"0 22 * * *"`',
   secret: "`{ file: /path }` or `{ env: NAME }`, never the secret itself",
   size: "a number of bytes, optionally with a unit that is a power of 1024: `64M`, `2G`",
 };
 
-/** Keys whose default depends on the machine that generates the page. Their descriptions state it. */
+/**
+ * Keys whose default depends on the machine that generates the page. Their descriptions explain the default instead.
+ */
 const MACHINE_DEFAULTS = ["notifications.timezone"];
 
 /**
- * Returns the text of the page.
+ * Generates the Markdown for the configuration reference.
  * @throws Error if a key has no description
  */
 export function generateConfigurationPage(): string {
-  const root = configurationJsonSchema();
+  const root = getConfigurationJsonSchema();
   const keys = Object.entries(root.properties ?? {});
   const overview = keys.map(([key, schema]) => [
     findMaps(schema).length > 0 ? linkToHeading(code(key), key) : code(key),
@@ -36,17 +38,17 @@ export function generateConfigurationPage(): string {
     formatReloadRules(key),
   ]);
   return formatPage("Configuration", "the schema in `app/config/configuration.ts`", [
-    "The configuration is one YAML file, plus the files `conf.d/*.yaml` beside it. Unknown keys are rejected.\n" +
+    "The configuration is one YAML file, plus any `conf.d/*.yaml` files next to it. Unknown keys are rejected.\n" +
       "`grate check FILE` validates it, `grate check --print FILE` prints all settings with their defaults, and\n" +
       "`grate check --json-schema` prints a schema for editors. [deploy/grate.yaml](../../deploy/grate.yaml) is a commented sample.",
     "## Top-level keys",
-    "The last column says what it takes to apply a change. *Reload* means `systemctl reload grate-collector`, or SIGHUP; if the\n" +
+    "The last column shows how to apply a change. *Reload* means `systemctl reload grate-collector`, or SIGHUP; if the\n" +
       `new file is invalid, the old configuration stays in use. The ${linkToHeading("types", "Types")} are explained at the end.`,
     formatTable(["Key", "Type", "Default", "Description", "To apply a change"], overview),
     ...keys.flatMap(([key, schema]) => describeSection(key, schema)),
     "## Types",
-    formatTable(["Type", "How it is written"], Object.entries(TYPES)),
-    "In the names of keys, `[]` stands for each entry of a list, and `NAME` for a name of your choice.",
+    formatTable(["Type", "Format"], Object.entries(TYPES)),
+    "In key names, `[]` stands for each entry of a list, and `NAME` for a name of your choice.",
   ]);
 }
 
@@ -66,7 +68,7 @@ function describeSection(key: string, schema: JsonSchema): string[] {
   ]);
   return [
     ...blocks,
-    "The key `type` of each entry determines its other keys.",
+    "Each entry's `type` key determines which other keys it accepts.",
     formatTable(["Type", "Description"], types),
     ...variants.flatMap(({ map, heading }) => [`### ${heading}`, formatTable(header, listKeys("", map))]),
   ];
@@ -79,17 +81,19 @@ function findAlternatives(schema: JsonSchema): JsonSchema[] {
   return branches.filter((branch) => branch.not === undefined && branch.type !== "null").flatMap(findAlternatives);
 }
 
-/** Finds the maps with fixed keys that a value is or contains, each with the path that leads to it. */
+/** Finds all fixed-key objects in a schema, including the schema itself, and returns each object with its path. */
 function findMaps(schema: JsonSchema, path = ""): { path: string; map: JsonSchema }[] {
-  return findAlternatives(schema).flatMap((one) => {
-    if (one.title !== undefined) return [];
-    if (one.properties !== undefined) return [{ path, map: one }];
-    if (one.items !== undefined) return findMaps(one.items, `${path}[]`);
-    return typeof one.additionalProperties === "object" ? findMaps(one.additionalProperties, `${path}.NAME`) : [];
+  return findAlternatives(schema).flatMap((alternative) => {
+    if (alternative.title !== undefined) return [];
+    if (alternative.properties !== undefined) return [{ path, map: alternative }];
+    if (alternative.items !== undefined) return findMaps(alternative.items, `${path}[]`);
+    return typeof alternative.additionalProperties === "object"
+      ? findMaps(alternative.additionalProperties, `${path}.NAME`)
+      : [];
   });
 }
 
-/** Returns a table row for each key below a value. A key that several alternatives share is listed once. */
+/** Returns a table row for each nested key. A key shared by several alternatives is listed only once. */
 function listKeys(parent: string, schema: JsonSchema): string[][] {
   const maps = findMaps(schema, parent);
   const seen = new Set<string>();
@@ -127,7 +131,7 @@ function formatSingleType(schema: JsonSchema): string {
   return schema.format === "uri" ? "URL" : "string";
 }
 
-/** Formats the type of the values in a list or a map, in the plural. */
+/** Formats the element type of a list or map as a plural noun. */
 function formatElementType(schema: JsonSchema): string {
   return formatType(schema).replaceAll(
     /(?<=^| or )(?:string|name|map|list|number|integer|percentage|secret)\b/g,
@@ -147,17 +151,17 @@ function formatDescription(key: string, { description }: JsonSchema): string {
   return escapeText(description);
 }
 
-/** Says what applies a change of a top-level key, and of those keys within it that have a rule of their own. */
+/** Describes how a change to a top-level key takes effect, and lists any nested keys that follow a different rule. */
 function formatReloadRules(section: string): string {
   const rules = Object.entries<ReloadRule>(RELOAD_TABLE).filter(([key]) => key.split(".")[0] === section);
-  const usual = rules.find(([key]) => key === section) ?? rules.at(-1);
-  if (usual === undefined) throw new Error(`the configuration key ${section} has no reload rule`);
-  const usualText = formatReloadRule(usual[1]);
+  const mainRule = rules.find(([key]) => key === section) ?? rules.at(-1);
+  if (mainRule === undefined) throw new Error(`the configuration key ${section} has no reload rule`);
+  const mainText = formatReloadRule(mainRule[1]);
   const exceptions = rules
-    .map(([key, rule]) => [key, formatReloadRule({ ...usual[1], ...rule })] as const)
-    .filter(([, text]) => text !== usualText)
+    .map(([key, rule]) => [key, formatReloadRule({ ...mainRule[1], ...rule })] as const)
+    .filter(([, text]) => text !== mainText)
     .map(([key, text]) => `for ${code(key)}: ${text}`);
-  return [usualText, ...exceptions].join("; ");
+  return [mainText, ...exceptions].join("; ");
 }
 
 function formatReloadRule({ collector, viewer }: ReloadRule): string {

@@ -1,30 +1,31 @@
 /**
- * Every way to reach Grate from outside, and how much one client or source can use. docs/reference/limits.md is generated from
- * it, and test/deploy/limits.slow.test.ts compares it with what the program opens. Figures are the program's own constants.
+ * Lists all of Grate's external entry points, and the resources that a single client or source can consume through
+ * each. docs/reference/limits.md is generated from this file, and test/deploy/limits.slow.test.ts compares it with what
+ * the program actually opens. The figures come from the program's own constants.
  */
 
 import { RESPONSE_GRACE_MS } from "../../app/query-process/parent.js";
 import { TIME_LIMIT_MS } from "../../app/state/scheduled-backup.js";
 import * as pages from "../../cli/commands/administer/munge-link.js";
-import { CONNECT_LIMIT_MS } from "../../cli/commands/free-host/pick.js";
+import { CONNECT_TIMEOUT_MS } from "../../cli/commands/free-host/pick.js";
 import { ATTEMPTS_MAX } from "../../cli/commands/free-host/pick-request.js";
-import { AT_ONCE } from "../../collector/ingest/silent-hosts.js";
+import { PROBE_BATCH_SIZE } from "../../collector/ingest/silent-hosts.js";
 import * as checks from "../../collector/people/sign-in/checks.js";
 import * as groups from "../../collector/people/sign-in/groups.js";
 import * as munge from "../../collector/people/sign-in/munge.js";
 import * as names from "../../collector/people/user-names.js";
 import { POOLS_MAX } from "../../collector/pick/config.js";
-import { UPDATE_LIMIT_MS } from "../../collector/pick/pools.js";
-import { PER_CLIENT_MAX, RECOMMENDATIONS_MAX, REMEMBERED_MS } from "../../collector/pick/ranking.js";
+import { UPDATE_TIMEOUT_MS } from "../../collector/pick/pools.js";
+import { PER_CLIENT_MAX, RECOMMENDATIONS_MAX, RETENTION_MS } from "../../collector/pick/ranking.js";
 import * as control from "../../collector/serve/control-port/control-server.js";
 import { LIVE_BYTES_MAX } from "../../collector/serve/ganglia/documents.js";
 import { WAITERS_MAX } from "../../collector/serve/query-port/frame-waiters.js";
 import * as picks from "../../collector/serve/query-port/pick-handler.js";
 import * as query from "../../collector/serve/query-port/query-server.js";
-import * as questions from "../../collector/serve/query-port/series-handlers.js";
+import * as series from "../../collector/serve/query-port/series-handlers.js";
 import * as config from "../../core/config/load.js";
 import { SECRET_CHARS_MAX } from "../../core/config/read-secret.js";
-import * as picture from "../../core/image/render-png.js";
+import * as renderer from "../../core/image/render-png.js";
 import { formatDuration as time } from "../../core/model/util/duration.js";
 import { WRITE_LIMITS } from "../../core/net/client-writer.js";
 import * as sockets from "../../core/net/private-socket.js";
@@ -50,7 +51,7 @@ import * as remote from "../../storage/remote/reader.js";
 import * as store from "../../storage/worker/worker-client.js";
 import { RUNNING_MAX } from "../../triggers/actions/command-queue.js";
 import * as commands from "../../triggers/actions/command-runner.js";
-import * as byHand from "../../triggers/actions/manual-runs.js";
+import * as manualRuns from "../../triggers/actions/manual-runs.js";
 import * as duty from "../../triggers/duty/duty-rosters.js";
 import * as calendars from "../../triggers/duty/read-calendar.js";
 import * as shifts from "../../triggers/duty/shifts.js";
@@ -60,22 +61,22 @@ import * as jobs from "../../viewer/client/control-client.js";
 import * as line from "../../viewer/client/line-client.js";
 import * as app from "../../viewer/http/app.js";
 import * as hub from "../../viewer/http/hub.js";
-import * as pictures from "../../viewer/http/images/routes.js";
+import * as images from "../../viewer/http/images/routes.js";
 import * as prometheus from "../../viewer/http/prometheus/routes.js";
-import * as asker from "../../viewer/http/request-limiter.js";
+import * as limiter from "../../viewer/http/request-limiter.js";
 import * as people from "../../viewer/http/routes/people.js";
 import { UNREAD_BYTES_MAX } from "../../viewer/http/unread.js";
-import { PICTURE_BYTES, QUESTION_BYTES, REQUEST_BYTES } from "./memory.js";
+import { IMAGE_BYTES, QUERY_BYTES, REQUEST_BYTES } from "./memory.js";
 
 export interface Row {
   readonly entry: string;
-  /** What one client or source can use. */
+  /** The memory that a single client or source can consume. */
   readonly memory: string;
   readonly time: string;
-  readonly places: string;
-  /** What remains for others in the meantime. */
-  readonly left: string;
-  /** Files of the program that open it. */
+  readonly concurrency: string;
+  /** What remains available to other clients in the meantime. */
+  readonly remaining: string;
+  /** The source files that open this entry point. */
   readonly code?: readonly string[];
 }
 
@@ -85,15 +86,15 @@ export interface RequestRow extends Row {
 }
 
 /** Formats a number of bytes in KiB or MiB. */
-export function size(bytes: number): string {
+export function formatSize(bytes: number): string {
   return bytes >= 2 ** 20 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${Math.round(bytes / 2 ** 10)} KiB`;
 }
 
-/** As in FairLimit: all slots but one, and at least one. */
-const mostOf = (slots: number) => `${Math.max(1, slots - 1)} of ${slots}`;
-const TURNS = "clients take turns";
-/** As in isWithinShare. */
-const SHARE = "a tenth of all clusters, metrics and values (`limits`)";
+/** Formats the number of slots that one client can use: all but one, with a minimum of one, as in FairLimit. */
+const formatClientSlots = (slots: number) => `${Math.max(1, slots - 1)} of ${slots}`;
+const ROUND_ROBIN_NOTE = "queued clients are served round-robin";
+/** Describes the quota that isWithinShare enforces. */
+const QUOTA_NOTE = "10% of the capacity for clusters, metrics and values (`limits`)";
 
 const exporter = openMetricsSchema.parse({ name: "a", type: "openmetrics", cluster: "a", targets: "a:1" });
 const xml = gangliaXmlSchema.parse({ name: "a", type: "ganglia-xml", address: "a:1" });
@@ -138,13 +139,13 @@ export const ROUTES = {
       "/status",
       "/view",
     ],
-    memory: `${size(UNREAD_BYTES_MAX * 0.9)} of ${size(UNREAD_BYTES_MAX)} for answers that have not been read yet`,
-    time: "a few ms to create it",
-    places: "as for the port",
-    left: "a tenth of the memory",
+    memory: `${formatSize(UNREAD_BYTES_MAX * 0.9)} of ${formatSize(UNREAD_BYTES_MAX)} for unread responses`,
+    time: "a few ms to build the response",
+    concurrency: "same as the port (see Ports)",
+    remaining: "10% of the response memory",
   },
   questions: {
-    entry: "values over time, jobs",
+    entry: "time series and jobs",
     names: [
       "/api/v1/chart",
       "/api/v1/chart.svg",
@@ -162,13 +163,13 @@ export const ROUTES = {
       "/prometheus/api/v1/query_range",
       "/prometheus/api/v1/series",
     ],
-    memory: size(REQUEST_BYTES),
-    time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} for each query (\`limits.queries.time\`), ${time(asker.SENDING_MS_MAX)} to read the answer`,
-    places: `${mostOf(asker.REQUESTS_AT_ONCE)}; ${asker.WAITING_MAX} more wait`,
-    left: `one slot; ${TURNS}`,
+    memory: formatSize(REQUEST_BYTES),
+    time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} per query (\`limits.queries.time\`), ${time(limiter.SENDING_MS_MAX)} for the client to read the response`,
+    concurrency: `${formatClientSlots(limiter.CONCURRENT_REQUESTS_MAX)} slots; ${limiter.WAITING_MAX} more requests can be queued`,
+    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
   },
   alerts: {
-    entry: "past alerts, triggers",
+    entry: "alert history and triggers",
     names: [
       "/api/v1/alerts",
       "/api/v1/incidents",
@@ -176,13 +177,13 @@ export const ROUTES = {
       "/api/v1/timeline",
       "/api/v1/triggers",
     ],
-    memory: "as for pages, plus a few MiB while it is created",
-    time: "as above",
-    places: `${mostOf(asker.REQUESTS_AT_ONCE)}, separate from those above; ${asker.WAITING_MAX} more wait`,
-    left: `one slot; ${TURNS}`,
+    memory: "same as for pages, plus a few MiB while the response is being built",
+    time: "same as the previous row",
+    concurrency: `${formatClientSlots(limiter.CONCURRENT_REQUESTS_MAX)} slots, separate from the time series slots; ${limiter.WAITING_MAX} more requests can be queued`,
+    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
   },
   changes: {
-    entry: "changes, what people have changed, and processes of hosts",
+    entry: "user-initiated changes, the audit log, and process lists",
     names: [
       "/api/v1/commands",
       "/api/v1/do/*",
@@ -193,63 +194,63 @@ export const ROUTES = {
       "/api/v1/processes",
       "/api/v1/runs",
     ],
-    memory: size(people.CHANGE_BYTES_MAX),
-    time: `${time(jobs.ANSWER_LIMIT_MS)}`,
-    places: `${mostOf(people.CHANGES_AT_ONCE)}; ${asker.WAITING_MAX} more wait`,
-    left: `one slot; ${TURNS}`,
+    memory: formatSize(people.CHANGE_BYTES_MAX),
+    time: `${time(jobs.RESPONSE_TIMEOUT_MS)}`,
+    concurrency: `${formatClientSlots(people.CONCURRENT_CHANGES_MAX)} slots; ${limiter.WAITING_MAX} more requests can be queued`,
+    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
   },
   "signing in": {
     entry: "signing in and out",
     names: ["/api/v1/sign-in/link", "/api/v1/sign-in/munge", "/api/v1/sign-in/password", "/api/v1/sign-out"],
-    memory: size(people.SIGN_IN_BYTES_MAX),
-    time: "as above",
-    places: "as above, separate from changes",
-    left: `one slot; ${TURNS}`,
+    memory: formatSize(people.SIGN_IN_BYTES_MAX),
+    time: "same as the previous row",
+    concurrency: "same as for changes, but with separate slots",
+    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
   },
   "questions, drawing": {
-    entry: "charts as pictures",
+    entry: "charts as images",
     names: ["/api/v1/chart.png", "/ganglia/graph.php", "/graph.php"],
-    memory: `${size(REQUEST_BYTES)}, plus ${size(PICTURE_BYTES)} in a separate process`,
-    time: `as above, plus ${time(picture.TIMEOUT_MS)} to draw`,
-    places: `as above; ${mostOf(pictures.RENDERED_AT_ONCE)} for drawing, and ${pictures.WAITING_MAX} more wait`,
-    left: `${TURNS}; further requests get an SVG`,
+    memory: `${formatSize(REQUEST_BYTES)}, plus ${formatSize(IMAGE_BYTES)} in a separate process`,
+    time: `same as for time series, plus ${time(renderer.TIMEOUT_MS)} to render`,
+    concurrency: `same as for time series; ${formatClientSlots(images.CONCURRENT_RENDERS_MAX)} rendering slots, and ${images.WAITING_MAX} more requests can be queued`,
+    remaining: `${ROUND_ROBIN_NOTE}; additional requests receive an SVG instead of a PNG`,
     code: ["core/image/render-png.ts"],
   },
   stream: {
-    entry: "live updates of pages",
+    entry: "live page updates",
     names: ["/api/v1/events"],
-    memory: `${size(hub.PENDING_BYTES_MAX)} for each page`,
-    time: "while the page is open",
-    places: `${hub.LISTENERS_MAX}`,
-    left: "a new page replaces one of the client with the most pages",
+    memory: `${formatSize(hub.PENDING_BYTES_MAX)} per page`,
+    time: "no timeout while the page is open",
+    concurrency: `${hub.LISTENERS_MAX} open pages`,
+    remaining: "at the limit, a new page evicts a page of the client that has the most open",
   },
 } as const satisfies Record<string, RequestRow>;
 
-/** Lines of the query port that begin with `grate:2/`, grouped by the limits that apply to them. */
+/** Query port requests that begin with `grate:2/`, grouped by the limits that apply to them. */
 export const VERBS = {
   none: {
     entry: "`serve.query`, current state",
     names: ["changes", "metadata", "alerts", "triggers", "status", "ganglia", "dtd", "schema"],
-    memory: `${size(LIVE_BYTES_MAX * 0.9)} of ${size(LIVE_BYTES_MAX)} for answers, shared with \`serve.dump\``,
-    time: `${time(WRITE_LIMITS.totalMs)} to read it; \`changes\` waits up to ${time(WAIT_MS_MAX)} for changes`,
-    places: `as for the port; ${WAITERS_MAX} wait for changes`,
-    left: `a tenth of the memory; ${TURNS}. Creating an answer with 1,000 hosts takes 50 ms, during which the collector does nothing else`,
+    memory: `${formatSize(LIVE_BYTES_MAX * 0.9)} of ${formatSize(LIVE_BYTES_MAX)} for responses, shared with \`serve.dump\``,
+    time: `${time(WRITE_LIMITS.totalMs)} for the client to read the response; \`changes\` waits up to ${time(WAIT_MS_MAX)} for new data`,
+    concurrency: `same as the port; up to ${WAITERS_MAX} requests can wait for new data`,
+    remaining: `10% of the response memory; ${ROUND_ROBIN_NOTE}. Building a response with 1,000 hosts blocks the collector for 50 ms`,
   },
   pick: {
     entry: "`serve.query`, free hosts",
     names: ["pick"],
-    memory: `${PER_CLIENT_MAX} of ${RECOMMENDATIONS_MAX} recommended hosts, for ${time(REMEMBERED_MS)}; the answer as for the current state`,
-    time: `a few ms; patterns of up to ${HOST_LIST_CHARS_MAX} characters in slices of 10 ms; \`where\` as for values over time`,
-    places: `as for the port; patterns: ${mostOf(picks.MATCHING_AT_ONCE)}, and ${picks.MATCHING_WAITING_MAX} more wait`,
-    left: `all hosts, because recommendations change only their order; ${TURNS}`,
+    memory: `${PER_CLIENT_MAX} of ${RECOMMENDATIONS_MAX} tracked recommendations, each retained for ${time(RETENTION_MS)}; responses have the same limits as for the current state`,
+    time: `a few ms; host patterns (up to ${HOST_LIST_CHARS_MAX} characters) are matched in 10 ms time slices; \`where\` has the same timeout as time series queries`,
+    concurrency: `same as the port; ${formatClientSlots(picks.CONCURRENT_MATCHES_MAX)} slots for pattern matching, and ${picks.WAITING_MATCHES_MAX} more requests can be queued`,
+    remaining: `all hosts, because earlier recommendations affect only the ranking; ${ROUND_ROBIN_NOTE}`,
   },
   questions: {
-    entry: "`serve.query`, values over time",
+    entry: "`serve.query`, time series",
     names: ["history", "query", "series", "difference"],
-    memory: size(QUESTION_BYTES),
-    time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} (\`limits.queries.time\`), in slices of 10 ms`,
-    places: `${mostOf(questions.QUESTIONS_AT_ONCE)}; ${questions.WAITING_MAX} more wait`,
-    left: `one slot; ${TURNS}`,
+    memory: formatSize(QUERY_BYTES),
+    time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} (\`limits.queries.time\`), evaluated in 10 ms time slices`,
+    concurrency: `${formatClientSlots(series.DATA_REQUESTS_MAX)} slots; ${series.WAITING_MAX} more requests can be queued`,
+    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
   },
 } as const satisfies Record<string, RequestRow>;
 
@@ -278,112 +279,115 @@ export const CONTROL = {
       "/runs",
       "/events",
     ],
-    memory: "the answer until it is read, up to about 10 MiB of jobs. **No limit for all answers together**",
-    time: "a few ms to create it, during which the collector does nothing else",
-    places: "as for the port",
-    left: "as for the port. Without the token, only `/livez` and the short form of `/readyz` are available",
+    memory:
+      "each response is buffered until it is read (up to about 10 MiB for a job list). **No limit on the total size of all responses**",
+    time: "a few ms to build the response, during which the collector is blocked",
+    concurrency: "same as the port (see Ports)",
+    remaining: "same as the port. Without the token, only `/livez` and the short form of `/readyz` are available",
   },
 } as const satisfies Record<string, RequestRow>;
 
-/** As in ClientLimit. */
-const NEWCOMER = "a new client replaces an idle one, or one of the client with the most connections";
+/** Describes the eviction policy that ClientLimit implements. */
+const EVICTION_NOTE =
+  "at the limit, a new connection evicts an idle connection or a connection of the client that has the most";
 
 export const PORTS: readonly Row[] = [
   {
-    entry: "`viewer.listen`, every request",
-    memory: `${size(app.BODY_BYTES_MAX)}, ${size(prometheus.FORM_BYTES_MAX)} for a query sent by POST`,
-    time: `${time(app.REQUEST_LIMIT_MS)} to send it`,
-    places: `${app.CONNECTIONS_MAX} connections`,
-    left: NEWCOMER,
+    entry: "`viewer.listen`, all requests",
+    memory: `${formatSize(app.BODY_BYTES_MAX)} per request body by default; ${formatSize(prometheus.FORM_BYTES_MAX)} for a query sent by POST`,
+    time: `${time(app.REQUEST_TIMEOUT_MS)} for the client to send the request`,
+    concurrency: `${app.CONNECTIONS_MAX} connections`,
+    remaining: EVICTION_NOTE,
     code: ["viewer/http/app.ts"],
   },
   {
     entry: "`serve.dump`",
-    memory: `${size(LIVE_BYTES_MAX * 0.9)} of ${size(LIVE_BYTES_MAX)} for answers`,
-    time: `${time(WRITE_LIMITS.totalMs)}, ${time(WRITE_LIMITS.stallMs)} without progress`,
-    places: `${CLIENTS_MAX} connections`,
-    left: `a tenth of the memory; ${NEWCOMER}`,
+    memory: `${formatSize(LIVE_BYTES_MAX * 0.9)} of ${formatSize(LIVE_BYTES_MAX)} for responses`,
+    time: `${time(WRITE_LIMITS.totalMs)} in total, or ${time(WRITE_LIMITS.stallMs)} without progress`,
+    concurrency: `${CLIENTS_MAX} connections`,
+    remaining: `10% of the response memory; ${EVICTION_NOTE}`,
     code: ["collector/serve/ganglia/dump-server.ts", "core/net/tcp-server.ts", "core/net/tls-acceptor.ts"],
   },
   {
-    entry: "`serve.query`, every line",
-    memory: `${size(query.GANGLIA_LINE_MAX)}; by HTTP ${size(query.ENCODED_LINE_MAX)} and ${size(query.HEADER_LIMITS.bytesMax)} of headers; \`grate:2/...\` ${size(query.EXTENSION_LINE_MAX)}`,
-    time: `${time(query.LINE_LIMITS.timeMs)} to send it; the answer as for \`serve.dump\``,
-    places: `${CLIENTS_MAX} connections`,
-    left: NEWCOMER,
+    entry: "`serve.query`, all requests",
+    memory: `${formatSize(query.GANGLIA_LINE_MAX)} per request line; over HTTP, ${formatSize(query.ENCODED_LINE_MAX)} plus ${formatSize(query.HEADER_LIMITS.bytesMax)} of headers; ${formatSize(query.NATIVE_LINE_MAX)} for \`grate:2/...\` requests`,
+    time: `${time(query.LINE_LIMITS.timeMs)} for the client to send the request; responses have the same limits as \`serve.dump\``,
+    concurrency: `${CLIENTS_MAX} connections`,
+    remaining: EVICTION_NOTE,
     code: ["collector/serve/query-port/query-server.ts"],
   },
   {
     entry: "`serve.control`, with the token",
-    memory: `${size(control.BODY_BYTES_MAX)} for a request; the answer`,
-    time: `${time(control.REQUEST_MS_MAX)} to send it. **No limit for reading the answer**`,
-    places: `${control.CONNECTIONS_MAX} connections`,
-    left: NEWCOMER,
+    memory: `${formatSize(control.BODY_BYTES_MAX)} for a request, plus the response`,
+    time: `${time(control.REQUEST_MS_MAX)} for the client to send the request. **No limit on the time to read the response**`,
+    concurrency: `${control.CONNECTIONS_MAX} connections`,
+    remaining: EVICTION_NOTE,
     code: ["collector/serve/control-port/control-server.ts", "collector/serve/servers.ts"],
   },
   {
-    entry: "Unix sockets for `serve.query` and `serve.control`, used by the same user and group, and by root",
-    memory: "as for the ports, without a share for others",
-    time: "as for the ports",
-    places: `${sockets.CLIENTS_MAX} connections each`,
-    left: "all connections of the ports",
+    entry:
+      "Unix sockets for `serve.query` and `serve.control`, accessible to the collector's user and group, and to root",
+    memory: "same as the TCP ports, but nothing is reserved for other clients",
+    time: "same as the TCP ports",
+    concurrency: `${sockets.CLIENTS_MAX} connections each`,
+    remaining: "the TCP ports are unaffected",
     code: ["core/net/private-socket.ts"],
   },
   {
     entry: "`grate-sensor`, requests from its collectors",
-    memory: "a few datagrams in the kernel",
-    time: "2 ms a second, however many there are",
-    places: "5 a second",
-    left: "the kernel drops datagrams from other addresses",
+    memory: "a few datagrams in the kernel's receive buffer",
+    time: "2 ms of processing per second, regardless of the number of requests",
+    concurrency: "requests are handled at most 5 times per second",
+    remaining: "the kernel drops datagrams from other addresses",
   },
   {
     entry: "`grate-sensor`, datagrams for `hear`",
-    memory: "96 bytes each; 16 MiB in the kernel, if `net.core.rmem_max` allows",
-    time: "16,384 datagrams a round",
-    places: "4,096 nodes",
-    left: "the kernel drops datagrams from ports above 1023 and from other subnets; known nodes keep their place",
+    memory: "96 bytes per datagram; a 16 MiB kernel receive buffer, if `net.core.rmem_max` allows it",
+    time: "at most 16,384 datagrams are read per measurement interval",
+    concurrency: "4,096 nodes",
+    remaining: "the kernel drops datagrams from ports above 1023 and from other subnets; known nodes keep their slots",
   },
   {
     entry: "`grate-sensor-page.socket`",
-    memory: "16 KiB for a request",
+    memory: "16 KiB per request",
     time: "10s",
-    places: "32 connections",
-    left: "8 connections for each address",
+    concurrency: "32 connections",
+    remaining: "each address is limited to 8 connections",
   },
 ];
 
-/** By `type` in the configuration. */
+/** The sources, by their `type` in the configuration. */
 export const SOURCES: Readonly<Record<keyof typeof SOURCE_TYPES, Row>> = {
   "ganglia-udp": {
     entry: "packets from gmonds",
-    memory: `${size(DATAGRAM_BYTES_MAX)} for each packet; ${DEFAULT_HOST_LIMITS.hostsMax} hosts from all senders together`,
-    time: "no waiting",
-    places: "no connections",
-    left: `${SHARE}. **No limit by address**, because addresses can be forged: use \`allow\` to restrict senders`,
+    memory: `${formatSize(DATAGRAM_BYTES_MAX)} per packet; ${DEFAULT_HOST_LIMITS.hostsMax} hosts in total across all senders`,
+    time: "not applicable (never blocks)",
+    concurrency: "not applicable (connectionless)",
+    remaining: `${QUOTA_NOTE}. **No limit per address**, because addresses can be forged: use \`allow\` to restrict senders`,
     code: ["sensors/ganglia/listener/socket.ts"],
   },
   "ganglia-xml": {
-    entry: "answer of a gmond or gmetad",
-    memory: `${size(xml["size-limit"])} (\`size-limit\`)`,
+    entry: "response from a gmond or gmetad",
+    memory: `${formatSize(xml["size-limit"])} (\`size-limit\`)`,
     time: `${time(xml.timeout)} (\`timeout\`)`,
-    places: "1 connection",
-    left: `all other sources; ${SHARE}`,
+    concurrency: "1 connection",
+    remaining: `all other sources; ${QUOTA_NOTE}`,
     code: ["sensors/connections/dial.ts", "core/net/tls-client.ts"],
   },
   openmetrics: {
-    entry: "answer of an exporter",
-    memory: `${size(exporter["size-limit"])} (\`size-limit\`), compressed and uncompressed`,
+    entry: "response from an exporter",
+    memory: `${formatSize(exporter["size-limit"])} (\`size-limit\`), both before and after decompression`,
     time: `${time(exporter.timeout)} (\`timeout\`)`,
-    places: `1 of ${exporters.CONNECTIONS_MAX} connections; exporters that failed last time use ${exporters.CONNECTIONS_MAX} separate ones`,
-    left: `all other connections; ${SHARE}`,
+    concurrency: `1 of ${exporters.CONNECTIONS_MAX} connections; exporters whose last scrape failed use a separate pool of ${exporters.CONNECTIONS_MAX}`,
+    remaining: `all other connections; ${QUOTA_NOTE}`,
     code: ["sensors/openmetrics/scrape.ts", "sensors/openmetrics/access.ts"],
   },
   scheduler: {
-    entry: "output of a scheduler's commands, or its file",
-    memory: `${size(command.OUTPUT_BYTES_MAX)} twice; ${size(report.BYTES_MAX)} for a file; ${size(accounting.BYTES_MAX)} for new accounting lines`,
-    time: `${time(command.LIMIT_MS)} for each command`,
-    places: "1 command",
-    left: "all other sources",
+    entry: "scheduler command output, or a status file",
+    memory: `${formatSize(command.OUTPUT_BYTES_MAX)} of command output (briefly held in memory twice); ${formatSize(report.BYTES_MAX)} for a file; ${formatSize(accounting.BYTES_MAX)} for new accounting lines`,
+    time: `${time(command.COMMAND_TIMEOUT_MS)} per command`,
+    concurrency: "1 command",
+    remaining: "all other sources",
     code: [
       "sensors/scheduler/scheduler-source.ts",
       "sensors/scheduler/file/index.ts",
@@ -392,26 +396,26 @@ export const SOURCES: Readonly<Record<keyof typeof SOURCE_TYPES, Row>> = {
   },
   "ganglia-files": {
     entry: "recorded documents",
-    memory: `${size(xml["size-limit"])} for each document (\`size-limit\`)`,
-    time: "as long as the disk takes",
-    places: "1 file",
-    left: `all other sources; ${SHARE}`,
+    memory: `${formatSize(xml["size-limit"])} per document (\`size-limit\`)`,
+    time: "no timeout (depends on disk I/O)",
+    concurrency: "1 file",
+    remaining: `all other sources; ${QUOTA_NOTE}`,
     code: ["sensors/replay/documents.ts"],
   },
   sensor: {
     entry: "`/proc` and `/sys` of this machine",
-    memory: `${size(proc.FILE_BYTES_MAX)} for each file`,
-    time: "as long as the kernel takes",
-    places: "1 reading at a time",
-    left: "all other sources",
+    memory: `${formatSize(proc.FILE_BYTES_MAX)} per file`,
+    time: "no timeout (depends on the kernel)",
+    concurrency: "1 reading at a time",
+    remaining: "all other sources",
     code: ["sensors/probes/probe.ts", "sensors/ganglia/listener/neighbours.ts"],
   },
   emulated: {
-    entry: "made-up hosts of `grate demo`",
-    memory: "as configured",
-    time: "none",
-    places: "none",
-    left: SHARE,
+    entry: "emulated hosts of `grate demo`",
+    memory: "depends on the configured number of hosts",
+    time: "not applicable",
+    concurrency: "not applicable",
+    remaining: QUOTA_NOTE,
     code: ["app/demo/demo-ports.ts", "sensors/emulated/emulated-scheduler.ts"],
   },
 };
@@ -419,41 +423,41 @@ export const SOURCES: Readonly<Record<keyof typeof SOURCE_TYPES, Row>> = {
 export const FILES: readonly Row[] = [
   {
     entry: "configuration, secrets, certificates",
-    memory: `${size(config.FILE_BYTES_MAX)}, ${size(SECRET_CHARS_MAX)} and ${size(tls.FILE_BYTES_MAX)} for each file`,
-    time: "read at startup and reload; secrets at each use",
-    places: "1 file",
-    left: "everything; an invalid file changes nothing",
+    memory: `${formatSize(config.FILE_BYTES_MAX)} per configuration file, ${formatSize(SECRET_CHARS_MAX)} per secret, ${formatSize(tls.FILE_BYTES_MAX)} per certificate file`,
+    time: "read at startup and reload; secrets are read on each use",
+    concurrency: "1 file",
+    remaining: "nothing else is affected; an invalid file is not applied",
     code: [
       "core/config/config-files.ts",
       "core/config/load.ts",
       "core/config/read-secret.ts",
       "core/net/tls-files.ts",
       "core/base/read-text-file.ts",
-      "app/config/files-as-read.ts",
+      "app/config/config-file-tracker.ts",
     ],
   },
   {
     entry: "planned absences (`planned-absence`), from a file or command",
-    memory: size(absence.TEXT_BYTES_MAX),
-    time: `${time(absence.COMMAND_LIMIT_MS)} for a command`,
-    places: "1 of each",
-    left: "everything",
+    memory: formatSize(absence.TEXT_BYTES_MAX),
+    time: `${time(absence.COMMAND_TIMEOUT_MS)} for a command`,
+    concurrency: "1 of each",
+    remaining: "nothing else is affected",
     code: ["triggers/alerting.ts"],
   },
   {
-    entry: "calendars of duty rosters, from a file or URL",
-    memory: size(calendars.CALENDAR_BYTES_MAX),
-    time: `${time(duty.ANSWER_MS_MAX)}, and ${time(shifts.READ_MS_MAX)} to evaluate it in a thread of its own`,
-    places: "1 of each",
-    left: "everything; the last copy is used meanwhile",
-    code: ["app/config/duty-warnings.ts", "triggers/duty/read-aside.ts"],
+    entry: "duty roster calendars, from a file or URL",
+    memory: formatSize(calendars.CALENDAR_BYTES_MAX),
+    time: `${time(duty.READ_TIMEOUT_MS)} to fetch a calendar, and ${time(shifts.READ_MS_MAX)} to evaluate it in a separate thread`,
+    concurrency: "1 of each",
+    remaining: "nothing else is affected; the previous calendar stays in use until the new one has been read",
+    code: ["app/config/duty-warnings.ts", "triggers/duty/threaded-reader.ts"],
   },
   {
     entry: "gmetad's RRD files (`storage.rrd`)",
     memory: "a header of up to 64 MiB, and the requested rows",
-    time: `${time(store.ANSWER_MAX_MS)} for a request to the store`,
-    places: "1 thread",
-    left: "everything except these files; SQLite has its own thread",
+    time: `${time(store.REQUEST_TIMEOUT_MS)} for a request to the store`,
+    concurrency: "1 thread",
+    remaining: "only access to these files is affected; SQLite runs in a separate thread",
     code: [
       "storage/rrd-ts/bulk/fleet.ts",
       "storage/rrd-ts/file/create-file.ts",
@@ -464,17 +468,17 @@ export const FILES: readonly Row[] = [
   },
   {
     entry: "`grate-sensor`: custom metrics (`files`)",
-    memory: "64 KiB for all files, 200 metrics",
-    time: "as long as the disk takes",
-    places: "64 files",
-    left: "the sensor's own metrics; names that it has itself are rejected",
+    memory: "64 KiB and 200 metrics in total across all files",
+    time: "no timeout (depends on disk I/O)",
+    concurrency: "64 files",
+    remaining: "built-in metrics are unaffected; custom metrics cannot reuse their names",
   },
   {
     entry: "the state directory, and the program's own files",
-    memory: "as written by Grate",
-    time: "as long as the disk takes",
-    places: "only the service's user has write access",
-    left: "frames are kept in memory while the disk cannot be written",
+    memory: "no fixed limit; only Grate writes these files",
+    time: "no timeout (depends on disk I/O)",
+    concurrency: "only the service user has write access",
+    remaining: "frames are kept in memory while disk writes are failing",
     code: [
       "core/record-log/record-log-files.ts",
       "collector/people/audit-log.ts",
@@ -500,102 +504,102 @@ export const FILES: readonly Row[] = [
 
 export const PROCESSES: readonly Row[] = [
   {
-    entry: "commands of triggers and people",
-    memory: `${size(2 * OUTPUT_BYTES_MAX)} of output`,
+    entry: "commands run by triggers and users",
+    memory: `${formatSize(2 * OUTPUT_BYTES_MAX)} of output`,
     time: "30s (`timeout`)",
-    places: `${RUNNING_MAX} at once, ${commands.WAITING_MAX} waiting, for all triggers together; of these ${RUNNING_MAX - 1} at once for people, on ${byHand.HOSTS_MAX} hosts each time`,
-    left: "the next free slot; notifications do not wait for commands",
+    concurrency: `${RUNNING_MAX} running and ${commands.WAITING_MAX} queued across all triggers; manual runs can use ${RUNNING_MAX - 1} of these slots, with up to ${manualRuns.HOSTS_MAX} hosts per run`,
+    remaining: "the next free slot; notifications do not wait for commands",
     code: ["core/process/process-runner.ts", "core/process/socket-runner.ts"],
   },
   {
     entry: "programs that deliver notifications",
-    memory: `${size(2 * OUTPUT_BYTES_MAX)} of output`,
-    time: "30s (`timeout`), sendmail 2m",
-    places: "1 for each receiver",
-    left: "all other receivers",
+    memory: `${formatSize(2 * OUTPUT_BYTES_MAX)} of output`,
+    time: "30s (`timeout`); 2m for sendmail",
+    concurrency: "1 per receiver",
+    remaining: "all other receivers",
     code: ["triggers/notify/program/receiver.ts", "triggers/notify/sendmail/receiver.ts"],
   },
   {
-    entry: "people who sign in with a password or munge, by saslauthd and unmunge",
-    memory: `${size(munge.OUTPUT_BYTES_MAX)} of output`,
-    time: `${time(checks.TIME_LIMIT_MS)}, including the wait for a turn`,
-    places: `${mostOf(checks.CHECKS_AT_ONCE)} for each of the two; ${checks.WAITING_MAX} more wait`,
-    left: `one slot; ${TURNS}. Other ways to sign in keep working`,
+    entry: "password and munge sign-ins, via saslauthd and unmunge",
+    memory: `${formatSize(munge.OUTPUT_BYTES_MAX)} of output`,
+    time: `${time(checks.TIME_LIMIT_MS)}, including time in the queue`,
+    concurrency: `${formatClientSlots(checks.CONCURRENT_CHECKS_MAX)} slots per sign-in method; ${checks.WAITING_MAX} more requests can be queued`,
+    remaining: `one slot; ${ROUND_ROBIN_NOTE}. Other sign-in methods keep working`,
     code: ["collector/people/sign-in/password.ts", "collector/people/sign-in/methods.ts"],
   },
   {
-    entry: "groups of people, by `id`",
-    memory: `${size(groups.OUTPUT_BYTES_MAX)} of output`,
+    entry: "group lookups, via `id`",
+    memory: `${formatSize(groups.OUTPUT_BYTES_MAX)} of output`,
     time: time(groups.TIME_LIMIT_MS),
-    places: `${groups.LOOKUPS_AT_ONCE} at once, one for each person in ${time(groups.FRESH_MS)}`,
-    left: `everybody keeps their previous groups for ${time(groups.KEPT_MS)}`,
+    concurrency: `${groups.CONCURRENT_LOOKUPS_MAX} concurrent lookups; at most one per user every ${time(groups.CACHE_TTL_MS)}`,
+    remaining: `cached group memberships remain valid for up to ${time(groups.STALE_MS_MAX)}`,
     code: ["collector/people/sign-in/groups.ts"],
   },
   {
-    entry: "names of users whose processes are shown, by `getent`",
-    memory: `${size(names.OUTPUT_BYTES_MAX)} of output`,
+    entry: "user name lookups for process lists, via `getent`",
+    memory: `${formatSize(names.OUTPUT_BYTES_MAX)} of output`,
     time: time(names.TIME_LIMIT_MS),
-    places: "1, for each user once an hour",
-    left: "everything; users are shown by number",
+    concurrency: "1 lookup at a time; each user is looked up at most once an hour",
+    remaining: "nothing else is affected; users are shown by numeric ID until their names are resolved",
     code: ["collector/people/user-names.ts"],
   },
   {
-    entry: "updates of `pools`, by `nsupdate`",
-    memory: `${size(2 * OUTPUT_BYTES_MAX)} of output`,
-    time: time(UPDATE_LIMIT_MS),
-    places: `1 for each of ${POOLS_MAX} pools`,
-    left: "everything, including other pools",
+    entry: "DNS updates for `pools`, via `nsupdate`",
+    memory: `${formatSize(2 * OUTPUT_BYTES_MAX)} of output`,
+    time: time(UPDATE_TIMEOUT_MS),
+    concurrency: `1 update per pool, for up to ${POOLS_MAX} pools`,
+    remaining: "nothing else is affected, including other pools",
     code: ["app/collector/pick.ts"],
   },
   {
     entry: "`grate ssh` and `grate pick --connect`, in the user's own process",
     memory: "nothing is buffered",
-    time: `10s and ${time(CONNECT_LIMIT_MS)} to connect`,
-    places: `1 host, and up to ${ATTEMPTS_MAX} in turn`,
-    left: "everything",
+    time: `connection timeout of 10s for grate ssh, and ${time(CONNECT_TIMEOUT_MS)} for grate pick`,
+    concurrency: `1 host at a time, up to ${ATTEMPTS_MAX} attempts`,
+    remaining: "nothing else is affected",
     code: ["cli/commands/free-host/pick.ts", "cli/commands/free-host/ssh.ts"],
   },
   {
-    entry: "backups of the collector",
-    memory: "a separate process with low priority",
+    entry: "collector backups",
+    memory: "runs in a separate low-priority process",
     time: time(TIME_LIMIT_MS),
-    places: "1",
-    left: "everything else",
+    concurrency: "1 backup at a time",
+    remaining: "nothing else is affected",
     code: ["app/state/scheduled-backup.ts"],
   },
   {
-    entry: "threads of the stores",
-    memory: `${size(store.BYTES_MAX)} waiting to be written`,
-    time: `${time(store.ANSWER_MAX_MS)} for each answer`,
-    places: `${store.REQUESTS_MAX} requests`,
-    left: "all other stores",
+    entry: "store threads",
+    memory: `${formatSize(store.BYTES_MAX)} of pending writes`,
+    time: `${time(store.REQUEST_TIMEOUT_MS)} per response`,
+    concurrency: `${store.REQUESTS_MAX} requests`,
+    remaining: "all other stores",
     code: ["storage/worker/thread-connection.ts"],
   },
   {
-    entry: "the process that answers queries",
-    memory: "see below; where it runs out, this process ends first",
-    time: `ended when it has answered nothing for ${time(RESPONSE_GRACE_MS)} longer than \`limits.queries.time\``,
-    places: "1, while somebody asks",
-    left: "polls, alerts and current values do not need it; it starts again with the next query",
+    entry: "the query process",
+    memory: "see [Total memory](#total-memory); if memory runs out, this process is killed first",
+    time: `killed if it does not respond within \`limits.queries.time\` plus ${time(RESPONSE_GRACE_MS)}`,
+    concurrency: "1 process, which runs only while there are queries",
+    remaining: "polling, alerting and current values are unaffected; the next query restarts the process",
     code: ["app/query-process/parent.ts"],
   },
   {
-    entry: "collector and viewer, by `grate start`",
-    memory: "see below",
-    time: "restarted when one ends",
-    places: "1 of each",
-    left: "the other process keeps running",
+    entry: "collector and viewer, when run by `grate start`",
+    memory: "see [Total memory](#total-memory)",
+    time: "no timeout; a process that exits is restarted",
+    concurrency: "1 of each",
+    remaining: "the other process keeps running",
     code: ["cli/commands/run/start.ts"],
   },
 ];
 
-export const ANSWERS: readonly Row[] = [
+export const RESPONSES: readonly Row[] = [
   {
-    entry: "receivers of notifications, and the watchdog's address",
-    memory: size(receivers.ANSWER_BYTES_MAX),
+    entry: "notification receivers, and the watchdog URL",
+    memory: formatSize(receivers.RESPONSE_BYTES_MAX),
     time: time(receivers.REQUEST_TIMEOUT_MS),
-    places: "1 connection for each receiver",
-    left: "all other receivers",
+    concurrency: "1 connection per receiver",
+    remaining: "all other receivers",
     code: [
       "triggers/notify/http.ts",
       "triggers/notify/syslog/receiver.ts",
@@ -606,35 +610,35 @@ export const ANSWERS: readonly Row[] = [
     ],
   },
   {
-    entry: "a remote store, rrdcached",
-    memory: `${size(remote.ANSWER_BYTES_MAX)}, ${size(rrdcached.ANSWER_BYTES_MAX)}`,
-    time: `30s (\`timeout\`), ${time(rrdcached.ANSWER_MAX_MS)}`,
-    places: "1 connection",
-    left: "all other stores",
+    entry: "a remote store or rrdcached",
+    memory: `${formatSize(remote.RESPONSE_BYTES_MAX)} for a remote store; ${formatSize(rrdcached.RESPONSE_BYTES_MAX)} for rrdcached`,
+    time: `30s (\`timeout\`) for a remote store; ${time(rrdcached.RESPONSE_TIMEOUT_MS)} for rrdcached`,
+    concurrency: "1 connection",
+    remaining: "all other stores",
     code: ["storage/remote/http.ts", "storage/gmetad/archive/daemon/daemon-client.ts"],
   },
   {
-    entry: "the collector, to the viewer and to commands",
-    memory: `${size(line.ANSWER_BYTES_MAX)}, ${size(jobs.ANSWER_BYTES_MAX)} by \`serve.control\``,
-    time: `15s for current state, ${time(jobs.ANSWER_LIMIT_MS)} by \`serve.control\``,
-    places: "1 connection for each request",
-    left: "pages keep showing the last known state",
+    entry: "the collector's responses to the viewer and to commands",
+    memory: `${formatSize(line.RESPONSE_BYTES_MAX)} via \`serve.query\`; ${formatSize(jobs.RESPONSE_BYTES_MAX)} via \`serve.control\``,
+    time: `15s for current state, ${time(jobs.RESPONSE_TIMEOUT_MS)} via \`serve.control\``,
+    concurrency: "1 connection per request",
+    remaining: "pages keep showing the last known state",
     code: ["viewer/client/connection.ts", "viewer/client/control-client.ts", "app/process/embedded.ts"],
   },
   {
-    entry: "silent hosts that are asked whether they are running (`ask-silent-hosts`)",
-    memory: "a refusal without content",
-    time: time(hosts.LIMIT_MS),
-    places: `${AT_ONCE} hosts`,
-    left: "everything",
+    entry: "liveness probes of silent hosts (`ask-silent-hosts`)",
+    memory: "negligible; the only reply is a refusal with no payload",
+    time: time(hosts.TIMEOUT_MS),
+    concurrency: `${PROBE_BATCH_SIZE} hosts`,
+    remaining: "nothing else is affected",
     code: ["core/net/probe-host.ts"],
   },
   {
-    entry: "the pages, to `grate sign-in` on login nodes",
-    memory: size(pages.ANSWER_BYTES_MAX),
+    entry: "the viewer's responses to `grate sign-in` on login nodes",
+    memory: formatSize(pages.RESPONSE_BYTES_MAX),
     time: time(pages.TIME_LIMIT_MS),
-    places: "1 connection",
-    left: "everything",
+    concurrency: "1 connection",
+    remaining: "nothing else is affected",
     code: ["cli/commands/administer/munge-link.ts"],
   },
 ];

@@ -6,7 +6,7 @@ import { createServer } from "vite";
 const root = join(import.meta.dirname, "../..");
 process.chdir(root);
 
-// Node.js 20 cannot load TypeScript. Unlike runnerImport, a server can also load the modules that are imported on demand.
+// Node.js 20 cannot load TypeScript. A Vite server is used because runnerImport cannot handle dynamic imports.
 const server = await createServer({
   configFile: false,
   logLevel: "error",

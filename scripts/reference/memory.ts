@@ -1,60 +1,66 @@
-/** How much memory the two services can need at the same time, depending on what clients request. */
+/** The peak memory usage of the two services, depending on what clients request. */
 import { readFileSync } from "node:fs";
 import { collectorSchema } from "../../collector/config.js";
 import { LIVE_BYTES_MAX } from "../../collector/serve/ganglia/documents.js";
-import { QUESTIONS_AT_ONCE } from "../../collector/serve/query-port/series-handlers.js";
-import { ANSWER_CHARS_MAX } from "../../collector/serve/query-port/write-in-turns.js";
+import { DATA_REQUESTS_MAX } from "../../collector/serve/query-port/series-handlers.js";
+import { RESPONSE_CHARS_MAX } from "../../collector/serve/query-port/write-incrementally.js";
 import { CELL_BYTES } from "../../core/promql/evaluate/budget.js";
 import { DEFAULT_QUERY_LIMITS } from "../../core/promql/run.js";
 import { gangliaXmlSchema } from "../../sensors/config.js";
 import { BYTES_MAX } from "../../storage/worker/worker-client.js";
-import { RENDERED_AT_ONCE } from "../../viewer/http/images/routes.js";
-import { REQUESTS_AT_ONCE } from "../../viewer/http/request-limiter.js";
-import { CHANGE_BYTES_MAX, CHANGES_AT_ONCE } from "../../viewer/http/routes/people.js";
+import { CONCURRENT_RENDERS_MAX } from "../../viewer/http/images/routes.js";
+import { CONCURRENT_REQUESTS_MAX } from "../../viewer/http/request-limiter.js";
+import { CHANGE_BYTES_MAX, CONCURRENT_CHANGES_MAX } from "../../viewer/http/routes/people.js";
 import { UNREAD_BYTES_MAX } from "../../viewer/http/unread.js";
 
 const MIB = 2 ** 20;
-/** Measured: an idle process, and one that draws a picture of the largest size. */
+/** Measured memory usage of an idle process, and of a process rendering the largest possible image. */
 const IDLE_BYTES = 80 * MIB;
-export const PICTURE_BYTES = 130 * MIB;
+export const IMAGE_BYTES = 130 * MIB;
 
-/** One query to the collector: what it reads and calculates, and its answer. */
-export const QUESTION_BYTES = DEFAULT_QUERY_LIMITS.samplesMax * CELL_BYTES + ANSWER_CHARS_MAX;
-/** One request to the viewer: the collector's answer as text, parsed, and as it is sent. */
-export const REQUEST_BYTES = 4 * ANSWER_CHARS_MAX;
+/** Memory for one query to the collector: the data that it reads and computes, and its response. */
+export const QUERY_BYTES = DEFAULT_QUERY_LIMITS.samplesMax * CELL_BYTES + RESPONSE_CHARS_MAX;
+/**
+ * Memory for one request to the viewer. The collector's response is held as raw text, as parsed data and as the
+ * outgoing response.
+ */
+export const REQUEST_BYTES = 4 * RESPONSE_CHARS_MAX;
 
 const SOURCE = gangliaXmlSchema.parse({ name: "a", type: "ganglia-xml", address: "a:1" });
 const { limits, "window-memory": windowBytes } = collectorSchema.parse({});
 
-/** By service, in bytes. */
+/** The memory budget of each service, in bytes. */
 export const MEMORY = {
   "grate-collector.service": {
     "the program itself": IDLE_BYTES,
-    // However many hosts they belong to, see limits.cells.
+    // The memory per value does not depend on how the values are distributed across hosts; see limits.cells.
     "current values (`limits.cells`)": limits.cells * 50,
     "recent frames (`window-memory`)": windowBytes,
-    "a source's answer while it is read (`size-limit`)": SOURCE["size-limit"],
-    "samples waiting for a store": BYTES_MAX,
-    "answers on their way to clients": LIVE_BYTES_MAX,
-    "the process that answers queries": IDLE_BYTES,
-    "its current values and its past": limits.cells * 50 + windowBytes,
-    [`${QUESTIONS_AT_ONCE} questions for values over time`]: QUESTIONS_AT_ONCE * QUESTION_BYTES,
+    "a source's response while it is being read (`size-limit`)": SOURCE["size-limit"],
+    "samples waiting to be stored": BYTES_MAX,
+    "responses being sent to clients": LIVE_BYTES_MAX,
+    "the query process": IDLE_BYTES,
+    "the query process's copy of current values and recent frames": limits.cells * 50 + windowBytes,
+    [`${DATA_REQUESTS_MAX} time series queries`]: DATA_REQUESTS_MAX * QUERY_BYTES,
   },
   "grate-viewer.service": {
     "the program itself": IDLE_BYTES,
-    [`${RENDERED_AT_ONCE} picture being drawn`]: RENDERED_AT_ONCE * PICTURE_BYTES,
-    "answers that have not been read yet": UNREAD_BYTES_MAX,
-    // As bytes, as text, and on their way to the collector.
-    [`${CHANGES_AT_ONCE} changes`]: CHANGES_AT_ONCE * 3 * CHANGE_BYTES_MAX,
-    [`${REQUESTS_AT_ONCE} requests for values over time`]: REQUESTS_AT_ONCE * REQUEST_BYTES,
+    [`${CONCURRENT_RENDERS_MAX} image being rendered`]: CONCURRENT_RENDERS_MAX * IMAGE_BYTES,
+    "unread responses": UNREAD_BYTES_MAX,
+    // Each change is held in memory three times: as raw bytes, as decoded text, and in the request forwarded to the
+    // collector.
+    [`${CONCURRENT_CHANGES_MAX} changes`]: CONCURRENT_CHANGES_MAX * 3 * CHANGE_BYTES_MAX,
+    [`${CONCURRENT_REQUESTS_MAX} time series requests`]: CONCURRENT_REQUESTS_MAX * REQUEST_BYTES,
   },
 } as const satisfies Record<string, Record<string, number>>;
 
-export function totalOf(parts: Readonly<Record<string, number>>): number {
+/** Adds up the parts of a memory budget, in bytes. */
+export function sumBytes(parts: Readonly<Record<string, number>>): number {
   return Object.values(parts).reduce((sum, bytes) => sum + bytes, 0);
 }
 
-export function memoryMax(unit: string): number {
+/** Reads the MemoryMax setting of a systemd unit in deploy/, in bytes. */
+export function readMemoryMax(unit: string): number {
   const [, size, letter] = /^MemoryMax=(\d+)([MG])$/m.exec(readFileSync(`deploy/${unit}`, "utf8")) ?? [];
   return Number(size) * (letter === "G" ? 1_024 : 1) * MIB;
 }

@@ -1,6 +1,6 @@
 /** Generates docs/reference/metrics.md from the tables of metrics and their explanations. */
-import { storageFamilies } from "../../app/collector/health/storage-families.js";
-import { type SelfMetricsInput, selfMetrics } from "../../collector/serve/control-port/self-metrics.js";
+import { createStorageFamilies } from "../../app/collector/health/storage-families.js";
+import { collectSelfMetrics, type SelfMetricsInput } from "../../collector/serve/control-port/self-metrics.js";
 import { CLUSTER_TOTALS } from "../../core/model/hosts/cluster-totals.js";
 import { BUILTIN_METRICS } from "../../core/wire/ganglia/builtin-metrics.js";
 import { NODE_SPECS, NVIDIA_SPECS } from "../../sensors/node/specs-header.js";
@@ -10,7 +10,7 @@ import { BUSIEST_DISK_SPECS, DISK_TRAFFIC_SPECS } from "../../sensors/probes/io/
 import { NODE_ONLY_SPECS } from "../../sensors/probes/node-only-specs.js";
 import type { MetricSpec } from "../../sensors/probes/probe.js";
 import { PROBE_SPECS } from "../../sensors/probes/specs.js";
-import { probeOkSpec, probeSecondsSpec } from "../../sensors/runner.js";
+import { createProbeOkSpec, createProbeSecondsSpec } from "../../sensors/runner.js";
 import { code, formatPage, formatTable, linkToHeading } from "./markdown.js";
 import { OWN_METRIC_EXPLANATIONS, type OwnMetricExplanation } from "./own-metrics.js";
 
@@ -34,7 +34,7 @@ const SPECS_BY_SENDER: Readonly<Record<string, readonly Spec[]>> = {
   gmond: BUILTIN_METRICS.filter(({ name }) => !OPTIONAL_IN_GMOND.includes(name)),
   "(gmond)": [
     ...BUILTIN_METRICS.filter(({ name }) => OPTIONAL_IN_GMOND.includes(name)),
-    // From its modules mod_multicpu and mod_io.
+    // These come from gmond's modules mod_multicpu and mod_io.
     CORE_IDLE,
     ...DISK_TRAFFIC_SPECS.map(({ spec }) => spec),
     ...Object.values(BUSIEST_DISK_SPECS),
@@ -42,14 +42,14 @@ const SPECS_BY_SENDER: Readonly<Record<string, readonly Spec[]>> = {
   "grate-sensor": [...NODE_SPECS.filter((spec) => spec !== CORE_IDLE), ...NVIDIA_SPECS],
   collector: [
     ...PROBE_SPECS.filter((spec) => !NODE_ONLY_SPECS.includes(spec)),
-    probeOkSpec("*"),
-    probeSecondsSpec("*"),
+    createProbeOkSpec("*"),
+    createProbeSecondsSpec("*"),
   ],
 };
 
 /**
- * Returns the text of the page.
- * @throws Error if a metric has no explanation, or an explained one does not exist
+ * Generates the Markdown for the metrics reference.
+ * @throws Error if a metric has no explanation, or an explanation refers to an unknown metric
  */
 export function generateMetricsPage(): string {
   const explained = new Set(METRIC_TOPICS.flatMap(({ metrics }) => Object.keys(metrics)));
@@ -60,8 +60,8 @@ export function generateMetricsPage(): string {
   const sections: (readonly [title: string, ...blocks: string[]])[] = [
     ...METRIC_TOPICS.map((topic) => [topic.title, ...describeTopic(topic)] as const),
     [
-      "State of hosts",
-      "The collector derives these series. They are not passed on in Ganglia's XML.",
+      "Host state",
+      "The collector derives these series. They are not included in the Ganglia XML output.",
       formatOwnMetrics("hosts"),
     ],
     [
@@ -71,20 +71,20 @@ export function generateMetricsPage(): string {
     ],
     [
       "Cluster totals",
-      "The collector records these totals of each cluster, so that charts of long periods load quickly. Each has the unit of its metric.",
+      "The collector records these totals for each cluster so that charts of long time ranges load quickly. Each total has the same unit as the underlying metric.",
       formatTable(
         ["Metric", "Recorded expression"],
         CLUSTER_TOTALS.map(({ name, expression }) => [code(name), code(expression)]),
       ),
     ],
     [
-      "Health of the collector",
-      "The collector writes these series about itself, and built-in triggers watch them.",
+      "Collector health",
+      "These series describe the collector's own health and are monitored by built-in triggers.",
       formatOwnMetrics("collector"),
     ],
     [
-      "Metrics of the control port",
-      "The collector serves these at `/metrics` of its control port, in Prometheus's text format. Units are part of the names.",
+      "Control port metrics",
+      "The collector serves these at `/metrics` on its control port, in the Prometheus text format. Units are part of the names.",
       formatControlPortMetrics(),
     ],
   ];
@@ -92,18 +92,18 @@ export function generateMetricsPage(): string {
     "Metrics",
     "the tables of metrics, `sensors/probes/explanations.ts` and `scripts/reference/own-metrics.ts`",
     [
-      "You can use these metrics in triggers and queries, for example `grate query 'topk(5, cpu_wio)'`. Each metric of a host has the\n" +
-        "labels `cluster` and `host`. A text metric has the value 1, and its text in the label `value`. Metrics from gmetric, from\n" +
-        "other modules of gmond and from exporters are collected too, but are not listed here.",
+      "You can use these metrics in triggers and queries, for example `grate query 'topk(5, cpu_wio)'`. Every host metric has the\n" +
+        "labels `cluster` and `host`. A text metric has the value 1 and carries its text in the `value` label. Metrics from gmetric, from\n" +
+        "other gmond modules and from exporters are collected too, but are not listed here.",
       sections.map(([title]) => linkToHeading(title, title)).join(" ·\n"),
-      "The column *Measured by* says what a host needs to have the metric:",
+      "The *Measured by* column shows what a host must run to report the metric:",
       [
         "- **gmond**: Ganglia's daemon, with its stock configuration.",
         "- **(gmond)**: gmond, but only with an additional module or setting, or in a version after 3.7.2.",
         "- **grate-sensor**: Grate's sensor for compute nodes.",
         "- **collector**: a source of `type: sensor`, which measures only the collector's own machine. `grate sensor` prints its values.",
       ].join("\n"),
-      "*TMAX* is the longest expected time between two values. After four times as long, a value is overdue.",
+      "*TMAX* is the longest expected interval between two values. A value is overdue once it is older than four times TMAX.",
       ...sections.flatMap(([title, ...blocks]) => [`## ${title}`, ...blocks]),
     ],
   );
@@ -115,7 +115,8 @@ function describeTopic({ source, metrics, notes = [] }: MetricTopic): string[] {
       specs.filter((spec) => spec.name === name).map((spec) => ({ sender, spec })),
     );
     const spec = senders[0]?.spec;
-    if (spec === undefined) throw new Error(`sensors/probes/explanations.ts explains ${name}, which nothing measures`);
+    if (spec === undefined)
+      throw new Error(`sensors/probes/explanations.ts explains ${name}, but no probe measures it`);
     const unit = spec.type === "string" ? "text" : spec.units.trim();
     return [code(name), unit, meaning, senders.map(({ sender }) => sender).join(", "), `${spec.tmaxS} s`];
   });
@@ -130,7 +131,7 @@ function formatOwnMetrics(wanted: OwnMetricExplanation["topic"]): string {
 }
 
 function formatControlPortMetrics(): string {
-  // An idle collector that has every counter. Only the names and descriptions of its metrics are used.
+  // An idle collector with all counters present. Only the names and descriptions of its metrics are used.
   const idle = {
     status: { sources: [], clusters: [] },
     counters: new Proxy({}, { get: () => 0 }),
@@ -138,7 +139,7 @@ function formatControlPortMetrics(): string {
     ports: {},
     usage: {},
   } as unknown as SelfMetricsInput;
-  const families = [...selfMetrics(idle), ...storageFamilies([])];
+  const families = [...collectSelfMetrics(idle), ...createStorageFamilies([])];
   return formatTable(
     ["Metric", "Type", "Meaning"],
     families.map(({ name, type, help }) => [code(`grate_${name}`), type, help]),

@@ -8,91 +8,92 @@ export interface OwnMetricExplanation {
   readonly meaning: string;
 }
 
-const OF_HOST = "cluster, host";
+const HOST_LABELS = "cluster, host";
 
 export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplanation>> = {
   up: {
     topic: "hosts",
-    labels: OF_HOST,
+    labels: HOST_LABELS,
     meaning:
-      "0 for a host that has been silent for four times its TMAX (usually 80 s) and is not known to be running, else 1.",
+      "0 for a host that has been silent for four times its TMAX (usually 80 s) and is not known to be running; 1 otherwise.",
   },
   host_silence_seconds: {
     topic: "hosts",
-    labels: OF_HOST,
+    labels: HOST_LABELS,
     unit: "s",
-    meaning: "How long a silent host has sent nothing; 0 while it reports.",
+    meaning: "Time since a silent host last reported; 0 while the host is reporting.",
   },
   silent_together: {
     topic: "hosts",
-    labels: OF_HOST,
-    meaning: "1 for a host that fell silent together with most hosts of its rack or another place.",
+    labels: HOST_LABELS,
+    meaning: "1 for a host that went silent at the same time as most hosts in its rack or another location.",
   },
   planned_absence: {
     topic: "hosts",
-    labels: OF_HOST,
-    meaning: "1 for a silent host that is absent on purpose or in maintenance.",
+    labels: HOST_LABELS,
+    meaning: "1 for a silent host that has a planned absence or is in maintenance.",
   },
   "planned_absence:metrics": {
     topic: "hosts",
-    labels: OF_HOST,
-    meaning: "The result of the `metric` entries of `planned-absence`, for Grate's own use.",
+    labels: HOST_LABELS,
+    meaning: "The result of the `metric` entries of `planned-absence`, for internal use.",
   },
   disk_full_seconds: {
     topic: "hosts",
-    labels: OF_HOST,
+    labels: HOST_LABELS,
     unit: "s",
     meaning:
-      "Estimated time until the host's fullest disk is full. It exists only while that disk is more than 80 % full and filling steadily.",
+      "Estimated time until the host's fullest disk is full. The series exists only while that disk is more than 80 % full and filling steadily.",
   },
   ALERTS: {
     topic: "hosts",
-    labels: "alertname, alertstate, and those of the alert",
+    labels: "alertname, alertstate, and the alert's own labels",
     meaning: "1 for each pending or firing alert, as in Prometheus. Queries can read it, but triggers cannot.",
   },
 
   node_state: {
     topic: "scheduler",
-    labels: `${OF_HOST}, state, reason`,
+    labels: `${HOST_LABELS}, state, reason`,
     meaning:
       "1 for the node's current state: `available`, `draining`, `drained`, `maintenance`, `reserved`, `powered-down`, `rebooting`, `down` or `unknown`.",
   },
   node_allocated: {
     topic: "scheduler",
-    labels: OF_HOST,
-    meaning: "1 while any of the node's cores are allocated to jobs, else 0.",
+    labels: HOST_LABELS,
+    meaning: "1 while any of the node's cores are allocated to jobs; 0 otherwise.",
   },
   node_cores: {
     topic: "scheduler",
-    labels: OF_HOST,
+    labels: HOST_LABELS,
     unit: "cores",
-    meaning: "The node's cores, as counted by the scheduler.",
+    meaning: "Number of cores on the node, as reported by the scheduler.",
   },
   node_cores_allocated: {
     topic: "scheduler",
-    labels: OF_HOST,
+    labels: HOST_LABELS,
     unit: "cores",
-    meaning: "Those that are allocated to jobs.",
+    meaning: "Number of cores on the node that are allocated to jobs.",
   },
   jobs_waiting: {
     topic: "scheduler",
     labels: "source",
     unit: "jobs",
-    meaning: "Waiting jobs, counting each one of an array. Not with `scheduler: file`.",
+    meaning: "Number of waiting jobs, counting each task of a job array. Not available with `scheduler: file`.",
   },
   jobs_startable: {
     topic: "scheduler",
     labels: "source",
     unit: "jobs",
-    meaning: "Waiting jobs that would fit on idle nodes; 0 if a job has started since the last poll. Slurm only.",
+    meaning:
+      "Number of waiting jobs that would fit on idle nodes; 0 if a job has started since the last poll. Slurm only.",
   },
 
-  source_up: { topic: "collector", labels: "source", meaning: "0 for a source that fails, else 1." },
-  source_error: { topic: "collector", labels: "source", unit: "text", meaning: "Why the source fails." },
+  source_up: { topic: "collector", labels: "source", meaning: "0 for a failing source; 1 otherwise." },
+  source_error: { topic: "collector", labels: "source", unit: "text", meaning: "Why the source is failing." },
   series_discarded: {
     topic: "collector",
     labels: "cluster or rule",
-    meaning: "Above 0 if series were left out because of a limit, an invalid name or `drop-labels`.",
+    meaning: "Above 0 if series were discarded because of a limit, an invalid name or `drop-labels`.",
   },
   frame_log_failing: {
     topic: "collector",
@@ -114,22 +115,22 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
     topic: "collector",
     labels: "collector",
     unit: "files",
-    meaning: "Files of history or state that are damaged or unreadable.",
+    meaning: "Number of history or state files that are damaged or unreadable.",
   },
   alert_journal_failing: {
     topic: "collector",
     labels: "collector",
-    meaning: "1 while the state of alerts cannot be written to disk.",
+    meaning: "1 while the alert state cannot be written to disk.",
   },
   gmetad_silent: {
     topic: "collector",
     labels: "collector",
-    meaning: "1 while gmetad does not update the RRD files that Grate reads.",
+    meaning: "1 while gmetad is not updating the RRD files that Grate reads.",
   },
   upgrade_failed: {
     topic: "collector",
     labels: "collector",
-    meaning: "1 if a new package did not take over, and the previous version is still running.",
+    meaning: "1 if an upgrade failed and the previous version is still running.",
   },
-  pool_failing: { topic: "collector", labels: "pool", meaning: "1 while the DNS name of a pool cannot be updated." },
+  pool_failing: { topic: "collector", labels: "pool", meaning: "1 while DNS updates for a pool are failing." },
 };

@@ -4,7 +4,7 @@ import { generateConfigurationPage } from "./configuration.js";
 import { generateLimitsPage } from "./limits.js";
 import { generateMetricsPage } from "./metrics.js";
 
-/** The function that returns the text of each page, by its path. */
+/** The generator function for each page, keyed by the page's path. */
 export const GENERATED_PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/commands.md": generateCommandsPage,
   "docs/reference/configuration.md": generateConfigurationPage,

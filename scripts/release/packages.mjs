@@ -1,4 +1,4 @@
-/** Packs a tree of files as a .deb and an .rpm. */
+/** Packages a directory tree as a .deb and an .rpm. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sh } from "./tools.mjs";
@@ -16,7 +16,7 @@ import { sh } from "./tools.mjs";
 /** @type {Package} */
 export const GRATE = {
   name: "grate",
-  summary: "Cluster monitoring on top of Ganglia, or alone",
+  summary: "Cluster monitoring on top of Ganglia or standalone",
   description: "Alerts, history and web pages for HPC clusters. Includes its own Node.js.",
   requires: {
     deb: "libc6 (>= 2.31), libstdc++6 (>= 10), libgcc-s1, passwd",
@@ -26,7 +26,7 @@ export const GRATE = {
   scripts: {
     installed: "/usr/lib/grate/package/activate",
     removing: "/usr/lib/grate/package/remove",
-    // These files are also used by an installation from a source tree.
+    // Keep these files if Grate is also installed from source, because that installation uses them too.
     purged: `if ! grep -qs '^ExecStart=/usr/local/' /etc/systemd/system/grate-collector.service; then
   rm -rf /var/lib/private/grate /var/lib/grate /etc/grate/grate.yaml
   rmdir /etc/grate 2> /dev/null || true
@@ -34,20 +34,20 @@ fi`,
   },
 };
 
-/** The program writes its own units. @type {Package} */
+/** The package of the node sensor, which writes its own systemd units. @type {Package} */
 export const SENSOR = {
   name: "grate-sensor",
-  summary: "Measures a compute node for Grate or Ganglia",
-  description: "One small static program that can replace gmond.",
+  summary: "Compute node metrics agent for Grate or Ganglia",
+  description: "A small, statically linked replacement for gmond.",
   requires: {},
   owns: ["/usr/sbin/grate-sensor"],
   scripts: {
-    // A collector that does not respond is reported, but is no reason to fail.
-    installed: `if [ ! -e /etc/grate/sensor.conf ]; then echo "To start it, name your collectors: grate-sensor install head1 head2"
+    // An unresponsive collector is reported, but does not fail the installation.
+    installed: `if [ ! -e /etc/grate/sensor.conf ]; then echo "To start the sensor, specify your collectors: grate-sensor install head1 head2"
 elif [ -d /run/systemd/system ]; then /usr/sbin/grate-sensor install || true
 else /usr/sbin/grate-sensor install --root /
 fi`,
-    // It would remove settings that it has written itself.
+    // Back up sensor.conf first, because `grate-sensor uninstall` removes the settings that the sensor generated.
     removing: `[ ! -e /etc/grate/sensor.conf ] || cp -p /etc/grate/sensor.conf /etc/grate/sensor.conf.kept
 [ ! -e /usr/sbin/grate-sensor ] || /usr/sbin/grate-sensor uninstall > /dev/null
 [ ! -e /etc/grate/sensor.conf.kept ] || mv /etc/grate/sensor.conf.kept /etc/grate/sensor.conf`,
@@ -57,7 +57,11 @@ fi`,
 
 /** @typedef {{ root: string, version: string, machine: "x86_64" | "aarch64", output: string }} Build */
 
-/** @param {Package} package_ @param {Build} build */
+/**
+ * Builds a .deb from the tree at `root`, and writes it to the directory `output`.
+ * @param {Package} package_
+ * @param {Build} build
+ */
 export function buildDeb({ name, summary, description, requires, scripts }, { root, version, machine, output }) {
   const architecture = machine === "x86_64" ? "amd64" : "arm64";
   const fields = {
@@ -71,28 +75,32 @@ export function buildDeb({ name, summary, description, requires, scripts }, { ro
     Priority: "optional",
     Description: `${summary}\n ${description}`,
   };
-  const folder = join(root, "DEBIAN");
-  mkdirSync(folder);
+  const controlDir = join(root, "DEBIAN");
+  mkdirSync(controlDir);
   const lines = Object.entries(fields).map(([key, value]) => `${key}: ${value}\n`);
-  writeFileSync(join(folder, "control"), lines.join(""));
+  writeFileSync(join(controlDir, "control"), lines.join(""));
   for (const [file, action, script] of [
     ["postinst", "configure", scripts.installed],
     ["prerm", "remove", scripts.removing],
     ["postrm", "purge", scripts.purged],
   ]) {
-    writeFileSync(`${folder}/${file}`, `#!/bin/sh\nset -e\n[ "$1" = ${action} ] || exit 0\n${script}\n`, {
+    writeFileSync(`${controlDir}/${file}`, `#!/bin/sh\nset -e\n[ "$1" = ${action} ] || exit 0\n${script}\n`, {
       mode: 0o755,
     });
   }
   const file = join(output, `${name}_${version}_${architecture}.deb`);
-  // The dpkg of Debian 11 cannot read zstd, and xz takes minutes.
+  // Debian 11's dpkg cannot read zstd, and xz takes minutes.
   sh('dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$file"', { root, file });
-  rmSync(folder, { recursive: true });
+  rmSync(controlDir, { recursive: true });
 }
 
-/** @param {Package} package_ @param {Build} build */
+/**
+ * Builds an .rpm from the tree at `root`, and writes it to the directory `output`.
+ * @param {Package} package_
+ * @param {Build} build
+ */
 export function buildRpm({ name, summary, description, requires, owns, scripts }, { root, version, machine, output }) {
-  // %posttrans instead of %post, which runs while files of the previous version are still there.
+  // The install script runs in %posttrans, because %post runs before the previous version's files are removed.
   const spec = `%global __os_install_post %{nil}
 %global _build_id_links none
 %global _binary_payload w6.gzdio

@@ -1,12 +1,15 @@
-/** Compiles better-sqlite3 for the runtime in Debian 11, whose glibc 2.31 is the oldest that releases support. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { cached, debianRoot, PROJECT, RUNTIME, runtime, sh } from "./tools.mjs";
+import { ensureCached, ensureDebianRoot, ensureRuntime, PROJECT, RUNTIME, sh } from "./tools.mjs";
 
-/** @returns {string} path of better_sqlite3.node */
-export function sqliteModule() {
+/**
+ * Compiles better-sqlite3 for the bundled runtime. The build runs in Debian 11, whose glibc 2.31 is the oldest version
+ * that releases support. The result is cached.
+ * @returns {string} the path of better_sqlite3.node
+ */
+export function buildSqliteModule() {
   const { version } = JSON.parse(readFileSync(join(PROJECT, "node_modules/better-sqlite3/package.json"), "utf8"));
-  const folder = cached(`better-sqlite3-${version}-node-${RUNTIME.version}`, (output) =>
+  const directory = ensureCached(`better-sqlite3-${version}-node-${RUNTIME.version}`, (output) =>
     sh(
       `work=$root/tmp/sqlite
       rm -rf "$work"; mkdir -p "$work/module"
@@ -19,8 +22,8 @@ export function sqliteModule() {
         node ../node_modules/node-gyp/bin/node-gyp.js rebuild --release --nodedir=/tmp/sqlite/runtime --loglevel=error
       strip -o "$output/better_sqlite3.node" "$work/module/build/Release/better_sqlite3.node"
       rm -rf "$work"`,
-      { output, runtime: runtime(), root: debianRoot("bullseye", ["g++", "make", "python3"]) },
+      { output, runtime: ensureRuntime(), root: ensureDebianRoot("bullseye", ["g++", "make", "python3"]) },
     ),
   );
-  return join(folder, "better_sqlite3.node");
+  return join(directory, "better_sqlite3.node");
 }

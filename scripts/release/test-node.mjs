@@ -1,11 +1,11 @@
 /**
- * `npm run torture -- node`: runs `npm test -- --all` on the Node.js of releases, with the same arguments. It works in a copy
- * of this tree, because the SQLite module fits only one version of Node.js.
+ * `npm run torture -- node`: runs `npm test -- --all` with the same arguments on the Node.js version that releases ship
+ * with. It runs in a copy of this tree, because the SQLite module is built for a single version of Node.js.
  */
 import { spawnSync } from "node:child_process";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { RUNTIME, runtime } from "./tools.mjs";
+import { ensureRuntime, RUNTIME } from "./tools.mjs";
 
 const SCRIPT = `
 mkdir -p "$copy"
@@ -19,9 +19,9 @@ else npm ci --no-audit --no-fund; cp package-lock.json node_modules/.installed
 fi
 exec npm test -- --all "$@"`;
 
-const folder = runtime();
-// Not in ~/.cache: below a folder of that name, Biome skips the rules that need types.
+const runtimeDir = ensureRuntime();
+// The copy is not placed in ~/.cache, because Biome skips type-aware rules under a directory with that name.
 const copy = join(homedir(), ".local/share/grate-release", `tests-on-node-${RUNTIME.version}`);
-const env = { ...process.env, copy, PATH: `${folder}/bin:${process.env["PATH"]}`, npm_config_nodedir: folder };
+const env = { ...process.env, copy, PATH: `${runtimeDir}/bin:${process.env["PATH"]}`, npm_config_nodedir: runtimeDir };
 const args = ["-euo", "pipefail", "-c", SCRIPT, "test-node", ...process.argv.slice(2)];
 process.exitCode = spawnSync("bash", args, { env, stdio: "inherit" }).status ?? 1;

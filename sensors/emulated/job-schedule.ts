@@ -1,33 +1,28 @@
-/**
- * Computes which job runs on which hosts at any time, without simulating a scheduler from the beginning: the plane of hosts and
- * time is split into two blocks, again and again, until each block is one job. Where a block is split depends on the block
- * alone.
- */
 import { HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
 import { noise } from "./noise.js";
-import { type Happening, isPartOf, type Racks, type Story } from "./scenario.js";
+import { type Episode, involvesHost, type Racks, type Scenario } from "./scenario.js";
 
 /** A kind of job, and the load that it causes. */
 interface Program {
   readonly name: string;
   readonly users: readonly string[];
-  /** Fewest and most hosts of a job. */
-  readonly hosts: readonly [least: number, most: number];
-  /** Of all cores of a host, %. */
+  /** Minimum and maximum number of hosts in a job. */
+  readonly hosts: readonly [min: number, max: number];
+  /** User CPU usage, as a percentage of all cores of a host. */
   readonly userPercent: number;
   readonly systemPercent: number;
-  /** Waiting for the disk, %. */
+  /** Percentage of time spent waiting for the disk. */
   readonly waitPercent?: number;
   readonly memoryGb: number;
-  /** Received by each host; about as much is sent. */
+  /** Network traffic received by each host. Each host sends about the same amount. */
   readonly networkBytesPerS: number;
-  /** Interval between checkpoints, which take some minutes to write; absent: none are written. */
+  /** Interval between checkpoints, which take a few minutes to write. If absent, no checkpoints are written. */
   readonly checkpointEveryMs?: number;
-  /** The job's other hosts are idle. */
-  readonly isOnFirstHostAlone?: true;
-  /** Sent to the file server by all hosts of the job together. */
+  /** Whether the job leaves all hosts but the first idle. */
+  readonly usesOnlyFirstHost?: true;
+  /** Total rate at which the job's hosts write to the file server. */
   readonly storedBytesPerS?: number;
-  /** It keeps its files on the hosts, so it never waits for the file server. */
+  /** Whether the job keeps its files on local disks, and so never waits for the file server. */
   readonly isLocal?: true;
 }
 
@@ -40,7 +35,7 @@ const GROMACS = {
   isLocal: true,
 } as const;
 
-// biome-ignore format: a table is read by columns
+// biome-ignore format: keeps the columns of the table aligned
 export const PROGRAMS: readonly Program[] = [
   { name: "openfoam",  users: ["mbauer", "rcosta"],  hosts: [8, 40], userPercent: 93, systemPercent: 4, memoryGb: 58, networkBytesPerS: 2.8e7, checkpointEveryMs: HOUR_MS },
   { name: "wrf",       users: ["pnovak"],            hosts: [8, 40], userPercent: 88, systemPercent: 6, memoryGb: 41, networkBytesPerS: 2.2e7, checkpointEveryMs: HOUR_MS / 2 },
@@ -51,7 +46,7 @@ export const PROGRAMS: readonly Program[] = [
   { name: "jupyter",   users: ["tlind"],             hosts: [1, 1],  userPercent: 27, systemPercent: 1, memoryGb: 7,  networkBytesPerS: 2e4 },
 ];
 
-/** The program of the story's hot host. */
+/** The application that runs on the scenario's hot host. */
 const HOT_PROGRAM: Program = { ...GROMACS, users: ["akimura"], hosts: [1, 40] };
 
 const IDLE_PROGRAM: Program = {
@@ -62,7 +57,7 @@ const IDLE_PROGRAM: Program = {
   systemPercent: 1,
   memoryGb: 31,
   networkBytesPerS: 2e4,
-  isOnFirstHostAlone: true,
+  usesOnlyFirstHost: true,
   isLocal: true,
 };
 
@@ -89,91 +84,101 @@ const WRITING_PROGRAM: Program = {
   storedBytesPerS: 2.9e9,
 };
 
-/** Larger blocks are always split. */
+/** Maximum number of hosts in a job. Larger blocks are always split. */
 const JOB_HOSTS_MAX = 32;
 const JOB_MS_MAX = 14 * HOUR_MS;
-/** A block is split in time only if it lasts longer than twice this. */
+/** Minimum job duration. A block is split along the time axis only if it is more than twice this long. */
 const JOB_MS_MIN = 1.5 * HOUR_MS;
 
-/** With short jobs, blocks of this many hosts or fewer are split until they last only minutes. */
-const SHORT = { hostsMax: 4, leastMs: 5 * MINUTE_MS, mostMs: 40 * MINUTE_MS } as const;
+/** If short jobs are enabled, blocks of at most `hostsMax` hosts are split until they last only minutes. */
+const SHORT_JOB = { hostsMax: 4, minMs: 5 * MINUTE_MS, maxMs: 40 * MINUTE_MS } as const;
 
 /** Duration of a block before it is split. */
 const WINDOW_MS = 30 * HOUR_MS;
 
-const CHANCE_OF_JOB = 0.3;
-/** No host is free for longer, because jobs are always waiting. */
+const JOB_PROBABILITY = 0.3;
+/** Maximum time that a host stays free, since there are always jobs in the queue. */
 const FREE_MS_MAX = 2 * HOUR_MS;
-const CHANCE_OF_NOTHING = 0.25;
+const FREE_PROBABILITY = 0.25;
 /** The longest delay before the scheduler starts a job. */
 const START_MS_MAX = 4 * MINUTE_MS;
 
 export interface Job {
-  /** Later jobs have higher ids. */
+  /** The job ID. Later jobs have higher IDs. */
   readonly id: number;
   readonly program: Program;
   readonly user: string;
-  /** A job runs on adjacent hosts, counted from 0. */
+  /** Zero-based index of the first host. A job runs on adjacent hosts. */
   readonly firstHost: number;
   readonly hostCount: number;
-  /** Epoch ms. */
+  /** Start time, epoch ms. */
   readonly startMs: number;
-  /** Epoch ms; Infinity for a job of the story that never ends. */
+  /** End time, epoch ms; Infinity for a scenario job that never ends. */
   readonly endMs: number;
-  /** Share of the cores that the job keeps busy, 0 to 1. */
-  readonly usedPart: number;
+  /** Fraction of the cores that the job keeps busy, 0 to 1. */
+  readonly usedFraction: number;
 }
 
-interface Block extends Happening {
-  /** What the story requires on these hosts; absent: any job. */
+interface Block extends Episode {
+  /** The program that the scenario runs on these hosts, or "nothing" to keep them free. If absent, any job may run. */
   readonly plan?: Program | "nothing";
 }
 
-/** Adjacent hosts that the story treats alike. */
+/** A range of adjacent hosts that share the same scenario events. */
 interface Lane {
   readonly firstHost: number;
   readonly hostCount: number;
   readonly planned: readonly Block[];
 }
 
+/**
+ * Computes which job runs on which hosts at any time, without simulating a scheduler from the beginning. The host-time
+ * plane is recursively split in two until each block is a single job. The split point depends only on the block itself.
+ */
 export class JobSchedule {
   readonly #seed: number;
-  /** Job ids count the minutes from here, which keeps them as short as those of a real scheduler. */
-  readonly #epochMs: number;
+  /**
+   * Reference time for job IDs, which are derived from the minutes since then. This keeps the IDs as short as a real
+   * scheduler's.
+   */
+  readonly #idEpochMs: number;
   readonly #hostCount: number;
   readonly #hasShortJobs: boolean;
   readonly #lanes: readonly Lane[];
-  readonly #laneOfHost: readonly Lane[];
+  readonly #laneByHost: readonly Lane[];
 
-  constructor(seed: number, racks: Racks, story: Story, asOfMs: number, hasShortJobs = false) {
+  constructor(seed: number, racks: Racks, scenario: Scenario, asOfMs: number, hasShortJobs = false) {
     this.#seed = seed;
     this.#hasShortJobs = hasShortJobs;
-    this.#epochMs = asOfMs - 30 * 24 * HOUR_MS;
+    this.#idEpochMs = asOfMs - 30 * 24 * HOUR_MS;
     this.#hostCount = racks.hostCount;
-    this.#lanes = lanesOf(racks, story);
-    this.#laneOfHost = this.#lanes.flatMap((lane) => new Array<Lane>(lane.hostCount).fill(lane));
+    this.#lanes = createLanes(racks, scenario);
+    this.#laneByHost = this.#lanes.flatMap((lane) => new Array<Lane>(lane.hostCount).fill(lane));
   }
 
-  /** @returns the host's block at that time, with its job unless the host is free; valid until toMs */
-  blockAt(host: number, timeMs: number): Happening & { readonly job: Job | undefined } {
-    const lane = this.#laneOfHost[host];
+  /**
+   * Returns the block that contains this host and time, including its job (undefined if the host is free). The result
+   * is valid until the block's toMs.
+   */
+  getBlockAt(host: number, timeMs: number): Episode & { readonly job: Job | undefined } {
+    const lane = this.#laneByHost[host];
     if (lane === undefined) throw new RangeError(`BUG: there is no host ${host}`);
-    let block = this.#windowAt(lane, timeMs);
-    for (let halves = this.#halvesOf(block); halves !== undefined; halves = this.#halvesOf(block)) {
+    let block = this.#getWindowAt(lane, timeMs);
+    for (let halves = this.#split(block); halves !== undefined; halves = this.#split(block)) {
       const [first, second] = halves;
       const isInFirst = timeMs < first.toMs && host < first.firstHost + first.hostCount;
       block = isInFirst ? first : second;
     }
-    return { ...block, job: this.#jobOf(block) };
+    return { ...block, job: this.#createJob(block) };
   }
 
-  /** @returns all jobs that run at some time from fromMs up to toMs, epoch ms */
-  *jobs(fromMs: number, toMs: number): Generator<Job> {
+  /** Yields all jobs that run at any time from fromMs (inclusive) to toMs (exclusive), both in epoch ms. */
+  *listJobs(fromMs: number, toMs: number): Generator<Job> {
     for (const lane of this.#lanes) {
       for (let atMs = fromMs; atMs < toMs; ) {
-        const window = this.#windowAt(lane, atMs);
-        for (const block of this.#blocksOf(window, fromMs, toMs)) {
-          const job = this.#jobOf(block);
+        const window = this.#getWindowAt(lane, atMs);
+        for (const block of this.#listBlocks(window, fromMs, toMs)) {
+          const job = this.#createJob(block);
           if (job !== undefined && job.startMs < toMs) yield job;
         }
         atMs = window.toMs;
@@ -181,74 +186,79 @@ export class JobSchedule {
     }
   }
 
-  *#blocksOf(block: Block, fromMs: number, toMs: number): Generator<Block> {
+  *#listBlocks(block: Block, fromMs: number, toMs: number): Generator<Block> {
     if (block.toMs <= fromMs || block.fromMs >= toMs) return;
-    const halves = this.#halvesOf(block);
+    const halves = this.#split(block);
     if (halves === undefined) yield block;
-    else for (const half of halves) yield* this.#blocksOf(half, fromMs, toMs);
+    else for (const half of halves) yield* this.#listBlocks(half, fromMs, toMs);
   }
 
-  /** @returns the block of the story at this time; otherwise the part of the window that the story leaves free */
-  #windowAt({ firstHost, hostCount, planned }: Lane, timeMs: number): Block {
+  /**
+   * Returns the block that the scenario plans for this time. If there is none, returns the surrounding time window,
+   * trimmed so that it does not overlap any planned block.
+   */
+  #getWindowAt({ firstHost, hostCount, planned }: Lane, timeMs: number): Block {
     // Windows of different lanes start at different times.
     const phaseMs = Math.floor(noise(this.#seed, firstHost) * (WINDOW_MS / MINUTE_MS)) * MINUTE_MS;
     let fromMs = Math.floor((timeMs - phaseMs) / WINDOW_MS) * WINDOW_MS + phaseMs;
     let toMs = fromMs + WINDOW_MS;
-    for (const one of planned) {
-      if (timeMs >= one.fromMs && timeMs < one.toMs) return one;
-      if (timeMs >= one.toMs) fromMs = Math.max(fromMs, one.toMs);
-      else toMs = Math.min(toMs, one.fromMs);
+    for (const entry of planned) {
+      if (timeMs >= entry.fromMs && timeMs < entry.toMs) return entry;
+      if (timeMs >= entry.toMs) fromMs = Math.max(fromMs, entry.toMs);
+      else toMs = Math.min(toMs, entry.fromMs);
     }
     return { firstHost, hostCount, fromMs, toMs };
   }
 
-  /** @returns undefined if the block is not split any further */
-  #halvesOf(block: Block): readonly [Block, Block] | undefined {
+  /** Splits a block in two, or returns undefined if it is not split any further. */
+  #split(block: Block): readonly [Block, Block] | undefined {
     const { firstHost, hostCount, fromMs, toMs } = block;
     if (block.plan !== undefined) return undefined;
-    const lastsMs = toMs - fromMs;
-    const random = (purpose: number) =>
-      noise(this.#seed + purpose, firstHost, hostCount, Math.floor(fromMs / MINUTE_MS));
-    const isTooLarge = hostCount > JOB_HOSTS_MAX || lastsMs > JOB_MS_MAX;
-    const mayBeCut = hostCount > 1 || lastsMs > 2 * JOB_MS_MIN;
-    const isShort = this.#hasShortJobs && hostCount <= SHORT.hostsMax;
-    if (isShort && lastsMs < SHORT.leastMs + random(1) * (SHORT.mostMs - SHORT.leastMs)) return undefined;
-    if (!isShort && !isTooLarge && (!mayBeCut || random(1) < CHANCE_OF_JOB)) return undefined;
-    const where = 0.3 + 0.4 * random(2);
-    const isByTime = isShort || hostCount === 1 || (lastsMs > 2 * JOB_MS_MIN && random(3) < lastsMs / JOB_MS_MAX / 2);
-    if (isByTime) {
-      const atMs = fromMs + Math.round((lastsMs * where) / MINUTE_MS) * MINUTE_MS;
+    const durationMs = toMs - fromMs;
+    const random = (salt: number) => noise(this.#seed + salt, firstHost, hostCount, Math.floor(fromMs / MINUTE_MS));
+    const isTooLarge = hostCount > JOB_HOSTS_MAX || durationMs > JOB_MS_MAX;
+    const canSplit = hostCount > 1 || durationMs > 2 * JOB_MS_MIN;
+    const isShort = this.#hasShortJobs && hostCount <= SHORT_JOB.hostsMax;
+    if (isShort && durationMs < SHORT_JOB.minMs + random(1) * (SHORT_JOB.maxMs - SHORT_JOB.minMs)) return undefined;
+    if (!isShort && !isTooLarge && (!canSplit || random(1) < JOB_PROBABILITY)) return undefined;
+    const ratio = 0.3 + 0.4 * random(2);
+    const splitsByTime =
+      isShort || hostCount === 1 || (durationMs > 2 * JOB_MS_MIN && random(3) < durationMs / JOB_MS_MAX / 2);
+    if (splitsByTime) {
+      const atMs = fromMs + Math.round((durationMs * ratio) / MINUTE_MS) * MINUTE_MS;
       return [
         { firstHost, hostCount, fromMs, toMs: atMs },
         { firstHost, hostCount, fromMs: atMs, toMs },
       ];
     }
-    const left = Math.max(1, Math.round(hostCount * where));
+    const left = Math.max(1, Math.round(hostCount * ratio));
     return [
       { firstHost, hostCount: left, fromMs, toMs },
       { firstHost: firstHost + left, hostCount: hostCount - left, fromMs, toMs },
     ];
   }
 
-  #jobOf({ firstHost, hostCount, fromMs, toMs, plan }: Block): Job | undefined {
-    const random = (purpose: number) =>
-      noise(this.#seed + purpose, firstHost, hostCount, Math.floor(fromMs / MINUTE_MS));
-    const isFree = plan === undefined && toMs - fromMs < FREE_MS_MAX && random(5) < CHANCE_OF_NOTHING;
+  #createJob({ firstHost, hostCount, fromMs, toMs, plan }: Block): Job | undefined {
+    const random = (salt: number) => noise(this.#seed + salt, firstHost, hostCount, Math.floor(fromMs / MINUTE_MS));
+    const isFree = plan === undefined && toMs - fromMs < FREE_MS_MAX && random(5) < FREE_PROBABILITY;
     if (plan === "nothing" || isFree) return undefined;
-    const suitable = PROGRAMS.filter(({ hosts: [least, most] }) => hostCount >= least && hostCount <= most);
+    const suitable = PROGRAMS.filter(({ hosts: [min, max] }) => hostCount >= min && hostCount <= max);
     const program = plan ?? suitable[Math.floor(random(4) * suitable.length)];
     if (program === undefined) return undefined;
     const startMs = fromMs + Math.round(random(6) * START_MS_MAX);
-    const id = Math.floor((fromMs - this.#epochMs) / MINUTE_MS) * this.#hostCount + firstHost;
+    const id = Math.floor((fromMs - this.#idEpochMs) / MINUTE_MS) * this.#hostCount + firstHost;
     const user = program.users[Math.floor(random(7) * program.users.length)] ?? "";
-    const usedPart = plan === undefined ? 0.75 + 0.25 * random(8) : 1;
-    return { id, program, user, firstHost, hostCount, startMs, endMs: toMs, usedPart };
+    const usedFraction = plan === undefined ? 0.75 + 0.25 * random(8) : 1;
+    return { id, program, user, firstHost, hostCount, startMs, endMs: toMs, usedFraction };
   }
 }
 
-/** Lanes end where racks end, and where the story treats adjacent hosts differently. */
-function lanesOf({ hostCount, rackSize }: Racks, story: Story): Lane[] {
-  const { outage, maintenance, deadHost, hotJob, idleJob, swappingHost, swappingAgain, slowHour } = story;
+/**
+ * Divides the hosts into lanes. A lane ends at the end of a rack, and wherever the scenario treats adjacent hosts
+ * differently.
+ */
+function createLanes({ hostCount, rackSize }: Racks, scenario: Scenario): Lane[] {
+  const { outage, maintenance, deadHost, hotJob, idleJob, swappingHost, swappingAgain, slowHour } = scenario;
   const all: readonly Block[] = [
     { ...outage, plan: "nothing" },
     { ...maintenance, plan: "nothing" },
@@ -261,11 +271,11 @@ function lanesOf({ hostCount, rackSize }: Racks, story: Story): Lane[] {
   ];
   const starts = new Set<number>([0]);
   for (let host = 0; host < hostCount; host += rackSize) starts.add(host);
-  for (const one of all) starts.add(one.firstHost).add(one.firstHost + one.hostCount);
+  for (const entry of all) starts.add(entry.firstHost).add(entry.firstHost + entry.hostCount);
   const sorted = [...starts].filter((host) => host < hostCount).sort((a, b) => a - b);
   return sorted.map((firstHost, i) => ({
     firstHost,
     hostCount: (sorted[i + 1] ?? hostCount) - firstHost,
-    planned: all.filter((one) => isPartOf(one, firstHost)),
+    planned: all.filter((entry) => involvesHost(entry, firstHost)),
   }));
 }

@@ -1,4 +1,7 @@
-/** The kernel's filters (BPF), for system calls and for datagrams. musl's packages come without the kernel's headers. */
+/**
+ * Kernel packet filters (BPF), for system calls and datagrams. They are declared here because musl's packages lack the
+ * kernel headers.
+ */
 #ifndef BPF_H
 #define BPF_H
 

@@ -1,8 +1,9 @@
 /**
- * Compiles the node sensor: `node sensors/node/build.mjs FOLDER` writes FOLDER/grate-sensor-x86_64 (or whatever this machine is).
- * Without a suitable C compiler it prints one line and exits with code 0, because the collector does not need the sensor.
+ * Compiles the node sensor: `node sensors/node/build.mjs FOLDER` writes FOLDER/grate-sensor-x86_64 (or this machine's
+ * architecture). Without a suitable C compiler it prints one line and exits with code 0, because the collector does not
+ * need the sensor.
  *
- * `--all` is for releases and their tests, on Debian: every architecture, and warnings are errors.
+ * `--all` is for releases and their tests, on Debian: it builds for every architecture and treats warnings as errors.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import {
@@ -23,61 +24,70 @@ const FLAGS = [
   "-Os",
   "-Wall",
   "-Wextra",
-  // Texts have fixed sizes; longer ones are truncated on purpose.
+  // Strings have fixed-size buffers, and truncation is intentional.
   "-Wno-format-truncation",
   "-static",
   "-s",
   "-ffunction-sections",
   "-Wl,--gc-sections",
-  // RELRO protects tables that a static program does not have, and costs 50 kB on aarch64.
+  // Disable RELRO: a static binary has none of the tables that it protects, and it adds 50 kB on aarch64.
   "-Wl,-z,norelro",
-  // Saves 6 kB, as code and constants need no pages of their own.
+  // This saves 6 kB, because code and constants can share pages.
   "-Wl,-z,noseparate-code",
 ];
 
 /** With musl, the program is about 150 kB; with glibc, about 1 MB. */
 const COMPILERS = ["musl-gcc", "cc"];
 
-const CACHE = resolve(import.meta.dirname, "../../node_modules/.cache");
-const GENERATED = join(CACHE, "sensor");
+const CACHE_DIR = resolve(import.meta.dirname, "../../node_modules/.cache");
+const GENERATED_DIR = join(CACHE_DIR, "sensor");
 
-/** Discards musl's tables for debuggers and C++ exceptions, 8 kB. glibc needs them. */
+/** Discards musl's debugger and C++ exception tables, which saves 8 kB. glibc needs these tables. */
 const LINKER_SCRIPT = "SECTIONS { /DISCARD/ : { *(.eh_frame) *(.comment) } } INSERT AFTER .text;\n";
 
 /**
- * glibc makes the linker print this for every static program that resolves host names, after a line that names the caller.
- * The build reports the use of glibc in its own words instead.
+ * Matches glibc's linker warning about getaddrinfo in static binaries, plus the preceding line that names the caller.
+ * The build prints its own message about glibc instead.
  */
 const GLIBC_WARNING = /^(?:.*in function .*\n)?.*warning: Using 'getaddrinfo' in statically linked applications.*\n/gim;
 
-/** Generates tables and texts that are compiled into the program. */
+/** Generates the tables and strings that are compiled into the program. */
 async function generate() {
   const { module } = await runnerImport(join(import.meta.dirname, "specs-header.ts"), {
     configFile: false,
     logLevel: "error",
   });
-  mkdirSync(GENERATED, { recursive: true });
-  const { servicesHeader, specsHeader, specsTable } = /** @type {typeof import("./specs-header.js")} */ (module);
-  writeFileSync(join(GENERATED, "specs.h"), specsHeader());
-  writeFileSync(join(GENERATED, "specs.c"), specsTable());
-  writeFileSync(join(GENERATED, "services.h"), servicesHeader());
-  writeFileSync(join(GENERATED, "small.ld"), LINKER_SCRIPT);
+  mkdirSync(GENERATED_DIR, { recursive: true });
+  const { generateServicesHeader, generateSpecsHeader, generateSpecsTable } =
+    /** @type {typeof import("./specs-header.js")} */ (module);
+  writeFileSync(join(GENERATED_DIR, "specs.h"), generateSpecsHeader());
+  writeFileSync(join(GENERATED_DIR, "specs.c"), generateSpecsTable());
+  writeFileSync(join(GENERATED_DIR, "services.h"), generateServicesHeader());
+  writeFileSync(join(GENERATED_DIR, "small.ld"), LINKER_SCRIPT);
 }
 
-/** @param {string} folder @param {string} extension */
-function filesHere(folder, extension) {
+/**
+ * Lists the paths of the sensor's files that are in `folder` and have the given extension.
+ * @param {string} folder
+ * @param {string} extension
+ */
+function listFiles(folder, extension) {
   return readdirSync(join(import.meta.dirname, folder))
     .filter((name) => name.endsWith(extension))
     .map((name) => join(import.meta.dirname, folder, name));
 }
 
-/** @param {readonly string[]} command compiler and its options @param {string} output */
+/**
+ * Compiles and links the sensor, and throws if the compiler fails.
+ * @param {readonly string[]} command the compiler and its options
+ * @param {string} output
+ */
 function compile([compiler = "", ...options], output) {
-  const sources = [".", "probes"].flatMap((folder) => filesHere(folder, ".c"));
-  const small =
-    compiler === "cc" ? [] : ["-flto", "-flto-partition=one", "-fno-pie", "-T", join(GENERATED, "small.ld")];
-  const files = [...sources, join(GENERATED, "specs.c"), "-lm", "-o", output];
-  const args = [...options, ...FLAGS, ...small, "-I", GENERATED, ...files];
+  const sources = [".", "probes"].flatMap((folder) => listFiles(folder, ".c"));
+  const sizeFlags =
+    compiler === "cc" ? [] : ["-flto", "-flto-partition=one", "-fno-pie", "-T", join(GENERATED_DIR, "small.ld")];
+  const files = [...sources, join(GENERATED_DIR, "specs.c"), "-lm", "-o", output];
+  const args = [...options, ...FLAGS, ...sizeFlags, "-I", GENERATED_DIR, ...files];
   const { status, stderr, error } = spawnSync(compiler, args, {
     stdio: ["ignore", "inherit", "pipe"],
     encoding: "utf8",
@@ -88,12 +98,12 @@ function compile([compiler = "", ...options], output) {
   if (status !== 0) throw new Error(`${compiler} failed`);
 }
 
-/** @returns a compiler that can also link: many machines have no static libc */
+/** Finds a compiler that can also link statically; many machines have no static libc. */
 function findCompiler() {
   return COMPILERS.find((compiler) => {
     try {
       const input = "int main(void) { return 0; }";
-      execFileSync(compiler, ["-static", "-x", "c", "-", "-o", join(GENERATED, "tried")], { input, stdio: "pipe" });
+      execFileSync(compiler, ["-static", "-x", "c", "-", "-o", join(GENERATED_DIR, "tried")], { input, stdio: "pipe" });
       return true;
     } catch {
       return false;
@@ -101,9 +111,12 @@ function findCompiler() {
   });
 }
 
-/** Unpacks musl for the foreign architecture instead of installing it, which leaves this machine unchanged. */
-function armCompiler() {
-  const folder = join(CACHE, "musl-aarch64");
+/**
+ * Returns the compiler command for aarch64. The musl package for aarch64 is unpacked rather than installed, to avoid
+ * modifying the build machine.
+ */
+function prepareArmCompiler() {
+  const folder = join(CACHE_DIR, "musl-aarch64");
   const original = join(folder, "usr/lib/aarch64-linux-musl/musl-gcc.specs");
   if (!existsSync(original)) {
     for (const part of ["lists/partial", "archives/partial"]) mkdirSync(join(folder, part), { recursive: true });
@@ -116,22 +129,29 @@ function armCompiler() {
     apt("download", "musl-dev");
     run("dpkg", "-x", ...readdirSync(folder).filter((name) => name.endsWith(".deb")), ".");
   }
-  // Its paths are absolute, and the project's folder may have been moved since the last build.
+  // The specs file has absolute paths, and the project directory may have moved since the last build.
   const specs = join(folder, "here.specs");
   writeFileSync(specs, readFileSync(original, "utf8").replaceAll("/usr/", `${folder}/usr/`));
   // The program is larger on aarch64; together, these options save several kB.
-  const small = ["-mcmodel=tiny", "-fomit-frame-pointer", "-Wl,-z,common-page-size=65536"];
-  return ["aarch64-linux-gnu-gcc", "-specs", specs, ...small];
+  const sizeFlags = ["-mcmodel=tiny", "-fomit-frame-pointer", "-Wl,-z,common-page-size=65536"];
+  return ["aarch64-linux-gnu-gcc", "-specs", specs, ...sizeFlags];
 }
 
-/** @param {string} output */
+/**
+ * Builds the sensor for every supported architecture.
+ * @param {string} output
+ */
 function buildAll(output) {
   compile(["musl-gcc", "-Werror"], join(output, "grate-sensor-x86_64"));
-  compile([...armCompiler(), "-Werror"], join(output, "grate-sensor-aarch64"));
+  compile([...prepareArmCompiler(), "-Werror"], join(output, "grate-sensor-aarch64"));
 }
 
-/** @param {string} output @returns why nothing was built, undefined on success */
-function buildHere(output) {
+/**
+ * Builds the sensor for this machine.
+ * @param {string} output
+ * @returns why nothing was built, or undefined on success
+ */
+function buildNative(output) {
   const compiler = findCompiler();
   if (compiler === undefined) return "No C compiler";
   const machine = execFileSync("uname", ["-m"], { encoding: "utf8" }).trim();
@@ -139,7 +159,7 @@ function buildHere(output) {
   try {
     compile([compiler], program);
   } catch {
-    // The compiler has printed the reason.
+    // The compiler has already printed the reason.
     return `${compiler} failed`;
   }
   if (compiler === "musl-gcc") return;
@@ -154,12 +174,12 @@ const isRelease = args[0] === "--all";
 const [output = "dist/sensor"] = isRelease ? args.slice(1) : args;
 await generate();
 mkdirSync(output, { recursive: true });
-const fault = isRelease ? buildAll(output) : buildHere(output);
-if (fault === undefined) {
+const failure = isRelease ? buildAll(output) : buildNative(output);
+if (failure === undefined) {
   copyFileSync(join(import.meta.dirname, "LICENSES.md"), join(output, "LICENSES.md"));
 } else {
   rmSync(output, { recursive: true });
   process.stdout.write(
-    `${fault}: grate-sensor, the program for compute nodes, is not built (Debian: apt install musl-tools).\n`,
+    `${failure}: grate-sensor, the program for compute nodes, was not built (Debian: apt install musl-tools).\n`,
   );
 }

@@ -30,10 +30,10 @@ void close_lines(struct lines *lines) {
   lines->fd = -1;
 }
 
-/** Appends to the buffer. @returns false at the end of the file */
-static bool fill(struct lines *lines) {
+/** Reads more data into the buffer. Returns false at the end of the file. */
+static bool fill_buffer(struct lines *lines) {
   if (lines->fd < 0) return false;
-  // One byte remains for the end of the text.
+  // One byte is reserved for the terminating NUL.
   ssize_t count = read(lines->fd, lines->buffer + lines->end, sizeof lines->buffer - 1 - lines->end);
   if (count <= 0 || (size_t)count > lines->left) {
     close_lines(lines);
@@ -48,7 +48,7 @@ static void skip_to_end_of_line(struct lines *lines) {
   char *end;
   do {
     lines->end = 0;
-    if (!fill(lines)) {
+    if (!fill_buffer(lines)) {
       lines->start = 0;
       return;
     }
@@ -58,7 +58,7 @@ static void skip_to_end_of_line(struct lines *lines) {
 }
 
 char *next_line(struct lines *lines) {
-  // A long line was cut at the end of the buffer, so its remainder is still in the file.
+  // A long line was truncated at the end of the buffer, so its remainder is still in the file.
   if (lines->end == sizeof lines->buffer) skip_to_end_of_line(lines);
   for (;;) {
     char *line = lines->buffer + lines->start;
@@ -77,7 +77,7 @@ char *next_line(struct lines *lines) {
       lines->end = sizeof lines->buffer;
       return lines->buffer;
     }
-    if (!fill(lines)) {
+    if (!fill_buffer(lines)) {
       if (length == 0) return NULL;
       lines->buffer[length] = '\0';
       lines->end = 0;
@@ -86,7 +86,7 @@ char *next_line(struct lines *lines) {
   }
 }
 
-static const char BLANKS[] = " \t\r\v\f";
+static const char WHITESPACE[] = " \t\r\v\f";
 
 bool read_text(const char *path, char *text, size_t size) {
   text[0] = '\0';
@@ -97,10 +97,10 @@ bool read_text(const char *path, char *text, size_t size) {
   if (count < 0) return false;
   text[count] = '\0';
   size_t length = strcspn(text, "\n");
-  while (length > 0 && strchr(BLANKS, text[length - 1]) != NULL) length--;
+  while (length > 0 && strchr(WHITESPACE, text[length - 1]) != NULL) length--;
   text[length] = '\0';
-  size_t blanks = strspn(text, BLANKS);
-  memmove(text, text + blanks, length - blanks + 1);
+  size_t leading = strspn(text, WHITESPACE);
+  memmove(text, text + leading, length - leading + 1);
   return true;
 }
 
@@ -150,7 +150,7 @@ const char *next_name(struct folder *folder) {
   return NULL;
 }
 
-const char *after_number(const char *text, const char *prefix, unsigned *number) {
+const char *parse_prefixed_number(const char *text, const char *prefix, unsigned *number) {
   size_t length = strlen(prefix);
   if (strncmp(text, prefix, length) != 0) return NULL;
   text += length;
@@ -161,9 +161,9 @@ const char *after_number(const char *text, const char *prefix, unsigned *number)
 }
 
 char *next_word(char **rest) {
-  char *word = *rest + strspn(*rest, BLANKS);
+  char *word = *rest + strspn(*rest, WHITESPACE);
   if (*word == '\0') return NULL;
-  char *end = word + strcspn(word, BLANKS);
+  char *end = word + strcspn(word, WHITESPACE);
   *rest = *end == '\0' ? end : end + 1;
   *end = '\0';
   return word;
@@ -186,7 +186,7 @@ double parse_decimal(const char *word) {
   if (word == NULL || *word == '\0') return NAN;
   bool is_negative = *word == '-';
   if (is_negative) word++;
-  // Up to 2^53 both numbers are exact, so that their quotient is the closest double.
+  // The mantissa and the divisor are exact up to 2^53, so their quotient is correctly rounded.
   double mantissa = 0;
   double divisor = 1;
   bool has_point = false;
@@ -202,13 +202,13 @@ double parse_decimal(const char *word) {
       return NAN;
     }
   }
-  // Hundreds of digits are infinite.
+  // Numbers with hundreds of digits overflow to infinity.
   if (digits == 0 || !isfinite(mantissa) || !isfinite(divisor)) return NAN;
   return (is_negative ? -mantissa : mantissa) / divisor;
 }
 
 uint32_t hash(const char *text) {
-  // FNV-1a.
+  // This is the FNV-1a algorithm.
   uint32_t hash = 2166136261u;
   for (; *text != '\0'; text++) hash = (hash ^ (uint8_t)*text) * 16777619u;
   return hash;

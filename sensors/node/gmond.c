@@ -10,17 +10,17 @@
 #include "files.h"
 #include "sender.h"
 
-/** Stops files that include themselves. */
+/** Maximum number of files to read, which stops the recursion if a file includes itself. */
 enum { FILES_MAX = 100 };
 
 struct token {
   /** One of "{}()=,"; 0 for a word. */
-  char mark;
-  /** A long word is truncated. */
+  char symbol;
+  /** The text of a word, truncated if it is too long. */
   char text[SETTING_BYTES];
 };
 
-/** The options of a udp_send_channel, "" for those that it does not have. */
+/** The options of a udp_send_channel; unset options are "". */
 struct channel {
   char host[SETTING_BYTES];
   char mcast_join[SETTING_BYTES];
@@ -29,7 +29,7 @@ struct channel {
   char ttl[SETTING_BYTES];
 };
 
-static const char *skip_blanks_and_comments(const char *at) {
+static const char *skip_spaces_and_comments(const char *at) {
   for (;;) {
     at += strspn(at, " \t\r\n\v\f");
     if (*at == '#' || strncmp(at, "//", 2) == 0) {
@@ -43,9 +43,9 @@ static const char *skip_blanks_and_comments(const char *at) {
   }
 }
 
-/** @returns false at the end of the text */
+/** Reads the next token. Returns false at the end of the text. */
 static bool next_token(const char **rest, struct token *token) {
-  const char *at = skip_blanks_and_comments(*rest);
+  const char *at = skip_spaces_and_comments(*rest);
   *token = (struct token){0};
   if (*at == '"' || *at == '\'') {
     size_t length = 0;
@@ -58,10 +58,10 @@ static bool next_token(const char **rest, struct token *token) {
     return true;
   }
   size_t length = strcspn(at, " \t\r\n\v\f{}()=,\"'#");
-  if (length == 0) token->mark = *at;
+  if (length == 0) token->symbol = *at;
   snprintf(token->text, sizeof token->text, "%.*s", (int)length, at);
   *rest = length == 0 && *at != '\0' ? at + 1 : at + length;
-  return length > 0 || token->mark != 0;
+  return length > 0 || token->symbol != 0;
 }
 
 static void set_option(struct channel *channel, const char *name, const char *value) {
@@ -75,23 +75,25 @@ static void set_option(struct channel *channel, const char *name, const char *va
   }
 }
 
-/** @returns NULL, or what is wrong */
+/** Adds the channel to the destinations. Returns an error message, or NULL on success. */
 static const char *add_channel(struct settings *settings, struct channel *channel) {
   bool is_group = *channel->mcast_join != '\0';
   const char *host = is_group ? channel->mcast_join : channel->host;
-  if (*host == '\0') return "has a udp_send_channel without host";
+  if (*host == '\0') return "has a udp_send_channel without a host";
   if (settings->send_count == DESTINATIONS_MAX) return "has more than 8 destinations";
   char *name = settings->send[settings->send_count++];
-  bool has_usual_port = *channel->port == '\0' || atoi(channel->port) == COLLECTOR_PORT;
-  const char *form = has_usual_port ? "%s" : strchr(host, ':') == NULL ? "%s:%s" : "[%s]:%s";
-  if (snprintf(name, SETTING_BYTES, form, host, channel->port) >= SETTING_BYTES) return "has a host that is too long";
+  bool has_default_port = *channel->port == '\0' || atoi(channel->port) == COLLECTOR_PORT;
+  const char *format = has_default_port ? "%s" : strchr(host, ':') == NULL ? "%s:%s" : "[%s]:%s";
+  if (snprintf(name, SETTING_BYTES, format, host, channel->port) >= SETTING_BYTES) return "has a host name that is too long";
   if (!is_group) return NULL;
   if (*channel->mcast_if != '\0') set_setting(settings, "interface", channel->mcast_if);
   return *channel->ttl == '\0' ? NULL : set_setting(settings, "ttl", channel->ttl);
 }
 
-/** @returns the file's text, or NULL. It is never freed: `install` reads at most FILES_MAX files and exits. */
-static char *read_whole(const char *path) {
+/**
+ * Returns the file's contents, or NULL. The memory is never freed: `install` reads at most FILES_MAX files and exits.
+ */
+static char *read_whole_file(const char *path) {
   int fd = open(path, O_RDONLY | O_CLOEXEC);
   char *text = fd < 0 ? NULL : calloc(1, FILE_BYTES_MAX);
   if (text != NULL && read(fd, text, FILE_BYTES_MAX - 1) < 0) *text = '\0';
@@ -101,28 +103,28 @@ static char *read_whole(const char *path) {
 
 static bool read_files(struct settings *settings, const char *pattern, unsigned *files);
 
-static bool read_text_of(struct settings *settings, const char *path, const char *text, unsigned *files) {
+static bool parse_config(struct settings *settings, const char *path, const char *text, unsigned *files) {
   struct token name = {0}, token;
   struct channel channel;
   bool is_channel = false;
   for (unsigned depth = 0; next_token(&text, &token);) {
-    if (token.mark == 0) {
+    if (token.symbol == 0) {
       name = token;
-    } else if (token.mark == '{') {
+    } else if (token.symbol == '{') {
       if (depth++ > 0) continue;
       is_channel = strcasecmp(name.text, "udp_send_channel") == 0;
       channel = (struct channel){0};
-    } else if (token.mark == '}' && depth > 0 && --depth == 0 && is_channel) {
-      const char *fault = add_channel(settings, &channel);
-      if (fault == NULL) continue;
-      fprintf(stderr, "grate-sensor: %s %s\n", path, fault);
+    } else if (token.symbol == '}' && depth > 0 && --depth == 0 && is_channel) {
+      const char *error = add_channel(settings, &channel);
+      if (error == NULL) continue;
+      fprintf(stderr, "grate-sensor: %s %s\n", path, error);
       return false;
-    } else if (token.mark == '=' && next_token(&text, &token)) {
+    } else if (token.symbol == '=' && next_token(&text, &token)) {
       if (depth == 1 && is_channel) set_option(&channel, name.text, token.text);
-      if (token.mark == '{') {
-        while (next_token(&text, &token) && token.mark != '}') continue;
+      if (token.symbol == '{') {
+        while (next_token(&text, &token) && token.symbol != '}') continue;
       }
-    } else if (token.mark == '(' && strcasecmp(name.text, "include") == 0 && next_token(&text, &token)) {
+    } else if (token.symbol == '(' && strcasecmp(name.text, "include") == 0 && next_token(&text, &token)) {
       if (!read_files(settings, token.text, files)) return false;
     }
   }
@@ -130,11 +132,13 @@ static bool read_text_of(struct settings *settings, const char *path, const char
 }
 
 static bool read_file(struct settings *settings, const char *path, unsigned *files) {
-  char *text = (*files)++ < FILES_MAX ? read_whole(path) : NULL;
-  return text == NULL || read_text_of(settings, path, text, files);
+  char *text = (*files)++ < FILES_MAX ? read_whole_file(path) : NULL;
+  return text == NULL || parse_config(settings, path, text, files);
 }
 
-/** @param pattern may contain one star. Files that do not exist are not an error, as for a gmond. */
+/**
+ * Reads the files that match `pattern`, which may contain one asterisk. As in gmond, missing files are not an error.
+ */
 static bool read_files(struct settings *settings, const char *pattern, unsigned *files) {
   const char *star = strchr(pattern, '*'), *name = strrchr(pattern, '/');
   if (star == NULL || name == NULL || star < name) return read_file(settings, pattern, files);
@@ -143,41 +147,42 @@ static bool read_files(struct settings *settings, const char *pattern, unsigned 
   snprintf(path, sizeof path, "%.*s", (int)(name - pattern), pattern);
   struct folder folder;
   open_folder(&folder, path);
-  bool is_good = true;
-  for (const char *file; is_good && (file = next_name(&folder)) != NULL;) {
+  bool is_ok = true;
+  for (const char *file; is_ok && (file = next_name(&folder)) != NULL;) {
     size_t length = strlen(file);
     if (length < before + after || strncmp(file, name + 1, before) != 0 || strcmp(file + length - after, star + 1) != 0) continue;
     snprintf(path, sizeof path, "%.*s/%s", (int)(name - pattern), pattern, file);
-    is_good = read_file(settings, path, files);
+    is_ok = read_file(settings, path, files);
   }
   close_folder(&folder);
-  return is_good;
+  return is_ok;
 }
 
 bool read_gmond_conf(struct settings *settings, const char *path) {
-  char *text = read_whole(path);
+  char *text = read_whole_file(path);
   if (text == NULL) {
     fprintf(stderr, "grate-sensor: cannot read %s: %s\n", path, strerror(errno));
     return false;
   }
   unsigned files = 1;
-  bool is_good = read_text_of(settings, path, text, &files);
-  if (is_good && settings->send_count == 0) fprintf(stderr, "grate-sensor: %s has no udp_send_channel\n", path);
-  return is_good && settings->send_count > 0;
+  bool is_ok = parse_config(settings, path, text, &files);
+  if (is_ok && settings->send_count == 0) fprintf(stderr, "grate-sensor: %s has no udp_send_channel\n", path);
+  return is_ok && settings->send_count > 0;
 }
 
-/** @returns false if systemd did not start the process */
+/** Finds the systemd service that a process belongs to. Returns false if systemd did not start the process. */
 static bool find_service(const char *pid, char service[SETTING_BYTES]) {
   struct lines file;
   char path[PATH_BYTES];
   bool is_found = false;
   snprintf(path, sizeof path, "%s/cgroup", pid);
   if (!open_proc(&file, path)) return false;
-  static const char USUAL[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789@:_.-";
-  // "0::/system.slice/ganglia-monitor.service". Users can create control groups, and the name becomes part of a command for root.
+  static const char ALLOWED[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789@:_.-";
+  // A line looks like "0::/system.slice/ganglia-monitor.service". The name is validated because users can create
+  // control groups, and the name ends up in a command that root is advised to run.
   for (char *line; !is_found && (line = next_line(&file)) != NULL;) {
     const char *name = strrchr(line, '/'), *end = strrchr(line, '.');
-    is_found = name != NULL && end != NULL && strcmp(end, ".service") == 0 && name[1 + strspn(name + 1, USUAL)] == '\0';
+    is_found = name != NULL && end != NULL && strcmp(end, ".service") == 0 && name[1 + strspn(name + 1, ALLOWED)] == '\0';
     if (is_found) snprintf(service, SETTING_BYTES, "%s", name + 1);
   }
   close_lines(&file);
@@ -191,9 +196,9 @@ void report_running_gmond(void) {
     char path[PATH_BYTES], name[16], service[SETTING_BYTES];
     snprintf(path, sizeof path, "%s/%s/comm", roots.procfs, process);
     if (!read_text(path, name, sizeof name) || strcmp(name, "gmond") != 0) continue;
-    printf("A gmond is running here too and sends the same metrics. To stop it: ");
+    printf("gmond is also running on this machine and sends the same metrics. To stop it: ");
     if (find_service(process, service)) printf("systemctl disable --now %s\n", service);
-    else printf("kill %s, and remove it from the programs started at boot\n", process);
+    else printf("kill %s, and prevent it from starting at boot\n", process);
     break;
   }
   close_folder(&processes);

@@ -1,12 +1,15 @@
-/** The gmond of this machine, which the sensor replaces. */
+/** Migration from this machine's gmond, which the sensor replaces. */
 #ifndef GMOND_H
 #define GMOND_H
 
 #include "settings.h"
 
-/** Takes the udp_send_channels of a gmond.conf and of the files it includes. Prints what is wrong. @returns false if there are none */
+/**
+ * Imports the udp_send_channels from a gmond.conf and the files it includes. Prints an error and returns false if the
+ * channels are invalid or missing.
+ */
 bool read_gmond_conf(struct settings *settings, const char *path);
-/** If a gmond runs here, prints how to stop it. */
+/** If gmond is running on this machine, prints how to stop it. */
 void report_running_gmond(void);
 
 #endif

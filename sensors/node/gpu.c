@@ -1,6 +1,6 @@
 /**
- * One nvidia-smi keeps running and prints a line for each GPU every 20 s, because starting it occupies a core for a moment.
- * Errors that it does not report are in the kernel's log.
+ * A single long-running nvidia-smi process prints a line for each GPU every 20 s. It is kept running because starting
+ * nvidia-smi briefly occupies a whole core. Errors that nvidia-smi does not report are read from the kernel log.
  */
 // For pipe2.
 #define _GNU_SOURCE
@@ -26,19 +26,22 @@
 
 struct gpu_service gpu_service = {"/run/grate/metrics", "/dev/kmsg", 20};
 
-/** The order of struct gpu. Drivers since 2023 call the last one clocks_event_reasons and still know this name. */
+/**
+ * The fields to query, in the order of struct gpu. Since 2023, drivers call the last field clocks_event_reasons but
+ * still accept the old name.
+ */
 static const char FIELDS[] =
     "--query-gpu=index,pci.bus_id,utilization.gpu,memory.used,memory.total,temperature.gpu,"
     "ecc.errors.uncorrected.volatile.total,retired_pages.pending,clocks_throttle_reasons.active";
 
 enum { GPUS_MAX = 32, ADDRESS_CHARS = 10, MIB_KB = 1024, PROBLEM_BYTES = 100 };
-/** A GPU is free if its use, and the share of its memory that is in use, are below this, %. */
+/** A GPU is free if both its utilization and its memory usage are below this percentage. */
 enum { FREE_PERCENT = 5 };
 
-/** Numbers are NaN if the GPU does not have them. */
+/** One GPU's readings. Numbers are NaN if the GPU does not report them. */
 struct gpu {
   unsigned index;
-  /** "0000:3b:00" */
+  /** The PCI address, such as "0000:3b:00". */
   char address[ADDRESS_CHARS + 1];
   double used_percent;
   double memory_used_mib;
@@ -51,7 +54,7 @@ struct gpu {
 static struct gpu gpus[GPUS_MAX];
 static unsigned gpu_count;
 
-/** The last error of each GPU in the kernel's log. */
+/** The latest error of each GPU in the kernel log. */
 static struct xid {
   char address[ADDRESS_CHARS + 1];
   unsigned code;
@@ -59,22 +62,27 @@ static struct xid {
 } xids[GPUS_MAX];
 static unsigned xid_count;
 
-/** Errors after which NVIDIA's catalog demands a reset, a restart or a repair. Most others are caused by programs. */
+/**
+ * Whether NVIDIA's catalog calls for a reset, a reboot or a repair after this error. Most other errors are caused by
+ * applications.
+ */
 static bool is_serious(unsigned code) {
   static const uint8_t CODES[] = {46, 48, 54, 62, 64, 74, 79, 95, 119, 120, 136, 140, 143, 155, 156, 158};
   return code <= UINT8_MAX && memchr(CODES, (int)code, sizeof CODES) != NULL;
 }
 
-/** Most GPUs with an error are restarted within a day. */
+/** How long an Xid error is reported. Most GPUs with an error are reset within a day. */
 enum { XID_VALID_S = 86400 };
 
-static int64_t uptime_s(void) {
+static int64_t get_uptime_s(void) {
   struct timespec time;
   clock_gettime(CLOCK_MONOTONIC, &time);
   return time.tv_sec;
 }
 
-/** Copies "0000:3b:00" from the beginning of the text. @returns what follows; NULL if it begins with something else */
+/**
+ * Copies an address such as "0000:3b:00" from the start of the text. Returns the rest, or NULL if there is no address.
+ */
 static char *read_address(char *text, char address[ADDRESS_CHARS + 1]) {
   if (strspn(text, "0123456789abcdefABCDEF:") != ADDRESS_CHARS) return NULL;
   memcpy(address, text, ADDRESS_CHARS);
@@ -82,17 +90,20 @@ static char *read_address(char *text, char address[ADDRESS_CHARS + 1]) {
   return text + ADDRESS_CHARS;
 }
 
-/** @param record "3,1204,5140900123,-;NVRM: Xid (PCI:0000:3b:00): 79, pid=4711, GPU has fallen off the bus." */
+/**
+ * Records a serious Xid error from a kernel log record such as "3,1204,5140900123,-;NVRM: Xid (PCI:0000:3b:00): 79,
+ * pid=4711, GPU has fallen off the bus."
+ */
 static void parse_record(char *record) {
-  static const char BEGINNING[] = "NVRM: Xid (PCI:";
+  static const char PREFIX[] = "NVRM: Xid (PCI:";
   struct xid xid;
   char *message = strchr(record, ';');
-  if (message == NULL || strncmp(message + 1, BEGINNING, strlen(BEGINNING)) != 0) return;
-  char *code = read_address(message + 1 + strlen(BEGINNING), xid.address);
+  if (message == NULL || strncmp(message + 1, PREFIX, strlen(PREFIX)) != 0) return;
+  char *code = read_address(message + 1 + strlen(PREFIX), xid.address);
   if (code == NULL || strncmp(code, "): ", 3) != 0) return;
   xid.code = (unsigned)strtoul(code + 3, NULL, 10);
   if (!is_serious(xid.code)) return;
-  // Priority, number, microseconds since the machine was started
+  // The first fields are the priority, the sequence number and the microseconds since boot.
   strsep(&record, ",");
   strsep(&record, ",");
   xid.logged_s = record == NULL ? 0 : strtoll(record, NULL, 10) / 1000000;
@@ -103,7 +114,7 @@ static void parse_record(char *record) {
   xids[i] = xid;
 }
 
-/** Reads what is new since the last call; at first everything since the machine was started. */
+/** Reads the records added since the last call. The first call reads everything since boot. */
 static void read_kernel_log(int log) {
   static char text[8193];
   for (;;) {
@@ -116,7 +127,7 @@ static void read_kernel_log(int log) {
   }
 }
 
-/** Cuts "[N/A]" or " 97" off the line. */
+/** Splits the next field, such as "[N/A]" or " 97", off the line. */
 static const char *next_field(char **line) {
   char *field = strsep(line, ",");
   return field == NULL ? "" : field + strspn(field, " ");
@@ -126,10 +137,10 @@ static double next_number(char **line) {
   return parse_decimal(next_field(line));
 }
 
-/** @returns false if the line is a message */
+/** Parses a line of nvidia-smi output. Returns false if the line is a message instead of GPU data. */
 static bool parse_gpu(char *line, struct gpu *gpu) {
   size_t digits = strspn(line, "0123456789");
-  // Its PCI address has eight digits for the domain here, and four in the kernel's log.
+  // The domain of the PCI address has eight digits here, but four in the kernel log.
   bool is_gpu = digits > 0 && strncmp(line + digits, ", 0000", 6) == 0;
   char *rest = is_gpu ? read_address(line + digits + 6, gpu->address) : NULL;
   if (rest == NULL) return false;
@@ -142,13 +153,13 @@ static bool parse_gpu(char *line, struct gpu *gpu) {
   gpu->celsius = next_number(&line);
   gpu->memory_errors = next_number(&line);
   gpu->has_bad_pages = strcmp(next_field(&line), "Yes") == 0;
-  // Hardware slowdown, too hot (noticed by software or by hardware), power brake.
+  // The bits are hardware slowdown, software and hardware thermal slowdown, and power brake.
   enum { THROTTLED = 0x8 | 0x20 | 0x40 | 0x80 };
   gpu->is_throttled = (strtoul(next_field(&line), NULL, 16) & THROTTLED) != 0;
   return true;
 }
 
-/** What does not fit is left out. */
+/** A text buffer. Anything that does not fit is dropped. */
 struct text {
   char bytes[8192];
   size_t length;
@@ -164,7 +175,7 @@ __attribute__((format(printf, 2, 3))) static void add(struct text *text, const c
   text->bytes[text->length] = '\0';
 }
 
-/** Begins the next one in a list: "gpu2: Xid 79, gpu5: 3 memory errors". */
+/** Starts the next entry of a list such as "gpu2: Xid 79, gpu5: 3 memory errors". */
 static void add_fault(struct text *faults, const char *gpu) {
   add(faults, "%s%s: ", faults->length > 0 ? ", " : "", gpu);
 }
@@ -179,7 +190,7 @@ static const struct gpu *find_gpu(const char *address) {
 static void list_faults(struct text *faults) {
   char name[16];
   for (unsigned i = 0; i < xid_count; i++) {
-    if (uptime_s() - xids[i].logged_s > XID_VALID_S) continue;
+    if (get_uptime_s() - xids[i].logged_s > XID_VALID_S) continue;
     // A GPU that has fallen off the bus is no longer listed.
     const struct gpu *gpu = find_gpu(xids[i].address);
     snprintf(name, sizeof name, "gpu%u", gpu == NULL ? 0 : gpu->index);
@@ -194,7 +205,7 @@ static void list_faults(struct text *faults) {
     }
     if (gpus[i].has_bad_pages) {
       add_fault(faults, name);
-      add(faults, "bad memory pages until it is reset");
+      add(faults, "bad memory pages (reset required)");
     }
   }
 }
@@ -226,7 +237,10 @@ static void list_metrics(struct text *text) {
   add_number(text, "gpu_temp", hottest, "Celsius");
 }
 
-/** Replaces the file at once, so that the sensor never reads a part of it. @param problem why nothing is known about the GPUs */
+/**
+ * Replaces the metrics file atomically, so that the sensor never reads a partial file.
+ * @param problem why there is no GPU data, or NULL
+ */
 static void write_metrics(const char *problem) {
   static struct text text, faults;
   text.length = faults.length = 0;
@@ -237,48 +251,48 @@ static void write_metrics(const char *problem) {
     add(&faults, "%s%s", faults.length > 0 ? ", " : "", problem);
   }
   add(&text, "gpu_ok %d\ngpu_faults %.300s\n", faults.length == 0, faults.length == 0 ? "none" : faults.bytes);
-  char new[PATH_BYTES], path[PATH_BYTES];
+  char temp_path[PATH_BYTES], path[PATH_BYTES];
   // The sensor ignores names that begin with a dot.
-  snprintf(new, sizeof new, "%s/.gpu", gpu_service.folder);
+  snprintf(temp_path, sizeof temp_path, "%s/.gpu", gpu_service.folder);
   snprintf(path, sizeof path, "%s/gpu", gpu_service.folder);
-  // Others may write to the folder, too: a link of theirs must not make root overwrite what it leads to.
-  unlink(new);
-  int fd = open(new, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+  // Other users can write to this directory. Remove any existing file first, to prevent a symlink attack on root.
+  unlink(temp_path);
+  int fd = open(temp_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
   bool is_written = fd >= 0 && write(fd, text.bytes, text.length) == (ssize_t)text.length;
   if (fd >= 0) close(fd);
-  if (is_written && rename(new, path) == 0) return;
-  complain("cannot write %s: %s", path, strerror(errno));
+  if (is_written && rename(temp_path, path) == 0) return;
+  log_line("cannot write %s: %s", path, strerror(errno));
   exit(1);
 }
 
-/** @returns a file descriptor to read its output */
+/** Starts nvidia-smi and returns a file descriptor for its output. */
 static int start_query(pid_t *child) {
-  int ends[2];
-  if (pipe2(ends, O_CLOEXEC) < 0 || (*child = fork()) < 0) {
-    complain("cannot start nvidia-smi: %s", strerror(errno));
+  int pipe_fds[2];
+  if (pipe2(pipe_fds, O_CLOEXEC) < 0 || (*child = fork()) < 0) {
+    log_line("cannot start nvidia-smi: %s", strerror(errno));
     exit(1);
   }
   if (*child == 0) {
-    char every[12];
-    snprintf(every, sizeof every, "%d", gpu_service.every_s);
-    dup2(ends[1], STDOUT_FILENO);
-    dup2(ends[1], STDERR_FILENO);
-    execlp("nvidia-smi", "nvidia-smi", FIELDS, "--format=csv,noheader,nounits", "-l", every, (char *)NULL);
+    char interval[12];
+    snprintf(interval, sizeof interval, "%d", gpu_service.every_s);
+    dup2(pipe_fds[1], STDOUT_FILENO);
+    dup2(pipe_fds[1], STDERR_FILENO);
+    execlp("nvidia-smi", "nvidia-smi", FIELDS, "--format=csv,noheader,nounits", "-l", interval, (char *)NULL);
     fprintf(stderr, "cannot start nvidia-smi: %s\n", strerror(errno));
     _exit(1);
   }
-  close(ends[1]);
-  return ends[0];
+  close(pipe_fds[1]);
+  return pipe_fds[0];
 }
 
-/** Writes metrics after each answer. @param problem why it ended */
-static void read_answers(int output, int log, char problem[PROBLEM_BYTES]) {
+/** Writes the metrics after each report from nvidia-smi. When the reports stop, `problem` receives the reason. */
+static void read_reports(int output, int log, char problem[PROBLEM_BYTES]) {
   char text[4096];
   size_t length = 0;
-  snprintf(problem, PROBLEM_BYTES, "nvidia-smi does not respond");
+  snprintf(problem, PROBLEM_BYTES, "nvidia-smi is not responding");
   gpu_count = 0;
   for (;;) {
-    // The lines of an answer follow each other at once.
+    // The lines of one report arrive in quick succession.
     struct pollfd wait = {.fd = output, .events = POLLIN};
     int ready = poll(&wait, 1, gpu_service.every_s * (gpu_count > 0 ? 100 : 3000));
     if (ready == 0 && gpu_count > 0) {
@@ -303,22 +317,23 @@ static void read_answers(int output, int log, char problem[PROBLEM_BYTES]) {
     }
     length -= (size_t)(rest - text);
     memmove(text, rest, length);
-    // No line is that long.
+    // Discard a line that fills the buffer; no valid line is that long.
     if (length == sizeof text - 1) length = 0;
   }
 }
 
 int run_gpu(void) {
   int log = open(gpu_service.kernel_log, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-  if (log < 0) complain("cannot read Xid errors from %s: %s", gpu_service.kernel_log, strerror(errno));
+  if (log < 0) log_line("cannot read Xid errors from %s: %s", gpu_service.kernel_log, strerror(errno));
   for (;;) {
     pid_t child;
     char problem[PROBLEM_BYTES];
     int output = start_query(&child);
-    read_answers(output, log, problem);
+    read_reports(output, log, problem);
     close(output);
     kill(child, SIGKILL);
-    // A process that hangs in the driver cannot be killed, and the next one would hang, too.
+    // Wait for the child to exit before restarting it. A process that hangs in the driver cannot be killed, and its
+    // replacement would hang too.
     do {
       read_kernel_log(log);
       write_metrics(gpu_count > 0 ? NULL : problem);

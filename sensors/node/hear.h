@@ -1,4 +1,7 @@
-/** Nodes that hear each other: each one tells a multicast group how much room it has, and keeps what the others say. */
+/**
+ * Peer-to-peer mode (`hear`): each node announces its free capacity to a multicast group and records what the others
+ * announce.
+ */
 #ifndef HEAR_H
 #define HEAR_H
 
@@ -7,21 +10,23 @@
 #include "sensor.h"
 #include "settings.h"
 
-/** The longest valid datagram has 75 bytes. */
+/** Size of a datagram buffer. The longest valid datagram is 75 bytes. */
 enum { DATAGRAM_BYTES = 96 };
 
-/** Opens the sockets and the file, which needs root. Prints what is wrong. @returns false if the sensor must not start */
-bool start_hearing(const struct settings *settings);
-/** Remembers the value if it belongs in this node's datagram. */
-void note_own_value(const char *name, const struct value *value);
-/** Call before each round, so that values that are no longer measured become unknown. */
+/**
+ * Opens the sockets and the file, which requires root. Prints an error and returns false if the sensor must not start.
+ */
+bool start_listening(const struct settings *settings);
+/** Stores the value if it is one of the metrics that this node announces to its peers. */
+void record_own_value(const char *name, const struct value *value);
+/** Ages this node's values, so that a value expires if it is no longer being measured. Call before each round. */
 void age_own_values(void);
-/** Sends this node's datagram and reads those that have arrived. Never blocks. Does nothing without `hear`. */
+/** Sends this node's datagram and reads those that have arrived. Never blocks. Does nothing unless `hear` is set. */
 void exchange_datagrams(void);
 
-/** Maps the file of nodes, and keeps the valid lines of an earlier run. @returns false with errno */
+/** Maps the nodes file, keeping the valid lines from an earlier run. On failure, returns false and sets errno. */
 bool open_nodes(void);
-/** Puts a datagram into the file. @param text is changed @returns the node's name; NULL if the datagram is malformed */
-const char *hear_datagram(char *text, size_t length, struct in_addr sender, uint32_t now_s);
+/** Stores a datagram in the file, modifying `text`. Returns the node's name, or NULL if the datagram is malformed. */
+const char *store_datagram(char *text, size_t length, struct in_addr sender, uint32_t now_s);
 
 #endif

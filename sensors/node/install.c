@@ -20,10 +20,10 @@ static const char HELP[] =
     "Installs this program as a service that measures the machine and sends the values to the hosts.\n"
     "\n"
     "  --like FILE    send to the same hosts as the gmond with this configuration\n"
-    "  --gpu          measure NVIDIA GPUs as well, in a service of their own\n"
+    "  --gpu          also measure NVIDIA GPUs, in a separate service\n"
     "  --hear GROUP   exchange load and free capacity with the other nodes, on this multicast group\n"
-    "  --page NETWORK show these nodes on port 8664 to browsers in this network\n"
-    "  --root FOLDER  install into the image of diskless nodes\n"
+    "  --page NETWORK serve a node status page on port 8664 to this network\n"
+    "  --root FOLDER  install into an image for diskless nodes\n"
     "\n"
     "examples:\n"
     "  grate-sensor install head1 head2\n"
@@ -32,35 +32,35 @@ static const char HELP[] =
     "  grate-sensor install head1 --root /srv/images/compute\n";
 
 #define UNITS "/etc/systemd/system/"
-#define STARTED_AT_BOOT UNITS "multi-user.target.wants"
+#define WANTS_DIR UNITS "multi-user.target.wants"
 
 static const char PROGRAM[] = "/usr/sbin/grate-sensor";
 
 static const struct service {
   const char *name;
   const char *unit;
-  /** systemd starts the units that have a link here; NULL if a socket starts it. */
+  /** The symlink that makes systemd start the unit at boot; NULL if a socket starts it. */
   const char *link;
   const char *text;
-} SENSOR = {"grate-sensor", UNITS "grate-sensor.service", STARTED_AT_BOOT "/grate-sensor.service", GRATE_SENSOR_SERVICE},
-  GPU = {"grate-sensor-gpu", UNITS "grate-sensor-gpu.service", STARTED_AT_BOOT "/grate-sensor-gpu.service",
+} SENSOR = {"grate-sensor", UNITS "grate-sensor.service", WANTS_DIR "/grate-sensor.service", GRATE_SENSOR_SERVICE},
+  GPU = {"grate-sensor-gpu", UNITS "grate-sensor-gpu.service", WANTS_DIR "/grate-sensor-gpu.service",
          GRATE_SENSOR_GPU_SERVICE},
-  PAGE = {"grate-sensor-page.socket", UNITS "grate-sensor-page.socket", STARTED_AT_BOOT "/grate-sensor-page.socket",
+  PAGE = {"grate-sensor-page.socket", UNITS "grate-sensor-page.socket", WANTS_DIR "/grate-sensor-page.socket",
           GRATE_SENSOR_PAGE_SOCKET},
   PAGE_REQUEST = {NULL, UNITS "grate-sensor-page@.service", NULL, GRATE_SENSOR_PAGE_SERVICE};
 
-/** A drop-in, so that the network is kept when the socket's unit is replaced. */
+/** Directory for a systemd drop-in, which preserves the allowed network when the socket unit is replaced. */
 #define PAGE_SETTINGS UNITS "grate-sensor-page.socket.d"
 #define PAGE_NETWORK PAGE_SETTINGS "/network.conf"
 
-/** What the command line asks for. */
-struct order {
-  /** No destinations if none are given. */
+/** The parsed command line. */
+struct options {
+  /** The settings from the command line; the destination list is empty if none were given. */
   struct settings settings;
-  /** NULL for this machine. */
+  /** The image to install into; NULL for this machine. */
   const char *root;
   bool has_gpu;
-  /** Who may open the page; NULL if --page is not given. */
+  /** The network that may access the page; NULL if --page is not given. */
   const char *network;
 };
 
@@ -73,12 +73,12 @@ static bool fail(const char *action, const char *path) {
   return false;
 }
 
-/** @returns an exit code, or -1 to continue */
-static int read_order(struct order *order, int count, char **arguments) {
+/** Parses the command line. Returns an exit code, or -1 to continue. */
+static int parse_options(struct options *options, int count, char **arguments) {
   static char hosts[DESTINATIONS_MAX * SETTING_BYTES];
-  const char *fault = NULL;
-  set_defaults(&order->settings);
-  for (int i = 0; i < count && fault == NULL; i++) {
+  const char *error = NULL;
+  set_defaults(&options->settings);
+  for (int i = 0; i < count && error == NULL; i++) {
     const char *word = arguments[i];
     bool is_hear = strcmp(word, "--hear") == 0, is_page = strcmp(word, "--page") == 0;
     bool takes_value = is_hear || is_page || strcmp(word, "--root") == 0 || strcmp(word, "--like") == 0;
@@ -87,49 +87,49 @@ static int read_order(struct order *order, int count, char **arguments) {
       return 0;
     }
     if (strcmp(word, "--gpu") == 0) {
-      order->has_gpu = true;
+      options->has_gpu = true;
     } else if (takes_value && ++i == count) {
-      fault = "a value is missing at the end";
+      error = "the last option requires a value";
     } else if (is_hear) {
-      if (set_setting(&order->settings, "hear", arguments[i]) != NULL) fault = "--hear needs an IPv4 multicast group";
+      if (set_setting(&options->settings, "hear", arguments[i]) != NULL) error = "--hear requires an IPv4 multicast group";
     } else if (is_page) {
-      order->network = arguments[i];
-      size_t length = strspn(order->network, "0123456789abcdefABCDEF.:/ ");
-      if (length == 0 || length >= SETTING_BYTES || order->network[length] != '\0') fault = "--page needs a network such as 10.0.0.0/24";
+      options->network = arguments[i];
+      size_t length = strspn(options->network, "0123456789abcdefABCDEF.:/ ");
+      if (length == 0 || length >= SETTING_BYTES || options->network[length] != '\0') error = "--page requires a network such as 10.0.0.0/24";
     } else if (strcmp(word, "--root") == 0) {
-      order->root = arguments[i];
+      options->root = arguments[i];
     } else if (strcmp(word, "--like") == 0) {
-      if (!read_gmond_conf(&order->settings, arguments[i])) return EXIT_USAGE;
+      if (!read_gmond_conf(&options->settings, arguments[i])) return EXIT_USAGE;
     } else if (*word == '-') {
-      fault = "unknown option";
+      error = "unknown option";
     } else if (strlen(hosts) + strlen(word) + 2 > sizeof hosts) {
-      fault = "too many hosts";
+      error = "too many hosts";
     } else {
       strcat(strcat(hosts, " "), word);
     }
   }
-  if (fault == NULL && *hosts != '\0') fault = set_setting(&order->settings, "send", hosts);
-  if (fault == NULL) return -1;
-  fprintf(stderr, "grate-sensor: %s\n%s", fault, HELP);
+  if (error == NULL && *hosts != '\0') error = set_setting(&options->settings, "send", hosts);
+  if (error == NULL) return -1;
+  fprintf(stderr, "grate-sensor: %s\n%s", error, HELP);
   return EXIT_USAGE;
 }
 
-/** Enters an image, so that its links lead to its own files. Needs root, as does everything that follows. */
-static bool enter(const char *root) {
+/** Calls chroot on the image, so that symlinks resolve within the image. This and all later steps require root. */
+static bool enter_root(const char *root) {
   if (geteuid() != 0) {
     fprintf(stderr, "grate-sensor: only root can install or uninstall\n");
     return false;
   }
   if (root == NULL) return true;
-  return (chroot(root) == 0 && chdir("/") == 0 && chdir("/usr/sbin") == 0) || fail("find a system in", root);
+  return (chroot(root) == 0 && chdir("/") == 0 && chdir("/usr/sbin") == 0) || fail("find an operating system in", root);
 }
 
-/** Writes a new file beside the old one and then replaces it, so that there is a complete one at any time. */
+/** Writes a temporary file and renames it over the old one, so that a complete file exists at all times. */
 static bool replace_file(const char *path, mode_t mode, const char *content, size_t size) {
-  char beside[PATH_BYTES];
-  snprintf(beside, sizeof beside, "%s.new", path);
-  unlink(beside);
-  int fd = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+  char temp_path[PATH_BYTES];
+  snprintf(temp_path, sizeof temp_path, "%s.new", path);
+  unlink(temp_path);
+  int fd = open(temp_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0) return fail("write", path);
   ssize_t written = 0;
   while (size > 0 && (written = write(fd, content, size)) > 0) {
@@ -137,9 +137,9 @@ static bool replace_file(const char *path, mode_t mode, const char *content, siz
     size -= (size_t)written;
   }
   bool is_complete = size == 0 && fchmod(fd, mode) == 0 && fsync(fd) == 0;
-  if (close(fd) == 0 && is_complete && rename(beside, path) == 0) return true;
+  if (close(fd) == 0 && is_complete && rename(temp_path, path) == 0) return true;
   fail("write", path);
-  unlink(beside);
+  unlink(temp_path);
   return false;
 }
 
@@ -164,13 +164,13 @@ static bool has_same_destinations(const struct settings *a, const struct setting
   return is_same;
 }
 
-/** Keeps existing settings. @returns false after an error; otherwise `settings` are those of the file */
+/** Writes the settings file unless it exists. Returns false on error; otherwise `settings` matches the file. */
 static bool install_settings(struct settings *settings) {
   static struct settings existing;
   char text[SETTINGS_BYTES];
   if (!exists(SETTINGS_FILE)) {
     if (settings->send_count == 0 && *settings->hear == '\0') {
-      fprintf(stderr, "grate-sensor: name the hosts to send to: grate-sensor install head1 head2\n");
+      fprintf(stderr, "grate-sensor: specify the hosts to send to: grate-sensor install head1 head2\n");
       return false;
     }
     write_settings(text, settings);
@@ -190,21 +190,21 @@ static bool install_settings(struct settings *settings) {
   return true;
 }
 
-/** @param program this one, open for reading */
+/** Copies this executable into place. `program` is a file descriptor that is open for reading it. */
 static bool install_program(int program) {
-  struct stat facts;
-  if (program < 0 || fstat(program, &facts) < 0) return fail("read", "this program");
-  size_t size = (size_t)facts.st_size;
+  struct stat info;
+  if (program < 0 || fstat(program, &info) < 0) return fail("read", "this program");
+  size_t size = (size_t)info.st_size;
   char *content = mmap(NULL, size, PROT_READ, MAP_PRIVATE, program, 0);
   return content == MAP_FAILED ? fail("read", "this program") : replace_file(PROGRAM, 0755, content, size);
 }
 
 static bool install_service(const struct service *service) {
-  if (!replace_file(service->unit, 0644, service->text, strlen(service->text)) || !make_folder(STARTED_AT_BOOT)) return false;
+  if (!replace_file(service->unit, 0644, service->text, strlen(service->text)) || !make_folder(WANTS_DIR)) return false;
   return service->link == NULL || symlink(service->unit, service->link) == 0 || errno == EEXIST || fail("create", service->link);
 }
 
-/** @param network NULL to keep the present one */
+/** Installs the page's units. If `network` is NULL, the current network setting is kept. */
 static bool install_page(const char *network) {
   char text[2 * SETTING_BYTES];
   if (!install_service(&PAGE_REQUEST) || !install_service(&PAGE)) return false;
@@ -225,40 +225,40 @@ static bool systemctl(const char *verb, const char *service) {
   return status == 0;
 }
 
-/** @returns false if systemd does not run this machine, or is not in this image */
-static bool has_systemd(const struct order *order) {
-  return exists(order->root == NULL ? "/run/systemd/system" : UNITS);
+/** Whether systemd is running on this machine, or is installed in the image. */
+static bool has_systemd(const struct options *options) {
+  return exists(options->root == NULL ? "/run/systemd/system" : UNITS);
 }
 
 int install(int count, char **arguments) {
-  static struct order order;
-  int code = read_order(&order, count, arguments);
+  static struct options options;
+  int code = parse_options(&options, count, arguments);
   if (code >= 0) return code;
   int program = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
-  if (!enter(order.root) || !install_settings(&order.settings) || !install_program(program)) return 1;
+  if (!enter_root(options.root) || !install_settings(&options.settings) || !install_program(program)) return 1;
   bool is_update = exists(SENSOR.unit);
-  bool has_gpu = order.has_gpu || exists(GPU.unit);
-  bool has_page = order.network != NULL || exists(PAGE.unit);
-  bool is_service = has_systemd(&order);
+  bool has_gpu = options.has_gpu || exists(GPU.unit);
+  bool has_page = options.network != NULL || exists(PAGE.unit);
+  bool is_service = has_systemd(&options);
   if (!is_service) {
-    printf("There is no systemd here. To start the sensor at boot, add this line to /etc/rc.local:\n%s -c %s &\n", PROGRAM,
+    printf("systemd was not found. To start the sensor at boot, add this line to /etc/rc.local:\n%s -c %s &\n", PROGRAM,
            SETTINGS_FILE);
-    if (has_page) printf("The page needs systemd or inetd.\n");
-  } else if (!install_service(&SENSOR) || (has_gpu && !install_service(&GPU)) || (has_page && !install_page(order.network))) {
+    if (has_page) printf("The page requires systemd or inetd.\n");
+  } else if (!install_service(&SENSOR) || (has_gpu && !install_service(&GPU)) || (has_page && !install_page(options.network))) {
     return 1;
   }
-  if (order.root != NULL) {
-    printf("Installed in %s. Nodes that boot from it run the sensor.\n", order.root);
+  if (options.root != NULL) {
+    printf("Installed in %s. Nodes that boot from this image will run the sensor.\n", options.root);
     return 0;
   }
   if (is_service && !systemctl("daemon-reload", NULL)) return 1;
-  // Collectors respond to the port that the service uses.
+  // Stop the service during the connectivity check, because the check needs to bind the service's port.
   if (is_service && is_update) systemctl("stop", SENSOR.name);
-  bool has_response = order.settings.send_count == 0 || check_responses(&order.settings);
+  bool has_response = options.settings.send_count == 0 || check_responses(&options.settings);
   if (is_service && (!systemctl("restart", SENSOR.name) || (has_gpu && !systemctl("restart", GPU.name)))) return 1;
   if (is_service && has_page && !systemctl("restart", PAGE.name)) return 1;
-  if (*order.settings.hear != '\0') printf("In a minute, \"grate-sensor nodes\" lists the nodes on %s.\n", order.settings.hear);
-  if (order.settings.send_count > 0) report_running_gmond();
+  if (*options.settings.hear != '\0') printf("In a minute, \"grate-sensor nodes\" will list the nodes on %s.\n", options.settings.hear);
+  if (options.settings.send_count > 0) report_running_gmond();
   return has_response ? 0 : 1;
 }
 
@@ -266,7 +266,7 @@ static bool remove_file(const char *path) {
   return unlink(path) == 0 || errno == ENOENT || fail("remove", path);
 }
 
-/** Keeps settings that somebody has changed. */
+/** Removes the settings file, unless it has been edited. */
 static void remove_settings(void) {
   static struct settings settings;
   char text[SETTINGS_BYTES], content[SETTINGS_BYTES + 1] = "";
@@ -280,7 +280,7 @@ static void remove_settings(void) {
     remove_file(SETTINGS_FILE);
     rmdir("/etc/grate");
   } else {
-    printf("%s stays, because it was changed.\n", SETTINGS_FILE);
+    printf("%s was kept because it has been modified.\n", SETTINGS_FILE);
   }
 }
 
@@ -291,15 +291,15 @@ static bool remove_service(const struct service *service, bool is_running) {
 }
 
 int uninstall(int count, char **arguments) {
-  static struct order order;
-  int code = read_order(&order, count, arguments);
+  static struct options options;
+  int code = parse_options(&options, count, arguments);
   if (code >= 0) return code;
-  if (order.has_gpu || order.settings.send_count > 0 || *order.settings.hear != '\0' || order.network != NULL) {
-    fprintf(stderr, "grate-sensor: uninstall removes everything and takes no hosts; to send to others, edit %s\n", SETTINGS_FILE);
+  if (options.has_gpu || options.settings.send_count > 0 || *options.settings.hear != '\0' || options.network != NULL) {
+    fprintf(stderr, "grate-sensor: uninstall removes everything and takes no hosts; to change the destinations, edit %s\n", SETTINGS_FILE);
     return EXIT_USAGE;
   }
-  if (!enter(order.root)) return 1;
-  bool is_running = order.root == NULL && has_systemd(&order);
+  if (!enter_root(options.root)) return 1;
+  bool is_running = options.root == NULL && has_systemd(&options);
   bool is_removed = remove_service(&PAGE, is_running) && remove_file(PAGE_REQUEST.unit) && remove_file(PAGE_NETWORK) &&
                     remove_service(&GPU, is_running) && remove_service(&SENSOR, is_running) && remove_file(PROGRAM);
   rmdir(PAGE_SETTINGS);

@@ -2,8 +2,9 @@
 #ifndef INSTALL_H
 #define INSTALL_H
 
-/** @param arguments those after "install" @returns the exit code */
+/** Installs and starts the services, and returns the exit code. `arguments` are those after "install". */
 int install(int count, char **arguments);
+/** Stops and removes the services, and returns the exit code. `arguments` are those after "uninstall". */
 int uninstall(int count, char **arguments);
 
 #endif

@@ -6,8 +6,8 @@
 
 #include "files.h"
 
-/** More different lines than this within an hour are dropped. */
-enum { LINES_MAX = 64, LINE_CHARS = 300, REPEATED_AFTER_S = 3600 };
+/** At most LINES_MAX distinct lines are printed per hour; the rest are dropped. */
+enum { LINES_MAX = 64, LINE_CHARS = 300, REPEAT_AFTER_S = 3600 };
 
 void make_printable(char *line) {
   for (; *line != '\0'; line++) {
@@ -15,10 +15,10 @@ void make_printable(char *line) {
   }
 }
 
-void complain(const char *format, ...) {
+void log_line(const char *format, ...) {
   static struct {
     uint32_t key;
-    /** 0 if the place was never used. */
+    /** When the line was last printed; 0 if the slot has never been used. */
     int64_t printed_s;
   } lines[LINES_MAX];
   char line[LINE_CHARS];
@@ -26,7 +26,7 @@ void complain(const char *format, ...) {
   va_start(arguments, format);
   vsnprintf(line, sizeof line, format, arguments);
   va_end(arguments);
-  // Names of files and metrics may contain anything.
+  // File and metric names may contain arbitrary characters.
   make_printable(line);
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
@@ -39,7 +39,7 @@ void complain(const char *format, ...) {
     }
     if (lines[i].printed_s < lines[oldest].printed_s) oldest = i;
   }
-  if (lines[oldest].printed_s != 0 && now.tv_sec - lines[oldest].printed_s < REPEATED_AFTER_S) return;
+  if (lines[oldest].printed_s != 0 && now.tv_sec - lines[oldest].printed_s < REPEAT_AFTER_S) return;
   lines[oldest].key = key;
   lines[oldest].printed_s = now.tv_sec;
   fprintf(stderr, "grate-sensor: %s\n", line);

@@ -1,4 +1,4 @@
-/** grate-sensor: measures a compute node and sends the values to collectors as a gmond does. */
+/** grate-sensor: measures a compute node and sends the values to collectors, as gmond does. */
 #include <string.h>
 #include <unistd.h>
 
@@ -20,19 +20,19 @@ static const char HELP[] =
     "       grate-sensor [-c FILE] [--KEYWORD VALUE ...]\n"
     "\n"
     "Measures this machine and sends the values to collectors, gmonds or a multicast channel.\n"
-    "\"nodes\" lists the nodes that it has heard; \"pick\" prints one with free capacity.\n"
+    "\"nodes\" lists the nodes that it has heard from; \"pick\" prints one with free capacity.\n"
     "\n"
     "  -c FILE              settings: lines such as \"every 20s\" (" SETTINGS_FILE ")\n"
     "\n"
-    "Each keyword of the file is also an option:\n"
+    "Each keyword in the file is also available as an option:\n"
     "  --send \"HOST ...\"    names or addresses, with \":port\" if not 8649; a group address is a channel\n"
-    "  --hear GROUP         exchange load and free capacity with the other nodes, such as on 239.2.11.72\n"
-    "  --name NAME          this host's name for the collectors, if not the one of its address\n"
+    "  --hear GROUP         exchange load and free capacity with other nodes on a group such as 239.2.11.72\n"
+    "  --name NAME          the host name that collectors show, instead of resolving the address\n"
     "  --every 20s          how often to measure: 1s to 5m\n"
-    "  --interface NAME     where the channel and the group are\n"
+    "  --interface NAME     the network interface for the channel and the group\n"
     "  --ttl 1              how many routers a packet to the channel may cross\n"
     "  --files FOLDER       custom metrics (/run/grate/metrics): files with lines \"NAME VALUE [UNITS]\"\n"
-    "  --requests yes|no    whether collectors may ask for processes and users (yes)\n"
+    "  --requests yes|no    whether collectors may request lists of processes and users (yes)\n"
     "\n"
     "  --once               print what this machine reports, and exit\n"
     "\n"
@@ -44,7 +44,7 @@ static const char HELP[] =
 
 struct roots roots = {"/proc", "/sys", "/run"};
 
-/** @returns false after an error, which it has printed */
+/** Reads the settings file and the command line. On error, prints a message and returns false. */
 static bool read_options(struct settings *settings, bool *is_once, int count, char **arguments) {
   const char *file = access(SETTINGS_FILE, F_OK) == 0 ? SETTINGS_FILE : NULL;
   for (int i = 1; i + 1 < count; i++) {
@@ -55,15 +55,15 @@ static bool read_options(struct settings *settings, bool *is_once, int count, ch
     if (strcmp(arguments[i], "-c") == 0 && i + 1 < count) continue;
     if (strcmp(arguments[i], "--once") == 0) {
       *is_once = true;
-      // This option has no value.
+      // This option does not take a value.
       i--;
       continue;
     }
-    const char *fault = strncmp(arguments[i], "--", 2) != 0 ? "is not an option"
-                        : i + 1 == count                    ? "needs a value"
+    const char *error = strncmp(arguments[i], "--", 2) != 0 ? "is not a valid option"
+                        : i + 1 == count                    ? "requires a value"
                                                             : set_setting(settings, arguments[i] + 2, arguments[i + 1]);
-    if (fault == NULL) continue;
-    complain("%s %s; see grate-sensor --help", arguments[i], fault);
+    if (error == NULL) continue;
+    log_line("%s %s; see grate-sensor --help", arguments[i], error);
     return false;
   }
   return true;
@@ -72,9 +72,9 @@ static bool read_options(struct settings *settings, bool *is_once, int count, ch
 int main(int count, char **arguments) {
   if (count > 1 && strcmp(arguments[1], "install") == 0) return install(count - 2, arguments + 2);
   if (count > 1 && strcmp(arguments[1], "uninstall") == 0) return uninstall(count - 2, arguments + 2);
-  // The service of "install --gpu"
+  // This is run by the service that "install --gpu" sets up.
   if (count == 2 && strcmp(arguments[1], "gpu") == 0) return run_gpu();
-  // The service of "install --page"
+  // This is run by the service that "install --page" sets up.
   if (count == 2 && strcmp(arguments[1], "page") == 0) return serve_page();
   if (count == 2 && strcmp(arguments[1], "nodes") == 0) return list_nodes();
   if (count > 1 && strcmp(arguments[1], "pick") == 0) return pick(count - 2, arguments + 2);
@@ -88,8 +88,8 @@ int main(int count, char **arguments) {
   if (!read_options(&settings, &is_once, count, arguments)) return EXIT_USAGE;
   if (!is_once) {
     if (!open_destinations(&settings)) return 1;
-    if (*settings.hear != '\0' && !start_hearing(&settings)) return 1;
-    if (settings.has_own_name && destination_count > 0) add_own_address(&settings);
+    if (*settings.hear != '\0' && !start_listening(&settings)) return 1;
+    if (settings.has_custom_name && destination_count > 0) add_own_address(&settings);
     retry_destinations(&settings);
   }
   metrics_folder = settings.files;

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/** The kernel writes blanks, tabs, line ends and backslashes as three octal digits. */
+/** Decodes the three-digit octal escapes that the kernel writes for spaces, tabs, newlines and backslashes. */
 static void unescape_octal(char *text) {
   char *to = text;
   for (const char *from = text; *from != '\0'; to++) {
@@ -27,7 +27,7 @@ bool next_mount(struct lines *file, struct mount *mount) {
 
 bool is_listed(const char *words, const char *word) {
   size_t length = strlen(word);
-  // Starts after the first blank, so that there is always a character before a match.
+  // The search starts after the first space, so that there is always a character before a match.
   for (words++; length > 0 && (words = strstr(words, word)) != NULL; words += length) {
     if (words[-1] == ' ' && words[length] == ' ') return true;
   }
@@ -36,16 +36,16 @@ bool is_listed(const char *words, const char *word) {
 
 bool has_option(const struct mount *mount, const char *option) {
   size_t length = strlen(option);
-  for (const char *one = mount->options;; one++) {
-    size_t end = strcspn(one, ",");
-    if (end == length && strncmp(one, option, length) == 0) return true;
-    one += end;
-    if (*one == '\0') return false;
+  for (const char *entry = mount->options;; entry++) {
+    size_t end = strcspn(entry, ",");
+    if (end == length && strncmp(entry, option, length) == 0) return true;
+    entry += end;
+    if (*entry == '\0') return false;
   }
 }
 
-bool is_of_user(const struct mount *mount) {
-  // Of a long line, the options may be missing.
+bool is_user_mount(const struct mount *mount) {
+  // The options may be missing from a line that was truncated.
   return strncmp(mount->type, "fuse", 4) == 0 && !has_option(mount, "user_id=0");
 }
 
@@ -59,7 +59,7 @@ bool is_layer(const struct mount *mount) {
   return strcmp(mount->path, "/") == 0 && is_listed(" aufs overlay tmpfs ", mount->type);
 }
 
-/** @returns false if there is no room */
+/** Appends a path to the list. Returns false if there is no room. */
 static bool add_path(struct paths *paths, const char *path) {
   size_t bytes = strlen(path) + 1;
   if (paths->length + bytes > sizeof paths->text) return false;
@@ -68,7 +68,7 @@ static bool add_path(struct paths *paths, const char *path) {
   return true;
 }
 
-/** Whether it is one of them, or below one. */
+/** Whether the path is one of `paths`, or below one. */
 static bool is_within(const struct paths *paths, const char *path) {
   const char *end = paths->text + paths->length;
   for (const char *parent = paths->text; parent < end; parent += strlen(parent) + 1) {
@@ -81,7 +81,7 @@ static bool is_within(const struct paths *paths, const char *path) {
 static bool is_shared(const struct mount *mount) {
   static const char TYPES[] =
       " afs beegfs ceph cifs fuse.ceph fuse.glusterfs gpfs lustre nfs nfs4 panfs smb3 wekafs ";
-  return is_listed(TYPES, mount->type) && !is_of_user(mount);
+  return is_listed(TYPES, mount->type) && !is_user_mount(mount);
 }
 
 bool is_writable_disk(struct paths *shared, const struct mount *mount) {
@@ -98,12 +98,12 @@ void begin_search(struct shared_search *search) {
 const char *next_shared(struct shared_search *search) {
   struct mount mount;
   while (next_mount(&search->file, &mount)) {
-    bool is_found = is_shared(&mount);
-    if (!is_found && strcmp(mount.type, "autofs") != 0) continue;
-    bool comes_and_goes = is_within(&search->parents, mount.path);
-    // With so many automounters, any further file system may be one of theirs.
+    bool is_shared_mount = is_shared(&mount);
+    if (!is_shared_mount && strcmp(mount.type, "autofs") != 0) continue;
+    bool is_transient = is_within(&search->parents, mount.path);
+    // Stop if the list is full, because automounted file systems could no longer be recognised.
     if (strcmp(mount.path, "/") != 0 && !add_path(&search->parents, mount.path)) break;
-    if (is_found && !comes_and_goes) return mount.path;
+    if (is_shared_mount && !is_transient) return mount.path;
   }
   close_lines(&search->file);
   return NULL;
@@ -125,10 +125,10 @@ void add_name(struct names *names, const char *path, const char *suffix) {
   }
 }
 
-void report_names(enum metric is_fine, enum metric which, const struct names *names) {
+void report_names(enum metric ok_metric, enum metric names_metric, const struct names *names) {
   char text[sizeof names->text + 20];
-  const char *blank = *names->text == '\0' ? "" : " ";
-  snprintf(text, sizeof text, names->more > 0 ? "%s%sand %u more" : "%s", names->text, blank, names->more);
-  report_number(is_fine, names->count == 0);
-  report_text(which, names->count == 0 ? "none" : text);
+  const char *separator = *names->text == '\0' ? "" : " ";
+  snprintf(text, sizeof text, names->more > 0 ? "%s%sand %u more" : "%s", names->text, separator, names->more);
+  report_number(ok_metric, names->count == 0);
+  report_text(names_metric, names->count == 0 ? "none" : text);
 }

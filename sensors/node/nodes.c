@@ -14,10 +14,10 @@
 #include "rounds.h"
 #include "sensor.h"
 
-/** In characters; a blank or the end of the line follows each column. */
+/** Column widths in characters. Each column is followed by a space or a newline. */
 static const uint8_t WIDTHS[COLUMN_COUNT] = {NODE_NAME_CHARS, 7, 5, 8, 3, 15, 10};
 
-const char *nodes_file(void) {
+const char *get_nodes_path(void) {
   static char path[PATH_BYTES];
   snprintf(path, sizeof path, "%s/grate/nodes", roots.run);
   return path;
@@ -39,8 +39,8 @@ bool parse_node(char *text, unsigned count, const char *words[COLUMN_COUNT], str
     if (i == NAME || i == ADDRESS ? !is_safe_name(word) : !is_unknown && (isnan(numbers[i]) || *word == '-')) return false;
   }
   *node = (struct node){words[NAME], count > ADDRESS ? words[ADDRESS] : NULL, numbers[LOAD_AVERAGE], numbers[CORES],
-                        numbers[FREE_MB], numbers[FREE_GPUS], numbers[HEARD_S], 0};
-  // A colon would turn the name into something else for scp, rsync and mpirun.
+                        numbers[FREE_MB], numbers[FREE_GPUS], numbers[LAST_SEEN_S], 0};
+  // Reject colons, which have a special meaning in host names for scp, rsync and mpirun.
   return node->cores > 0 && strchr(node->name, ':') == NULL && next_word(&text) == NULL;
 }
 
@@ -57,9 +57,9 @@ static int compare_names(const void *a, const void *b) {
 int read_nodes(struct node_list *list) {
   struct node *nodes = list->nodes;
   struct lines file;
-  if (!open_lines(&file, nodes_file())) return -1;
+  if (!open_lines(&file, get_nodes_path())) return -1;
   int count = 0;
-  // The file is checked like a datagram, because the sensor writes it from inside its sandbox.
+  // Validate the file as strictly as a datagram. It is written by the sandboxed sensor and is therefore untrusted.
   for (char *line; count < NODES_MAX && (line = next_line(&file)) != NULL;) {
     const char *words[COLUMN_COUNT];
     char *text = list->text + count * NODE_LINE_BYTES;
@@ -71,8 +71,8 @@ int read_nodes(struct node_list *list) {
 }
 
 bool is_silent(const struct node *node, int64_t now_s) {
-  // The time lies in the future if the clock was set back.
-  return fabs((double)now_s - node->heard_s) > SILENT_AFTER_S;
+  // The timestamp is in the future if the clock was set back.
+  return fabs((double)now_s - node->last_seen_s) > SILENT_AFTER_S;
 }
 
 /** Prints a number that may be unknown, in a column of 11 characters. */
@@ -90,7 +90,7 @@ void print_nodes(const struct node *nodes, int count, int64_t now_s) {
     bool is_small = node->free_mb < 1024;
     print_amount(node->free_mb / (is_small ? 1 : 1024), is_small ? " M" : " G");
     print_amount(node->free_gpus, "");
-    double minutes = fmax(1, ((double)now_s - node->heard_s) / 60);
+    double minutes = fmax(1, ((double)now_s - node->last_seen_s) / 60);
     if (now_s == 0) putchar('\n');
     else if (!is_silent(node, now_s)) puts("  up");
     else if (minutes < 120) printf("  silent for %.0f min\n", floor(minutes));
@@ -98,8 +98,8 @@ void print_nodes(const struct node *nodes, int count, int64_t now_s) {
   }
 }
 
-const char *nodes_fault(void) {
-  return errno == ENOENT ? "\"hear\" is not set in " SETTINGS_FILE ", or grate-sensor has not been started since" : strerror(errno);
+const char *describe_nodes_error(void) {
+  return errno == ENOENT ? "\"hear\" is not set in " SETTINGS_FILE ", or grate-sensor has not been restarted since it was set" : strerror(errno);
 }
 
 int list_nodes(void) {
@@ -107,13 +107,13 @@ int list_nodes(void) {
   int count = read_nodes(&list), silent = 0;
   int64_t now_s = now_ms(CLOCK_REALTIME) / 1000;
   if (count < 0) {
-    complain("cannot read %s: %s", nodes_file(), nodes_fault());
+    log_line("cannot read %s: %s", get_nodes_path(), describe_nodes_error());
     return 1;
   }
   if (count > 0) print_nodes(list.nodes, count, now_s);
   fflush(stdout);
   for (int i = 0; i < count; i++) silent += is_silent(&list.nodes[i], now_s);
-  if (silent == count) complain("no node has been heard lately, not even this one: is grate-sensor running?");
-  if (count == NODES_MAX) complain("the list is full: further nodes are missing");
+  if (silent == count) log_line("no node has been heard from recently, not even this one: is grate-sensor running?");
+  if (count == NODES_MAX) log_line("the list is full: some nodes are not shown");
   return 0;
 }

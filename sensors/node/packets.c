@@ -4,12 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
-/** Units share a gmond's 1,024 bytes with the name and the number. */
+/** Maximum size of the units, which share gmond's 1,024-byte buffer with the name and the value. */
 enum { UNITS_BYTES = 101 };
 
 enum { METADATA = 128, VALUE_UINT16, VALUE_INT16, VALUE_INT32, VALUE_UINT32, VALUE_STRING, VALUE_FLOAT, VALUE_DOUBLE };
 
-/** By type: its name, the packet that carries it, and the format that gmond prints it with. */
+/** For each type: its name, the packet that carries it, and the format that gmond prints it with. */
 static const struct {
   const char *name;
   uint32_t packet;
@@ -37,8 +37,8 @@ static void put_u32(struct packet *packet, uint32_t number) {
   put_bytes(packet, bytes, sizeof bytes, sizeof bytes);
 }
 
-/** @returns how many bytes it takes in a gmond's XML */
-static size_t escaped_bytes(char character) {
+/** Returns how many bytes the character takes in gmond's XML. */
+static size_t get_escaped_length(char character) {
   return character == '>' ? strlen("&gt;") : character == '\'' ? strlen("&apos;") : 1;
 }
 
@@ -47,17 +47,18 @@ static bool is_utf8_continuation(char byte) {
 }
 
 /**
- * Truncates long text: a gmond writes a metric into 1,024 bytes, longer ones break its XML, and its gmetad then drops the whole
- * cluster. Other characters than ASCII do the same, and quotes, < and & break the XML of gmetad, which does not escape them: all
- * these become question marks, and control characters blanks.
+ * Appends a sanitized string. Long strings are truncated, because gmond writes each metric into a 1,024-byte buffer; a
+ * longer metric breaks its XML, and gmetad then drops the whole cluster. Non-ASCII characters have the same effect, and
+ * quotes, < and & break gmetad's XML because it does not escape them. All of these characters are replaced with
+ * question marks, and control characters with spaces.
  */
 static void put_text(struct packet *packet, const char *text) {
   char clean[TEXT_BYTES_MAX];
   size_t length = 0;
   for (size_t escaped = 0; *text != '\0'; text++) {
-    // One question mark for each character.
+    // A multi-byte character becomes a single question mark.
     if (is_utf8_continuation(*text)) continue;
-    escaped += escaped_bytes(*text);
+    escaped += get_escaped_length(*text);
     if (escaped > TEXT_BYTES_MAX) break;
     bool is_control = (uint8_t)*text < ' ' || *text == 0x7F;
     bool is_harmful = (uint8_t)*text >= 0x80 || strchr("&<\"", *text) != NULL;
@@ -79,20 +80,20 @@ static void put_number(struct packet *packet, enum type type, double number) {
     put_u32(packet, (uint32_t)(bits >> 32));
     put_u32(packet, (uint32_t)bits);
   } else {
-    // Only a malformed file has larger numbers.
+    // Larger numbers can only come from a malformed file.
     put_u32(packet, (uint32_t)(int64_t)fmax(INT32_MIN, fmin(number, UINT32_MAX)));
   }
 }
 
-/** Copies the text, with `part` in place of the star. */
-static void fill_in(char *text, size_t size, const char *template, const char *part) {
+/** Copies the template, with `part` in place of the asterisk. */
+static void expand_template(char *text, size_t size, const char *template, const char *part) {
   size_t before = strcspn(template, "*");
   const char *after = template[before] == '*' ? template + before + 1 : "";
   snprintf(text, size, "%.*s%s%s", (int)before, template, template[before] == '*' && part != NULL ? part : "", after);
 }
 
-void name_of(const struct value *value, char name[NAME_BYTES]) {
-  fill_in(name, NAME_BYTES, value->spec->name, value->part);
+void format_metric_name(const struct value *value, char name[NAME_BYTES]) {
+  expand_template(name, NAME_BYTES, value->spec->name, value->part);
 }
 
 static void begin(struct packet *packet, uint32_t id, const char *host, const char *metric) {
@@ -107,9 +108,9 @@ static void begin(struct packet *packet, uint32_t id, const char *host, const ch
 void write_metadata(struct packet *packet, const char *host, const struct value *value, uint32_t every_s) {
   const struct spec *spec = value->spec;
   char name[NAME_BYTES], title[NAME_BYTES], description[NAME_BYTES], units[UNITS_BYTES];
-  name_of(value, name);
-  fill_in(title, sizeof title, spec->title, value->part_title);
-  fill_in(description, sizeof description, spec->description, value->part_title);
+  format_metric_name(value, name);
+  expand_template(title, sizeof title, spec->title, value->part_title);
+  expand_template(description, sizeof description, spec->description, value->part_title);
   begin(packet, METADATA, host, name);
   put_text(packet, TYPES[spec->type].name);
   put_text(packet, name);
@@ -118,7 +119,7 @@ void write_metadata(struct packet *packet, const char *host, const struct value 
   put_u32(packet, spec->slope);
   put_u32(packet, spec->tmax_s > every_s ? spec->tmax_s : every_s);
   put_u32(packet, value->dmax_s);
-  // A gmond lists them in reverse.
+  // gmond lists these pairs in reverse order.
   const char *pairs[][2] = {{"TITLE", title}, {"DESC", description}, {"GROUP", spec->group}};
   put_u32(packet, sizeof pairs / sizeof *pairs);
   for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++) {
@@ -130,8 +131,9 @@ void write_metadata(struct packet *packet, const char *host, const struct value 
 void write_value(struct packet *packet, const char *host, const struct value *value) {
   const struct spec *spec = value->spec;
   char name[NAME_BYTES], format[16];
-  name_of(value, name);
-  // Text for a numeric type is a number as somebody wrote it. gmetric sends all its numbers like this.
+  format_metric_name(value, name);
+  // A numeric metric may have a string value, which preserves the number exactly as the user wrote it. gmetric sends
+  // all numbers this way.
   enum type type = value->text == NULL ? spec->type : TYPE_STRING;
   begin(packet, TYPES[type].packet, host, name);
   bool has_decimals = type == TYPE_FLOAT || type == TYPE_DOUBLE;

@@ -7,19 +7,20 @@
 enum { NAME_BYTES = 256, TEXT_BYTES_MAX = 800, PACKET_BYTES = 1472 };
 
 struct packet {
-  /** A packet that would be longer than PACKET_BYTES has length 0. */
+  /** Length in bytes; 0 if the packet would exceed PACKET_BYTES. */
   size_t length;
   uint8_t bytes[PACKET_BYTES];
 };
 
-/** The metric's name: that of its spec, with the part in place of the star. */
-void name_of(const struct value *value, char name[NAME_BYTES]);
+/** Formats the metric's name: the name in its spec, with the part in place of the asterisk. */
+void format_metric_name(const struct value *value, char name[NAME_BYTES]);
 /**
- * Describes the metric. A gmond ignores the values of metrics that it does not know.
- * @param host its name, or "10.0.0.5:name" to have collectors use this name instead of the one they find for the address
- * @param every_s a metric cannot be expected more often
+ * Encodes the metadata packet of a metric. gmond ignores the values of metrics that it has no metadata for.
+ * @param host the host name, or "10.0.0.5:name" to make collectors use this name instead of resolving the address
+ * @param every_s the measuring interval, which is a lower bound for TMAX
  */
 void write_metadata(struct packet *packet, const char *host, const struct value *value, uint32_t every_s);
+/** Encodes the value packet of a metric. `host` is as for write_metadata. */
 void write_value(struct packet *packet, const char *host, const struct value *value);
 
 #endif

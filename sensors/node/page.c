@@ -14,7 +14,7 @@
 #include "sandbox.h"
 #include "services.h"
 
-/** For the request and the response together. The alarm then ends the process. */
+/** Time limit for the request and the response together, after which the alarm kills the process. */
 enum { TIMEOUT_S = 10 };
 
 static void print_headers(const char *status, const char *type) {
@@ -24,8 +24,8 @@ static void print_headers(const char *status, const char *type) {
 }
 
 /**
- * A page of another site can point its own domain name at this host and then read our page (DNS rebinding). Addresses and names
- * without a domain cannot be abused like this.
+ * Whether the Host header can be trusted. A page on another site can point its own domain name at this host and then
+ * read our page (DNS rebinding). Addresses and names without a domain cannot be abused this way.
  * @param host the value of the Host header
  */
 static bool is_known_host(char *host, const char *own_name) {
@@ -41,8 +41,8 @@ static bool is_known_host(char *host, const char *own_name) {
   return is_known;
 }
 
-/** @returns NULL if the request is for the page; otherwise the status, and maybe advice */
-static const char *request_fault(char *request, const char *own_name, const char **advice) {
+/** Returns NULL if this is a valid request for the page. Otherwise returns the HTTP status and may set `advice`. */
+static const char *validate_request(char *request, const char *own_name, const char **advice) {
   char *host = strcasestr(request, "\nHost:");
   if (host != NULL) host += strlen("\nHost:");
   char *rest = request;
@@ -55,31 +55,32 @@ static const char *request_fault(char *request, const char *own_name, const char
   return "403 Forbidden";
 }
 
-void answer_browser(char *request) {
+void handle_http_request(char *request) {
   struct node_list list;
   static struct settings settings;
   set_defaults(&settings);
   bool has_body = strncmp(request, "HEAD ", 5) != 0;
-  const char *advice = "", *fault = request_fault(request, settings.name, &advice);
-  int count = fault == NULL ? read_nodes(&list) : 0;
+  const char *advice = "", *error = validate_request(request, settings.name, &advice);
+  int count = error == NULL ? read_nodes(&list) : 0;
   if (count < 0) {
-    fault = "503 Service Unavailable";
-    advice = nodes_fault();
+    error = "503 Service Unavailable";
+    advice = describe_nodes_error();
   }
-  print_headers(fault == NULL ? "200 OK" : fault, fault == NULL ? "html" : "plain");
+  print_headers(error == NULL ? "200 OK" : error, error == NULL ? "html" : "plain");
   if (!has_body) return;
-  if (fault != NULL) {
-    printf("%s\n%s\n", fault, advice);
+  if (error != NULL) {
+    printf("%s\n%s\n", error, advice);
     return;
   }
-  // The page's script turns these lines into a table, which would be twice their size. Names need no escaping.
+  // The page's script builds a table from these lines; sending the table itself would double the size. Names do not
+  // need escaping.
   static const char page[] = PAGE_HTML;
   const char *gap = strstr(page, "</pre>");
   int64_t now_s = now_ms(CLOCK_REALTIME) / 1000;
   printf("%.*s%s\n", (int)(gap - page), page, is_safe_name(settings.name) ? settings.name : "this host");
   for (const struct node *node = list.nodes; node < list.nodes + count; node++) {
     printf("%s\t%.1f\t%.0f\t%.0f\t%.0f", node->name, node->load, node->cores, fmax(node->free_mb, -1), fmax(node->free_gpus, -1));
-    if (is_silent(node, now_s)) printf("\tsilent\t%.0f", fmax(1, floor(((double)now_s - node->heard_s) / 60)));
+    if (is_silent(node, now_s)) printf("\tsilent\t%.0f", fmax(1, floor(((double)now_s - node->last_seen_s) / 60)));
     putchar('\n');
   }
   fputs(gap, stdout);
@@ -99,6 +100,6 @@ int serve_page(void) {
     }
     length += (size_t)count;
   }
-  answer_browser(request);
+  handle_http_request(request);
   return 0;
 }

@@ -1,13 +1,15 @@
-/** `grate-sensor page`: the nodes that this one has heard, for a browser. systemd starts it for each connection. */
+/**
+ * `grate-sensor page`: a web page that lists the peers this node has heard from. systemd starts it for each connection.
+ */
 #ifndef PAGE_H
 #define PAGE_H
 
-/** Longer requests are rejected. Cookies that other services of this host have set count, too. */
+/** Maximum request size, including any cookies set by other services on this host. Longer requests are rejected. */
 enum { REQUEST_BYTES = 16384 };
 
-/** Reads one HTTP request from stdin, in the sandbox, and answers on stdout. @returns the exit code */
+/** Enters the sandbox, reads one HTTP request from stdin and responds on stdout. Returns the exit code. */
 int serve_page(void);
-/** Prints the response. @param request its line and headers; is changed */
-void answer_browser(char *request);
+/** Prints the response. `request` contains the request line and headers, and is modified. */
+void handle_http_request(char *request);
 
 #endif

@@ -1,6 +1,6 @@
 #include "probes.h"
 
-/** Every 20 s by default, each about as often as gmond does. */
+/** A round is 20 s by default, so each probe runs about as often as in gmond. */
 const struct probe PROBES[] = {
     {"load", measure_load, 1},
     {"cpu", measure_cpu, 1},

@@ -23,7 +23,7 @@ bool measure_responses(struct instant at);
 bool measure_system(struct instant at);
 bool measure_temperature(struct instant at);
 
-/** Folder of custom metrics; NULL for none. */
+/** The directory of custom metrics; NULL if there is none. */
 extern const char *metrics_folder;
 
 #endif

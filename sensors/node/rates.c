@@ -4,34 +4,37 @@
 
 void begin_rates(struct rates *rates) {
   rates->expected = 0;
-  for (unsigned i = 0; i < rates->device_count; i++) rates->devices[i].is_there = false;
+  for (unsigned i = 0; i < rates->device_count; i++) rates->devices[i].is_present = false;
 }
 
-/** @returns NULL if there is no room for another one */
+/** Finds the device, or adds it. Returns NULL if there is no room for it. */
 static struct device *find_device(struct rates *rates, const char *name) {
   for (unsigned i = 0; i < rates->device_count; i++) {
-    unsigned place = (rates->expected + i) % rates->device_count;
-    if (strcmp(rates->devices[place].name, name) != 0) continue;
-    rates->expected = place + 1;
-    return &rates->devices[place];
+    unsigned index = (rates->expected + i) % rates->device_count;
+    if (strcmp(rates->devices[index].name, name) != 0) continue;
+    rates->expected = index + 1;
+    return &rates->devices[index];
   }
-  // The kernel's own names are shorter.
+  // The kernel's own device names are shorter than the limit.
   if (rates->device_count == DEVICES_MAX || strlen(name) >= DEVICE_NAME_BYTES) return NULL;
   struct device *device = &rates->devices[rates->device_count++];
   strcpy(device->name, name);
-  device->was_there = false;
+  device->was_present = false;
   return device;
 }
 
 void count_device(struct rates *rates, const char *name, const double counts[COUNTERS_MAX]) {
   struct device *device = find_device(rates, name);
   if (device == NULL) return;
-  device->is_there = true;
+  device->is_present = true;
   memcpy(device->now, counts, sizeof device->now);
 }
 
-/** A device that was reset counts as a new one. */
-static bool is_steady(const struct device *device) {
+/**
+ * Whether none of the device's counters has decreased. A decrease means that the device was reset, so it is treated as
+ * new.
+ */
+static bool is_monotonic(const struct device *device) {
   for (unsigned i = 0; i < COUNTERS_MAX; i++) {
     if (device->now[i] < device->before[i]) return false;
   }
@@ -43,16 +46,16 @@ int64_t report_rates(struct rates *rates, struct instant at, const enum metric m
   unsigned common = 0, steady = 0, kept = 0;
   for (unsigned i = 0; i < rates->device_count; i++) {
     struct device *device = &rates->devices[i];
-    if (!device->is_there) continue;
-    common += device->was_there;
-    bool is_counted = device->was_there && is_steady(device);
+    if (!device->is_present) continue;
+    common += device->was_present;
+    bool is_counted = device->was_present && is_monotonic(device);
     steady += is_counted;
     for (unsigned j = 0; j < COUNTERS_MAX; j++) {
       device->added[j] = is_counted ? device->now[j] - device->before[j] : 0;
       added[j] += device->added[j];
     }
     memcpy(device->before, device->now, sizeof device->before);
-    device->was_there = true;
+    device->was_present = true;
     rates->devices[kept++] = *device;
   }
   rates->device_count = kept;

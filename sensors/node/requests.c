@@ -18,10 +18,10 @@ enum { REQUEST_EVERY_MS = 200, TOP_EVERY_MS = 900, WAITING_MAX = 8, TOP_MAX = 10
 
 int64_t requests_paused_until_ms;
 
-void answer_request(unsigned destination) {
+void handle_requests(unsigned destination) {
   int socket = destinations[destination].socket;
   bool is_all = false, is_top = false;
-  // Requests that arrived together get one answer.
+  // Requests that arrived together get a single response.
   for (unsigned i = 0; i < WAITING_MAX; i++) {
     char request[32];
     ssize_t length = recv(socket, request, sizeof request - 1, MSG_DONTWAIT);
@@ -32,29 +32,29 @@ void answer_request(unsigned destination) {
   }
   int64_t at_ms = now_ms(CLOCK_MONOTONIC);
   requests_paused_until_ms = at_ms + REQUEST_EVERY_MS;
-  if (is_all) announce_again();
+  if (is_all) resend_all();
   if (!is_top) return;
-  // Looking at all processes takes 2 ms.
-  static char answer[ANSWER_BYTES];
+  // Scanning all processes takes 2 ms, so the response is cached.
+  static char response[RESPONSE_BYTES];
   static size_t length;
   static int64_t measured_ms;
   if (length == 0 || at_ms - measured_ms >= TOP_EVERY_MS) {
-    length = write_top(answer, at_ms);
+    length = write_top(response, at_ms);
     measured_ms = at_ms;
   }
-  if (length > 0) send(socket, answer, length, MSG_DONTWAIT);
+  if (length > 0) send(socket, response, length, MSG_DONTWAIT);
 }
 
 /** Appends a line if there is room for all of it. */
-__attribute__((format(printf, 3, 4))) static void add_line(char *answer, size_t *length, const char *format, ...) {
+__attribute__((format(printf, 3, 4))) static void add_line(char *response, size_t *length, const char *format, ...) {
   va_list values;
   va_start(values, format);
-  int added = vsnprintf(answer + *length, ANSWER_BYTES - *length, format, values);
+  int added = vsnprintf(response + *length, RESPONSE_BYTES - *length, format, values);
   va_end(values);
-  if (added > 0 && *length + (size_t)added < ANSWER_BYTES) *length += (size_t)added;
+  if (added > 0 && *length + (size_t)added < RESPONSE_BYTES) *length += (size_t)added;
 }
 
-/** Copies a name that may contain anything: it must not begin a new line, or control a terminal. */
+/** Copies an untrusted name, replacing characters that could start a new line or control a terminal. */
 static void copy_name(char *to, size_t size, const char *from, size_t length) {
   size_t i = 0;
   for (; i < length && i < size - 1 && from[i] != '\0'; i++) {
@@ -64,14 +64,17 @@ static void copy_name(char *to, size_t size, const char *from, size_t length) {
   to[i] = '\0';
 }
 
-/** Copies a name that ends with the next blank of its line. */
+/** Like copy_name, but also replaces spaces, for use in a space-delimited field. */
 static void copy_word(char *to, size_t size, const char *from, size_t length) {
   copy_name(to, size, from, length);
-  for (char *blank; (blank = strchr(to, ' ')) != NULL;) *blank = '?';
+  for (char *space; (space = strchr(to, ' ')) != NULL;) *space = '?';
   if (*to == '\0') strcpy(to, "-");
 }
 
-/** CPU time of all processes at one request: the difference to the next is what they use. 100 processes touch 1 kB of it. */
+/**
+ * A snapshot of the CPU time of all processes, taken for one request. Usage is computed from the difference between two
+ * snapshots. With 100 processes, only 1 kB of this struct is touched.
+ */
 enum { PROCESSES_MAX = 8192, READING_MS_MAX = 15000 };
 struct reading {
   int64_t at_ms;
@@ -87,14 +90,14 @@ struct process {
   char state;
   char name[16];
   uint32_t ticks;
-  /** NaN if there is no earlier reading to compare with. */
+  /** Number of cores in use; NaN if there is no earlier reading to compare with. */
   double cores;
   double mb;
 };
 
-/** @returns false for threads of the kernel, and for a process that has ended */
+/** Reads a process's stat file. Returns false for kernel threads and for processes that have exited. */
 static bool read_process(struct process *process) {
-  // Not by lines: the name may contain line breaks and brackets.
+  // The file is not read line by line, because the name may contain newlines and parentheses.
   char path[PATH_BYTES], text[512];
   snprintf(path, sizeof path, "%s/%u/stat", roots.procfs, process->pid);
   int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -124,33 +127,36 @@ static bool read_process(struct process *process) {
   return true;
 }
 
-/** @param place where it is likely to be in the last reading; moves on */
-static double cores_since(const struct reading *last, unsigned *place, const struct process *process, int64_t at_ms) {
+/**
+ * Returns how many cores the process has used since the last reading, or NaN if that is unknown.
+ * @param cursor the process's likely index in the last reading; advanced past it
+ */
+static double compute_cores(const struct reading *last, unsigned *cursor, const struct process *process, int64_t at_ms) {
   int64_t elapsed_ms = at_ms - last->at_ms;
   if (last->at_ms == 0 || elapsed_ms <= 0 || elapsed_ms > READING_MS_MAX) return NAN;
   uint32_t before = 0;
   bool is_known = false;
   for (unsigned i = 0; i < last->count && !is_known; i++) {
-    unsigned at = (*place + i) % last->count;
+    unsigned at = (*cursor + i) % last->count;
     is_known = last->processes[at].pid == process->pid;
     if (!is_known) continue;
     before = last->processes[at].ticks;
-    *place = at + 1;
+    *cursor = at + 1;
   }
   if (!is_known && last->count == PROCESSES_MAX) return NAN;
-  // The number now belongs to another process.
+  // The process ID has been reused.
   if (before > process->ticks) before = 0;
   return (process->ticks - before) * 1000.0 / (double)getauxval(AT_CLKTCK) / (double)elapsed_ms;
 }
 
-/** Busy processes come first, then those that use the most memory. */
-static bool is_before(const struct process *a, const struct process *b) {
-  const double working = 0.05;
-  double a_cores = a->cores >= working ? a->cores : 0, b_cores = b->cores >= working ? b->cores : 0;
+/** Whether `a` ranks above `b`. Busy processes come first, then those that use the most memory. */
+static bool ranks_above(const struct process *a, const struct process *b) {
+  const double busy_cores = 0.05;
+  double a_cores = a->cores >= busy_cores ? a->cores : 0, b_cores = b->cores >= busy_cores ? b->cores : 0;
   return a_cores != b_cores ? a_cores > b_cores : a->mb > b->mb;
 }
 
-/** @returns how many processes there are in `top`, the largest first */
+/** Fills `top` with the highest-ranking processes, in order, and returns how many there are. */
 static unsigned find_top(struct process top[TOP_MAX], int64_t at_ms) {
   static struct reading readings[2];
   static unsigned newest;
@@ -159,7 +165,7 @@ static unsigned find_top(struct process top[TOP_MAX], int64_t at_ms) {
   struct reading *next = &readings[newest];
   next->at_ms = at_ms;
   next->count = 0;
-  unsigned found = 0, place = 0;
+  unsigned found = 0, cursor = 0;
   struct folder folder;
   if (!open_folder(&folder, roots.procfs)) return 0;
   for (const char *name; (name = next_name(&folder)) != NULL;) {
@@ -167,13 +173,13 @@ static unsigned find_top(struct process top[TOP_MAX], int64_t at_ms) {
     if (!(pid > 0 && pid <= INT32_MAX)) continue;
     struct process process = {.pid = (uint32_t)pid};
     if (!read_process(&process)) continue;
-    process.cores = cores_since(last, &place, &process, at_ms);
+    process.cores = compute_cores(last, &cursor, &process, at_ms);
     if (next->count < PROCESSES_MAX) {
       next->processes[next->count].pid = process.pid;
       next->processes[next->count++].ticks = process.ticks;
     }
     unsigned rank = found;
-    while (rank > 0 && is_before(&process, &top[rank - 1])) rank--;
+    while (rank > 0 && ranks_above(&process, &top[rank - 1])) rank--;
     if (rank == TOP_MAX) continue;
     if (found < TOP_MAX) found++;
     memmove(&top[rank + 1], &top[rank], (found - 1 - rank) * sizeof *top);
@@ -182,7 +188,10 @@ static unsigned find_top(struct process top[TOP_MAX], int64_t at_ms) {
   return found;
 }
 
-/** For some users' programs, the files in /proc belong to root. @returns false if the process has ended */
+/**
+ * Reads the user ID from the status file. The file's owner cannot be used, because the /proc entries of some user
+ * processes belong to root. Returns false if the process has exited.
+ */
 static bool read_user(uint32_t pid, char user[16]) {
   char path[PATH_BYTES];
   struct lines file;
@@ -199,21 +208,21 @@ static bool read_user(uint32_t pid, char user[16]) {
   return true;
 }
 
-static void add_processes(char *answer, size_t *length, int64_t at_ms) {
+static void add_processes(char *response, size_t *length, int64_t at_ms) {
   struct process top[TOP_MAX];
   unsigned count = find_top(top, at_ms);
   for (unsigned i = 0; i < count; i++) {
     char user[16], cores[32] = "-";
     if (!read_user(top[i].pid, user)) continue;
     if (!isnan(top[i].cores)) snprintf(cores, sizeof cores, "%.2f", top[i].cores);
-    add_line(answer, length, "%u %s %c %s %.0f %s\n", top[i].pid, user, top[i].state, cores, top[i].mb, top[i].name);
+    add_line(response, length, "%u %s %c %s %.0f %s\n", top[i].pid, user, top[i].state, cores, top[i].mb, top[i].name);
   }
 }
 
-/** The answer has room for some 50. */
+/** Maximum number of login records to read. The response only has room for about 50. */
 enum { LOGINS_MAX = 1000 };
 
-/** A record of utmp as glibc writes it, whichever library this program has. */
+/** A utmp record as glibc writes it, regardless of which C library this program uses. */
 struct login {
   int16_t type;
   int32_t pid;
@@ -231,8 +240,8 @@ struct login {
   char unused[20];
 };
 
-/** @returns false if there is no such file, as in new distributions */
-static bool add_utmp_users(char *answer, size_t *length) {
+/** Appends the users listed in utmp. Returns false if the file does not exist, as on recent distributions. */
+static bool add_utmp_users(char *response, size_t *length) {
   char path[PATH_BYTES];
   snprintf(path, sizeof path, "%s/utmp", roots.run);
   int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -244,21 +253,21 @@ static bool add_utmp_users(char *answer, size_t *length) {
     char user[33], terminal[33];
     copy_word(user, sizeof user, login.user, sizeof login.user);
     copy_word(terminal, sizeof terminal, login.terminal, sizeof login.terminal);
-    add_line(answer, length, "%s %s %lld\n", user, terminal, (long long)login.since_s);
+    add_line(response, length, "%s %s %lld\n", user, terminal, (long long)login.since_s);
   }
   close(fd);
   return true;
 }
 
-/** The files of systemd-logind have lines such as "USER=user1". */
-static void add_sessions(char *answer, size_t *length) {
+/** Appends the users of systemd-logind's sessions, whose files have lines such as "USER=user1". */
+static void add_sessions(char *response, size_t *length) {
   char path[PATH_BYTES];
   snprintf(path, sizeof path, "%s/systemd/sessions", roots.run);
   struct folder folder;
   if (!open_folder(&folder, path)) return;
   unsigned count = 0;
   for (const char *name; count < LOGINS_MAX && (name = next_name(&folder)) != NULL;) {
-    // Beside each session is a pipe, "4.ref".
+    // Each session also has a pipe, such as "4.ref".
     if (strchr(name, '.') != NULL) continue;
     count++;
     snprintf(path, sizeof path, "%s/systemd/sessions/%s", roots.run, name);
@@ -274,25 +283,25 @@ static void add_sessions(char *answer, size_t *length) {
       if (strcmp(line, "CLASS=user") == 0) is_user = true;
     }
     if (is_user && *user != '\0' && since_us > 0) {
-      add_line(answer, length, "%s %s %.0f\n", user, terminal, floor(since_us / 1e6));
+      add_line(response, length, "%s %s %.0f\n", user, terminal, floor(since_us / 1e6));
     }
   }
   close_folder(&folder);
 }
 
-/** @returns false if /proc is mounted with hidepid, so that a busy node would look idle */
-static bool sees_processes(void) {
+/** Whether other users' processes are visible. If /proc is mounted with hidepid, a busy node would look idle. */
+static bool can_see_processes(void) {
   char path[PATH_BYTES], name[16];
   snprintf(path, sizeof path, "%s/1/comm", roots.procfs);
   return read_text(path, name, sizeof name) && *name != '\0';
 }
 
-size_t write_top(char answer[ANSWER_BYTES], int64_t at_ms) {
+size_t write_top(char response[RESPONSE_BYTES], int64_t at_ms) {
   size_t length = 0;
-  if (!sees_processes()) return 0;
-  add_line(answer, &length, "grate1 top\n");
-  add_processes(answer, &length, at_ms);
-  add_line(answer, &length, "\n");
-  if (!add_utmp_users(answer, &length)) add_sessions(answer, &length);
+  if (!can_see_processes()) return 0;
+  add_line(response, &length, "grate1 top\n");
+  add_processes(response, &length, at_ms);
+  add_line(response, &length, "\n");
+  if (!add_utmp_users(response, &length)) add_sessions(response, &length);
   return length;
 }

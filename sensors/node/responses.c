@@ -13,24 +13,27 @@ enum { ATTEMPTS = 5, ATTEMPT_MS = 1000 };
 
 enum response { SILENT, REFUSED, GMOND, CHANNEL, RESPONDED };
 
-/** What to print, with the host's name and the port. */
-static const char *const TEXTS[] = {
-    [SILENT] = "%s does not respond (UDP %u; a firewall?)",
-    [REFUSED] = "%s does not respond (nothing listens on UDP port %u)",
+/** Format strings for each outcome, which take the host name and the port. */
+static const char *const MESSAGES[] = {
+    [SILENT] = "%s is not responding (UDP port %u; blocked by a firewall?)",
+    [REFUSED] = "%s is not responding (nothing is listening on UDP port %u)",
     [GMOND] = "%s is a gmond, which never responds",
-    [CHANNEL] = "%s is a channel, where nobody responds",
-    [RESPONDED] = "%s responds",
+    [CHANNEL] = "%s is a multicast channel, which never responds",
+    [RESPONDED] = "%s is responding",
 };
 
-/** A gmond accepts connections on the port number that it receives packets on. @returns the socket, or -1 */
+/**
+ * Starts a TCP connection to detect a gmond, which uses the same port number for TCP and UDP. Returns the socket, or
+ * -1.
+ */
 static int connect_as_client(const struct sockaddr *address, socklen_t length) {
   int fd = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (fd >= 0) connect(fd, address, length);
   return fd;
 }
 
-/** Collectors respond to this, from the port of a sensor; a gmond ignores it. */
-static void say_hello(int socket) {
+/** Sends a greeting. Collectors respond if it comes from the sensor's port; gmond ignores it. */
+static void send_hello(int socket) {
   static const char HELLO[] = "grate1 hello";
   send(socket, HELLO, sizeof HELLO - 1, 0);
 }
@@ -42,23 +45,23 @@ static void read_response(int socket, enum response *response) {
 }
 
 static bool is_accepted(int socket) {
-  int fault = 0;
-  socklen_t length = sizeof fault;
-  return getsockopt(socket, SOL_SOCKET, SO_ERROR, &fault, &length) == 0 && fault == 0;
+  int error = 0;
+  socklen_t length = sizeof error;
+  return getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &length) == 0 && error == 0;
 }
 
-/** Waits until all destinations have responded or the time is over. @param clients -1 for connections that are done */
+/** Waits until all destinations have responded or the attempt times out. Finished connections are -1 in `clients`. */
 static void wait_for_responses(enum response *responses, int *clients) {
   for (int64_t left_ms = ATTEMPT_MS, end_ms = now_ms(CLOCK_MONOTONIC) + ATTEMPT_MS; left_ms > 0; left_ms = end_ms - now_ms(CLOCK_MONOTONIC)) {
     struct pollfd polled[2 * DESTINATIONS_MAX];
-    bool is_open = false;
+    bool is_waiting = false;
     for (unsigned i = 0; i < destination_count; i++) {
       bool is_awaited = responses[i] == SILENT || responses[i] == GMOND;
-      is_open |= is_awaited;
+      is_waiting |= is_awaited;
       polled[2 * i] = (struct pollfd){.fd = is_awaited ? destinations[i].socket : -1, .events = POLLIN};
       polled[2 * i + 1] = (struct pollfd){.fd = clients[i], .events = POLLOUT};
     }
-    if (!is_open) return;
+    if (!is_waiting) return;
     poll(polled, 2 * destination_count, (int)left_ms);
     for (unsigned i = 0; i < destination_count; i++) {
       if (polled[2 * i + 1].revents != 0) {
@@ -84,29 +87,29 @@ bool check_responses(const struct settings *settings) {
     } address;
     socklen_t length = sizeof address;
     getpeername(destinations[i].socket, &address.any, &length);
-    // The port is at the same place in both.
+    // The port is at the same offset in IPv4 and IPv6 addresses.
     ports[i] = ntohs(address.v4.sin_port);
     bool is_channel = is_multicast(&address.any);
     if (is_channel) responses[i] = CHANNEL;
     clients[i] = is_channel ? -1 : connect_as_client(&address.any, length);
   }
-  // A gmond has one second to turn out to be a collector.
+  // A destination that looks like a gmond is given one second to respond, in case it is a collector.
   for (unsigned attempt = 0, silent = destination_count; attempt < ATTEMPTS && silent > 0; attempt++) {
     for (unsigned i = 0; i < destination_count; i++) {
-      if (responses[i] == SILENT) say_hello(destinations[i].socket);
+      if (responses[i] == SILENT) send_hello(destinations[i].socket);
     }
     wait_for_responses(responses, clients);
     silent = 0;
     for (unsigned i = 0; i < destination_count; i++) silent += responses[i] == SILENT;
   }
-  bool is_good = false;
+  bool is_ok = false;
   for (unsigned i = 0; i < destination_count; i++) {
     if (i > 0) printf(", ");
-    printf(TEXTS[responses[i]], destinations[i].name, ports[i]);
-    is_good |= responses[i] >= GMOND;
+    printf(MESSAGES[responses[i]], destinations[i].name, ports[i]);
+    is_ok |= responses[i] >= GMOND;
     close(destinations[i].socket);
     if (clients[i] >= 0) close(clients[i]);
   }
   printf("\n");
-  return is_good;
+  return is_ok;
 }

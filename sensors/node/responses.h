@@ -1,12 +1,12 @@
-/** Whether any destination receives what the sensor sends. */
+/** Checks whether any destination is receiving the sensor's packets. */
 #ifndef RESPONSES_H
 #define RESPONSES_H
 
 #include "settings.h"
 
 /**
- * Says hello to all destinations, waits up to 5 s for their responses, and prints one line about them.
- * @returns false if no destination responds; gmonds and channels, which never do, count as responding
+ * Sends a greeting to all destinations, waits up to 5 s for their responses, and prints a one-line summary.
+ * @returns false if no destination responds; gmonds and channels never respond, so they are treated as successful
  */
 bool check_responses(const struct settings *settings);
 

@@ -1,4 +1,4 @@
-// For the flags of clone.
+// For the clone flags.
 #define _GNU_SOURCE
 #include "sandbox.h"
 
@@ -26,7 +26,7 @@
 
 enum { RESULT_ALLOW = 0x7FFF0000, RESULT_ERROR = 0x00050000, MODE_FILTER = 2 };
 
-/** What the filter can load: offsets in the kernel's struct seccomp_data. */
+/** Offsets in the kernel's struct seccomp_data that the filter can load. */
 enum { CALL_NUMBER = 0, CALL_ARCHITECTURE = 4, ARGUMENTS = 16, ARGUMENT_BYTES = 8 };
 
 static const uint16_t ALLOWED[] = {
@@ -38,11 +38,11 @@ static const uint16_t ALLOWED[] = {
     // Time and memory
     SYS_clock_gettime, SYS_gettimeofday, SYS_nanosleep, SYS_clock_nanosleep, SYS_restart_syscall, SYS_brk, SYS_mmap,
     SYS_munmap, SYS_mremap, SYS_madvise,
-    // A child may query a file system that could hang. It has the same sandbox.
+    // Child processes, which query file systems that could hang. Children inherit the sandbox.
     SYS_clone, SYS_wait4, SYS_kill, SYS_getpid, SYS_getppid, SYS_gettid, SYS_set_tid_address, SYS_set_robust_list,
     SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_futex, SYS_exit, SYS_exit_group, SYS_uname, SYS_getrandom,
 #ifdef __x86_64__
-    // Older forms of the same calls, which later architectures do not have
+    // Legacy variants of the calls above, which newer architectures lack
     SYS_open, SYS_stat, SYS_lstat, SYS_access, SYS_readlink, SYS_poll, SYS_fork, SYS_time,
 #endif
 };
@@ -50,11 +50,11 @@ static const uint16_t ALLOWED[] = {
 enum { WRITING = O_WRONLY | O_RDWR | O_CREAT | O_TRUNC, ALL_BITS = -1 };
 enum { NEW_NAMESPACES = CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNET };
 
-/** Allowed calls that fail if one of these bits is set in an argument. */
+/** Allowed system calls that are rejected if any of these bits is set in an argument. */
 static const struct {
   uint16_t call;
   uint8_t argument;
-  /** The upper half of the argument. */
+  /** Whether to test the upper 32 bits of the argument. */
   bool is_upper;
   uint32_t bits;
 } FORBIDDEN[] = {
@@ -64,7 +64,7 @@ static const struct {
 #endif
     {SYS_mmap, 2, false, PROT_EXEC},
     {SYS_clone, 0, false, (uint32_t)NEW_NAMESPACES},
-    // An address: the sockets are connected, and nobody else may receive anything.
+    // No destination address is allowed: the sockets are connected, and nothing may be sent anywhere else.
     {SYS_sendto, 4, false, (uint32_t)ALL_BITS},
     {SYS_sendto, 4, true, (uint32_t)ALL_BITS},
 };
@@ -105,18 +105,18 @@ static bool restrict_calls(void) {
 #endif
 
 bool become_nobody(void) {
-  // The kernel's number for "no user", whatever /etc/passwd calls it.
+  // The kernel's overflow ID ("nobody"), regardless of its name in /etc/passwd.
   enum { NOBODY = 65534 };
-  // The library's functions need 2 kB to change all threads, and there is only one.
+  // Use raw system calls: the libc wrappers add 2 kB of code to update all threads, and there is only one thread.
   return geteuid() != 0 || (syscall(SYS_setgroups, 0, NULL) == 0 && syscall(SYS_setresgid, NOBODY, NOBODY, NOBODY) == 0 &&
                             syscall(SYS_setresuid, NOBODY, NOBODY, NOBODY) == 0);
 }
 
 bool enter_sandbox(void) {
   if (!become_nobody()) {
-    complain("cannot become nobody: %s", strerror(errno));
+    log_line("cannot switch to user nobody: %s", strerror(errno));
     return false;
   }
-  if (!restrict_calls()) complain("running without a system call filter: it needs seccomp, on x86-64 or ARM64");
+  if (!restrict_calls()) log_line("running without a system call filter, which requires seccomp on x86-64 or ARM64");
   return true;
 }

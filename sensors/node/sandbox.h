@@ -1,16 +1,16 @@
-/** What the sensor may do once its sockets are open. */
+/** Restricts what the sensor may do once its sockets are open. */
 #ifndef SANDBOX_H
 #define SANDBOX_H
 
 #include <stdbool.h>
 
 /**
- * Gives up root, then everything except reading files and using the open sockets. If the kernel has no seccomp, it prints one
- * line and only gives up root.
- * @returns false if it is still root; it has printed why
+ * Drops root privileges, then forbids everything except reading files and using the open sockets. If the kernel does
+ * not support seccomp, it prints a warning and only drops root privileges.
+ * @returns false, after printing an error, if the process is still root
  */
 bool enter_sandbox(void);
-/** Only gives up root. @returns false if it is still root, with errno */
+/** Drops root privileges without entering the sandbox. On failure, returns false and sets errno. */
 bool become_nobody(void);
 
 #endif

@@ -19,15 +19,15 @@
 struct destination destinations[DESTINATIONS_MAX];
 unsigned destination_count;
 
-/** Destinations whose name or network was not available at the start. */
+/** Destinations that could not be resolved or reached at startup. */
 static const char *late_names[DESTINATIONS_MAX];
 static unsigned late_count;
-/** The process that keeps trying them; 0 if there is none. */
-static pid_t retrying;
+/** PID of the child process that retries the late destinations; 0 if there is none. */
+static pid_t retry_pid;
 
-/** Splits "head1:8649", "10.0.0.1", "[fe80::1]:8649" and "fe80::1". */
-static void split_address(const char *text, int usual_port, char host[SETTING_BYTES], char port[8]) {
-  snprintf(port, 8, "%d", usual_port);
+/** Splits an address such as "head1:8649", "10.0.0.1", "[fe80::1]:8649" or "fe80::1" into host and port. */
+static void split_address(const char *text, int default_port, char host[SETTING_BYTES], char port[8]) {
+  snprintf(port, 8, "%d", default_port);
   const char *colon = strrchr(text, ':');
   bool has_brackets = *text == '[';
   bool has_port = colon != NULL && (has_brackets ? colon[-1] == ']' : strchr(text, ':') == colon);
@@ -43,7 +43,7 @@ bool is_multicast(const struct sockaddr *address) {
   return IN_MULTICAST(ntohl(((const struct sockaddr_in *)address)->sin_addr.s_addr));
 }
 
-void choose_channel(int socket, int family, const char *interface_name, int ttl) {
+void configure_multicast(int socket, int family, const char *interface_name, int ttl) {
   unsigned interface = if_nametoindex(interface_name);
   if (family == AF_INET6) {
     setsockopt(socket, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &ttl, sizeof ttl);
@@ -55,11 +55,11 @@ void choose_channel(int socket, int family, const char *interface_name, int ttl)
   }
 }
 
-const char *port_fault(void) {
-  return errno == EADDRINUSE ? "another grate-sensor is running (or another program: ss -ulnp)" : strerror(errno);
+const char *describe_port_error(void) {
+  return errno == EADDRINUSE ? "another grate-sensor is running, or another program is using the port (check with ss -ulnp)" : strerror(errno);
 }
 
-/** The first socket does not share the port, so that it fails if another sensor is running. */
+/** The first socket is bound without SO_REUSEADDR, so that binding fails if another sensor is running. */
 bool bind_port(int socket, int family) {
   static bool is_shared;
   const int on = 1;
@@ -73,21 +73,21 @@ bool bind_port(int socket, int family) {
   return setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0;
 }
 
-/** Prefers IPv4 if a name has both kinds of addresses, because Ganglia uses IPv4 unless configured otherwise. */
-int resolve(const char *name, int usual_port, struct addrinfo **found) {
+/** Prefers IPv4 if a name has both IPv4 and IPv6 addresses, because Ganglia uses IPv4 by default. */
+int resolve(const char *name, int default_port, struct addrinfo **found) {
   char host[SETTING_BYTES], port[8];
-  split_address(name, usual_port, host, port);
-  // glibc would use the lowest 16 bits of a larger number.
+  split_address(name, default_port, host, port);
+  // Check the range, because glibc would truncate a larger port number to 16 bits.
   if (atoi(port) < 1 || atoi(port) > 65535) return EAI_SERVICE;
   struct addrinfo hints = {.ai_family = AF_INET, .ai_socktype = SOCK_DGRAM, .ai_flags = AI_NUMERICSERV};
-  int fault = getaddrinfo(host, port, &hints, found);
-  // If the name server does not answer, a second attempt would only wait again.
-  if (fault == 0 || fault == EAI_AGAIN) return fault;
+  int error = getaddrinfo(host, port, &hints, found);
+  // If the name server did not respond, a second attempt would only time out again.
+  if (error == 0 || error == EAI_AGAIN) return error;
   hints.ai_family = AF_INET6;
   return getaddrinfo(host, port, &hints, found);
 }
 
-/** Requests are few; the kernel drops any that do not fit. */
+/** Opens a UDP socket with a minimal receive buffer. Requests are rare, and the kernel drops any that do not fit. */
 static int open_socket(int family) {
   const int receive_bytes = 0;
   int fd = socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -96,25 +96,26 @@ static int open_socket(int family) {
 }
 
 static bool connect_to(int fd, const struct addrinfo *found, const struct settings *settings, const char *name) {
-  if (is_multicast(found->ai_addr)) choose_channel(fd, found->ai_family, settings->interface, (int)settings->ttl);
+  if (is_multicast(found->ai_addr)) configure_multicast(fd, found->ai_family, settings->interface, (int)settings->ttl);
   if (fd >= 0 && connect(fd, found->ai_addr, found->ai_addrlen) == 0) return true;
-  complain("cannot send to %s (%s)", name, strerror(errno));
+  log_line("cannot send to %s (%s)", name, strerror(errno));
   return false;
 }
 
-/** @returns false if the sensor must not start */
+/** Opens a socket to the destination, or queues it for a retry. Returns false if the sensor must not start. */
 static bool open_destination(const struct settings *settings, const char *name) {
   struct addrinfo *found;
-  int fault = resolve(name, COLLECTOR_PORT, &found);
-  if (fault != 0) {
-    complain("cannot resolve %s (%s)", name, gai_strerror(fault));
+  int error = resolve(name, COLLECTOR_PORT, &found);
+  if (error != 0) {
+    log_line("cannot resolve %s (%s)", name, gai_strerror(error));
     late_names[late_count++] = name;
     return true;
   }
   int fd = open_socket(found->ai_family);
-  // A user who tries the program cannot use the port; collectors that require it then ignore the packets.
+  // Tolerate EACCES, so that an unprivileged user can try out the sensor. Collectors that require the privileged source
+  // port will ignore the packets.
   if (fd >= 0 && !bind_port(fd, found->ai_family) && errno != EACCES) {
-    complain("cannot use UDP port %d: %s", SENSOR_PORT, port_fault());
+    log_line("cannot use UDP port %d: %s", SENSOR_PORT, describe_port_error());
     return false;
   }
   if (connect_to(fd, found, settings, name)) {
@@ -129,11 +130,11 @@ static bool open_destination(const struct settings *settings, const char *name) 
 
 bool open_destinations(const struct settings *settings) {
   if (settings->send_count == 0 && *settings->hear == '\0') {
-    complain("no collectors: name them after \"send\" in " SETTINGS_FILE);
+    log_line("no collectors: list them after \"send\" in " SETTINGS_FILE);
     return false;
   }
   if (*settings->interface != '\0' && if_nametoindex(settings->interface) == 0) {
-    complain("there is no interface %s", settings->interface);
+    log_line("no such interface: %s", settings->interface);
     return false;
   }
   for (unsigned i = 0; i < settings->send_count; i++) {
@@ -142,20 +143,23 @@ bool open_destinations(const struct settings *settings) {
   return destination_count > 0 || *settings->hear != '\0';
 }
 
-/** Runs in the child. Its sockets are also the sensor's, so connecting them here lets the sensor send. */
+/**
+ * Connects the late destinations. Runs in a child process that shares its sockets with the sensor, so the sensor can
+ * use each socket as soon as it is connected.
+ */
 static _Noreturn void connect_late_destinations(const struct settings *settings, pid_t sensor) {
   enum { PAUSE_S_MAX = 300 };
   struct destination *late = destinations + destination_count - late_count;
   if (!become_nobody() || prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != sensor) _exit(1);
   for (unsigned left = late_count, pause_s = 1; left > 0; pause_s += pause_s < PAUSE_S_MAX ? pause_s / 2 + 1 : 0) {
     sleep(pause_s);
-    for (struct destination *one = late; one < late + late_count; one++) {
+    for (struct destination *destination = late; destination < late + late_count; destination++) {
       struct addrinfo *found;
-      if (one->socket < 0 || resolve(one->name, COLLECTOR_PORT, &found) != 0) continue;
-      if (!connect_to(one->socket, found, settings, one->name)) continue;
-      setsockopt(one->socket, SOL_SOCKET, SO_DETACH_FILTER, &left, sizeof left);
-      complain("now sending to %s", one->name);
-      one->socket = -1;
+      if (destination->socket < 0 || resolve(destination->name, COLLECTOR_PORT, &found) != 0) continue;
+      if (!connect_to(destination->socket, found, settings, destination->name)) continue;
+      setsockopt(destination->socket, SOL_SOCKET, SO_DETACH_FILTER, &left, sizeof left);
+      log_line("now sending to %s", destination->name);
+      destination->socket = -1;
       left--;
     }
   }
@@ -167,17 +171,17 @@ void retry_destinations(const struct settings *settings) {
   const struct program drop_all = {1, &DROP};
   for (unsigned i = 0; i < late_count; i++) {
     int fd = open_socket(AF_INET);
-    // Until the socket is connected, anybody could send requests to it.
+    // Drop all incoming packets until the socket is connected, because anyone could send requests to it.
     setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &drop_all, sizeof drop_all);
     bind_port(fd, AF_INET);
     destinations[destination_count++] = (struct destination){fd, late_names[i]};
   }
   pid_t sensor = getpid();
-  if (late_count > 0 && (retrying = fork()) == 0) connect_late_destinations(settings, sensor);
+  if (late_count > 0 && (retry_pid = fork()) == 0) connect_late_destinations(settings, sensor);
 }
 
 void reap_retries(void) {
-  if (retrying > 0 && waitpid(retrying, NULL, WNOHANG) != 0) retrying = 0;
+  if (retry_pid > 0 && waitpid(retry_pid, NULL, WNOHANG) != 0) retry_pid = 0;
 }
 
 void add_own_address(struct settings *settings) {
@@ -186,7 +190,7 @@ void add_own_address(struct settings *settings) {
   char text[INET_ADDRSTRLEN], name[SETTING_BYTES];
   strcpy(name, settings->name);
   if (getsockname(destinations[0].socket, (struct sockaddr *)&address, &size) < 0 || address.sin_family != AF_INET) {
-    complain("the name %s is ignored: Ganglia's packets can carry it only with an IPv4 address", name);
+    log_line("ignoring the name %s: Ganglia packets can carry a name only with an IPv4 address", name);
     return;
   }
   inet_ntop(AF_INET, &address.sin_addr, text, sizeof text);
@@ -196,7 +200,7 @@ void add_own_address(struct settings *settings) {
 void send_packet(const struct packet *packet) {
   if (packet->length == 0) return;
   for (unsigned i = 0; i < destination_count; i++) {
-    // A collector that was down has left an error in the socket, which the first call returns.
+    // Retry once if the collector was down, because the first send() only returns the socket's pending error.
     if (send(destinations[i].socket, packet->bytes, packet->length, 0) < 0 && errno == ECONNREFUSED) {
       send(destinations[i].socket, packet->bytes, packet->length, 0);
     }

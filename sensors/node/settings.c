@@ -17,7 +17,7 @@ bool has_help_option(int count, char **arguments) {
 }
 
 void set_defaults(struct settings *settings) {
-  *settings = (struct settings){.every_s = 20, .ttl = 1, .files = "/run/grate/metrics", .answers_requests = true};
+  *settings = (struct settings){.every_s = 20, .ttl = 1, .files = "/run/grate/metrics", .accepts_requests = true};
   gethostname(settings->name, sizeof settings->name - 1);
 }
 
@@ -31,27 +31,27 @@ static const char *set_destinations(struct settings *settings, char *value) {
   settings->send_count = 0;
   for (char *word; (word = next_word(&value)) != NULL;) {
     if (settings->send_count == DESTINATIONS_MAX) return "has more than 8 destinations";
-    const char *fault = set_text(settings->send[settings->send_count++], word);
-    if (fault != NULL) return fault;
+    const char *error = set_text(settings->send[settings->send_count++], word);
+    if (error != NULL) return error;
   }
-  return settings->send_count == 0 ? "needs at least one name or address" : NULL;
+  return settings->send_count == 0 ? "requires at least one name or address" : NULL;
 }
 
 static const char *set_name(struct settings *settings, const char *value) {
-  size_t usual = strspn(value, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_");
-  if (*value == '\0' || value[usual] != '\0') return "must be a host name: letters, digits, \".\", \"-\" and \"_\"";
-  settings->has_own_name = true;
+  size_t valid_length = strspn(value, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_");
+  if (*value == '\0' || value[valid_length] != '\0') return "must be a host name: letters, digits, \".\", \"-\" and \"_\"";
+  settings->has_custom_name = true;
   return set_text(settings->name, value);
 }
 
 static const char *set_group(struct settings *settings, char *value) {
-  const char *fault = set_text(settings->hear, value), *address = strsep(&value, ":");
+  const char *error = set_text(settings->hear, value), *address = strsep(&value, ":");
   double port = value == NULL ? SENSOR_PORT : parse_count(value);
   settings->group.sin_family = AF_INET;
   bool is_group = inet_pton(AF_INET, address, &settings->group.sin_addr) == 1 && is_multicast((struct sockaddr *)&settings->group);
   if (!is_group || !(port >= 1 && port <= UINT16_MAX)) return "must be an IPv4 multicast group such as 239.2.11.72 or 239.2.11.72:864";
   settings->group.sin_port = htons((uint16_t)port);
-  return fault;
+  return error;
 }
 
 const char *set_setting(struct settings *settings, const char *keyword, char *value) {
@@ -73,8 +73,8 @@ const char *set_setting(struct settings *settings, const char *keyword, char *va
     return NULL;
   }
   if (strcmp(keyword, "requests") == 0) {
-    settings->answers_requests = strcmp(value, "no") != 0;
-    return settings->answers_requests && strcmp(value, "yes") != 0 ? "must be yes or no" : NULL;
+    settings->accepts_requests = strcmp(value, "no") != 0;
+    return settings->accepts_requests && strcmp(value, "yes") != 0 ? "must be yes or no" : NULL;
   }
   return "is unknown; expected send, hear, name, every, interface, ttl, files or requests";
 }
@@ -82,7 +82,7 @@ const char *set_setting(struct settings *settings, const char *keyword, char *va
 bool read_settings(struct settings *settings, const char *path) {
   struct lines file;
   if (!open_lines(&file, path)) {
-    complain("cannot read %s: %s", path, strerror(errno));
+    log_line("cannot read %s: %s", path, strerror(errno));
     return false;
   }
   bool has_send = false;
@@ -94,10 +94,10 @@ bool read_settings(struct settings *settings, const char *path) {
     while (*line == ' ' || *line == '\t') line++;
     for (size_t end = strlen(line); end > 0 && strchr(" \t\r", line[end - 1]) != NULL;) line[--end] = '\0';
     bool is_send = strcmp(keyword, "send") == 0;
-    const char *fault = is_send && has_send ? "occurs twice; write all collectors on one line" : set_setting(settings, keyword, line);
+    const char *error = is_send && has_send ? "appears more than once; list all collectors on one line" : set_setting(settings, keyword, line);
     has_send |= is_send;
-    if (fault == NULL) continue;
-    complain("%s:%u: \"%.40s\" %s", path, number, keyword, fault);
+    if (error == NULL) continue;
+    log_line("%s:%u: \"%.40s\" %s", path, number, keyword, error);
     close_lines(&file);
     return false;
   }

@@ -1,4 +1,4 @@
-/** The sensor's settings, from its file and its options. */
+/** The sensor's settings, which come from its configuration file and command-line options. */
 #ifndef SETTINGS_H
 #define SETTINGS_H
 
@@ -10,35 +10,40 @@
 
 enum { DESTINATIONS_MAX = 8, SETTING_BYTES = 256 };
 
-/** The exit code after an error in settings or options. */
+/** The exit code for invalid settings or options. */
 enum { EXIT_USAGE = 2 };
 
 struct settings {
-  /** "head1" or "head1:8649". */
+  /** Destinations such as "head1" or "head1:8649". */
   char send[DESTINATIONS_MAX][SETTING_BYTES];
   unsigned send_count;
   /** This host's name. */
   char name[SETTING_BYTES];
-  /** The collectors show this name, not the one that they find for the host's address. */
-  bool has_own_name;
+  /** Whether collectors should show `name` instead of resolving the host's address. */
+  bool has_custom_name;
   unsigned every_s;
-  /** For a multicast group; "" for the default. */
+  /** The interface for multicast; "" for the default. */
   char interface[SETTING_BYTES];
   unsigned ttl;
-  /** Folder of custom metrics. */
+  /** The directory of custom metrics. */
   char files[SETTING_BYTES];
-  bool answers_requests;
-  /** The multicast group of nodes that hear each other, as it was written; "" for none. */
+  bool accepts_requests;
+  /** The multicast group on which nodes exchange their capacity, as written in the settings; "" for none. */
   char hear[SETTING_BYTES];
   struct sockaddr_in group;
 };
 
-/** @returns whether one of the arguments is "--help" */
+/** Returns whether any of the arguments is "--help". */
 bool has_help_option(int count, char **arguments);
 void set_defaults(struct settings *settings);
-/** Sets one keyword, such as "every" to "20s". @returns NULL, or what is wrong with it */
+/**
+ * Applies one setting, such as the keyword "every" with the value "20s". Returns an error message, or NULL on success.
+ */
 const char *set_setting(struct settings *settings, const char *keyword, char *value);
-/** Reads "keyword value" lines. Prints the first error with file and line. @returns false after an error */
+/**
+ * Reads a file of "keyword value" lines. Stops at the first error, prints it with the file name and line number, and
+ * returns false.
+ */
 bool read_settings(struct settings *settings, const char *path);
 
 #endif

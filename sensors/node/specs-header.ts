@@ -1,17 +1,20 @@
-/** Generates C code for the node sensor: the table of all metrics, from sensors/probes, and the texts of its services. */
+/**
+ * Generates C code for the node sensor: the table of all metrics defined in sensors/probes, and the sensor's unit
+ * files.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { METRIC_TYPES, SLOPES } from "../../core/model/hosts/metric.js";
 import { gmondSpec, type MetricSpec } from "../probes/probe.js";
 import { PROBE_SPECS } from "../probes/specs.js";
 
-const OF_SERVERS = { units: "", slope: "both", tmaxS: 180, decimals: 0, group: "disk" } as const;
+const SHARED_FS_DEFAULTS = { units: "", slope: "both", tmaxS: 180, decimals: 0, group: "disk" } as const;
 
-/** What the sensor sends besides the values of its probes. */
+/** The metrics that the sensor sends in addition to those in PROBE_SPECS. */
 const OWN_SPECS: readonly MetricSpec[] = [
-  gmondSpec("heartbeat", 0, "Last Start", "When the sensor was started, seconds since 1970"),
-  gmondSpec("gexec", 0, "Gexec Status", "Whether gexec, a program to start jobs, is available"),
-  gmondSpec("location", 0, "Location", "Where the machine is"),
+  gmondSpec("heartbeat", 0, "Last Start", "Sensor start time (Unix time)"),
+  gmondSpec("gexec", 0, "Gexec Status", "Whether the gexec job launcher is available"),
+  gmondSpec("location", 0, "Location", "Physical location of the machine"),
   {
     name: "grate_sensor",
     type: "string",
@@ -24,18 +27,18 @@ const OWN_SPECS: readonly MetricSpec[] = [
     description: "Version of the node sensor",
   },
   {
-    ...OF_SERVERS,
+    ...SHARED_FS_DEFAULTS,
     name: "fs_responding",
     type: "uint8",
     title: "Shared File Systems Respond",
-    description: "1 if all shared file systems respond, else 0",
+    description: "1 if all shared file systems are responding; 0 otherwise",
   },
   {
-    ...OF_SERVERS,
+    ...SHARED_FS_DEFAULTS,
     name: "fs_silent",
     type: "string",
     title: "Silent File Systems",
-    description: "Shared file systems that do not respond",
+    description: "Shared file systems that are not responding",
   },
 ];
 
@@ -44,17 +47,17 @@ const { version } = JSON.parse(readFileSync(join(import.meta.dirname, "../../pac
 /** All metrics in the node sensor's table. */
 export const NODE_SPECS: readonly MetricSpec[] = [...PROBE_SPECS, ...OWN_SPECS];
 
-/** What gpu.c reports in addition. These are sent as custom metrics, so they are not in the table. */
+/** Additional metrics that gpu.c reports. They are sent as custom metrics, so they are not in the table. */
 export const NVIDIA_SPECS: readonly Pick<MetricSpec, "name" | "type" | "units" | "tmaxS">[] = [
   { name: "gpu*_temp", type: "double", units: "Celsius", tmaxS: 60 },
   { name: "gpu_throttled", type: "double", units: "GPUs", tmaxS: 60 },
 ];
 
-/** @returns the text of specs.c */
-export function specsTable(): string {
+/** Generates specs.c, which defines the table of all metrics. */
+export function generateSpecsTable(): string {
   const rows = NODE_SPECS.map(({ name, type, units, slope, tmaxS, decimals, group, title, description }) => {
-    const texts = [name, units, group, title, description].map((text) => JSON.stringify(text)).join(", ");
-    return `    [${constant(name)}] = {${texts}, ${constant(`type ${type}`)}, ${constant(`slope ${slope}`)}, ${tmaxS}, ${decimals}},`;
+    const strings = [name, units, group, title, description].map((text) => JSON.stringify(text)).join(", ");
+    return `    [${toConstantName(name)}] = {${strings}, ${toConstantName(`type ${type}`)}, ${toConstantName(`slope ${slope}`)}, ${tmaxS}, ${decimals}},`;
   });
   return `#include "specs.h"
 
@@ -64,8 +67,8 @@ ${rows.join("\n")}
 `;
 }
 
-/** @returns the text of specs.h */
-export function specsHeader(): string {
+/** Generates specs.h, which declares the metric table, its enums and the sensor's version. */
+export function generateSpecsHeader(): string {
   return `/** Generated from sensors/probes/specs.ts by sensors/node/build.mjs. */
 #ifndef SPECS_H
 #define SPECS_H
@@ -74,11 +77,11 @@ export function specsHeader(): string {
 
 #define SENSOR_VERSION ${JSON.stringify(version)}
 
-enum type { ${METRIC_TYPES.map((type) => constant(`type ${type}`)).join(", ")} };
-/** The numbers are those of Ganglia's packets. */
-enum slope { ${SLOPES.map((slope) => constant(`slope ${slope}`)).join(", ")} };
+enum type { ${METRIC_TYPES.map((type) => toConstantName(`type ${type}`)).join(", ")} };
+/** The values match those in Ganglia's packets. */
+enum slope { ${SLOPES.map((slope) => toConstantName(`slope ${slope}`)).join(", ")} };
 
-/** A star in name, title and description stands for a part of the machine. */
+/** An asterisk in the name, title and description stands for a part of the machine. */
 struct spec {
   const char *name;
   const char *units;
@@ -92,7 +95,7 @@ struct spec {
 };
 
 enum metric {
-${NODE_SPECS.map(({ name }) => `  ${constant(name)},`).join("\n")}
+${NODE_SPECS.map(({ name }) => `  ${toConstantName(name)},`).join("\n")}
   METRIC_COUNT
 };
 
@@ -102,20 +105,23 @@ extern const struct spec SPECS[METRIC_COUNT];
 `;
 }
 
-/** @returns the text of services.h: the unit files that `grate-sensor install` writes, and the page of nodes */
-export function servicesHeader(): string {
+/**
+ * Generates services.h, which contains the unit files that `grate-sensor install` writes and the HTML page that lists
+ * the nodes.
+ */
+export function generateServicesHeader(): string {
   const names = readdirSync(import.meta.dirname).filter((name) => /\.(service|socket|html)$/.test(name));
-  const texts = names.map((name) => {
+  const strings = names.map((name) => {
     const text = readFileSync(join(import.meta.dirname, name), "utf8");
-    // The page loses its indentation and comments.
-    const short = name.endsWith(".html") ? text.replace(/^ +(\/\/.*\n)?/gm, "") : text;
-    return `#define ${constant(name)} ${JSON.stringify(short)}\n`;
+    // Indentation and comments are stripped from the page.
+    const minified = name.endsWith(".html") ? text.replace(/^ +(\/\/.*\n)?/gm, "") : text;
+    return `#define ${toConstantName(name)} ${JSON.stringify(minified)}\n`;
   });
-  return texts.join("");
+  return strings.join("");
 }
 
-/** "temp_*" becomes TEMP. */
-function constant(text: string): string {
+/** Converts a name to a C constant: "temp_*" becomes TEMP. */
+function toConstantName(text: string): string {
   return text
     .toUpperCase()
     .replace(/[^A-Z0-9]+/g, "_")

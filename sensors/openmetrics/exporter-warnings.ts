@@ -1,53 +1,58 @@
-/** Warnings about the exporters of a configuration, with their places. */
-import { type ConfigFault, messageOf } from "../../core/base/errors.js";
+import { type ConfigProblem, getErrorMessage } from "../../core/base/errors.js";
 import type { LoadedConfig } from "../../core/config/load.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { isLoopback } from "../../core/net/access-list.js";
-import { readAuthority } from "./access.js";
+import { readCaCertificates } from "./access.js";
 import type { OpenMetricsConfig } from "./config.js";
-import { targetsOf } from "./targets.js";
+import { listTargets } from "./targets.js";
 
 interface AnySource {
   readonly type: string;
 }
 
-/** Thousands of names without a common pattern would fill the page. */
+/** Maximum length of the host list in a warning. Thousands of names without a common pattern would fill the page. */
 const HOSTS_LENGTH_MAX = 200;
 
-export function exporterWarnings({
+/**
+ * Returns warnings about the configured exporters (unencrypted credentials, an unusable CA file), each with its
+ * position in the configuration.
+ */
+export function findExporterWarnings({
   config,
-  faultAt,
-}: LoadedConfig<{ readonly sources: readonly AnySource[] }>): ConfigFault[] {
+  createProblemAt: createProblem,
+}: LoadedConfig<{ readonly sources: readonly AnySource[] }>): ConfigProblem[] {
   return config.sources.flatMap((source, index) =>
-    isOfExporters(source) ? warningsOf(source).map(([key, message]) => faultAt(["sources", index, key], message)) : [],
+    isOpenMetricsSource(source)
+      ? findWarnings(source).map(([key, message]) => createProblem(["sources", index, key], message))
+      : [],
   );
 }
 
-const isOfExporters = (source: AnySource): source is OpenMetricsConfig => source.type === "openmetrics";
+const isOpenMetricsSource = (source: AnySource): source is OpenMetricsConfig => source.type === "openmetrics";
 
-/** @returns keys, each with its warning */
-function warningsOf(source: OpenMetricsConfig): [string, string][] {
+/** Returns the source's warnings, each paired with the configuration key that it refers to. */
+function findWarnings(source: OpenMetricsConfig): [string, string][] {
   const warnings: [string, string][] = [];
   const secret = (["basic-auth", "bearer-token"] as const).find((key) => source[key] !== undefined);
-  const hosts = secret === undefined ? [] : unencryptedHosts(source);
+  const hosts = secret === undefined ? [] : listUnencryptedHosts(source);
   if (secret !== undefined && hosts.length > 0) {
     const folded = foldHosts(hosts);
-    const shown = folded.length > HOSTS_LENGTH_MAX ? `${hosts.length} hosts` : folded;
-    warnings.push([secret, `it is sent unencrypted to ${shown}, use https:// where they speak TLS`]);
+    const hostList = folded.length > HOSTS_LENGTH_MAX ? `${hosts.length} hosts` : folded;
+    warnings.push([secret, `the secret is sent unencrypted to ${hostList}; use https:// where TLS is supported`]);
   }
   if (source.ca !== undefined) {
     try {
-      readAuthority(source.ca);
+      readCaCertificates(source.ca);
     } catch (error) {
-      warnings.push(["ca", messageOf(error)]);
+      warnings.push(["ca", getErrorMessage(error)]);
     }
   }
   return warnings;
 }
 
-/** Other machines that are asked over plain HTTP. */
-function unencryptedHosts(source: OpenMetricsConfig): string[] {
-  const urls = targetsOf(source).map(({ url }) => new URL(url));
+/** Lists the remote hosts that are scraped over plain HTTP. */
+function listUnencryptedHosts(source: OpenMetricsConfig): string[] {
+  const urls = listTargets(source).map(({ url }) => new URL(url));
   const hosts = urls.filter(({ protocol }) => protocol === "http:").map(({ hostname }) => hostname);
   return [...new Set(hosts)].filter((host) => !isLoopback(host.replace(/^\[|\]$/g, "")));
 }

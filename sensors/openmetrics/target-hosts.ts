@@ -1,24 +1,28 @@
-/**
- * Finds each target's host in the cluster even if the names differ: an exporter beside a gmond is not a second host. An
- * unknown target becomes a new host; if it later turns out to have another name, the new host is withdrawn.
- */
 import { isIP } from "node:net";
 import { HostNames, type HostNamesConfig } from "../../core/config/host-names.js";
 import { type ClusterIndex, NONE } from "../../core/model/hosts/cluster-index.js";
-import { type HostFacts, newHostFacts } from "../../core/model/hosts/host.js";
+import { createHostFacts, type HostFacts } from "../../core/model/hosts/host.js";
 
-/** DMAX of a host that turned out to be another one: the cluster forgets it at its next check. */
+/**
+ * DMAX for a host that turned out to be a duplicate. It is short so that the cluster removes the host at its next
+ * check.
+ */
 const WITHDRAWN_DMAX_S = 1;
 
+/**
+ * Maps scrape targets to cluster hosts, even if their names differ, so that an exporter running alongside gmond does
+ * not appear as a second host. An unknown target is added as a new host. That host is withdrawn if it later turns out
+ * to be a duplicate.
+ */
 export class TargetHosts {
   readonly #index: ClusterIndex;
   readonly #config: HostNamesConfig;
   readonly #tmaxS: number;
-  /** Names by row, as of the last update(). */
+  /** Host names by row, as of the last update(). */
   #hosts: (string | undefined)[] = [];
   #names: HostNames;
-  /** Hosts that this source added, with the facts that it gave them. */
-  readonly #made = new Map<string, HostFacts | undefined>();
+  /** Hosts that this source added, with the facts that it recorded for them. */
+  readonly #added = new Map<string, HostFacts | undefined>();
 
   constructor(index: ClusterIndex, config: HostNamesConfig, tmaxS: number) {
     this.#index = index;
@@ -27,60 +31,63 @@ export class TargetHosts {
     this.#names = new HostNames([], config);
   }
 
-  /** Updates the known hosts; cheap if they have not changed. */
+  /** Refreshes the list of known hosts. This is cheap if they have not changed. */
   update(): void {
     const { rowCount } = this.#index;
     const hosts = Array.from({ length: rowCount }, (_, row) => this.#index.host(row)?.name);
     if (hosts.length === this.#hosts.length && hosts.every((host, row) => host === this.#hosts[row])) return;
     this.#hosts = hosts;
-    const others = hosts.filter((host) => host !== undefined && !this.#made.has(host)) as string[];
-    const aliases = { ...this.#config.aliases, ...this.#addresses(others) };
+    const others = hosts.filter((host) => host !== undefined && !this.#added.has(host)) as string[];
+    const aliases = { ...this.#config.aliases, ...this.#createAddressAliases(others) };
     this.#names = new HostNames(others, { ...this.#config, aliases });
   }
 
-  /** @returns the row of a host that another source reports; NONE if there is none */
+  /** Returns the row of a host that another source reports, or NONE if there is none. */
   find(target: string): number {
     const name = this.#names.find(target);
     return name === undefined ? NONE : this.#index.findRow(name);
   }
 
   /**
-   * @param ip of the host; "" if unknown
-   * @returns the row of the target's host, added if it is new; NONE if there is no room
+   * Returns the row of the target's host, adding the host if it is new. Returns NONE if that would exceed a limit.
+   * @param ip the host's address; "" if unknown
    */
-  rowOf(target: string, ip: string): number {
-    // Without reverse DNS a gmond shows its hosts by their addresses.
-    const known = this.#names.find(target) ?? (ip === "" ? undefined : this.#names.find(ip));
-    if (known !== undefined && known !== target) this.#withdraw(target);
-    const name = known ?? target;
-    const found = this.#index.findRow(name);
-    if (found !== NONE) return found;
+  findOrAdd(target: string, ip: string): number {
+    // Without reverse DNS, gmond identifies hosts by their IP addresses.
+    const knownName = this.#names.find(target) ?? (ip === "" ? undefined : this.#names.find(ip));
+    if (knownName !== undefined && knownName !== target) this.#withdraw(target);
+    const name = knownName ?? target;
+    const existingRow = this.#index.findRow(name);
+    if (existingRow !== NONE) return existingRow;
     const row = this.#index.row(name);
     if (row === NONE) return NONE;
-    this.#index.describeHost(row, { ...newHostFacts(name), ip, tmaxS: this.#tmaxS });
-    this.#made.set(name, this.#index.host(row));
+    this.#index.setHostFacts(row, { ...createHostFacts(name), ip, tmaxS: this.#tmaxS });
+    this.#added.set(name, this.#index.host(row));
     return row;
   }
 
   #withdraw(name: string): void {
-    if (!this.#made.has(name)) return;
-    const facts = this.#made.get(name);
-    this.#made.delete(name);
+    if (!this.#added.has(name)) return;
+    const facts = this.#added.get(name);
+    this.#added.delete(name);
     const row = this.#index.findRow(name);
-    // Another source has described it since, so it is a host of its own.
+    // If another source has described the host in the meantime, it is a real host and must be kept.
     if (row === NONE || facts === undefined || this.#index.host(row) !== facts) return;
-    this.#index.describeHost(row, { ...facts, dmaxS: WITHDRAWN_DMAX_S });
+    this.#index.setHostFacts(row, { ...facts, dmaxS: WITHDRAWN_DMAX_S });
   }
 
-  /** Targets may be IP addresses. One that several hosts share identifies none of them. */
-  #addresses(hosts: readonly string[]): Record<string, string[]> {
+  /**
+   * Returns the hosts' addresses as aliases, because targets may be IP addresses. An address that is shared by several
+   * hosts is ignored as ambiguous.
+   */
+  #createAddressAliases(hosts: readonly string[]): Record<string, string[]> {
     const byAddress = new Map<string, string | undefined>();
     for (const host of hosts) {
       const ip = this.#index.host(this.#index.findRow(host))?.ip ?? "";
       if (isIP(ip) !== 0) byAddress.set(ip, byAddress.has(ip) ? undefined : host);
     }
     const { aliases } = this.#config;
-    const known = [...byAddress].flatMap(([ip, host]) => (host === undefined ? [] : [[host, ip] as const]));
-    return Object.fromEntries(known.map(([host, ip]) => [host, [ip, ...(aliases[host] ?? [])]]));
+    const knownName = [...byAddress].flatMap(([ip, host]) => (host === undefined ? [] : [[host, ip] as const]));
+    return Object.fromEntries(knownName.map(([host, ip]) => [host, [ip, ...(aliases[host] ?? [])]]));
   }
 }

@@ -1,4 +1,3 @@
-/** Puts the answers of targets into frames. A series that is missing from an answer ends. */
 import { getOrInsert } from "../../core/base/maps.js";
 import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import { DECIMALS_CLEARED } from "../../core/model/hosts/columns.js";
@@ -7,30 +6,31 @@ import { ExpositionReader, type ExpositionReport } from "../../core/wire/openmet
 import type { Exposition } from "./scrape.js";
 import { SeriesColumns, type SeriesColumnsOptions } from "./series-columns.js";
 
-/** The series in a target's last answer. */
+/** The series in a target's last response. */
 export interface TargetSeries {
-  /** NONE until the first answer. */
+  /** The row of the target's host; NONE until the first response. */
   row: number;
-  /** Columns with a value. */
+  /** The columns for which the response had a value. */
   columns: readonly number[];
-  /** `releases` of the index at that time. */
+  /** Value of the index's `releases` counter at the time of the response. */
   releases: number;
 }
 
 type TargetValuesOptions = SeriesColumnsOptions & { readonly samplesMax: number };
 
+/** Writes scrape responses into frames. A series that is missing from a response is cleared. */
 export class TargetValues {
   readonly #index: ClusterIndex;
   readonly #options: TargetValuesOptions;
   #columns: SeriesColumns;
   #reader: ExpositionReader;
-  /** `releases` of the index when the reader began to cache columns. */
+  /** Value of the index's `releases` counter when the reader began to cache columns. */
   #releases: number;
-  /** By column, the number of the last answer that contained it. */
-  readonly #answers: number[] = [];
-  /** By column, its value in that answer. */
+  /** For each column, the sequence number of the last response that contained it. */
+  readonly #sequences: number[] = [];
+  /** For each column, its value in the last response that contained it. */
   readonly #values: number[] = [];
-  #answer = 0;
+  #sequence = 0;
 
   constructor(index: ClusterIndex, options: TargetValuesOptions) {
     this.#index = index;
@@ -46,13 +46,16 @@ export class TargetValues {
     this.#releases = this.#index.releases;
   }
 
-  /** Whether the answer that was put last has a value for the column. */
-  isSent(column: number): boolean {
-    return this.#answers[column] === this.#answer;
+  /** Checks whether the latest response has a value for the column. */
+  hasValue(column: number): boolean {
+    return this.#sequences[column] === this.#sequence;
   }
 
-  /** @param target is updated */
-  put(
+  /**
+   * Parses a response and adds its samples to the frame.
+   * @param target updated to reflect the response
+   */
+  addResponse(
     frame: Frame,
     row: number,
     target: TargetSeries,
@@ -60,32 +63,32 @@ export class TargetValues {
   ): ExpositionReport & { readonly merged: number } {
     if (this.#releases !== this.#index.releases) this.#forgetColumns();
     const everyMs = this.#options.everyS * 1_000;
-    const answers = this.#answers;
-    const answer = ++this.#answer;
+    const sequences = this.#sequences;
+    const sequence = ++this.#sequence;
     const columns: number[] = [];
     let merged = 0;
     const options = { isOpenMetrics, samplesMax: this.#options.samplesMax };
     const report = this.#reader.read(bytes, options, (column, value, decimals, timeMs) => {
-      while (answers.length <= column) answers.push(0);
+      while (sequences.length <= column) sequences.push(0);
       // NaN and infinities are not stored.
       if (value - value !== 0) return;
-      if (answers[column] === answer) {
-        // If a series occurs twice, the first sample counts.
+      if (sequences[column] === sequence) {
+        // If a series occurs twice, the first sample wins.
         if (value !== this.#values[column]) merged++;
         return;
       }
-      answers[column] = answer;
+      sequences[column] = sequence;
       this.#values[column] = value;
       columns.push(column);
-      this.#columns.describe(row, column);
-      // Some exporters send the time at which a value last changed, or use the wrong unit: an error counter that does not
-      // change would be overdue. So a timestamp is used only if it can belong to this scrape.
+      this.#columns.recordMetadata(row, column);
+      // Use a timestamp only if it is plausible for this scrape. Some exporters send the time of the last change or use
+      // the wrong unit, so an unchanging error counter would appear stale.
       const isRecent = timeMs <= receivedMs && timeMs > receivedMs - everyMs;
       frame.pushNumber(row, column, value, isRecent ? timeMs : receivedMs, decimals);
     });
     if (target.row === row && report.isWhole) {
       for (const column of target.columns) {
-        if (answers[column] !== answer && this.#index.isSince(column, target.releases))
+        if (sequences[column] !== sequence && this.#index.isUnchangedSince(column, target.releases))
           frame.pushNumber(row, column, Number.NaN, receivedMs, DECIMALS_CLEARED);
       }
     }
@@ -96,27 +99,28 @@ export class TargetValues {
   }
 }
 
-interface AnsweringTarget extends TargetSeries {
+interface ScrapedTarget extends TargetSeries {
   readonly hasFailed: boolean;
 }
 
-/** Targets of all sources, by the row of their host. */
-const targetsByRow = new WeakMap<ClusterIndex, Map<number, Set<AnsweringTarget>>>();
+/** The targets of all sources, keyed by the row of their host. */
+const targetsByRow = new WeakMap<ClusterIndex, Map<number, Set<ScrapedTarget>>>();
 
 /**
- * Finds exporters that send the same series for one host: there is one cell for both, and the newer value replaces the other.
- * @param target as of its newest answer
- * @param isSent whether that answer has a value for the column
+ * Checks whether another exporter sends the same series for this host. If so, both share one cell, and the newer value
+ * replaces the older one.
+ * @param target the target's state after its latest response
+ * @param hasValue whether that response has a value for the column
  */
 export function sharesSeries(
   index: ClusterIndex,
-  target: AnsweringTarget,
-  isSent: (column: number) => boolean,
+  target: ScrapedTarget,
+  hasValue: (column: number) => boolean,
 ): boolean {
   const { row } = target;
-  const rows = getOrInsert(targetsByRow, index, () => new Map<number, Set<AnsweringTarget>>());
-  const targets = getOrInsert(rows, row, () => new Set<AnsweringTarget>()).add(target);
-  // Removes targets that were stopped or now belong to another host.
+  const rows = getOrInsert(targetsByRow, index, () => new Map<number, Set<ScrapedTarget>>());
+  const targets = getOrInsert(rows, row, () => new Set<ScrapedTarget>()).add(target);
+  // Remove targets that were stopped or now belong to another host.
   for (const other of targets) if (other.row !== row) targets.delete(other);
-  return [...targets].some((other) => other !== target && !other.hasFailed && other.columns.some(isSent));
+  return [...targets].some((other) => other !== target && !other.hasFailed && other.columns.some(hasValue));
 }

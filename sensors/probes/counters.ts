@@ -1,72 +1,86 @@
 /**
- * Growth of the kernel's counters between two readings. **A counter that went back loses only its own part, never the whole
- * reading:** on machines with many cores, idle and iowait times often step back by a few ticks, and an interface or a disk that
- * was reset counts as a new one.
+ * Computes the increase of kernel counters between two readings. **If a counter decreases, only its own contribution is
+ * lost, never the whole reading.** On machines with many cores, idle and iowait times often drop by a few ticks. An
+ * interface or disk that was reset is treated as a new device.
  */
 import type { Instant, MetricSpec, Reading } from "./probe.js";
 
-/** Three seconds. After a larger step back, other CPUs are counted, because one was taken offline. */
-const STEP_BACK_TICKS_MAX = 300;
+/**
+ * Largest tolerated decrease (three seconds). A larger decrease means that a CPU was taken offline, which changes the
+ * set of CPUs.
+ */
+const DECREASE_TICKS_MAX = 300;
 
-/** @returns 0 for a small step back; undefined if it is no longer the same counter */
-export function ticksBetween(before: number, after: number): number | undefined {
-  return before - after > STEP_BACK_TICKS_MAX ? undefined : Math.max(0, after - before);
+/**
+ * Returns the number of ticks between two readings. Returns 0 after a small decrease, and undefined after a large
+ * decrease, which means that the readings are no longer comparable.
+ */
+export function subtractTicks(before: number, after: number): number | undefined {
+  return before - after > DECREASE_TICKS_MAX ? undefined : Math.max(0, after - before);
 }
 
-/** A metric and the counter whose growth it shows. */
+/** A metric and the counter from which its rate is computed. */
 export interface RateSpec<K extends string> {
   readonly counter: K;
   readonly spec: MetricSpec;
 }
 
-/** Counts by device. */
-type Devices<K extends string> = ReadonlyMap<string, Readonly<Record<K, number>>>;
+/** Counter values by device. */
+type DeviceCounters<K extends string> = ReadonlyMap<string, Readonly<Record<K, number>>>;
 
-/** What was counted between two readings. */
-export interface Growth<K extends string> {
+/** The increase of the counters between two readings. */
+export interface CounterIncrease<K extends string> {
   readonly elapsedMs: number;
   /** One entry for each device that is in both readings and was not reset. */
   readonly devices: readonly Readonly<Record<K, number>>[];
 }
 
-/** Rates per second of all devices together, since the last reading. */
+/** Computes per-second rates since the last reading, summed over all devices. */
 export class Rates<K extends string> {
   readonly #specs: readonly RateSpec<K>[];
-  #before: { readonly devices: Devices<K>; readonly atMs: number } | undefined;
+  #previous: { readonly devices: DeviceCounters<K>; readonly atMs: number } | undefined;
 
   constructor(specs: readonly RateSpec<K>[]) {
     this.#specs = specs;
   }
 
-  /** @returns nothing at the first reading, or if every device was reset */
-  measure(devices: Devices<K>, at: Instant): Reading[] {
-    return this.readings(this.growth(devices, at));
+  /**
+   * Records the counters and returns their rates. Returns an empty list on the first reading, or if every device was
+   * reset.
+   */
+  measure(devices: DeviceCounters<K>, at: Instant): Reading[] {
+    return this.toReadings(this.measureIncrease(devices, at));
   }
 
-  /** @returns undefined at the first reading, or if every device was reset */
-  growth(devices: Devices<K>, { monotonicMs: atMs }: Instant): Growth<K> | undefined {
-    const before = this.#before;
-    this.#before = { devices, atMs };
+  /**
+   * Records the counters and returns their increase. Returns undefined on the first reading, or if every device was
+   * reset.
+   */
+  measureIncrease(devices: DeviceCounters<K>, { monotonicMs: atMs }: Instant): CounterIncrease<K> | undefined {
+    const before = this.#previous;
+    this.#previous = { devices, atMs };
     if (before === undefined || atMs <= before.atMs) return undefined;
     const common = [...devices].flatMap(([name, now]) => {
       const then = before.devices.get(name);
       return then === undefined ? [] : [{ then, now }];
     });
-    const countersOf = (device: object) => Object.keys(device) as K[];
-    const steady = common.filter(({ then, now }) => countersOf(now).every((counter) => now[counter] >= then[counter]));
-    if (common.length > 0 && steady.length === 0) return undefined;
-    const added = steady.map(({ then, now }) => {
-      const entries = countersOf(now).map((counter) => [counter, now[counter] - then[counter]]);
+    const listCounters = (device: object) => Object.keys(device) as K[];
+    const notReset = common.filter(({ then, now }) =>
+      listCounters(now).every((counter) => now[counter] >= then[counter]),
+    );
+    if (common.length > 0 && notReset.length === 0) return undefined;
+    const deltas = notReset.map(({ then, now }) => {
+      const entries = listCounters(now).map((counter) => [counter, now[counter] - then[counter]]);
       return Object.fromEntries(entries) as Record<K, number>;
     });
-    return { elapsedMs: atMs - before.atMs, devices: added };
+    return { elapsedMs: atMs - before.atMs, devices: deltas };
   }
 
-  readings(growth: Growth<K> | undefined): Reading[] {
-    if (growth === undefined) return [];
+  toReadings(increase: CounterIncrease<K> | undefined): Reading[] {
+    if (increase === undefined) return [];
     return this.#specs.map(({ spec, counter }) => {
-      const added = growth.devices.reduce((sum, device) => sum + device[counter], 0);
-      return { spec, value: (added * 1_000) / growth.elapsedMs };
+      const total = increase.devices.reduce((sum, device) => sum + device[counter], 0);
+      return { spec, value: (total * 1_000) / increase.elapsedMs };
     });
   }
 }

@@ -1,10 +1,10 @@
 /** Metrics that only the node sensor measures. Their probes are in sensors/node/probes and have no TypeScript version. */
-import { JOB_USAGE } from "../../core/model/jobs/job-usage.js";
+import { JOB_USAGE_METRIC } from "../../core/model/jobs/job-usage.js";
 import type { MetricSpec } from "./probe.js";
 
 const network = { slope: "both", tmaxS: 180, group: "network" } as const;
 
-/** Speed and errors of the network ports, InfiniBand and Ethernet. */
+/** Speed and errors of the InfiniBand and Ethernet ports. */
 export const LINK_SPECS = {
   ports: {
     ...network,
@@ -23,7 +23,7 @@ export const LINK_SPECS = {
     units: "Gbit/s",
     decimals: 1,
     title: "Network Speed",
-    description: "Speed of all network links together, as negotiated",
+    description: "Total negotiated speed of all network links",
   },
   lost: {
     ...network,
@@ -32,7 +32,7 @@ export const LINK_SPECS = {
     units: "times",
     decimals: 0,
     title: "Lost Network Links",
-    description: "How often a network link was lost since the last boot, even for a moment",
+    description: "Number of times a network link has gone down since boot, however briefly",
   },
   errors: {
     ...network,
@@ -41,40 +41,40 @@ export const LINK_SPECS = {
     units: "errors/sec",
     decimals: 3,
     title: "Network Errors",
-    description: "Damaged packets received on all network links together",
+    description: "Total corrupted packets received on all network links",
   },
 } as const satisfies Record<string, MetricSpec>;
 
 const memory = { type: "double", slope: "both", tmaxS: 180, decimals: 0, group: "memory" } as const;
 
-/** Memory errors, and processes that the kernel killed for lack of memory. */
+/** Memory errors and OOM kills. */
 export const FAULT_SPECS = {
   corrected: {
     ...memory,
     name: "ecc_corrected",
     units: "errors",
     title: "Corrected Memory Errors",
-    description: "Memory errors since the last boot that were corrected",
+    description: "Number of corrected memory errors since boot",
   },
   uncorrected: {
     ...memory,
     name: "ecc_uncorrected",
     units: "errors",
     title: "Uncorrected Memory Errors",
-    description: "Memory errors since the last boot that could not be corrected",
+    description: "Number of uncorrectable memory errors since boot",
   },
   killed: {
     ...memory,
     name: "oom_kills",
     units: "processes",
     title: "Killed for Lack of Memory",
-    description: "Processes killed since the last boot because memory ran out, in the machine or in a job's limit",
+    description: "Number of OOM kills since boot, including those caused by a job's memory limit",
   },
 } as const satisfies Record<string, MetricSpec>;
 
 const cpu = { type: "float", slope: "both", tmaxS: 180, group: "cpu" } as const;
 
-/** How fast the CPUs really run, and how often they were throttled. */
+/** How fast the CPUs actually run, and how often they were throttled. */
 export const CLOCK_SPECS = {
   model: {
     ...cpu,
@@ -92,7 +92,7 @@ export const CLOCK_SPECS = {
     units: "MHz",
     decimals: 0,
     title: "CPU Clock",
-    description: "Clock rate at which the CPUs run now, on average",
+    description: "Current clock rate, averaged across CPUs",
   },
   throttled: {
     ...cpu,
@@ -100,13 +100,13 @@ export const CLOCK_SPECS = {
     units: "times",
     decimals: 1,
     title: "CPU Throttled",
-    description: "How often a processor was slowed down since the last boot because it was too hot",
+    description: "Number of thermal throttling events since boot",
   },
 } as const satisfies Record<string, MetricSpec>;
 
-/** What each job of the scheduler uses, from its control group. */
+/** The resource usage of each scheduler job, from its control group. */
 export const JOBS_SPEC: MetricSpec = {
-  name: JOB_USAGE,
+  name: JOB_USAGE_METRIC,
   type: "string",
   units: "",
   slope: "both",
@@ -114,28 +114,28 @@ export const JOBS_SPEC: MetricSpec = {
   decimals: 0,
   group: "jobs",
   title: "Use by Jobs",
-  description: "For each job its number, CPU seconds so far, and MB of memory",
+  description: "Job ID, cumulative CPU seconds and memory usage in MB for each job",
 };
 
 const gpu = { slope: "both", tmaxS: 90, decimals: 0, group: "gpu" } as const;
 
 /**
- * Use and faults of GPUs. The probe reads AMD's GPUs; sensors/node/gpu.c reports the same metrics for NVIDIA's. Most names and
- * units are those of Ganglia's module for NVIDIA.
+ * GPU utilization and faults. The probe reads AMD GPUs; sensors/node/gpu.c reports the same metrics for NVIDIA GPUs.
+ * Most names and units match those of Ganglia's NVIDIA module.
  */
 // biome-ignore format: a table is read by columns
 export const GPU_SPECS = {
-  count:       { ...gpu, name: "gpu_num",        type: "uint16", units: "GPUs",    title: "GPUs",                    description: "GPUs that respond" },
-  free:        { ...gpu, name: "gpu_free",       type: "uint16", units: "GPUs",    title: "Free GPUs",               description: "GPUs that are less than 5 % busy and use less than 5 % of their memory" },
-  temperature: { ...gpu, name: "gpu_temp",       type: "float",  units: "Celsius", title: "GPU Temperature",         description: "The hottest GPU" },
-  isFine:      { ...gpu, name: "gpu_ok",         type: "uint8",  units: "",        title: "GPUs Without Faults",     description: "1 if no GPU has a fault, else 0" },
-  faults:      { ...gpu, name: "gpu_faults",     type: "string", units: "",        title: "Faults of GPUs",          description: "GPUs that have a fault, and what it is" },
-  use:         { ...gpu, name: "gpu*_util",      type: "float",  units: "%",       title: "GPU * Utilization",       description: "How much of the time GPU * is busy" },
-  memoryUsed:  { ...gpu, name: "gpu*_mem_used",  type: "float",  units: "KB",      title: "GPU * Used Memory",       description: "Memory of GPU * that is in use" },
-  memory:      { ...gpu, name: "gpu*_mem_total", type: "float",  units: "KB",      title: "GPU * Total Memory",      description: "Memory of GPU *" },
+  count:       { ...gpu, name: "gpu_num",        type: "uint16", units: "GPUs",    title: "GPUs",                    description: "Number of GPUs that are responding" },
+  free:        { ...gpu, name: "gpu_free",       type: "uint16", units: "GPUs",    title: "Free GPUs",               description: "Number of GPUs that are less than 5 % busy and use less than 5 % of their memory" },
+  temperature: { ...gpu, name: "gpu_temp",       type: "float",  units: "Celsius", title: "GPU Temperature",         description: "Temperature of the hottest GPU" },
+  isFine:      { ...gpu, name: "gpu_ok",         type: "uint8",  units: "",        title: "GPUs Without Faults",     description: "1 if no GPU has a fault; 0 otherwise" },
+  faults:      { ...gpu, name: "gpu_faults",     type: "string", units: "",        title: "Faults of GPUs",          description: "Faulty GPUs, with a description of each fault" },
+  use:         { ...gpu, name: "gpu*_util",      type: "float",  units: "%",       title: "GPU * Utilization",       description: "Percentage of time that GPU * is busy" },
+  memoryUsed:  { ...gpu, name: "gpu*_mem_used",  type: "float",  units: "KB",      title: "GPU * Used Memory",       description: "Memory in use on GPU *" },
+  memory:      { ...gpu, name: "gpu*_mem_total", type: "float",  units: "KB",      title: "GPU * Total Memory",      description: "Total memory of GPU *" },
 } satisfies Record<string, MetricSpec>;
 
-/** All metrics of this file. */
+/** All metrics defined in this file. */
 export const NODE_ONLY_SPECS: readonly MetricSpec[] = [
   JOBS_SPEC,
   ...[LINK_SPECS, FAULT_SPECS, CLOCK_SPECS, GPU_SPECS].flatMap((specs) => Object.values<MetricSpec>(specs)),

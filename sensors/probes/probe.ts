@@ -1,49 +1,52 @@
 /**
- * A probe is a small module that reads one aspect of this machine.
+ * A probe is a small module that measures one aspect of this machine.
  *
- * Each has a folder with an `index.ts`: its metrics as data, a pure parser, and the factory. It reads only the kernel's file
- * systems, needs no root, starts no processes, and keeps its state in the object that its factory returns. The runner reports
- * success and duration and enforces the timeout: a probe that cannot do its work throws.
+ * Each probe has a directory with an `index.ts` that contains its metric specs, a pure parser, and a factory. A probe
+ * reads only the kernel's file systems, does not need root, does not start processes, and keeps its state in the object
+ * that its factory returns. The runner reports success and duration and enforces the timeout. A probe throws if it
+ * cannot take a reading.
  *
- * To add one, copy `load/`, list it in ../list.ts and specs.ts, and explain its metrics in explanations.ts. Add fixtures to
- * test/fixtures/probes: a set from a real machine, and one for each way in which the files can be broken.
+ * To add a probe, copy `load/`, list it in ../list.ts and specs.ts, and explain its metrics in explanations.ts. Add
+ * fixtures to test/fixtures/probes: one set from a real machine, and one for each way in which the files can be
+ * malformed.
  */
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Clock } from "../../core/base/clock.js";
-import { codeOf, GrateError, messageOf } from "../../core/base/errors.js";
+import { GrateError, getErrorCode, getErrorMessage } from "../../core/base/errors.js";
 import type { MetricMeta, MetricType, Slope } from "../../core/model/hosts/metric.js";
 import { BUILTIN_METRICS } from "../../core/wire/ganglia/builtin-metrics.js";
 
-/** One metric that a probe can report. Names, types and units are gmond's where gmond has the metric. */
+/** A metric that a probe can report. If gmond has the same metric, the name, type and units match gmond's. */
 export interface MetricSpec {
   readonly name: string;
   readonly type: MetricType;
   readonly units: string;
   readonly slope: Slope;
-  /** Longest expected time between two values, seconds. */
+  /** Longest expected time between two values, in seconds. */
   readonly tmaxS: number;
-  /** Significant digits after the decimal point; 0 for text. */
+  /** Significant digits after the decimal point; 0 for strings. */
   readonly decimals: number;
   readonly group: string;
   readonly title: string;
   readonly description: string;
 }
 
-const OF_GMOND = new Map(BUILTIN_METRICS.map((metric) => [metric.name, metric]));
+const GMOND_METRICS = new Map(BUILTIN_METRICS.map((metric) => [metric.name, metric]));
 
-/** A metric that gmond measures as well: both report it with the same type and units. */
+/** Creates the spec of a metric that gmond also measures, so that both report it with the same type and units. */
 export function gmondSpec(name: string, decimals: number, title: string, description: string): MetricSpec {
-  const metric = OF_GMOND.get(name);
+  const metric = GMOND_METRICS.get(name);
   if (metric === undefined) throw new Error(`BUG: gmond has no metric ${name}`);
   return { ...metric, decimals, title, description };
 }
 
 /**
- * A metric that exists once for each part of a machine. In `family`, a star stands for the part.
- * @param name as in the metric's name @param title as shown to users
+ * Creates the spec for one component of a machine, such as a partition, by replacing the asterisks in `family`.
+ * @param name the component as it appears in the metric name
+ * @param title the component as shown to users
  */
-export function specOfPart(family: MetricSpec, name: string, title = name): MetricSpec {
+export function createPartSpec(family: MetricSpec, name: string, title = name): MetricSpec {
   return {
     ...family,
     name: family.name.replace("*", () => name),
@@ -52,44 +55,52 @@ export function specOfPart(family: MetricSpec, name: string, title = name): Metr
   };
 }
 
-/** A value and its metric. `spec` is the same object each time, so that it can be used as a key. */
+/**
+ * A measured value and its metric spec. A given metric always uses the same `spec` object, so `spec` can serve as a map
+ * key.
+ */
 export interface Reading {
   readonly spec: MetricSpec;
-  /** Text for type string, else a finite number. */
+  /** A string if the metric's type is string, otherwise a finite number. */
   readonly value: number | string;
 }
 
-/** The moment of a round. Rates use the monotonic clock: the wall clock may jump. */
+/** The timestamp of a measurement round. Rates use the monotonic clock because the wall clock may jump. */
 export interface Instant {
-  /** Epoch ms. */
+  /** Wall-clock time, in epoch ms. */
   readonly wallMs: number;
   readonly monotonicMs: number;
 }
 
-/** Where the kernel's file systems are mounted; elsewhere in tests and in containers. */
+/** Mount points of the kernel's file systems. They differ from the defaults in tests and containers. */
 export interface Roots {
-  /** "/proc" */
+  /** Normally "/proc". */
   readonly procfs: string;
-  /** "/sys" */
+  /** Normally "/sys". */
   readonly sysfs: string;
 }
 
 export interface Probe {
-  /** Lower case; part of the names of self-metrics and of log lines. */
+  /** A lower-case name, used in the names of self-metrics and in log lines. */
   readonly name: string;
   /**
-   * Reads once. A metric that cannot be read this time is left out: no value is
-   * better than a wrong one. Not called again before the last call has settled.
+   * Takes one reading. A metric that cannot be read this time is omitted, because a missing value is better than a
+   * wrong one. It is not called again until the previous call has settled.
    * @throws if nothing could be read; the message names the file and what was expected
    */
   measure(at: Instant): Promise<readonly Reading[]>;
 }
 
-/** Each call creates a probe with its own state. The clock is only for deadlines; measure() gets the time as an argument. */
+/**
+ * Creates a probe with its own state. The clock is used only for deadlines; measure() receives the time as an argument.
+ */
 export type ProbeFactory = (roots: Roots, clock: Clock) => Probe;
 
-/** @param everyS how often the sensor measures, seconds: a metric cannot be expected more often */
-export function metaOf(spec: MetricSpec, everyS: number): MetricMeta {
+/**
+ * Converts a spec to Ganglia metadata.
+ * @param everyS the measurement interval in seconds, which is a lower bound for TMAX
+ */
+export function toMetricMeta(spec: MetricSpec, everyS: number): MetricMeta {
   return {
     name: spec.name,
     type: spec.type,
@@ -105,26 +116,35 @@ export function metaOf(spec: MetricSpec, everyS: number): MetricMeta {
   };
 }
 
-/** /proc/stat of 1,024 CPUs with all their interrupts is some 200 KB. */
+/** Maximum size of a kernel file. /proc/stat is about 200 KB with 1,024 CPUs and all their interrupts. */
 export const FILE_BYTES_MAX = 2 ** 20;
 
-/** Reads one of the kernel's small files, which do not report their size. @throws GrateError naming the file */
+/**
+ * Reads a small kernel file, whose size is not known in advance.
+ * @throws GrateError naming the file
+ */
 export async function readText(path: string): Promise<string> {
   try {
     const { text, atEnd } = await readBytes(path, FILE_BYTES_MAX);
-    if (!atEnd) throw new GrateError(`it has more than ${FILE_BYTES_MAX} bytes`);
+    if (!atEnd) throw new GrateError(`file exceeds ${FILE_BYTES_MAX} bytes`);
     return text;
   } catch (error) {
-    throw new GrateError(`Cannot read ${path}: ${messageOf(error)}`);
+    throw new GrateError(`Cannot read ${path}: ${getErrorMessage(error)}`);
   }
 }
 
-/** @param name below /proc: "net/dev" */
+/**
+ * Reads a file under /proc, such as "net/dev".
+ * @throws GrateError naming the file
+ */
 export function readProc({ procfs }: Roots, name: string): Promise<string> {
   return readText(join(procfs, name));
 }
 
-/** @returns at least the first bytes of the file, undefined if it cannot be read */
+/**
+ * Reads at least the first `bytes` bytes of a file, or the whole file if it is shorter. Returns undefined if it cannot
+ * be read.
+ */
 export async function readHead(path: string, bytes: number): Promise<string | undefined> {
   try {
     return (await readBytes(path, bytes)).text;
@@ -133,7 +153,7 @@ export async function readHead(path: string, bytes: number): Promise<string | un
   }
 }
 
-/** The kernel gives at most a page at a time. */
+/** Size of the first read. The kernel returns at most one page at a time. */
 const FIRST_READ_BYTES = 4096;
 
 async function readBytes(path: string, limitBytes: number): Promise<{ text: string; atEnd: boolean }> {
@@ -153,7 +173,7 @@ async function readBytes(path: string, limitBytes: number): Promise<{ text: stri
   }
 }
 
-/** @returns the file's text without surrounding white space, undefined if it cannot be read */
+/** Reads a file and trims surrounding whitespace. Returns undefined if it cannot be read. */
 export async function readOptional(path: string): Promise<string | undefined> {
   try {
     return (await readText(path)).trim();
@@ -162,29 +182,32 @@ export async function readOptional(path: string): Promise<string | undefined> {
   }
 }
 
-/** @returns sorted names, none if there is no such folder */
-export async function listFolder(path: string): Promise<string[]> {
+/** Lists the names in a directory in sorted order. Returns an empty list if the directory does not exist. */
+export async function listDirectory(path: string): Promise<string[]> {
   try {
     return (await readdir(path)).sort();
   } catch (error) {
-    if (codeOf(error) === "ENOENT") return [];
-    throw new GrateError(`Cannot list ${path}: ${messageOf(error)}`);
+    if (getErrorCode(error) === "ENOENT") return [];
+    throw new GrateError(`Cannot list ${path}: ${getErrorMessage(error)}`);
   }
 }
 
-/** A count as the kernel prints it; beyond 2^53 the last digits are lost, which does not matter for a rate. */
+/**
+ * Parses a kernel counter, or returns NaN if it is malformed. Values above 2^53 lose precision, which does not matter
+ * for rates.
+ */
 export function parseCount(text: string | undefined): number {
   return text !== undefined && /^\d{1,20}$/.test(text) ? Number(text) : Number.NaN;
 }
 
-/** @returns the words of a line; none for an empty one */
-export function words(line: string): string[] {
+/** Splits a line at whitespace. Returns an empty array for an empty line. */
+export function splitWords(line: string): string[] {
   const trimmed = line.trim();
   return trimmed === "" ? [] : trimmed.split(/\s+/);
 }
 
-/** @returns an error that quotes the beginning of the text, which may be long */
-export function cannotParse(what: string, text: string, expected: string): SyntaxError {
-  const shown = JSON.stringify(text.slice(0, 80));
-  return new SyntaxError(`Cannot parse ${what}: found ${shown}, expected ${expected}`);
+/** Creates a parse error that quotes only the beginning of the text, which may be long. */
+export function createParseError(what: string, text: string, expected: string): SyntaxError {
+  const excerpt = JSON.stringify(text.slice(0, 80));
+  return new SyntaxError(`Cannot parse ${what}: found ${excerpt}, expected ${expected}`);
 }

@@ -1,5 +1,5 @@
 /** All metrics that probes measure. The node sensor's table is generated from this list. */
-import { CORE_IDLE, CPU_AIDLE, CPU_SHARES } from "./cpu/index.js";
+import { CORE_IDLE, CPU_AIDLE, CPU_USAGE_SPECS } from "./cpu/index.js";
 import { DISK_SPECS } from "./disk/index.js";
 import { BUSIEST_DISK_SPECS, DISK_TRAFFIC_SPECS } from "./io/index.js";
 import { LOAD_SPECS } from "./load/index.js";
@@ -15,7 +15,7 @@ import { CPU_TEMP, TEMPERATURE } from "./temperature/index.js";
 
 export const PROBE_SPECS: readonly MetricSpec[] = [
   ...Object.values(LOAD_SPECS),
-  ...CPU_SHARES.map(({ spec }) => spec),
+  ...CPU_USAGE_SPECS.map(({ spec }) => spec),
   CPU_AIDLE,
   CORE_IDLE,
   ...MEMORY_SPECS.map(({ spec }) => spec),

@@ -1,13 +1,13 @@
 /**
- * Reads documents of Ganglia's XML from files, which may hold several in a row and may be packed with gzip. If a file is cut
- * off, as after a crash, only its last document is lost.
+ * Reads Ganglia XML documents from files, which may be gzipped and may contain several concatenated documents. If a
+ * file is truncated, for example after a crash, only its last document is lost.
  */
 import { constants } from "node:fs";
 import { open, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { GrateError, messageOf } from "../../core/base/errors.js";
+import { GrateError, getErrorMessage } from "../../core/base/errors.js";
 import { isGzip } from "../connections/gzip.js";
 
 const CHUNK_BYTES = 2 ** 18;
@@ -17,80 +17,88 @@ export interface RecordedDocument {
   readonly bytes: Uint8Array;
 }
 
-/** @returns the given files, and those in the given directories, sorted by name and thus by time */
-export async function filesOf(paths: readonly string[]): Promise<string[]> {
+/**
+ * Lists the given files and the documents in the given directories. Each directory's files are sorted by name, and thus
+ * by time.
+ */
+export async function listFiles(paths: readonly string[]): Promise<string[]> {
   const files: string[] = [];
   for (const path of paths) {
     const isDirectory = await stat(path).then(
-      (found) => found.isDirectory(),
+      (stats) => stats.isDirectory(),
       (error: unknown) => {
-        throw new GrateError(`Cannot read ${path}: ${messageOf(error)}`);
+        throw new GrateError(`Cannot read ${path}: ${getErrorMessage(error)}`);
       },
     );
     if (!isDirectory) files.push(path);
-    else files.push(...(await documentFiles(path)).map((name) => join(path, name)));
+    else files.push(...(await listDocumentFiles(path)).map((name) => join(path, name)));
   }
   return files;
 }
 
-async function documentFiles(directory: string): Promise<string[]> {
+async function listDocumentFiles(directory: string): Promise<string[]> {
   const names = (await readdir(directory)).filter((name) => /\.xml(?:\.gz)?$/.test(name));
-  const stem = (name: string) => name.replace(/\.xml(?:\.gz)?$/, "");
-  const order = new Intl.Collator("en", { numeric: true });
-  return names.sort((a, b) => order.compare(stem(a), stem(b)));
+  const stripExtension = (name: string) => name.replace(/\.xml(?:\.gz)?$/, "");
+  const collator = new Intl.Collator("en", { numeric: true });
+  return names.sort((a, b) => collator.compare(stripExtension(a), stripExtension(b)));
 }
 
 /**
- * @param sizeMax of one document, unpacked
- * @throws GrateError if the rest of the file cannot be read, after the documents before it
+ * Yields the documents in a file.
+ * @param sizeMax maximum size of one uncompressed document
+ * @throws GrateError if the rest of the file cannot be read, after yielding the documents before that point
  */
 export async function* readDocuments(path: string, sizeMax: number): AsyncGenerator<RecordedDocument> {
   const splitter = new DocumentSplitter(sizeMax);
   try {
-    for await (const chunk of await bytesOf(path)) {
+    for await (const chunk of await openStream(path)) {
       for (const bytes of splitter.push(chunk)) yield { path, bytes };
     }
   } catch (error) {
-    throw new GrateError(`Cannot read all of ${path}: ${messageOf(error)}`);
+    throw new GrateError(`Cannot read all of ${path}: ${getErrorMessage(error)}`);
   }
-  if (splitter.isCut) throw new GrateError(`Cannot read all of ${path}: it ends in the middle of a document`);
+  if (splitter.isTruncated)
+    throw new GrateError(`Cannot read all of ${path}: the file ends in the middle of a document`);
 }
 
-/** Concatenated gzip members are unpacked as one stream. */
-async function bytesOf(path: string): Promise<AsyncIterable<Buffer>> {
-  // Otherwise, opening a FIFO would wait forever.
+/** Opens a file as a stream, decompressing it if necessary. Concatenated gzip members are treated as one stream. */
+async function openStream(path: string): Promise<AsyncIterable<Buffer>> {
+  // Without O_NONBLOCK, opening a FIFO would block forever.
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   if (!(await file.stat()).isFile()) {
     await file.close();
-    throw new Error("it is not a regular file");
+    throw new Error("not a regular file");
   }
   const { buffer } = await file.read(Buffer.alloc(2), 0, 2, 0);
   const bytes = file.createReadStream({ start: 0, highWaterMark: CHUNK_BYTES });
   return isGzip(buffer) ? pipeline(bytes, createGunzip({ chunkSize: CHUNK_BYTES }), () => {}) : bytes;
 }
 
-const END = Buffer.from("</GANGLIA_XML>");
+const END_TAG = Buffer.from("</GANGLIA_XML>");
 
-/** Splits a stream of documents after each end tag, however its bytes are divided into chunks. */
+/** Splits a stream into documents at each end tag, regardless of chunk boundaries. */
 export class DocumentSplitter {
   readonly #sizeMax: number;
   #pending: Buffer[] = [];
   #pendingBytes = 0;
-  /** The last bytes of what is pending: an end tag may have begun there. */
+  /** The last few pending bytes, which may contain the beginning of an end tag. */
   #tail: Buffer = Buffer.alloc(0);
 
-  /** @param sizeMax of one document */
+  /**
+   * Creates a splitter.
+   * @param sizeMax maximum size of one document
+   */
   constructor(sizeMax: number) {
     this.#sizeMax = sizeMax;
   }
 
   /**
-   * @returns documents that end in the chunk
-   * @throws Error once a document is too large
+   * Yields the documents that end in the chunk.
+   * @throws Error as soon as a document exceeds the size limit
    */
   *push(chunk: Buffer): Generator<Buffer> {
     let rest = chunk;
-    for (let end = this.#endIn(rest); end >= 0; end = this.#endIn(rest)) {
+    for (let end = this.#findEnd(rest); end >= 0; end = this.#findEnd(rest)) {
       yield Buffer.concat([...this.#pending, rest.subarray(0, end)]);
       rest = rest.subarray(end);
       this.#pending = [];
@@ -98,21 +106,21 @@ export class DocumentSplitter {
       this.#tail = Buffer.alloc(0);
     }
     this.#pendingBytes += rest.length;
-    if (this.#pendingBytes > this.#sizeMax) throw new Error(`a document has more than ${this.#sizeMax} bytes`);
+    if (this.#pendingBytes > this.#sizeMax) throw new Error(`a document exceeds ${this.#sizeMax} bytes`);
     this.#pending.push(rest);
-    this.#tail = Buffer.concat([this.#tail, rest.subarray(-END.length)]).subarray(1 - END.length);
+    this.#tail = Buffer.concat([this.#tail, rest.subarray(-END_TAG.length)]).subarray(1 - END_TAG.length);
   }
 
-  /** Whether anything but white space follows the last document. */
-  get isCut(): boolean {
+  /** Whether anything but whitespace follows the last document. */
+  get isTruncated(): boolean {
     return Buffer.concat(this.#pending).toString("latin1").trim() !== "";
   }
 
-  /** @returns the index after an end tag, which may have begun in an earlier chunk; -1 if there is none */
-  #endIn(chunk: Buffer): number {
-    const across = Buffer.concat([this.#tail, chunk.subarray(0, END.length - 1)]).indexOf(END);
-    if (across >= 0) return across + END.length - this.#tail.length;
-    const at = chunk.indexOf(END);
-    return at < 0 ? -1 : at + END.length;
+  /** Returns the index just after an end tag, which may have begun in an earlier chunk, or -1 if there is none. */
+  #findEnd(chunk: Buffer): number {
+    const straddlingIndex = Buffer.concat([this.#tail, chunk.subarray(0, END_TAG.length - 1)]).indexOf(END_TAG);
+    if (straddlingIndex >= 0) return straddlingIndex + END_TAG.length - this.#tail.length;
+    const at = chunk.indexOf(END_TAG);
+    return at < 0 ? -1 : at + END_TAG.length;
   }
 }

@@ -1,31 +1,31 @@
-/**
- * Replays recorded XML documents of Ganglia, such as those written by `storage: { xml: ... }`, each as of the time at which it
- * was written. So a bad hour can be examined again, with its history, on any machine.
- */
 import type { Logger } from "../../core/base/log.js";
 import { GangliaXmlReader } from "../../core/wire/ganglia/xml-reader.js";
 import { PeriodicSource } from "../periodic-source.js";
 import type { SourceDeps } from "../source.js";
 import type { GangliaFilesConfig } from "./config.js";
-import { filesOf, type RecordedDocument, readDocuments } from "./documents.js";
+import { listFiles, type RecordedDocument, readDocuments } from "./documents.js";
 
-/** Where documents come from; replaced in tests. */
+/** Functions that list and read documents; overridden in tests. */
 export interface DocumentPorts {
   files(paths: readonly string[]): Promise<readonly string[]>;
   documents(path: string, sizeMax: number): AsyncIterator<RecordedDocument>;
 }
 
-const FILES: DocumentPorts = { files: filesOf, documents: readDocuments };
+const FILES: DocumentPorts = { files: listFiles, documents: readDocuments };
 
-/** LOCALTIME is in the first tags, after a DTD of 3 kB. */
+/** Number of leading bytes to search for LOCALTIME, which appears in the first tags, after a 3 kB DTD. */
 const HEAD_BYTES = 16_384;
 
+/**
+ * Replays recorded Ganglia XML documents, such as those written by `storage: { xml: ... }`, with their original
+ * timestamps. This makes it possible to review an incident and its history on any machine.
+ */
 export class RecordedSource extends PeriodicSource<GangliaFilesConfig> {
   readonly #ports: DocumentPorts;
   readonly #logger: Logger;
   readonly #reader: GangliaXmlReader;
   #paths: string[] | undefined;
-  #open: AsyncIterator<RecordedDocument> | undefined;
+  #currentFile: AsyncIterator<RecordedDocument> | undefined;
   #documents = 0;
   #isDone = false;
 
@@ -38,45 +38,47 @@ export class RecordedSource extends PeriodicSource<GangliaFilesConfig> {
 
   override async stop(): Promise<void> {
     await super.stop();
-    await this.#open?.return?.();
+    await this.#currentFile?.return?.();
   }
 
-  /** Hands on one document. Skips those that cannot be replayed, and the rest of a file that cannot be read. */
-  protected override async round(): Promise<void> {
+  /** Replays one document. Invalid documents are skipped. After a read error, the rest of the file is skipped. */
+  protected override async runRound(): Promise<void> {
     if (this.#isDone) return;
     this.#paths ??= [...(await this.#ports.files(this.config.files))];
     for (;;) {
-      if (this.#open === undefined) {
+      if (this.#currentFile === undefined) {
         const path = this.#paths.shift();
         if (path === undefined) return this.#finish();
         this.record.address = path;
-        this.#open = this.#ports.documents(path, this.config["size-limit"]);
+        this.#currentFile = this.#ports.documents(path, this.config["size-limit"]);
       }
-      const next = await this.#documentOf(this.#open);
+      const next = await this.#nextDocument(this.#currentFile);
       if (next !== undefined) return this.#play(next);
     }
   }
 
-  /** @returns undefined at the end of the file; after an error, the next call opens the next file */
-  async #documentOf(open: AsyncIterator<RecordedDocument>): Promise<RecordedDocument | undefined> {
+  /**
+   * Returns the next document, or undefined at the end of the file. After an error, the next round opens the next file.
+   */
+  async #nextDocument(currentFile: AsyncIterator<RecordedDocument>): Promise<RecordedDocument | undefined> {
     let next: IteratorResult<RecordedDocument> | undefined;
     try {
-      next = await open.next();
+      next = await currentFile.next();
     } finally {
-      if (next?.done !== false) this.#open = undefined;
+      if (next?.done !== false) this.#currentFile = undefined;
     }
     return next.done === true ? undefined : next.value;
   }
 
   #play({ path, bytes }: RecordedDocument): void {
-    const timeMs = localtimeMs(bytes);
-    if (timeMs === undefined) throw new Error(`Cannot play a document of ${path}: it has no LOCALTIME`);
-    // Received at the time when it was written, so the sender's clock shows no skew.
+    const timeMs = parseLocaltimeMs(bytes);
+    if (timeMs === undefined) throw new Error(`Cannot replay a document in ${path}: it has no LOCALTIME`);
+    // Use the document's own timestamp as the receive time, so that no clock skew is reported.
     const report = this.#reader.read(bytes, timeMs);
     this.#documents++;
     this.record.malformed += report.malformed;
-    if (report.fault === undefined) this.record.ok();
-    else throw new Error(`Cannot play a document of ${path}: ${report.fault}`);
+    if (report.error === undefined) this.record.markOk();
+    else throw new Error(`Cannot replay a document in ${path}: ${report.error}`);
   }
 
   #finish(): void {
@@ -85,9 +87,9 @@ export class RecordedSource extends PeriodicSource<GangliaFilesConfig> {
   }
 }
 
-function localtimeMs(bytes: Uint8Array): number | undefined {
+function parseLocaltimeMs(bytes: Uint8Array): number | undefined {
   const head = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, HEAD_BYTES)).toString("latin1");
-  // The DTD mentions LOCALTIME too, without a value.
+  // Require a numeric value, because the DTD also mentions LOCALTIME.
   const seconds = /\sLOCALTIME\s*=\s*["'](\d{1,12})["']/.exec(head)?.[1];
   return seconds === undefined ? undefined : Number(seconds) * 1_000;
 }

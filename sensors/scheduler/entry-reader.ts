@@ -1,77 +1,93 @@
-/** Reads lists of nodes and jobs that others wrote. A bad entry is skipped and counted; the others are not affected. */
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { printable } from "../../core/base/printable.js";
-import { nameFault, quoteName } from "../../core/model/hosts/names.js";
+import { findNameProblem, quoteName } from "../../core/model/hosts/names.js";
 import type { WaitingJobs } from "../../core/model/jobs/scheduler.js";
 
-/** Limit for each kind of entry. */
+/** Maximum number of entries of each kind. */
 const ENTRIES_MAX = 100_000;
 const TEXT_LENGTH_MAX = 200;
 const WARNING_LENGTH_MAX = 300;
 
+/**
+ * Reads lists of nodes and jobs from external programs. Invalid entries are skipped and counted without affecting the
+ * valid entries.
+ */
 export class EntryReader {
-  /** Waiting jobs are only counted. */
-  readonly waiting = new WaitingCount();
-  readonly #faults: string[] = [];
+  /** Counts the waiting jobs, which are not stored individually. */
+  readonly waiting = new WaitingCounter();
+  readonly #problems: string[] = [];
 
   /**
-   * @param kind singular, for the warning: "node"
-   * @param read returns undefined for an entry that does not belong in the list, such as a job that waits; throws for a bad one
+   * Converts up to `max` entries, skipping invalid ones.
+   * @param kind a singular noun for the warning, such as "node"
+   * @param read converts one entry; returns undefined if the entry does not belong in the list, such as a waiting job,
+   *   and throws if it is invalid
    */
-  all<E, T>(kind: string, entries: Iterable<E>, read: (entry: E) => T | undefined, max = ENTRIES_MAX): T[] {
-    const found: T[] = [];
-    let [bad, first] = [0, ""];
+  readAll<E, T>(kind: string, entries: Iterable<E>, read: (entry: E) => T | undefined, max = ENTRIES_MAX): T[] {
+    const values: T[] = [];
+    let [invalidCount, firstError] = [0, ""];
     for (const entry of entries) {
-      if (found.length === max) {
-        this.#faults.push(`more than ${max} ${kind}s: the rest was skipped`);
+      if (values.length === max) {
+        this.#problems.push(`more than ${max} ${kind}s: the rest were skipped`);
         break;
       }
       try {
         const value = read(entry);
-        if (value !== undefined) found.push(value);
+        if (value !== undefined) values.push(value);
       } catch (error) {
-        if (bad++ === 0) first = messageOf(error);
+        if (invalidCount++ === 0) firstError = getErrorMessage(error);
       }
     }
-    if (bad > 0)
-      this.#faults.push(bad === 1 ? `1 ${kind} skipped: ${first}` : `${bad} ${kind}s skipped, first: ${first}`);
-    return found;
+    if (invalidCount > 0)
+      this.#problems.push(
+        invalidCount === 1
+          ? `1 ${kind} skipped: ${firstError}`
+          : `${invalidCount} ${kind}s skipped; first error: ${firstError}`,
+      );
+    return values;
   }
 
-  /** One line for users; "" if nothing was skipped. */
+  /** A one-line, user-facing summary of the skipped entries; "" if nothing was skipped. */
   get warning(): string {
-    return printable(this.#faults.join("; "), WARNING_LENGTH_MAX);
+    return printable(this.#problems.join("; "), WARNING_LENGTH_MAX);
   }
 }
 
-/** @throws if it cannot be the name of a node or the id of a job */
-export function checkedName(kind: string, name: string): string {
-  const fault = nameFault(name);
-  if (fault !== undefined) throw new Error(`${kind} ${quoteName(name)}: ${fault}`);
-  return copied(name);
+/**
+ * Validates a node name or job id, and returns a copy of it.
+ * @throws Error if it is invalid
+ */
+export function validateName(kind: string, name: string): string {
+  const problem = findNameProblem(name);
+  if (problem !== undefined) throw new Error(`${kind} ${quoteName(name)}: ${problem}`);
+  return copyString(name);
 }
 
-/** Text written by people, as one printable line. */
-export const shownText = (text: string) => copied(printable(text.trim(), TEXT_LENGTH_MAX));
+/** Converts free text to a single printable line of limited length. */
+export const toDisplayText = (text: string) => copyString(printable(text.trim(), TEXT_LENGTH_MAX));
 
-/** V8 keeps longer substrings as references: one name would keep an answer of 20 MB in memory as long as its job is known. */
+/**
+ * Minimum length at which V8 stores a substring as a reference to the original string. Unless such names are copied, a
+ * single name can retain 20 MB of command output for as long as its job is tracked.
+ */
 const REFERENCE_LENGTH_MIN = 13;
-const copied = (text: string) => (text.length < REFERENCE_LENGTH_MIN ? text : Buffer.from(text).toString());
+const copyString = (text: string) => (text.length < REFERENCE_LENGTH_MIN ? text : Buffer.from(text).toString());
 
-/** Different reasons that are remembered; jobs with other reasons are still counted. */
+/** Maximum number of distinct wait reasons to track. Jobs with additional reasons still count toward the total. */
 const REASONS_MAX = 1_000;
-const NAMED_MAX = 5;
+const LISTED_REASONS_MAX = 5;
 
-/** Counts waiting jobs and their reasons, without keeping the jobs. */
-export class WaitingCount {
-  /** See WaitingJobs. */
+/** Counts waiting jobs by reason, without storing the jobs. */
+export class WaitingCounter {
+  /** Number of waiting jobs that could start immediately; see WaitingJobs. */
   startable: number | undefined;
   #count = 0;
   readonly #reasons = new Map<string, number>();
 
   /**
-   * @param reason in the scheduler's words, printable; may be empty
-   * @param count of jobs; an array may be one entry
+   * Counts jobs that are waiting for the given reason.
+   * @param reason the scheduler's own wording, printable characters only; may be empty
+   * @param count number of jobs; a job array may be a single entry
    */
   add(reason: string, count = 1): void {
     this.#count += count;
@@ -85,26 +101,29 @@ export class WaitingCount {
     return {
       count: this.#count,
       ...(startable !== undefined && { startable }),
-      reasons: reasons.sort((a, b) => b.count - a.count).slice(0, NAMED_MAX),
+      reasons: reasons.sort((a, b) => b.count - a.count).slice(0, LISTED_REASONS_MAX),
     };
   }
 }
 
-/** @param list numbers as Slurm and Grid Engine write them: "3", "1-9", "1-9:2,12" @returns how many; 1 for anything else */
+/**
+ * Counts the tasks in a Slurm or Grid Engine task list, such as "3", "1-9" or "1-9:2,12". Returns 1 for any other
+ * input.
+ */
 export function countTasks(list: string): number {
   if (list === "") return 1;
   let count = 0;
   for (const range of list.split(",")) {
-    const [, first, last = first, step = 1] = /^(\d{1,9})(?:-(\d{1,9})(?::(\d{1,9}))?)?$/.exec(range) ?? [];
-    count += Math.max(0, Math.floor((Number(last) - Number(first)) / Math.max(1, Number(step))) + 1) || 0;
+    const [, firstError, last = firstError, step = 1] = /^(\d{1,9})(?:-(\d{1,9})(?::(\d{1,9}))?)?$/.exec(range) ?? [];
+    count += Math.max(0, Math.floor((Number(last) - Number(firstError)) / Math.max(1, Number(step))) + 1) || 0;
   }
   return Math.max(1, count);
 }
 
 /**
- * Parses times of PBS and Grid Engine, whose commands run with TZ=UTC.
+ * Parses timestamps from PBS and Grid Engine, whose commands run with TZ=UTC.
  * @param text epoch seconds, "Wed Mar 17 20:36:48 2021" or "2021-03-17T20:36:48.123"
- * @returns epoch ms; 0 is unknown
+ * @returns epoch ms; 0 if unknown
  */
 export function parseTimeMs(text: string): number {
   if (/^\d+(?:\.\d+)?$/.test(text)) return Number(text) * 1_000;
@@ -113,11 +132,14 @@ export function parseTimeMs(text: string): number {
   return Number.isNaN(timeMs) ? 0 : timeMs;
 }
 
-/** @param text "336:00:00", "10:00" or seconds @returns ms; 0 if it is not a time, such as INFINITY */
-export function parseSpanMs(text: string): number {
+/**
+ * Parses a duration such as "336:00:00", "10:00" or a number of seconds.
+ * @returns ms; 0 if it is not a duration, such as INFINITY
+ */
+export function parseSchedulerDurationMs(text: string): number {
   if (!/^\d+(?::\d+){0,3}$/.test(text)) return 0;
   const parts = text.split(":").map(Number);
-  // Four parts begin with days.
+  // If there are four parts, the first is the number of days.
   const days = parts.length === 4 ? (parts.shift() as number) : 0;
   return (days * 86_400 + parts.reduce((sum, part) => sum * 60 + part, 0)) * 1_000;
 }

@@ -1,55 +1,65 @@
-/**
- * The XML of Torque and Grid Engine: lists of flat entries. Nine out of ten elements are fields, such as <slots>32</slots>, for
- * which an XML parser takes ten times as long as a pattern. So the parser gets only the entries, and checks that the document
- * is complete. It would fail on fields anyway, because Torque does not escape "&".
- */
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { printable } from "../../core/base/printable.js";
 import { parseTree, type XmlElement } from "../../core/wire/query-port/element.js";
-import { CHARACTERS } from "../../core/wire/xml/escape.js";
+import { CHARACTER_BY_ENTITY } from "../../core/wire/xml/escape.js";
 
-const FAULT_LENGTH_MAX = 120;
+const ERROR_LENGTH_MAX = 120;
 
-/** Lists and entries, which may be empty. */
+/** Names of the elements that are lists or entries, as opposed to fields. These elements may be empty. */
 const ENTRY = "Data|Node|Job|Resource_List|resources_used|job_info|queue_info|Queue-List|job_list";
 const FIELDS = new RegExp(`(?:<(?!(?:${ENTRY})\\b)([\\w-]+)[^<>]*>[^<]*</\\1>\\s*)+`, "g");
 
-/** Environment variables of users, which are not needed here, make up most of Torque's answer. */
+/** Matches users' environment variables, which are not needed here and make up most of Torque's output. */
 const VARIABLES = /<Variable_List>[^<]*<\/Variable_List>/g;
 
-/** Marks where fields were removed, followed by their index; neither scheduler uses this character. */
-const TAKEN = "\ue000";
+/**
+ * Placeholder for extracted fields, followed by their index in #extracted. This character never appears in either
+ * scheduler's output.
+ */
+const PLACEHOLDER = "\ue000";
 
-/** Torque writes the control character SO instead of "<". */
+/** Matches escaped characters. Torque writes the control character SO instead of "<". */
 const ESCAPED = /&(lt|gt|amp|quot|apos);|\x0e/g;
 
+/**
+ * An XML document from Torque or Grid Engine, consisting of lists of flat entries. About 90% of the elements are fields
+ * such as <slots>32</slots>. Fields are extracted with a regular expression, which is ten times faster than the XML
+ * parser and tolerates Torque's unescaped "&". The XML parser handles only the remaining structure, and checks that the
+ * document is complete.
+ */
 export class SchedulerXml {
-  readonly top: XmlElement;
-  readonly #taken: string[] = [];
+  readonly root: XmlElement;
+  readonly #extracted: string[] = [];
 
-  /** @throws Error with a one-line reason if the document is incomplete or has another top element */
-  constructor(text: string, top: string) {
-    const asked = text.replace(VARIABLES, "");
-    const entries = asked.replace(FIELDS, (fields) => `${TAKEN}${this.#taken.push(fields) - 1}`);
+  /**
+   * Parses a document.
+   * @throws Error with a one-line reason if it is incomplete or has a different root element
+   */
+  constructor(text: string, root: string) {
+    const stripped = text.replace(VARIABLES, "");
+    const entries = stripped.replace(FIELDS, (fields) => `${PLACEHOLDER}${this.#extracted.push(fields) - 1}`);
     try {
-      this.top = parseTree(entries.trimStart());
+      this.root = parseTree(entries.trimStart());
     } catch (error) {
-      throw new Error(printable(messageOf(error), FAULT_LENGTH_MAX));
+      throw new Error(printable(getErrorMessage(error), ERROR_LENGTH_MAX));
     }
-    if (this.top.name !== top) throw new Error(`the answer is not a <${top}> document`);
+    if (this.root.name !== root) throw new Error(`the output is not a <${root}> document`);
   }
 
-  /** @returns the value of a field by its tag, such as `slots` or `resource name="num_proc"`; "" if there is none */
-  fieldsOf({ text }: XmlElement): (tag: string) => string {
-    const numbers = text.split(TAKEN).slice(1).map(Number);
-    const fields = numbers.map((number) => this.#taken[number]).join("");
+  /**
+   * Returns a function that looks up an entry's field by its tag, such as `slots` or `resource name="num_proc"`. The
+   * function returns "" for a missing field.
+   */
+  getFields({ text }: XmlElement): (tag: string) => string {
+    const numbers = text.split(PLACEHOLDER).slice(1).map(Number);
+    const fields = numbers.map((number) => this.#extracted[number]).join("");
     return (tag) => {
       const plain = fields.indexOf(`<${tag}>`);
       const at = plain < 0 ? fields.indexOf(`<${tag} `) : plain;
       if (at < 0) return "";
       const start = fields.indexOf(">", at) + 1;
       const value = fields.slice(start, fields.indexOf("<", start));
-      return value.replace(ESCAPED, (_, name = "lt") => CHARACTERS[name] as string).trim();
+      return value.replace(ESCAPED, (_, name = "lt") => CHARACTER_BY_ENTITY[name] as string).trim();
     };
   }
 }

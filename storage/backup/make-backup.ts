@@ -1,40 +1,48 @@
 /**
- * Makes a backup of a state directory, even while the collector is running. Frames are copied before the history, so that
- * frames archived in the meantime are in the history. The history is a snapshot of the database, read through a separate
- * connection that blocks no other readers or writers.
+ * Backs up a state directory, even while the collector is running. Frames are copied before the history, so that any
+ * frames archived in the meantime are included in the history. The history is a snapshot of the database, read through
+ * a separate connection that does not block other readers or writers.
  */
 import { existsSync } from "node:fs";
 import { chmod, mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import Database from "better-sqlite3";
-import { GrateError, messageOf } from "../../core/base/errors.js";
-import { APPLICATION_ID, versionOf } from "../sqlite/schema.js";
-import { isNamedByTime } from "./by-time.js";
-import { copyLog, copySynced, requireSpace, segmentsOf, sizeOf, syncPath } from "./files.js";
-import { CONFIGURATION, HISTORY, LOGS, MANIFEST, manifestText, PEOPLE, VIEWER_TOKEN } from "./manifest.js";
+import { GrateError, getErrorMessage } from "../../core/base/errors.js";
+import { APPLICATION_ID, readSchemaVersion } from "../sqlite/schema.js";
+import { isTimestampName } from "./by-time.js";
+import { copyAndSync, copyLog, getFileSize, listSegments, requireSpace, syncPath } from "./files.js";
+import {
+  CONFIGURATION_DIRECTORY,
+  CREDENTIALS_FILE,
+  formatManifest,
+  HISTORY_FILE,
+  LOG_DIRECTORIES,
+  MANIFEST_FILE,
+  VIEWER_TOKEN,
+} from "./manifest.js";
 
-/** 16 MB at a time, to report progress and react to an interrupt. */
+/** Number of pages (16 MB) to copy at a time, so that progress can be reported and interrupts can be handled. */
 const PAGES_PER_STEP = 2_000;
 
-/** Another process may be making a backup or a checkpoint. */
+/** How long to wait for a database lock. Another process may be running a backup or a checkpoint. */
 const LOCK_WAIT_MS = 5_000;
 
 export interface BackupOptions {
   readonly stateDir: string;
-  /** The history's file, absolute. */
+  /** Absolute path of the history file. */
   readonly historyFile: string;
-  /** Files of the configuration, absolute, the main one first. */
+  /** Absolute paths of the configuration files, starting with the main one. */
   readonly configuration: readonly string[];
   /** Absolute path of the directory to create. */
   readonly to: string;
-  /** Replaces an existing backup. */
+  /** Whether to replace an existing directory at `to`, even if it is not a backup. */
   readonly force: boolean;
   readonly nowMs: number;
   readonly pid: number;
   readonly signal: AbortSignal;
-  /** For tests. */
+  /** Number of database pages to copy at a time. Only tests set it. */
   readonly pagesPerStep?: number;
-  /** Called with the progress of the history, 0 to 1. */
+  /** Reports the progress of copying the history, from 0 to 1. */
   progress(done: number, bytes: number): void;
 }
 
@@ -44,66 +52,68 @@ export interface BackupReport {
 }
 
 /**
- * All or nothing: the backup has a temporary name until it is complete.
+ * Backs up a state directory atomically: the backup has a temporary name until it is complete.
  * @throws GrateError
  */
 export async function makeBackup(options: BackupOptions): Promise<BackupReport> {
   const { stateDir, historyFile, to, force, nowMs, pid } = options;
   if (existsSync(to) && !force) {
-    throw new GrateError(`${to} exists already; choose another place, or replace it with --force`);
+    throw new GrateError(`${to} already exists; choose another location, or replace it with --force`);
   }
   if (!existsSync(historyFile)) {
     throw new GrateError(
       `there is no history to back up: ${historyFile} does not exist; set the state directory with --state`,
     );
   }
-  const part = `${to}.part-${pid}`;
+  const partialPath = `${to}.part-${pid}`;
   try {
     await mkdir(dirname(to), { recursive: true });
     await removeLeftovers(to);
-    await mkdir(part, { mode: 0o700 });
-    await requireSpace(part, bytesOfState(stateDir, historyFile), "make a backup");
+    await mkdir(partialPath, { mode: 0o700 });
+    await requireSpace(partialPath, measureStateBytes(stateDir, historyFile), "create a backup");
     const files: Record<string, number> = {};
-    for (const log of LOGS) {
-      const copied = await copyLog(join(stateDir, log), join(part, log));
+    for (const log of LOG_DIRECTORIES) {
+      const copied = await copyLog(join(stateDir, log), join(partialPath, log));
       for (const [name, bytes] of copied) files[`${log}/${name}`] = bytes;
     }
-    for (const [name, copy] of [[PEOPLE, copyPeople] as const, [VIEWER_TOKEN, copySynced] as const]) {
+    for (const [name, copy] of [[CREDENTIALS_FILE, copyCredentials] as const, [VIEWER_TOKEN, copyAndSync] as const]) {
       if (!existsSync(join(stateDir, name))) continue;
-      await copy(join(stateDir, name), join(part, name));
-      files[name] = sizeOf(join(part, name));
+      await copy(join(stateDir, name), join(partialPath, name));
+      files[name] = getFileSize(join(partialPath, name));
     }
     for (const path of options.configuration) {
-      const name = join(CONFIGURATION, path);
-      await mkdir(dirname(join(part, name)), { recursive: true, mode: 0o700 });
-      await copySynced(path, join(part, name));
-      files[name] = sizeOf(join(part, name));
+      const name = join(CONFIGURATION_DIRECTORY, path);
+      await mkdir(dirname(join(partialPath, name)), { recursive: true, mode: 0o700 });
+      await copyAndSync(path, join(partialPath, name));
+      files[name] = getFileSize(join(partialPath, name));
     }
-    const schemaVersion = await copyHistory(historyFile, join(part, HISTORY), options);
-    files[HISTORY] = sizeOf(join(part, HISTORY));
-    const manifest = manifestText({ madeAt: new Date(nowMs).toISOString(), schemaVersion, files });
-    await writeFile(join(part, MANIFEST), manifest, { mode: 0o600, flag: "wx", flush: true });
-    await syncPath(part);
+    const schemaVersion = await copyHistory(historyFile, join(partialPath, HISTORY_FILE), options);
+    files[HISTORY_FILE] = getFileSize(join(partialPath, HISTORY_FILE));
+    const manifest = formatManifest({ madeAt: new Date(nowMs).toISOString(), schemaVersion, files });
+    await writeFile(join(partialPath, MANIFEST_FILE), manifest, { mode: 0o600, flag: "wx", flush: true });
+    await syncPath(partialPath);
     options.signal.throwIfAborted();
-    await putInPlace(part, to);
+    await moveIntoPlace(partialPath, to);
     return { files: Object.keys(files).length, bytes: Object.values(files).reduce((sum, bytes) => sum + bytes, 0) };
   } catch (error) {
-    await rm(part, { recursive: true, force: true }).catch(() => {});
-    if (options.signal.aborted) throw new GrateError(`interrupted: there is no new backup in ${to}`);
-    throw error instanceof GrateError ? error : new GrateError(`cannot make a backup in ${to}: ${messageOf(error)}`);
+    await rm(partialPath, { recursive: true, force: true }).catch(() => {});
+    if (options.signal.aborted) throw new GrateError(`interrupted: no new backup was created in ${to}`);
+    throw error instanceof GrateError
+      ? error
+      : new GrateError(`cannot create a backup in ${to}: ${getErrorMessage(error)}`);
   }
 }
 
-function bytesOfState(stateDir: string, historyFile: string): number {
-  let bytes = sizeOf(historyFile) + sizeOf(`${historyFile}-wal`);
-  for (const log of LOGS) {
-    for (const name of segmentsOf(join(stateDir, log))) bytes += sizeOf(join(stateDir, log, name));
+function measureStateBytes(stateDir: string, historyFile: string): number {
+  let bytes = getFileSize(historyFile) + getFileSize(`${historyFile}-wal`);
+  for (const log of LOG_DIRECTORIES) {
+    for (const name of listSegments(join(stateDir, log))) bytes += getFileSize(join(stateDir, log, name));
   }
   return bytes;
 }
 
-/** VACUUM INTO leaves out the remains of deleted rows, which a plain copy would contain. */
-async function copyPeople(from: string, to: string): Promise<void> {
+/** Copies the credentials database with VACUUM INTO, so that the copy contains no traces of deleted rows. */
+async function copyCredentials(from: string, to: string): Promise<void> {
   const source = new Database(from, { readonly: true, timeout: LOCK_WAIT_MS });
   try {
     source.prepare("VACUUM INTO ?").run(to);
@@ -114,17 +124,17 @@ async function copyPeople(from: string, to: string): Promise<void> {
   await syncPath(to);
 }
 
-/** @returns its schema version */
+/** Copies a snapshot of the history, verifies the copy, and returns its schema version. */
 async function copyHistory(from: string, to: string, options: BackupOptions): Promise<number> {
   const { progress, signal, pagesPerStep = PAGES_PER_STEP } = options;
   const source = new Database(from, { readonly: true, fileMustExist: true, timeout: LOCK_WAIT_MS });
   let version: number;
   try {
     if (source.pragma("application_id", { simple: true }) !== APPLICATION_ID) {
-      throw new GrateError(`${from} is not a database of Grate`);
+      throw new GrateError(`${from} is not a Grate database`);
     }
-    version = versionOf(source);
-    // One snapshot for the whole backup; otherwise, each append would restart it.
+    version = readSchemaVersion(source);
+    // Use a single snapshot for the whole backup; otherwise, every append would restart the backup.
     source.exec("BEGIN");
     const pageBytes = source.pragma("page_size", { simple: true }) as number;
     source.prepare("SELECT count(*) FROM meta").get();
@@ -156,26 +166,29 @@ async function verify(file: string): Promise<void> {
   await syncPath(file);
 }
 
-/** Keeps the previous backup until the new one has replaced it. */
-async function putInPlace(part: string, to: string): Promise<void> {
-  const old = `${part}.old`;
-  const replaces = existsSync(to);
-  if (replaces) await rename(to, old);
+/** Moves the finished backup into place, keeping the previous one until it has been replaced. */
+async function moveIntoPlace(partialPath: string, to: string): Promise<void> {
+  const old = `${partialPath}.old`;
+  const isReplacing = existsSync(to);
+  if (isReplacing) await rename(to, old);
   try {
-    await rename(part, to);
+    await rename(partialPath, to);
   } catch (error) {
-    if (replaces) await rename(old, to);
+    if (isReplacing) await rename(old, to);
     throw error;
   }
   await syncPath(dirname(to));
-  if (replaces) await rm(old, { recursive: true, force: true });
+  if (isReplacing) await rm(old, { recursive: true, force: true });
 }
 
-/** Removes the remains of killed backups: to the same path, and in the same directory if backups are named by time. */
+/**
+ * Removes partial backups left behind by killed processes. Only partial backups of `to`, or of timestamped backups in
+ * the same directory, are removed.
+ */
 async function removeLeftovers(to: string): Promise<void> {
   for (const name of await readdir(dirname(to))) {
-    const [, of = "", pid] = /^(.+)\.part-(\d+)$/.exec(name) ?? [];
-    if ((of === basename(to) || isNamedByTime(of)) && !isAlive(Number(pid)))
+    const [, target = "", pid] = /^(.+)\.part-(\d+)$/.exec(name) ?? [];
+    if ((target === basename(to) || isTimestampName(target)) && !isAlive(Number(pid)))
       await rm(join(dirname(to), name), { recursive: true, force: true });
   }
 }

@@ -1,31 +1,32 @@
 /**
- * The contents of a backup: a directory with the history, frames that were not archived yet, the triggers' journal, access data
+ * The contents of a backup: a directory with the history, frames that were not archived yet, the trigger journal, the credentials
  * of scripts and viewers, the configuration files with their full paths, and a list of all files.
  *
  *   BACKUP/backup.json history.db frames/*.log triggers/*.log people.sqlite viewer.token configuration/etc/grate/grate.yaml
  *
- * Not included: the control token, which gives full access, locks, and state.json, whose contents Grate learns again.
+ * It omits the control token (which gives full access), locks, and state.json (whose contents Grate rediscovers).
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { GrateError, messageOf } from "../../core/base/errors.js";
+import { GrateError, getErrorMessage } from "../../core/base/errors.js";
 
-export const MANIFEST = "backup.json";
-export const HISTORY = "history.db";
+export const MANIFEST_FILE = "backup.json";
+export const HISTORY_FILE = "history.db";
 
-/** Directories that are copied unchanged, see core/record-log/RECORD-LOG.md. */
-export const LOGS = ["frames", "triggers"] as const;
+/** Directories that are copied unchanged; see core/record-log/RECORD-LOG.md. */
+export const LOG_DIRECTORIES = ["frames", "triggers"] as const;
 
 /**
- * Restored too, because scripts and viewers on other machines have the matching tokens. Neither helps a thief: the first has
- * only hashes of tokens, and the second permits only what everybody may read.
+ * The credentials database. It is restored along with the viewer token, so that scripts and viewers on other machines
+ * keep working. Neither file is useful to an attacker: the database contains only token hashes, and the viewer token
+ * only grants access to public data.
  */
-export const PEOPLE = "people.sqlite";
+export const CREDENTIALS_FILE = "people.sqlite";
 export const VIEWER_TOKEN = "viewer.token";
 
-/** Directory of the configuration files. They are for reference; restore does not copy them back. */
-export const CONFIGURATION = "configuration";
+/** The directory that holds the configuration files. They are included for reference only and are not restored. */
+export const CONFIGURATION_DIRECTORY = "configuration";
 
 const FORMAT = 1;
 
@@ -34,7 +35,7 @@ const PATH =
 
 const manifestSchema = z.object({
   format: z.number().int(),
-  /** ISO 8601. */
+  /** Creation time, in ISO 8601 format. */
   madeAt: z.string(),
   /** Schema version of the history. */
   schemaVersion: z.number().int(),
@@ -44,23 +45,27 @@ const manifestSchema = z.object({
 
 export type Manifest = z.output<typeof manifestSchema>;
 
-export function manifestText(manifest: Omit<Manifest, "format">): string {
+/** Serializes a manifest as JSON, adding the current format number. */
+export function formatManifest(manifest: Omit<Manifest, "format">): string {
   return `${JSON.stringify({ format: FORMAT, ...manifest }, null, 2)}\n`;
 }
 
-/** @throws GrateError if there is no backup, or it is incomplete or of a later version */
+/**
+ * Reads and validates the manifest of a backup.
+ * @throws GrateError if there is no backup, or it is incomplete or has a different format
+ */
 export function readManifest(directory: string): Manifest {
-  const path = join(directory, MANIFEST);
+  const path = join(directory, MANIFEST_FILE);
   let manifest: Manifest;
   try {
     manifest = manifestSchema.parse(JSON.parse(readFileSync(path, "utf8")));
   } catch (error) {
-    const reason = error instanceof z.ZodError ? "it is not the list of a backup" : messageOf(error);
+    const reason = error instanceof z.ZodError ? "it is not a backup manifest" : getErrorMessage(error);
     throw new GrateError(`cannot read ${path}: ${reason}; expected a directory written by grate backup`);
   }
   if (manifest.format !== FORMAT) {
     throw new GrateError(
-      `${directory} is a backup of format ${manifest.format}, this program reads format ${FORMAT}: use the one that made it`,
+      `${directory} is a backup in format ${manifest.format}, but this program reads format ${FORMAT}: use the version that created it`,
     );
   }
   return manifest;

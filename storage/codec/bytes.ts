@@ -1,14 +1,15 @@
-/** A growing byte buffer for writing, and a reader that never reads past the end. */
+/** A growable byte buffer for writing, and a reader that never reads past the end. */
 
-/** The largest integer in a varint: up to here, every integer is exactly representable as a double. */
+/** The largest integer that a varint can hold. Every integer up to this value is exactly representable as a double. */
 const VARINT_MAX = 2 ** 53;
 
-/** It takes eight bytes of seven bits; the factor of the eighth is 2^49. */
+/** Multiplier of the last byte of the longest varint, which has eight bytes of seven bits each. */
 const VARINT_FACTOR_MAX = 2 ** 49;
 
-/** How much memory a reused writer keeps after a long chunk. */
-const KEPT_BYTES_MAX = 2 ** 16;
+/** Maximum buffer size that a reused writer retains after encoding a long chunk. */
+const RETAINED_BYTES_MAX = 2 ** 16;
 
+/** Appends bytes and varints to a buffer that grows as needed. */
 export class ByteWriter {
   #bytes: Buffer;
   #length = 0;
@@ -17,14 +18,14 @@ export class ByteWriter {
     this.#bytes = Buffer.allocUnsafe(capacity);
   }
 
-  /** Discards the contents; the result of written() is no longer valid. */
+  /** Discards the contents, which invalidates any earlier result of getWrittenBytes(). */
   clear(): void {
     this.#length = 0;
-    if (this.#bytes.length > KEPT_BYTES_MAX) this.#bytes = Buffer.allocUnsafe(KEPT_BYTES_MAX);
+    if (this.#bytes.length > RETAINED_BYTES_MAX) this.#bytes = Buffer.allocUnsafe(RETAINED_BYTES_MAX);
   }
 
   /** Returns the bytes written so far; valid until the next write. */
-  written(): Buffer {
+  getWrittenBytes(): Buffer {
     return this.#bytes.subarray(0, this.#length);
   }
 
@@ -33,21 +34,24 @@ export class ByteWriter {
     this.#bytes[this.#length++] = value;
   }
 
-  /** Reserves space for calls of reserved(). */
+  /** Reserves space for calls to byteUnchecked(). */
   reserve(count: number): void {
     if (this.#length + count > this.#bytes.length) this.#grow(count);
   }
 
-  /** Like byte(), but requires reserved space. */
-  reserved(value: number): void {
+  /** Writes a byte into space that has already been reserved. */
+  byteUnchecked(value: number): void {
     this.#bytes[this.#length++] = value;
   }
 
-  /** Writes an integer from 0 to 2^53: seven bits per byte, lowest first; the top bit is set if more follow. */
+  /**
+   * Writes an integer from 0 to 2^53 as seven bits per byte, least significant group first. The top bit is set if more
+   * bytes follow.
+   */
   varint(value: number): void {
     this.reserve(8);
     let rest = value;
-    // Bit operations are limited to 31 bits; the few larger numbers are divided.
+    // Bit operations are limited to 31 bits, so the few larger numbers use division.
     while (rest > 0x7fff_ffff) {
       this.#bytes[this.#length++] = (rest % 128) + 128;
       rest = Math.floor(rest / 128);
@@ -59,7 +63,7 @@ export class ByteWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** Writes an integer from -2^52 to 2^52: 0, -1, 1, -2, 2 become 0, 1, 2, 3, 4. */
+  /** Writes an integer from -2^52 to 2^52 in zigzag encoding: 0, -1, 1, -2, 2 become 0, 1, 2, 3, 4. */
   signed(value: number): void {
     this.varint(value < 0 ? -2 * value - 1 : 2 * value);
   }
@@ -72,21 +76,25 @@ export class ByteWriter {
 
   #grow(count: number): void {
     const grown = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#length + count));
-    grown.set(this.written());
+    grown.set(this.getWrittenBytes());
     this.#bytes = grown;
   }
 }
 
-/** The bytes were not written by a ByteWriter. */
+/** Thrown when the bytes are not valid output of a ByteWriter. */
 export class BytesError extends Error {
   override readonly name = "BytesError";
 }
 
+/** Reads bytes and varints written by a ByteWriter, with bounds checks. */
 export class ByteReader {
-  /** Hot loops call skip() and index these directly, because creating a view takes as long as reading a short part. */
+  /**
+   * The underlying bytes. Hot loops call skip() and index this array directly, because creating a view costs as much as
+   * decoding a short chunk part.
+   */
   readonly bytes: Uint8Array;
   #view: DataView | undefined;
-  #at = 0;
+  #position = 0;
 
   constructor(bytes: Uint8Array) {
     this.bytes = bytes;
@@ -97,19 +105,22 @@ export class ByteReader {
     return this.#view;
   }
 
-  get at(): number {
-    return this.#at;
+  get position(): number {
+    return this.#position;
   }
 
-  get left(): number {
-    return this.bytes.length - this.#at;
+  get remaining(): number {
+    return this.bytes.length - this.#position;
   }
 
-  /** @throws BytesError at the end, like all reads */
+  /**
+   * Reads one byte.
+   * @throws BytesError at the end of the data, like all read methods
+   */
   byte(): number {
-    const value = this.bytes[this.#at];
-    if (value === undefined) throw new BytesError(`ended at byte ${this.#at}, expected more`);
-    this.#at++;
+    const value = this.bytes[this.#position];
+    if (value === undefined) throw new BytesError(`unexpected end of data at byte ${this.#position}`);
+    this.#position++;
     return value;
   }
 
@@ -120,7 +131,7 @@ export class ByteReader {
       byte = this.byte();
       value += (byte & 127) * factor;
       if (factor > VARINT_FACTOR_MAX || value > VARINT_MAX) {
-        throw new BytesError(`number before byte ${this.#at} is larger than 2^53`);
+        throw new BytesError(`number before byte ${this.#position} is larger than 2^53`);
       }
     }
     return value;
@@ -128,20 +139,21 @@ export class ByteReader {
 
   signed(): number {
     const value = this.varint();
-    // The remainder of a large number takes much longer.
+    // This avoids the remainder operator, which is much slower for large numbers.
     const half = Math.floor(value / 2);
     return 2 * half === value ? half : -half - 1;
   }
 
-  /** @returns the position of the first byte that was skipped */
+  /** Skips `count` bytes and returns the position of the first one. */
   skip(count: number): number {
-    if (count > this.left) throw new BytesError(`${count} bytes wanted at byte ${this.#at}, ${this.left} left`);
-    this.#at += count;
-    return this.#at - count;
+    if (count > this.remaining)
+      throw new BytesError(`need ${count} bytes at byte ${this.#position}, only ${this.remaining} left`);
+    this.#position += count;
+    return this.#position - count;
   }
 
-  /** Returns a view, not a copy. */
+  /** Reads `count` bytes and returns them as a view, not a copy. */
   raw(count: number): Uint8Array {
-    return this.bytes.subarray(this.skip(count), this.#at);
+    return this.bytes.subarray(this.skip(count), this.#position);
   }
 }

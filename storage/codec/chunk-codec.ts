@@ -1,13 +1,14 @@
 /**
- * Encodes samples of a series as a blob, and decodes them without losing a bit. Pure. ../sqlite/SCHEMA.md describes the bytes.
- * Changes need a new format number, and released formats remain readable. Texts have format 1, numbers format 2.
+ * Pure functions that encode the samples of a series as a blob and decode them losslessly. ../sqlite/SCHEMA.md
+ * describes the byte layout. Any change requires a new format number, and released formats must remain readable.
+ * Strings use format 1, and numbers use format 2.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { joinSeries } from "../../core/model/history/join-series.js";
 import type { Series, TextSeries } from "../../core/model/history/series.js";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.js";
 import { PART_SAMPLES_MAX, Runs, readRunsPart, writeRunsPart } from "./chunk-runs.js";
-import { readTexts, writeTexts } from "./chunk-texts.js";
+import { readStrings, writeStrings } from "./chunk-strings.js";
 import { readTimes, writeTimes } from "./chunk-times.js";
 
 const FORMAT_1 = 1;
@@ -16,28 +17,37 @@ const TEXT = 1;
 const DEFLATED = 2;
 
 /**
- * Chunks have about 1 kB, so a window of 4 kB covers them, and small tables halve the time of a call compared with zlib's
- * defaults, at the same size.
+ * Deflate options tuned for chunks of about 1 kB. The 4 kB window and small tables halve the time per call compared
+ * with zlib's defaults, with the same output size.
  */
 const DEFLATE_OPTIONS = { level: 1, windowBits: 12, memLevel: 5 } as const;
 
-/** Far above any valid chunk; a damaged one must not fill the memory. */
+/** Maximum inflated size, which keeps a damaged chunk from exhausting memory. It is far larger than any valid chunk. */
 const INFLATED_BYTES_MAX = 256 * 2 ** 20;
 
-/** The blob is not a chunk, or has an unknown format. */
+/** Thrown when a blob is not a chunk, or has an unknown format. */
 export class ChunkError extends Error {
   override readonly name = "ChunkError";
 }
 
-/** Shared, because allocating a buffer for each of the 35,000 parts of a spill took as long as filling it. */
+/**
+ * A writer that is reused across calls. A spill has 35,000 parts, and allocating a buffer for each part took as long as
+ * filling the buffer.
+ */
 const numbersWriter = new ByteWriter(4_096);
 
-/** @returns the chunk, not deflated; valid until the next call of this function or encodeChunk */
+/**
+ * Encodes samples as a chunk without deflating it. The result is valid until the next call to this function or
+ * encodeChunk.
+ */
 export function encodePart(series: Series): Buffer {
   return series.kind === "number" ? encodeNumbers(series.timesMs, series.values) : encodeTexts(series, false);
 }
 
-/** @param deflate whether to deflate texts, worthwhile if they do not change any more; numbers are never deflated */
+/**
+ * Encodes samples as a chunk in a new buffer.
+ * @param deflate whether to deflate strings, which is worthwhile once they no longer change; numbers are never deflated
+ */
 export function encodeChunk(series: Series, deflate: boolean): Buffer {
   if (series.kind === "number") return Buffer.from(encodeNumbers(series.timesMs, series.values));
   return encodeTexts(series, deflate);
@@ -47,8 +57,8 @@ function encodeTexts(series: TextSeries, deflate: boolean): Buffer {
   const writer = new ByteWriter(64 + 4 * series.timesMs.length);
   writer.varint(series.timesMs.length);
   writeTimes(writer, series.timesMs);
-  writeTexts(writer, series.texts);
-  const plain = writer.written();
+  writeStrings(writer, series.texts);
+  const plain = writer.getWrittenBytes();
   const deflated = deflate ? deflateRawSync(plain, DEFLATE_OPTIONS) : plain;
   return deflated.length < plain.length
     ? Buffer.concat([Buffer.of(FORMAT_1, TEXT | DEFLATED), deflated])
@@ -67,88 +77,94 @@ function encodeNumbers(timesMs: Float64Array, values: Float64Array): Buffer {
     writeRunsPart(writer, timesMs.subarray(begin, end), values.subarray(begin, end));
     begin = end;
   } while (begin < timesMs.length);
-  return writer.written();
+  return writer.getWrittenBytes();
 }
 
-/** @returns the kind of its samples, without decoding them */
-export function kindOfChunk(blob: Uint8Array): Series["kind"] {
+/** Returns the kind of samples in a chunk, without decoding them. */
+export function getChunkKind(blob: Uint8Array): Series["kind"] {
   return ((blob[1] ?? 0) & TEXT) === 0 ? "number" : "text";
 }
 
 /**
- * @param blob one or more chunks of the same kind in order of time; only the last may be deflated
+ * Decodes a blob into a single series.
+ * @param blob one or more chunks of the same kind in chronological order; only the last may be deflated
  * @throws ChunkError
  */
 export function decodeChunk(blob: Uint8Array): Series {
   const parts: Series[] = [];
   forEachPart(
     blob,
-    (runs) => parts.push(samplesOf(runs)),
+    (runs) => parts.push(expandRuns(runs)),
     (part) => parts.push(part),
   );
   const [first, ...others] = parts;
-  if (first === undefined || others.some((part) => part.kind !== first.kind)) throw new ChunkError("its kinds differ");
+  if (first === undefined || others.some((part) => part.kind !== first.kind))
+    throw new ChunkError("it contains both numbers and strings");
   return others.length === 0 ? first : (joinSeries(parts) ?? first);
 }
 
 /**
- * Reads the parts of a blob of numbers in order of time.
- * @param takeRuns receives each part, valid only during the call
+ * Reads the parts of a numeric blob in chronological order.
+ * @param onRuns receives each part, which is valid only during the call
  * @param untilMs samples from this time on are not needed, and are not decoded
  * @throws ChunkError
  */
-export function forEachNumberPart(blob: Uint8Array, takeRuns: (runs: Runs) => void, untilMs: number): void {
-  const rejectTexts = () => {
-    throw new ChunkError("its kinds differ");
+export function forEachNumberPart(blob: Uint8Array, onRuns: (runs: Runs) => void, untilMs: number): void {
+  const rejectStrings = () => {
+    throw new ChunkError("it contains both numbers and strings");
   };
-  forEachPart(blob, takeRuns, rejectTexts, untilMs);
+  forEachPart(blob, onRuns, rejectStrings, untilMs);
 }
 
-/** Shared, because the caller has finished with a part before the next one is read. */
+/**
+ * A shared scratch buffer. Sharing is safe because the caller has finished with each part before the next one is read.
+ */
 const scratch = new Runs();
 
 function forEachPart(
   blob: Uint8Array,
-  takeRuns: (runs: Runs) => void,
-  takeTexts: (series: TextSeries) => void,
+  onRuns: (runs: Runs) => void,
+  onTexts: (series: TextSeries) => void,
   untilMs = Number.POSITIVE_INFINITY,
 ): void {
   let reader = new ByteReader(blob);
-  let isWhole = true;
+  let isFullyRead = true;
   do {
     let part: TextSeries | undefined;
     try {
       const format = reader.byte();
       const flags = reader.byte();
-      if (format === FORMAT_2 && flags === 0) isWhole = readRunsPart(reader, scratch, untilMs);
+      if (format === FORMAT_2 && flags === 0) isFullyRead = readRunsPart(reader, scratch, untilMs);
       else if (format === FORMAT_1 && (flags & ~DEFLATED) === TEXT) {
-        if (flags & DEFLATED) reader = inflated(reader);
+        if (flags & DEFLATED) reader = inflateRest(reader);
         part = decodeTexts(reader);
       } else
-        throw new BytesError(`it begins with ${format}, ${flags}, expected texts in format 1 or numbers in format 2`);
+        throw new BytesError(
+          `unsupported format ${format} with flags ${flags}, expected strings in format 1 or numbers in format 2`,
+        );
     } catch (error) {
       throw new ChunkError(error instanceof Error ? error.message : String(error));
     }
-    if (part === undefined) takeRuns(scratch);
-    else takeTexts(part);
-  } while (isWhole && reader.left > 0);
+    if (part === undefined) onRuns(scratch);
+    else onTexts(part);
+  } while (isFullyRead && reader.remaining > 0);
 }
 
-function samplesOf(runs: Runs): Series {
-  const { count, steady, startMs, stepMs } = runs;
+function expandRuns(runs: Runs): Series {
+  const { count, evenlySpaced: isEvenlySpaced, startMs, stepMs } = runs;
   const timesMs = new Float64Array(count);
-  if (steady) for (let i = 0; i < count; i++) timesMs[i] = startMs + i * stepMs;
+  if (isEvenlySpaced) for (let i = 0; i < count; i++) timesMs[i] = startMs + i * stepMs;
   else timesMs.set(runs.timesMs.subarray(0, count));
-  return { kind: "number", timesMs, values: valuesOf(runs) };
+  return { kind: "number", timesMs, values: expandValues(runs) };
 }
 
-function valuesOf({ count, runCount, ends, values: runValues }: Runs): Float64Array {
+function expandValues({ count, runCount, ends, values: runValues }: Runs): Float64Array {
   const values = new Float64Array(count);
   let i = 0;
   for (let r = 0; r < runCount; r++) {
     const end = ends[r] as number;
     const value = runValues[r] as number;
-    // Copied as bits, because as a number a NaN would lose its payload.
+    // Copy NaN as raw bits to preserve its payload.
     if (Number.isNaN(value)) for (; i < end; i++) values.set(runValues.subarray(r, r + 1), i);
     else for (; i < end; i++) values[i] = value;
   }
@@ -156,14 +172,15 @@ function valuesOf({ count, runCount, ends, values: runValues }: Runs): Float64Ar
 }
 
 /** Inflates all remaining bytes. */
-function inflated(reader: ByteReader): ByteReader {
-  return new ByteReader(inflateRawSync(reader.raw(reader.left), { maxOutputLength: INFLATED_BYTES_MAX }));
+function inflateRest(reader: ByteReader): ByteReader {
+  return new ByteReader(inflateRawSync(reader.raw(reader.remaining), { maxOutputLength: INFLATED_BYTES_MAX }));
 }
 
 function decodeTexts(reader: ByteReader): TextSeries {
   const count = reader.varint();
-  // Each sample takes at least a byte for its time. Checked before allocating, because the count may be damaged.
-  if (count > reader.left) throw new BytesError(`${count} samples in ${reader.left} bytes`);
+  // Each sample takes at least one byte for its timestamp. Check this before allocating, because the count may be
+  // corrupt.
+  if (count > reader.remaining) throw new BytesError(`${count} samples cannot fit in ${reader.remaining} bytes`);
   const timesMs = readTimes(reader, count);
-  return { kind: "text", timesMs, texts: readTexts(reader, count) };
+  return { kind: "text", timesMs, texts: readStrings(reader, count) };
 }

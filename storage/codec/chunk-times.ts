@@ -1,19 +1,26 @@
 /**
- * Encodes the times of a chunk. Samples are usually evenly spaced, so the change of their distance is mostly zero, which
- * takes one byte per sample and compresses well.
+ * Encodes the timestamps of a chunk using delta-of-delta encoding. Samples are usually evenly spaced, so most of the
+ * encoded values are zero. A zero takes one byte and compresses well.
  */
 import { type ByteReader, BytesError, type ByteWriter } from "./bytes.js";
 import { bytesToFloats, floatsToBytes } from "./floats.js";
 
-/** Units of the integers that follow; 0: times follow as doubles instead. */
+/**
+ * Time units in milliseconds, indexed by unit code. Code 0 means that the times are stored as doubles instead of
+ * integers.
+ */
 export const UNITS_MS = [0, 1, 1_000] as const;
 export const RAW = 0;
 
-/** The difference, the second difference and the sign each double the number, which must stay within 2^53. */
-const WHOLE_MAX = 2 ** 50;
+/**
+ * The largest integer that can be encoded. Taking the first difference, taking the second difference and encoding the
+ * sign can each double the magnitude, and the result must stay within 2^53.
+ */
+const INTEGER_MAX = 2 ** 50;
 
+/** Writes a unit code, then the times as second differences, or as doubles if they have no integer unit. */
 export function writeTimes(writer: ByteWriter, timesMs: Float64Array): void {
-  const code = unitCodeOf(timesMs);
+  const code = chooseUnitCode(timesMs);
   writer.byte(code);
   if (code === RAW) {
     writer.raw(floatsToBytes(timesMs));
@@ -25,17 +32,21 @@ export function writeTimes(writer: ByteWriter, timesMs: Float64Array): void {
   for (let i = 0; i < timesMs.length; i++) {
     const time = (timesMs[i] as number) / unitMs;
     writer.signed(time - previous - step);
-    // The first number is a time, not a distance.
+    // The first number is a time, not an interval.
     step = i === 0 ? 0 : time - previous;
     previous = time;
   }
 }
 
+/**
+ * Reads `count` times that were written by writeTimes.
+ * @throws BytesError
+ */
 export function readTimes(reader: ByteReader, count: number): Float64Array {
   const code = reader.byte();
   if (code === RAW) return bytesToFloats(reader.raw(count * 8));
   const unitMs = UNITS_MS[code];
-  if (unitMs === undefined) throw new BytesError(`time unit ${code} is not known`);
+  if (unitMs === undefined) throw new BytesError(`unknown time unit ${code}`);
   const timesMs = new Float64Array(count);
   let previous = 0;
   let step = 0;
@@ -48,15 +59,15 @@ export function readTimes(reader: ByteReader, count: number): Float64Array {
   return timesMs;
 }
 
-/** @returns the code of the largest unit of which all times are multiples */
-export function unitCodeOf(timesMs: Float64Array): number {
+/** Returns the code of the largest unit that divides all the times, or RAW if there is none. */
+export function chooseUnitCode(timesMs: Float64Array): number {
   let code = 2;
   for (let i = 0; i < timesMs.length; i++) {
     const timeMs = timesMs[i] as number;
-    if (Math.abs(timeMs) > WHOLE_MAX) return RAW;
-    // Integers have no -0, so its sign would be lost.
+    if (Math.abs(timeMs) > INTEGER_MAX) return RAW;
+    // An integer cannot represent -0, so the sign would be lost.
     if (timeMs === 0 && Object.is(timeMs, -0)) return RAW;
-    // Uses a multiplication, which is many times faster than the remainder.
+    // isMultiple uses multiplication, which is many times faster than the remainder operator.
     while (code > RAW && !isMultiple(timeMs, UNITS_MS[code] as number)) code--;
   }
   return code;

@@ -1,16 +1,16 @@
-/** Converts doubles to little-endian bytes and back, on any machine, preserving the payload of NaN. */
+/** Converts doubles to and from little-endian bytes on any architecture, preserving NaN payloads. */
 import { endianness } from "node:os";
 
 const BYTES_PER_FLOAT = 8;
 
-/** @returns a copy */
+/** Copies doubles into a new buffer in little-endian byte order. */
 export function floatsToBytes(floats: Float64Array): Buffer {
-  // As a number, a NaN would lose its payload, so bytes are copied.
+  // Copy the bytes, because a NaN would lose its payload if copied as a number.
   const bytes = Buffer.from(Buffer.from(floats.buffer, floats.byteOffset, floats.byteLength));
   return endianness() === "LE" ? bytes : bytes.swap64();
 }
 
-/** @param bytes 8 for each double @returns a copy */
+/** Copies little-endian bytes, eight per double, into a new array of doubles. */
 export function bytesToFloats(bytes: Uint8Array): Float64Array {
   const floats = new Float64Array(bytes.length / BYTES_PER_FLOAT);
   const copy = Buffer.from(floats.buffer);

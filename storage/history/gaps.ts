@@ -1,43 +1,58 @@
-/** Finds the parts of a time range in which SQLite was not written. Pure. */
+/** Pure functions that find the parts of a time range for which nothing was written to SQLite. */
 import type { Coverage } from "../../core/model/history/archive.js";
 import type { Series } from "../../core/model/history/series.js";
-import { firstAtOrAfter } from "../series.js";
+import { findFirstAtOrAfter } from "../series.js";
 
-/** Shorter times without samples are not gaps. Longer than the 90 s that gmond takes at most between two load values. */
+/**
+ * Minimum length of a gap; shorter periods without samples are ignored. The threshold is well above the 90 s that can
+ * pass between two load samples from gmond.
+ */
 export const GAP_MS = 300_000;
 
-/** Each gap is a request to a store, possibly on another machine. If there are more, only the longest are read. */
+/**
+ * Maximum number of gaps to fill. Each gap requires a request to another store, which may be remote. If there are more
+ * gaps, only the longest are filled.
+ */
 const GAPS_MAX = 8;
 
-/** fromMs <= time < toMs. */
+/** A half-open time range: fromMs <= time < toMs. */
 export interface Gap {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Another store provides the time before the gap, which the first average of a row may include. */
-  readonly follows: boolean;
+  /**
+   * Whether another store has data immediately before the gap. If so, the first averaged row in the gap may overlap
+   * that data.
+   */
+  readonly isAfterData: boolean;
 }
 
 /**
- * @param written intervals in order of time, including both ends
- * @param own the series in SQLite; its first sample after a stop may be a little later than the interval
+ * Returns the gaps between the written intervals within a range, in chronological order.
+ * @param written closed intervals in chronological order
+ * @param sqliteSeries the series in SQLite; its first sample after a restart may be slightly later than the start of the
+ *   interval
  */
-export function gapsOf(written: readonly Coverage[], { fromMs, toMs }: Omit<Gap, "follows">, own?: Series): Gap[] {
+export function findGaps(
+  written: readonly Coverage[],
+  { fromMs, toMs }: Omit<Gap, "isAfterData">,
+  sqliteSeries?: Series,
+): Gap[] {
   const gaps: Gap[] = [];
   let atMs = fromMs;
-  let follows = false;
+  let isAfterData = false;
   for (const interval of [...written, { fromMs: toMs, toMs }]) {
     if (interval.toMs < atMs) continue;
-    const endMs = interval.fromMs > atMs ? Math.min(toMs, startOf(interval, own)) : atMs;
-    if (atMs < endMs) gaps.push({ fromMs: atMs, toMs: endMs, follows });
+    const endMs = interval.fromMs > atMs ? Math.min(toMs, findIntervalStart(interval, sqliteSeries)) : atMs;
+    if (atMs < endMs) gaps.push({ fromMs: atMs, toMs: endMs, isAfterData });
     atMs = interval.toMs;
-    follows = true;
+    isAfterData = true;
   }
   if (gaps.length <= GAPS_MAX) return gaps;
   const longest = gaps.toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs)).slice(0, GAPS_MAX);
   return longest.sort((a, b) => a.fromMs - b.fromMs);
 }
 
-function startOf({ fromMs }: Coverage, own: Series | undefined): number {
-  const firstMs = own?.timesMs[firstAtOrAfter(own.timesMs, fromMs)] ?? Number.POSITIVE_INFINITY;
+function findIntervalStart({ fromMs }: Coverage, sqliteSeries: Series | undefined): number {
+  const firstMs = sqliteSeries?.timesMs[findFirstAtOrAfter(sqliteSeries.timesMs, fromMs)] ?? Number.POSITIVE_INFINITY;
   return firstMs - fromMs <= GAP_MS ? firstMs : fromMs;
 }

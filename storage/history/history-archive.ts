@@ -1,9 +1,5 @@
-/**
- * Combines SQLite and the other stores into one archive. Samples are appended to SQLite, then to the outputs. Reads use
- * SQLite; other stores are read, in their order, only for times when SQLite was not written.
- */
 import { type Clock, withDeadline } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type {
   Archive,
   ArchiveTraits,
@@ -23,35 +19,42 @@ import { joinSeries } from "../../core/model/history/join-series.js";
 import type { Series, SeriesKey } from "../../core/model/history/series.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
-import { cutSeries, widen } from "../series.js";
+import { mergeRanges, sliceByTime } from "../series.js";
 import type { StoreLog } from "../store.js";
-import { copyPacked, givePacked, type PackedTaker, packBatches } from "../worker/pack.js";
-import { type Gap, gapsOf } from "./gaps.js";
+import { appendPackedTo, copyPacked, type PackedAppender, packBatches } from "../worker/pack.js";
+import { findGaps, type Gap } from "./gaps.js";
 import type { HistoryFeed } from "./history-feed.js";
 import type { Output } from "./output.js";
 
-/** How long a hanging store can delay a read. */
-const READ_MAX_MS = 40_000;
+/** Maximum time by which a hung store can delay a read. */
+const READ_TIMEOUT_MS = 40_000;
 
-/** How often a store that cannot be read is logged. */
-const UNREADABLE_LOGGED_EVERY_MS = 60_000;
+/** Minimum interval between warnings about a store that cannot be read. */
+const UNREADABLE_LOG_INTERVAL_MS = 60_000;
 
 export interface HistoryArchiveOptions {
-  readonly history: Archive & PackedTaker;
+  readonly history: Archive & PackedAppender;
   readonly feed: HistoryFeed;
   readonly outputs: readonly Output[];
-  /** Read for times outside SQLite's intervals, in this order. Closed together with SQLite, like the outputs. */
+  /**
+   * Fallback stores for time ranges that SQLite does not cover, in order of preference. Like the outputs, they are
+   * closed together with SQLite.
+   */
   readonly others: readonly Archive[];
   readonly clock: Clock;
   readonly log: StoreLog;
 }
 
+/**
+ * Combines SQLite and the other stores into one archive. Samples are appended to SQLite, then to the outputs. Reads use
+ * SQLite; the other stores are read, in order, only for periods when nothing was written to SQLite.
+ */
 export class HistoryArchive implements Archive {
   readonly traits: ArchiveTraits;
   readonly #options: HistoryArchiveOptions;
-  readonly #loggedMs = new Map<Archive, number>();
-  /** Serializes appends, because an output must not receive samples before older ones. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #lastLoggedMs = new Map<Archive, number>();
+  /** Serializes appends, because an output must receive samples in chronological order. */
+  #queue: Promise<unknown> = Promise.resolve();
   #closing: Promise<void> | undefined;
 
   constructor(options: HistoryArchiveOptions) {
@@ -63,11 +66,14 @@ export class HistoryArchive implements Archive {
     this.traits = Object.freeze({ ...history.traits, summariesEveryMs });
   }
 
-  /** Resolves when SQLite has the samples, and each output has them or is recorded as lacking them. */
+  /**
+   * Appends samples. Resolves once SQLite has stored them and each output has either received them or been marked as
+   * behind.
+   */
   async append(batches: readonly SeriesBatch[]): Promise<void> {
     this.#requireOpen();
-    const appended = this.#turn.then(() => this.#append(batches));
-    this.#turn = appended.catch(() => {});
+    const appended = this.#queue.then(() => this.#append(batches));
+    this.#queue = appended.catch(() => {});
     await appended;
   }
 
@@ -76,92 +82,104 @@ export class HistoryArchive implements Archive {
     const packed = packBatches(batches);
     await this.#resumeOutputs();
     const copies = outputs.map(({ isUpToDate }) => (isUpToDate ? copyPacked(packed) : undefined));
-    await givePacked(history, packed);
+    await appendPackedTo(history, packed);
     let firstMs = Number.POSITIVE_INFINITY;
     for (const { series } of batches) firstMs = Math.min(firstMs, series.timesMs[0] ?? firstMs);
     if (firstMs === Number.POSITIVE_INFINITY) return;
-    await allOf(outputs.map((output, i) => output.append(copies[i], firstMs)));
+    await awaitAll(outputs.map((output, i) => output.append(copies[i], firstMs)));
   }
 
   async #resumeOutputs(): Promise<void> {
     const { history, outputs, clock } = this.#options;
     const needingResume = outputs.filter(({ needsResume }) => needsResume);
     if (needingResume.length === 0) return;
-    // The following append replaces a damaged file; outputs resume with the next one.
-    const held = await history.coverage().catch(() => undefined);
-    if (held === undefined) return;
-    // A source whose clock is ahead must not affect the others.
-    const fromMs = Math.min(held.toMs + 1, clock.nowMs());
-    await allOf(needingResume.map((output) => output.resume(fromMs)));
+    // If the file is damaged, the next append replaces it, and the outputs are resumed one append later.
+    const coverage = await history.coverage().catch(() => undefined);
+    if (coverage === undefined) return;
+    // Cap at the current time, so that a source whose clock runs ahead does not affect other sources.
+    const fromMs = Math.min(coverage.toMs + 1, clock.nowMs());
+    await awaitAll(needingResume.map((output) => output.resume(fromMs)));
   }
 
   async endSpill(summaries: readonly SummaryTable[]): Promise<void> {
     this.#requireOpen();
     const { history, outputs } = this.#options;
     const newestMs = (await history.coverage())?.toMs ?? Number.NEGATIVE_INFINITY;
-    await allOf(outputs.map((output) => output.endSpill(summaries, newestMs)));
+    await awaitAll(outputs.map((output) => output.endSpill(summaries, newestMs)));
   }
 
   async read(query: SeriesQuery): Promise<Series | undefined> {
     this.#requireOpen();
     const { history, feed } = this.#options;
-    const others = this.#othersFor(query);
-    const own = await history.read(query);
+    const others = this.#selectOthers(query);
+    const sqliteResult = await history.read(query);
     const failures: unknown[] = [];
     const parts: Series[] = [];
     let atMs = query.fromMs;
-    const addOwn = (toMs: number) => {
-      if (own !== undefined) parts.push(cutSeries(own, atMs, toMs));
+    const addSqliteSamples = (toMs: number) => {
+      if (sqliteResult !== undefined) parts.push(sliceByTime(sqliteResult, atMs, toMs));
     };
-    for (const gap of gapsOf(await feed.written(), query, own)) {
+    for (const gap of findGaps(await feed.listIntervals(), query, sqliteResult)) {
       for (const found of await this.#readGap(query.key, gap, others, failures)) {
-        addOwn(found.fromMs);
+        addSqliteSamples(found.fromMs);
         parts.push(found.series);
-        // Isolated SQLite samples in the gap are replaced.
+        // Discard any isolated samples that SQLite has within the gap.
         atMs = found.toMs;
       }
     }
-    addOwn(query.toMs);
+    addSqliteSamples(query.toMs);
     const series = joinSeries(parts);
     if (series === undefined && failures.length > 0) throw failures[0];
     return series;
   }
 
-  /** Returns undefined if several stores cover the same part of the time; series are then read one by one. */
+  /**
+   * Reads many series at once. Returns undefined if several stores cover the same gap; the caller then reads the series
+   * one by one.
+   */
   async readMany(query: ManySamplesQuery): Promise<readonly NamedSeries[] | undefined> {
-    const store = await this.#storeFor(query);
+    const store = await this.#chooseStore(query);
     if (store === undefined) return this.#readManyParts(query);
     return store.readMany?.(store === this.#options.history ? { ...query, alike: undefined } : query);
   }
 
-  /** Reads SQLite, and each gap from the one store that covers it: one request for each part instead of each series. */
+  /**
+   * Reads from SQLite, then fills each gap from the one store that covers it. This takes one request per gap instead of
+   * one per series.
+   */
   async #readManyParts(query: ManySamplesQuery): Promise<readonly NamedSeries[] | undefined> {
     const { history, feed } = this.#options;
-    const others = this.#othersFor(query);
+    const others = this.#selectOthers(query);
     const parts: { readonly gap: Gap; readonly store: Archive }[] = [];
-    for (const gap of gapsOf(await feed.written(), query)) {
+    for (const gap of findGaps(await feed.listIntervals(), query)) {
       let isCovered = false;
       for (const store of others) {
-        const held = await this.#coverageOf(store);
-        const inside = held && partOf(gap, held, store);
-        if (inside === undefined) continue;
+        const coverage = await this.#readCoverage(store);
+        const overlap = coverage && findCoveredPart(gap, coverage, store);
+        if (overlap === undefined) continue;
         if (isCovered || store.readMany === undefined) return undefined;
         isCovered = true;
-        parts.push({ gap: inside, store });
+        parts.push({ gap: overlap, store });
       }
     }
-    const own = await history.readMany?.({ ...query, alike: undefined });
-    if (own === undefined) return undefined;
-    const found = new Map(own.map(({ name, series }) => [name, series]));
+    const sqliteResult = await history.readMany?.({ ...query, alike: undefined });
+    if (sqliteResult === undefined) return undefined;
+    const found = new Map(sqliteResult.map(({ name, series }) => [name, series]));
     const failures: unknown[] = [];
     for (const { gap, store } of parts) {
       const { fromMs, toMs } = gap;
-      const inGap = await this.#ask(store, Promise.resolve(store.readMany?.({ ...query, fromMs, toMs })), failures);
+      const inGap = await this.#awaitStore(
+        store,
+        Promise.resolve(store.readMany?.({ ...query, fromMs, toMs })),
+        failures,
+      );
       for (const { name, series } of inGap ?? []) {
-        const known = found.get(name);
-        // Isolated SQLite samples in the gap are replaced.
-        const around = known ? [cutSeries(known, query.fromMs, fromMs), cutSeries(known, toMs, query.toMs)] : [];
-        const joined = joinSeries([...around.slice(0, 1), series, ...around.slice(1)]);
+        const existing = found.get(name);
+        // Discard any isolated samples that SQLite has within the gap.
+        const surroundingParts = existing
+          ? [sliceByTime(existing, query.fromMs, fromMs), sliceByTime(existing, toMs, query.toMs)]
+          : [];
+        const joined = joinSeries([...surroundingParts.slice(0, 1), series, ...surroundingParts.slice(1)]);
         if (joined !== undefined) found.set(name, joined);
       }
     }
@@ -170,22 +188,25 @@ export class HistoryArchive implements Archive {
   }
 
   async bucketMany(query: ManyBucketsQuery): Promise<NamedBuckets | undefined> {
-    return (await this.#storeFor(query))?.bucketMany?.(query);
+    return (await this.#chooseStore(query))?.bucketMany?.(query);
   }
 
-  /** RRD files cannot answer this without reading them. */
-  async hostsOf(query: HostsQuery): Promise<HostsByMetric | undefined> {
+  /**
+   * Lists the hosts that report each metric. Returns undefined unless SQLite covers the whole time range, because the
+   * RRD files would have to be read otherwise.
+   */
+  async listHosts(query: HostsQuery): Promise<HostsByMetric | undefined> {
     const { history } = this.#options;
-    const store = await this.#storeFor({ ...query, toMs: query.toMs + 1 });
-    return store === history ? history.hostsOf?.(query) : undefined;
+    const store = await this.#chooseStore({ ...query, toMs: query.toMs + 1 });
+    return store === history ? history.listHosts?.(query) : undefined;
   }
 
-  /** Combined coverage of all stores that respond. */
+  /** Returns the combined coverage of all stores that respond. */
   async coverage(): Promise<Coverage | undefined> {
     this.#requireOpen();
     const { history, others } = this.#options;
-    const held = await Promise.all([history.coverage(), ...others.map((store) => this.#coverageOf(store))]);
-    return held.reduce(widen);
+    const coverage = await Promise.all([history.coverage(), ...others.map((store) => this.#readCoverage(store))]);
+    return coverage.reduce(mergeRanges);
   }
 
   close(): Promise<void> {
@@ -195,71 +216,84 @@ export class HistoryArchive implements Archive {
 
   async #close(): Promise<void> {
     const { history, outputs, others } = this.#options;
-    await Promise.allSettled([...outputs, ...others].map((each) => each.close()));
-    // Closed last, because it records what outputs lack.
-    await this.#turn;
+    await Promise.allSettled([...outputs, ...others].map((store) => store.close()));
+    // The history is closed last, because it records which samples the outputs are missing.
+    await this.#queue;
     await history.close();
   }
 
-  /** Reads a gap from the first store that covers a part of it. The others are read for the rest, or if it has no samples. */
+  /**
+   * Reads a gap from the first store that covers part of it. The other stores are read for the remainder, or if the
+   * first store has no samples.
+   */
   async #readGap(
     key: SeriesKey,
     gap: Gap,
-    [store, ...further]: readonly Archive[],
+    [store, ...remaining]: readonly Archive[],
     failures: unknown[],
-  ): Promise<FoundPart[]> {
+  ): Promise<GapPart[]> {
     if (store === undefined || !(gap.fromMs < gap.toMs)) return [];
-    const held = await this.#coverageOf(store);
-    const inside = held && partOf(gap, held, store);
-    if (inside === undefined) return this.#readGap(key, gap, further, failures);
-    const { fromMs, toMs } = inside;
-    const series = await this.#ask(store, store.read({ key, fromMs, toMs }), failures);
+    const coverage = await this.#readCoverage(store);
+    const overlap = coverage && findCoveredPart(gap, coverage, store);
+    if (overlap === undefined) return this.#readGap(key, gap, remaining, failures);
+    const { fromMs, toMs } = overlap;
+    const series = await this.#awaitStore(store, store.read({ key, fromMs, toMs }), failures);
     return [
-      ...(await this.#readGap(key, { ...gap, toMs: Math.min(gap.toMs, held?.fromMs ?? gap.toMs) }, further, failures)),
-      ...(series === undefined ? await this.#readGap(key, inside, further, failures) : [{ fromMs, toMs, series }]),
-      ...(await this.#readGap(key, { fromMs: toMs, toMs: gap.toMs, follows: true }, further, failures)),
+      ...(await this.#readGap(
+        key,
+        { ...gap, toMs: Math.min(gap.toMs, coverage?.fromMs ?? gap.toMs) },
+        remaining,
+        failures,
+      )),
+      ...(series === undefined ? await this.#readGap(key, overlap, remaining, failures) : [{ fromMs, toMs, series }]),
+      ...(await this.#readGap(key, { fromMs: toMs, toMs: gap.toMs, isAfterData: true }, remaining, failures)),
     ];
   }
 
-  /** @returns the one store that can answer the whole query; undefined if several are needed */
-  async #storeFor(query: ManyQuery): Promise<Archive | undefined> {
+  /** Returns the single store that can serve the whole query, or undefined if several are needed. */
+  async #chooseStore(query: ManyQuery): Promise<Archive | undefined> {
     this.#requireOpen();
     const { fromMs, toMs } = query;
     const { history, feed } = this.#options;
-    const others = this.#othersFor(query);
-    const gaps = gapsOf(await feed.written(), { fromMs, toMs });
-    const asked: Archive[] = [];
+    const others = this.#selectOthers(query);
+    const gaps = findGaps(await feed.listIntervals(), { fromMs, toMs });
+    const candidates: Archive[] = [];
     for (const store of others) {
-      const held = await this.#coverageOf(store);
-      if (held !== undefined && gaps.some((gap) => partOf(gap, held, store) !== undefined)) asked.push(store);
+      const coverage = await this.#readCoverage(store);
+      if (coverage !== undefined && gaps.some((gap) => findCoveredPart(gap, coverage, store) !== undefined))
+        candidates.push(store);
     }
-    if (asked.length === 0) return history;
+    if (candidates.length === 0) return history;
     const [gap] = gaps;
     const isAllOutside = gap?.fromMs === fromMs && gap.toMs === toMs;
-    return isAllOutside && asked.length === 1 ? asked[0] : undefined;
+    return isAllOutside && candidates.length === 1 ? candidates[0] : undefined;
   }
 
-  #othersFor({ isText }: Pick<ManyQuery, "isText">): readonly Archive[] {
+  #selectOthers({ isText }: Pick<ManyQuery, "isText">): readonly Archive[] {
     const { others } = this.#options;
     return isText === true ? others.filter(({ traits }) => traits.text) : others;
   }
 
-  #coverageOf(store: Archive): Promise<Coverage | undefined> {
-    return this.#ask(store, store.coverage(), []);
+  #readCoverage(store: Archive): Promise<Coverage | undefined> {
+    return this.#awaitStore(store, store.coverage(), []);
   }
 
-  /** @returns undefined if the store fails or hangs, so that the others can still be used */
-  async #ask<T>(store: Archive, answer: Promise<T>, failures: unknown[]): Promise<T | undefined> {
+  /**
+   * Waits for a store's response. Returns undefined if the store fails or hangs, so that the other stores can still be
+   * used.
+   */
+  async #awaitStore<T>(store: Archive, response: Promise<T>, failures: unknown[]): Promise<T | undefined> {
     const { clock, log } = this.#options;
     try {
-      const tooLate = () => new StorageError("storage-busy", `no answer within ${formatDuration(READ_MAX_MS)}`);
-      return await withDeadline(clock, answer, READ_MAX_MS, tooLate);
+      const createTimeoutError = () =>
+        new StorageError("storage-busy", `no response within ${formatDuration(READ_TIMEOUT_MS)}`);
+      return await withDeadline(clock, response, READ_TIMEOUT_MS, createTimeoutError);
     } catch (error) {
       failures.push(error);
       const nowMs = clock.monotonicMs();
-      if (nowMs - (this.#loggedMs.get(store) ?? Number.NEGATIVE_INFINITY) >= UNREADABLE_LOGGED_EVERY_MS) {
-        this.#loggedMs.set(store, nowMs);
-        log.warn(`history queries skip ${store.traits.name}: ${messageOf(error)}`);
+      if (nowMs - (this.#lastLoggedMs.get(store) ?? Number.NEGATIVE_INFINITY) >= UNREADABLE_LOG_INTERVAL_MS) {
+        this.#lastLoggedMs.set(store, nowMs);
+        log.warn(`history queries are skipping ${store.traits.name}: ${getErrorMessage(error)}`);
       }
       return undefined;
     }
@@ -270,27 +304,30 @@ export class HistoryArchive implements Archive {
   }
 }
 
-interface FoundPart {
+interface GapPart {
   readonly fromMs: number;
   readonly toMs: number;
   readonly series: Series;
 }
 
-/** @returns the part of a gap that a store covers; undefined if there is none */
-function partOf(gap: Gap, held: Coverage, { traits }: Archive): Gap | undefined {
-  const firstMs = gap.fromMs + (gap.follows ? Math.max(1, traits.resolutionMs) : 0);
-  // The end of the coverage is included.
+/** Returns the part of a gap that a store covers, or undefined if they do not overlap. */
+function findCoveredPart(gap: Gap, coverage: Coverage, { traits }: Archive): Gap | undefined {
+  const firstMs = gap.fromMs + (gap.isAfterData ? Math.max(1, traits.resolutionMs) : 0);
+  // The end of the coverage is inclusive.
   const part = {
-    fromMs: Math.max(firstMs, held.fromMs),
-    toMs: Math.min(gap.toMs, held.toMs + 1),
-    follows: gap.follows,
+    fromMs: Math.max(firstMs, coverage.fromMs),
+    toMs: Math.min(gap.toMs, coverage.toMs + 1),
+    isAfterData: gap.isAfterData,
   };
   return part.fromMs < part.toMs ? part : undefined;
 }
 
-/** Waits for all promises. @throws the first error */
-async function allOf(works: readonly Promise<void>[]): Promise<void> {
-  const results = await Promise.allSettled(works);
+/**
+ * Waits for all promises to settle.
+ * @throws the first error
+ */
+async function awaitAll(promises: readonly Promise<void>[]): Promise<void> {
+  const results = await Promise.allSettled(promises);
   const failed = results.find((result) => result.status === "rejected");
   if (failed !== undefined) throw failed.reason;
 }

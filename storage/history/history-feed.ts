@@ -1,37 +1,37 @@
-/** Provides the history to outputs, in addition to the Archive interface. */
+/** Methods that outputs use to read the history, beyond those in the Archive interface. */
 import type { Coverage } from "../../core/model/history/archive.js";
 import type { PackedBatches } from "../worker/pack.js";
 
-/** Samples with fromMs <= time < toMs. */
+/** Selects samples with fromMs <= time < toMs. */
 export interface PageQuery {
   readonly fromMs: number;
   readonly toMs: number;
-  /** `next` of the previous page; 0 for the first. */
+  /** The `next` cursor of the previous page; 0 for the first page. */
   readonly after: number;
 }
 
 export interface HeldQuery {
   readonly atMs: number;
-  /** As in PageQuery. */
+  /** The paging cursor, as in PageQuery. */
   readonly after: number;
 }
 
 export interface SamplesPage {
-  /** All samples in the range of each series in the page. */
+  /** All samples in the range, for each series on this page. */
   readonly packed: PackedBatches;
-  /** Start of the next page; absent if this is the last. */
+  /** Cursor of the next page; absent on the last page. */
   readonly next?: number | undefined;
 }
 
 export interface HistoryFeed {
-  /** Intervals in which samples were written, in order of time. */
-  written(): Promise<readonly Coverage[]>;
-  /** Returns a page with samples of some series. */
-  page(query: PageQuery): Promise<SamplesPage>;
-  /** Returns the last sample of each numeric series before a time, if it was still valid then. */
-  held(query: HeldQuery): Promise<SamplesPage>;
-  /** @returns the time from which an output lacks samples, epoch ms; undefined if it has all */
-  lacksFrom(output: string): Promise<number | undefined>;
-  /** Survives the end of the process once it resolves. */
-  setLacksFrom(output: string, fromMs: number | undefined): Promise<void>;
+  /** Returns the intervals in which samples were written, in chronological order. */
+  listIntervals(): Promise<readonly Coverage[]>;
+  /** Returns one page of samples, covering some of the series. */
+  readPage(query: PageQuery): Promise<SamplesPage>;
+  /** Returns the last sample of each numeric series before a given time, if the sample was still valid at that time. */
+  readHeldPage(query: HeldQuery): Promise<SamplesPage>;
+  /** Returns the time (epoch ms) from which an output is missing samples, or undefined if it is up to date. */
+  getBacklogStart(output: string): Promise<number | undefined>;
+  /** Records the start of an output's backlog. Once the promise resolves, the value will survive a process exit. */
+  setBacklogStart(output: string, fromMs: number | undefined): Promise<void>;
 }

@@ -1,24 +1,26 @@
-/** Reads and writes jobs in an open database. */
 import type { Database } from "better-sqlite3";
-import { ERASED, type KeptJob, PERSONAL_FIELDS } from "../../core/model/jobs/kept-job.js";
-import type { JobQuestion, JobRecord } from "../../core/model/jobs/scheduler.js";
+import type { JobFilter, JobRecord } from "../../core/model/jobs/scheduler.js";
+import { ERASED, PERSONAL_FIELDS, type StoredJob } from "../../core/model/jobs/stored-job.js";
 
-/** Above this, the oldest jobs are deleted, whatever their age. About 1 GB. */
+/**
+ * Maximum number of stored jobs (about 1 GB). Beyond this limit, the oldest jobs are deleted regardless of their age.
+ */
 const JOBS_MAX = 1_000_000;
-/** Number of rows deleted at a time, so that other calls do not wait long. */
-const ROWS_MAX = 1_000;
+/** Number of rows to delete at a time, so that other calls are not blocked for long. */
+const DELETE_ROWS_MAX = 1_000;
 
 type RunKey = Pick<JobRecord, "source" | "id" | "startMs">;
 
+/** Reads and writes jobs in an open database. */
 export class JobTables {
   readonly #db: Database;
-  readonly #find;
-  /** All or none. */
-  readonly save: (jobs: readonly KeptJob[]) => void;
+  readonly #selectRun;
+  /** Inserts or updates jobs in a single transaction. */
+  readonly save: (jobs: readonly StoredJob[]) => void;
 
   constructor(db: Database) {
     this.#db = db;
-    this.#find = db
+    this.#selectRun = db
       .prepare<RunKey & { beforeMs: number }, string>(
         `SELECT json FROM job WHERE source = @source AND id = @id AND (start_ms = @startMs OR start_ms < @beforeMs)
          ORDER BY start_ms = @startMs DESC, start_ms DESC LIMIT 1`,
@@ -27,45 +29,51 @@ export class JobTables {
     this.save = this.#prepareSave();
   }
 
-  running(): KeptJob[] {
+  listRunning(): StoredJob[] {
     return this.#db.prepare<[], string>("SELECT json FROM job WHERE end_ms = 0").pluck().all().map(parseJob);
   }
 
-  /** @returns the run with this start, or else the job's newest run that began before `beforeMs` */
-  get({ source, id, startMs }: RunKey, beforeMs: number): KeptJob | undefined {
-    const json = this.#find.get({ source, id, startMs, beforeMs });
+  /** Returns the run with the given start time, falling back to the job's newest run that began before `beforeMs`. */
+  get({ source, id, startMs }: RunKey, beforeMs: number): StoredJob | undefined {
+    const json = this.#selectRun.get({ source, id, startMs, beforeMs });
     return json === undefined ? undefined : parseJob(json);
   }
 
-  /** Returns ended jobs, by the same rules as the collector's isAskedFor. */
-  ended(question: JobQuestion): KeptJob[] {
+  /** Returns the finished jobs that match a filter, by the same rules as the collector's matchesFilter. */
+  listFinished(filter: JobFilter): StoredJob[] {
     const longestMs = this.#db
       .prepare<[], number>("SELECT end_ms - start_ms FROM job ORDER BY end_ms - start_ms DESC LIMIT 1")
       .pluck()
       .get();
-    const { owners, ...named } = question;
-    const bounds = {
-      ...named,
-      sinceMs: question.fromMs - Math.max(0, longestMs ?? 0),
+    const { owners, ...fields } = filter;
+    const params = {
+      ...fields,
+      sinceMs: filter.fromMs - Math.max(0, longestMs ?? 0),
       ...(owners && { owner: owners.user, accounts: JSON.stringify(owners.accounts) }),
     };
-    return this.#db.prepare<[typeof bounds], string>(sqlOf(question)).pluck().all(bounds).map(parseJob);
+    return this.#db.prepare<[typeof params], string>(buildSelect(filter)).pluck().all(params).map(parseJob);
   }
 
-  /** Deletes jobs that ended before a time, and the oldest if there are too many. @returns whether there may be more */
-  forget(beforeMs: number, jobsMax = JOBS_MAX): boolean {
-    const old = this.#db.prepare(
+  /**
+   * Deletes jobs that ended before `beforeMs`, and the oldest jobs if there are too many.
+   * @returns whether there may be more to delete
+   */
+  deleteOldJobs(beforeMs: number, jobsMax = JOBS_MAX): boolean {
+    const deleteExpired = this.#db.prepare(
       "DELETE FROM job WHERE number IN (SELECT number FROM job WHERE end_ms > 0 AND end_ms <= ? ORDER BY end_ms LIMIT ?)",
     );
-    // Numbers increase by one, so the difference between two numbers is a number of jobs.
-    const tooMany = this.#db.prepare(
+    // Row numbers are assigned consecutively, so the difference between two of them gives the number of jobs.
+    const deleteExcess = this.#db.prepare(
       `DELETE FROM job WHERE number IN (SELECT number FROM job
         WHERE end_ms > 0 AND number <= (SELECT max(number) FROM job) - ? ORDER BY number LIMIT ?)`,
     );
-    return old.run(beforeMs, ROWS_MAX).changes + tooMany.run(jobsMax, ROWS_MAX).changes >= ROWS_MAX;
+    return (
+      deleteExpired.run(beforeMs, DELETE_ROWS_MAX).changes + deleteExcess.run(jobsMax, DELETE_ROWS_MAX).changes >=
+      DELETE_ROWS_MAX
+    );
   }
 
-  /** @returns the number of jobs that were the user's */
+  /** Erases the personal fields of a user's jobs, and returns the number of jobs affected. */
   eraseUser(user: string): number {
     const fields = PERSONAL_FIELDS.map((field) => `'$.${field}', @erased`).join(", ");
     const erase = this.#db.prepare(
@@ -74,7 +82,7 @@ export class JobTables {
     return erase.run({ user, erased: ERASED }).changes;
   }
 
-  #prepareSave(): (jobs: readonly KeptJob[]) => void {
+  #prepareSave(): (jobs: readonly StoredJob[]) => void {
     const upsert = this.#db
       .prepare<[string, string, string, string, number, number, string], number>(
         `INSERT INTO job (source, id, user, cluster, start_ms, end_ms, json) VALUES (?, ?, ?, ?, ?, ?, ?)
@@ -83,32 +91,35 @@ export class JobTables {
          RETURNING number`,
       )
       .pluck();
-    const leave = this.#db.prepare<[number]>("DELETE FROM job_host WHERE number = ?");
-    const enter = this.#db.prepare<[string, number, number]>(
+    const deleteHosts = this.#db.prepare<[number]>("DELETE FROM job_host WHERE number = ?");
+    const insertHost = this.#db.prepare<[string, number, number]>(
       "INSERT INTO job_host (host, start_ms, number) VALUES (?, ?, ?)",
     );
-    return this.#db.transaction((jobs: readonly KeptJob[]) => {
+    return this.#db.transaction((jobs: readonly StoredJob[]) => {
       for (const job of jobs) {
         const { source, id, user, cluster, startMs, endMs } = job;
-        const before = this.get(job, 0);
+        const previous = this.get(job, 0);
         const number = upsert.get(source, id, user, cluster, startMs, endMs, JSON.stringify(job)) as number;
-        if (before !== undefined && placeOf(before) === placeOf(job)) continue;
-        leave.run(number);
-        for (const host of hostsOf(job)) enter.run(host, startMs, number);
+        if (previous !== undefined && toHostsKey(previous) === toHostsKey(job)) continue;
+        deleteHosts.run(number);
+        for (const host of listHostNames(job)) insertHost.run(host, startMs, number);
       }
     }).immediate;
   }
 }
 
-/** SQLite's planner does not know the number of jobs. A plus sign keeps it from using an index that leaves too many rows. */
-function sqlOf({ id, source, user, cluster, host, owners, order }: JobQuestion): string {
+/**
+ * Builds the SQL for a filter. SQLite's query planner has no table statistics, so a unary plus is used to stop it from
+ * choosing an unselective index.
+ */
+function buildSelect({ id, source, user, cluster, host, owners, order }: JobFilter): string {
   const start = id === undefined && host === undefined ? "start_ms" : "+start_ms";
   const conditions = [
     `${start} < @toMs`,
     `${start} >= @sinceMs`,
     "+end_ms > @fromMs",
     "+end_ms > 0",
-    // 48213 also finds 48213_7 and 48213.pbs01, but not 482130.
+    // For example, job ID 48213 also matches 48213_7 and 48213.pbs01, but not 482130.
     id !== undefined &&
       "id >= @id AND id < @id || char(1114111) AND substr(id, length(@id) + 1) NOT GLOB '[0-9A-Za-z]*'",
     source !== undefined && "+source = @source",
@@ -123,14 +134,14 @@ function sqlOf({ id, source, user, cluster, host, owners, order }: JobQuestion):
   ].filter((condition) => condition !== false);
   const matching = `FROM job WHERE ${conditions.join(" AND ")}`;
   if (order === undefined) return `SELECT json ${matching} ORDER BY ${start} DESC LIMIT @limit`;
-  // All matching jobs are sorted, so their texts are only read afterwards.
+  // Sort first and read the JSON afterwards, because the sort has to process every matching job.
   return `SELECT json FROM job WHERE number IN (SELECT number ${matching} ORDER BY start_ms - end_ms LIMIT @limit)`;
 }
 
-function hostsOf({ hosts, nodes }: KeptJob): Set<string> {
+function listHostNames({ hosts, nodes }: StoredJob): Set<string> {
   return new Set([...hosts, ...nodes]);
 }
 
-const placeOf = (job: KeptJob) => [...hostsOf(job)].join("\0");
+const toHostsKey = (job: StoredJob) => [...listHostNames(job)].join("\0");
 
-const parseJob = (json: string) => JSON.parse(json) as KeptJob;
+const parseJob = (json: string) => JSON.parse(json) as StoredJob;

@@ -1,8 +1,8 @@
-/** The tables of jobs. Each job is stored as JSON; the other columns are for queries. */
+/** The job tables. Each job is stored as JSON; the other columns are for queries. */
 import type { Database } from "better-sqlite3";
 import { StorageError } from "../errors.js";
 
-/** PRAGMA user_version. Files with another version are rejected. */
+/** The schema version, stored as PRAGMA user_version. Files with a different version are rejected. */
 export const SCHEMA_VERSION = 2;
 
 const TABLES = `
@@ -23,10 +23,10 @@ const TABLES = `
   CREATE INDEX job_by_user ON job (user, start_ms);
   CREATE INDEX job_by_start ON job (start_ms, end_ms);
   CREATE INDEX job_by_end ON job (end_ms);
-  -- The longest one says how far back the start may lie of a job that still ran at some time.
+  -- The longest duration limits how early a job that was running at a given time can have started.
   CREATE INDEX job_by_length ON job (end_ms - start_ms);
 
-  -- By every name of a host: Ganglia's and the scheduler's.
+  -- Indexes jobs by every name of their hosts: Ganglia's and the scheduler's.
   CREATE TABLE job_host (
     host TEXT NOT NULL,
     start_ms REAL NOT NULL,
@@ -36,11 +36,14 @@ const TABLES = `
   CREATE INDEX job_host_by_number ON job_host (number);
 `;
 
-/** Creates the tables of a new file, in one transaction. @throws StorageError if the file has another version */
-export function requireTables(db: Database, file: string): void {
+/**
+ * Creates the tables in a single transaction if the file is new.
+ * @throws StorageError if the file has a different schema version
+ */
+export function ensureTables(db: Database, file: string): void {
   const version = db.pragma("user_version", { simple: true }) as number;
   if (version === SCHEMA_VERSION) return;
-  if (version !== 0) throw new StorageError("storage-newer", `${file} was written by another version of Grate`);
+  if (version !== 0) throw new StorageError("storage-newer", `${file} was written by a different version of Grate`);
   db.transaction(() => {
     db.exec(TABLES);
     db.pragma(`user_version = ${SCHEMA_VERSION}`);

@@ -1,10 +1,9 @@
-/** Stores sessions and tokens as JSON, with the hash of their secret as the key. */
 import type { Clock } from "../../core/base/clock.js";
 import { StorageError } from "../errors.js";
 import { PrivateFile } from "../sqlite/private-file.js";
 import type { StoreLog } from "../store.js";
 
-/** PRAGMA user_version. */
+/** The schema version, stored as PRAGMA user_version. */
 export const SCHEMA_VERSION = 1;
 
 export interface CredentialStoreOptions {
@@ -13,20 +12,23 @@ export interface CredentialStoreOptions {
   readonly log: StoreLog;
 }
 
-/** If a method fails, it throws StorageError and has changed nothing. */
+/**
+ * Stores sessions and tokens as JSON, keyed by the hash of their secret. If a method fails, it throws StorageError and
+ * leaves the store unchanged.
+ */
 export class SqliteCredentialStore<Stored extends { readonly hash: string }> {
   readonly #file;
 
   constructor(options: CredentialStoreOptions) {
     this.#file = new PrivateFile({
       ...options,
-      // A session that was ended must not become valid again after a power failure.
+      // A revoked session must not become valid again after a power failure.
       synchronous: "FULL",
-      consequence: "everybody must sign in again",
+      consequence: "all users must sign in again",
       open: (db, file) => {
         const version = db.pragma("user_version", { simple: true }) as number;
         if (version > SCHEMA_VERSION)
-          throw new StorageError("storage-newer", `${file} was written by another version of Grate`);
+          throw new StorageError("storage-newer", `${file} was written by a different version of Grate`);
         db.exec("CREATE TABLE IF NOT EXISTS credential (hash TEXT PRIMARY KEY, json TEXT NOT NULL) STRICT");
         db.pragma(`user_version = ${SCHEMA_VERSION}`);
         return db;
@@ -40,12 +42,14 @@ export class SqliteCredentialStore<Stored extends { readonly hash: string }> {
     return rows.map((json) => JSON.parse(json) as Stored);
   }
 
-  save(all: readonly Stored[]): void {
+  save(credentials: readonly Stored[]): void {
     this.#file.run("write to", (db) => {
       const upsert = db.prepare(
         "INSERT INTO credential VALUES (?, ?) ON CONFLICT (hash) DO UPDATE SET json = excluded.json",
       );
-      db.transaction(() => all.forEach((one) => void upsert.run(one.hash, JSON.stringify(one)))).immediate();
+      db.transaction(() =>
+        credentials.forEach((credential) => void upsert.run(credential.hash, JSON.stringify(credential))),
+      ).immediate();
     });
   }
 

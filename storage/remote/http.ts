@@ -1,26 +1,26 @@
-/** Sends a request, with a limit for its duration and for the size of the answer. The answer is not trusted. */
+/** Sends HTTP requests with a timeout and a limit on the response size. Responses are untrusted. */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { type Clock, withAbort } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { openRequest, readBody } from "../../core/net/outgoing.js";
 
 export interface HttpRequest {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array<ArrayBuffer> | URLSearchParams;
-  /** From the first byte sent to the last received. */
+  /** Total timeout for the request, including reading the response. */
   readonly timeoutMs: number;
-  /** Maximum size of the answer, decompressed. */
-  readonly answerBytesMax: number;
-  /** Ends the request early. */
+  /** Maximum size of the response, after decompression. */
+  readonly responseBytesMax: number;
+  /** Aborts the request. */
   readonly signal?: AbortSignal;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly retryAfter: string | undefined;
-  /** Truncated to answerBytesMax. */
+  /** The body, truncated to responseBytesMax. */
   readonly text: string;
   readonly isCut: boolean;
 }
@@ -28,40 +28,44 @@ export interface HttpAnswer {
 const USER_AGENT = "grate";
 
 /**
- * Sends a POST request.
- * @throws Error that names the host if there is no answer
+ * Sends a POST request and returns the response, whatever its status.
+ * @throws Error naming the host if there is no response
  */
-export async function post(clock: Clock, request: HttpRequest): Promise<HttpAnswer> {
-  const { url, headers, body, timeoutMs, answerBytesMax, signal } = request;
+export async function post(clock: Clock, request: HttpRequest): Promise<HttpResponse> {
+  const { url, headers, body, timeoutMs, responseBytesMax, signal } = request;
   const limits = {
     timeoutMs,
-    late: new Error(`no answer within ${timeoutMs} ms`),
-    stopped: new Error("it was ended"),
+    late: new Error(`no response within ${timeoutMs} ms`),
+    stopped: new Error("the request was aborted"),
     signal,
   };
   const isForm = body instanceof URLSearchParams;
   const content = isForm ? body.toString() : body;
-  const own = {
+  const ownHeaders = {
     ...(isForm && { "content-type": "application/x-www-form-urlencoded;charset=UTF-8" }),
     "content-length": Buffer.byteLength(content),
     "user-agent": USER_AGENT,
   };
   try {
-    return await withAbort(clock, limits, async (ending) => {
-      const request = openRequest(url, { method: "POST", headers: { ...headers, ...own }, signal: ending.signal });
+    return await withAbort(clock, limits, async (abort) => {
+      const request = openRequest(url, {
+        method: "POST",
+        headers: { ...headers, ...ownHeaders },
+        signal: abort.signal,
+      });
       request.end(content);
       const [response] = (await once(request, "response")) as [IncomingMessage];
-      const { bytes, isCut } = await readBody(response, answerBytesMax);
-      const { statusCode: status = 0, headers: answered } = response;
-      return { status, retryAfter: answered["retry-after"], text: bytes.toString("utf8"), isCut };
+      const { bytes, isCut } = await readBody(response, responseBytesMax);
+      const { statusCode: status = 0, headers: responseHeaders } = response;
+      return { status, retryAfter: responseHeaders["retry-after"], text: bytes.toString("utf8"), isCut };
     });
   } catch (error) {
-    throw new Error(`${new URL(url).host}: ${messageOf(error)}`);
+    throw new Error(`${new URL(url).host}: ${getErrorMessage(error)}`);
   }
 }
 
-/** Shortens the text of an answer to a printable line for the log. */
-export function excerpt(text: string): string {
+/** Shortens a response body to one printable line for the log. */
+export function formatExcerpt(text: string): string {
   const line = text
     .replaceAll(/[^\x20-\x7e\u00a0-\ud7ff\ue000-\uffff]+/g, " ")
     .replaceAll(/ +/g, " ")
@@ -69,8 +73,8 @@ export function excerpt(text: string): string {
   return line.length > 200 ? `${line.slice(0, 200)}...` : line;
 }
 
-/** Returns a URL for the log, without its query, which may contain secrets. */
-export function placeOf(url: string): string {
+/** Formats a URL for the log, omitting the query string, which may contain secrets. */
+export function formatUrlForLog(url: string): string {
   const { origin, pathname } = new URL(url);
   return `${origin}${pathname}`;
 }

@@ -1,49 +1,55 @@
-/** Reads history from the remote store through the Prometheus API. */
-
 import pLimit from "p-limit";
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { getOrInsert } from "../../core/base/maps.js";
-import { requestHeaders } from "../../core/config/http.js";
+import { buildRequestHeaders } from "../../core/config/http.js";
 import type { ManySamplesQuery, NamedSeries } from "../../core/model/history/archive.js";
 import { joinSeries } from "../../core/model/history/join-series.js";
 import type { NumberSeries, Series } from "../../core/model/history/series.js";
 import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
-import { cutSeries } from "../series.js";
+import { sliceByTime } from "../series.js";
 import type { RemoteConfig } from "./config.js";
-import { excerpt, placeOf, post } from "./http.js";
-import { hostOf, metricOf, selectorOf, selectorOfAlike } from "./names.js";
-import { parseQueryAnswer } from "./query-response.js";
-
-/** Range of one request: 180,000 samples at one every 15 s, about 5 MB of JSON. Servers limit the length of a range. */
-const PIECE_MS = 31 * DAY_MS;
+import { formatExcerpt, formatUrlForLog, post } from "./http.js";
+import { buildColumnsSelector, buildSelector, getColumnName, getHostName } from "./names.js";
+import { parseQueryResponse } from "./query-response.js";
 
 /**
- * Range of a request for many series: 24 MB for 1,000 hosts with a sample every 15 s. Halved if the answer is too large.
+ * Maximum time range per request, because servers limit the range of a query. With one sample every 15 s, this is
+ * 180,000 samples, or about 5 MB of JSON.
  */
-const MANY_PIECE_MS = 4 * HOUR_MS;
-const MANY_PIECE_MIN_MS = 60_000;
+const RANGE_MS = 31 * DAY_MS;
 
-/** Limit of one answer: more than a million samples. */
-export const ANSWER_BYTES_MAX = 80_000_000;
+/**
+ * Time range per request when reading many series. For 1,000 hosts with a sample every 15 s, the response is 24 MB. The
+ * range is halved if a response is too large.
+ */
+const BULK_RANGE_MS = 4 * HOUR_MS;
+const BULK_RANGE_MIN_MS = 60_000;
 
-/** Concurrent requests, as many as VictoriaMetrics processes at a time by default. */
+/** Size limit for one response, enough for more than a million samples. */
+export const RESPONSE_BYTES_MAX = 80_000_000;
+
+/** Maximum number of concurrent requests, which matches VictoriaMetrics' default concurrency limit. */
 const CONCURRENT_READS = 4;
 
-/** Series of all hosts by column. */
+/** The series of all hosts, keyed by column. */
 type Columns = ReadonlyMap<string, NamedSeries[]>;
 
+/** Reads history from the remote store through the Prometheus API. */
 export class RemoteReader {
   readonly #url: string;
   readonly #config: RemoteConfig;
   readonly #clock: Clock;
-  readonly #limit = pLimit(CONCURRENT_READS);
-  readonly #ended = new AbortController();
-  /** Answers by the columns queried together, then by time range. Kept as long as the caller keeps the array of columns. */
-  readonly #alike = new WeakMap<readonly string[], Map<string, Promise<Columns>>>();
+  readonly #limiter = pLimit(CONCURRENT_READS);
+  readonly #closed = new AbortController();
+  /**
+   * Cached responses, keyed by the array of columns that are queried together and then by time range. An entry is
+   * garbage collected along with the caller's array.
+   */
+  readonly #columnCache = new WeakMap<readonly string[], Map<string, Promise<Columns>>>();
 
-  /** @param base the setting `query` */
+  /** Creates a reader for the API at `base`, the value of the `query` setting. */
   constructor(base: string, config: RemoteConfig, clock: Clock) {
     this.#url = `${base.replace(/\/+$/, "")}/api/v1/query`;
     this.#config = config;
@@ -51,37 +57,41 @@ export class RemoteReader {
   }
 
   /**
-   * Returns samples with fromMs <= time < toMs, both finite. Series are named by their host or metric, whichever was not
-   * specified.
+   * Returns samples with fromMs <= time < toMs; both bounds must be finite. Series are named by their host or metric,
+   * whichever was not specified.
    * @throws StorageError storage-remote, storage-too-much
    */
   async readMany(query: ManySamplesQuery): Promise<NamedSeries[]> {
-    const { cluster, host, metric, alike = [], fromMs, toMs, samplesMax } = query;
-    if (host === undefined && metric !== undefined && alike.length > 1) {
-      return (await this.#readAlike(query, alike)).get(metric) ?? [];
+    const { cluster, host, metric, alike: relatedColumns = [], fromMs, toMs, samplesMax } = query;
+    if (host === undefined && metric !== undefined && relatedColumns.length > 1) {
+      return (await this.#readColumnGroup(query, relatedColumns)).get(metric) ?? [];
     }
-    const nameOf = (labels: Readonly<Record<string, string>>) =>
-      host === undefined ? hostOf(cluster, labels, this.#config) : (metric ?? metricOf(labels, this.#config));
-    const pieceMs = host === undefined || metric === undefined ? MANY_PIECE_MS : PIECE_MS;
-    return this.#readNamed(selectorOf(query, this.#config), nameOf, fromMs, toMs, samplesMax, pieceMs);
+    const getName = (labels: Readonly<Record<string, string>>) =>
+      host === undefined ? getHostName(cluster, labels, this.#config) : (metric ?? getColumnName(labels, this.#config));
+    const rangeMs = host === undefined || metric === undefined ? BULK_RANGE_MS : RANGE_MS;
+    return this.#readNamed(buildSelector(query, this.#config), getName, fromMs, toMs, samplesMax, rangeMs);
   }
 
-  /** One request for all of these columns, because the caller will query the others next. */
-  #readAlike({ cluster, fromMs, toMs, samplesMax }: ManySamplesQuery, alike: readonly string[]): Promise<Columns> {
-    const pieces = getOrInsert(this.#alike, alike, () => new Map<string, Promise<Columns>>());
-    return getOrInsert(pieces, `${fromMs}-${toMs}`, () =>
-      this.#readColumns(selectorOfAlike(cluster, alike, this.#config), fromMs, toMs, samplesMax),
+  /** Reads a group of related columns in one request, because the caller is about to query the rest of the group. */
+  #readColumnGroup(
+    { cluster, fromMs, toMs, samplesMax }: ManySamplesQuery,
+    relatedColumns: readonly string[],
+  ): Promise<Columns> {
+    const byRange = getOrInsert(this.#columnCache, relatedColumns, () => new Map<string, Promise<Columns>>());
+    return getOrInsert(byRange, `${fromMs}-${toMs}`, () =>
+      this.#readColumns(buildColumnsSelector(cluster, relatedColumns, this.#config), fromMs, toMs, samplesMax),
     );
   }
 
   async #readColumns(selector: string, fromMs: number, toMs: number, samplesMax: number): Promise<Columns> {
-    const nameOf = (labels: Readonly<Record<string, string>>) =>
-      JSON.stringify([metricOf(labels, this.#config), labels["host"] ?? ""]);
-    const found = await this.#readNamed(selector, nameOf, fromMs, toMs, samplesMax);
-    // The answer was truncated, which the reader of a single column would not notice.
-    if (found.reduce((sum, { series }) => sum + series.timesMs.length, 0) > samplesMax) throw this.#tooMuch(selector);
+    const getName = (labels: Readonly<Record<string, string>>) =>
+      JSON.stringify([getColumnName(labels, this.#config), labels["host"] ?? ""]);
+    const results = await this.#readNamed(selector, getName, fromMs, toMs, samplesMax);
+    // Throw if the result was truncated, because a caller that reads a single column would not notice.
+    if (results.reduce((sum, { series }) => sum + series.timesMs.length, 0) > samplesMax)
+      throw this.#createTooLargeError(selector);
     const columns = new Map<string, NamedSeries[]>();
-    for (const { name, series } of found) {
+    for (const { name, series } of results) {
       const [column, host] = JSON.parse(name) as [string, string];
       getOrInsert(columns, column, () => []).push({ name: host, series });
     }
@@ -90,73 +100,77 @@ export class RemoteReader {
 
   async #readNamed(
     selector: string,
-    nameOf: (labels: Readonly<Record<string, string>>) => string,
+    getName: (labels: Readonly<Record<string, string>>) => string,
     fromMs: number,
     toMs: number,
     samplesMax: number,
-    pieceMs = MANY_PIECE_MS,
+    rangeMs = BULK_RANGE_MS,
   ): Promise<NamedSeries[]> {
     const parts = new Map<string, Series[]>();
     let samples = 0;
-    let lengthMs = pieceMs;
+    let lengthMs = rangeMs;
     for (let startMs = fromMs; startMs < toMs && samples <= samplesMax; ) {
       const endMs = Math.min(startMs + lengthMs, toMs);
-      const answer = await this.#limit(() => this.#ask(selector, nameOf, startMs, endMs));
-      if (answer === undefined && endMs - startMs > MANY_PIECE_MIN_MS) {
+      const response = await this.#limiter(() => this.#fetchRange(selector, getName, startMs, endMs));
+      if (response === undefined && endMs - startMs > BULK_RANGE_MIN_MS) {
         lengthMs = Math.ceil((endMs - startMs) / 2);
         continue;
       }
-      if (answer === undefined) throw this.#tooMuch(selector);
-      for (const [name, series] of answer) {
-        const part = cutSeries(series, startMs, endMs);
+      if (response === undefined) throw this.#createTooLargeError(selector);
+      for (const [name, series] of response) {
+        const part = sliceByTime(series, startMs, endMs);
         samples += part.timesMs.length;
         getOrInsert(parts, name, () => []).push(part);
       }
       startMs = endMs;
     }
-    return Array.from(parts, ([name, each]) => ({ name, series: joinSeries(each) })).filter(
-      (one): one is NamedSeries => one.series !== undefined,
+    return Array.from(parts, ([name, seriesParts]) => ({ name, series: joinSeries(seriesParts) })).filter(
+      (entry): entry is NamedSeries => entry.series !== undefined,
     );
   }
 
   /** Cancels all requests. */
   close(): void {
-    this.#ended.abort();
+    this.#closed.abort();
   }
 
-  /** @returns undefined if the answer is too large */
-  async #ask(
+  /** Queries one time range. Returns undefined if the response is too large. */
+  async #fetchRange(
     selector: string,
-    nameOf: (labels: Readonly<Record<string, string>>) => string,
+    getName: (labels: Readonly<Record<string, string>>) => string,
     fromMs: number,
     toMs: number,
   ): Promise<Map<string, NumberSeries> | undefined> {
-    // Servers differ in whether the ends of a range selector are included, so one more ms is requested and removed later.
+    // Servers differ on whether a range selector includes its endpoints, so request one extra ms and trim the result
+    // later.
     const startMs = Math.floor(fromMs) - 1;
     const endMs = Math.ceil(toMs);
     try {
-      const answer = await post(this.#clock, {
+      const response = await post(this.#clock, {
         url: this.#url,
-        headers: await requestHeaders(this.#config),
+        headers: await buildRequestHeaders(this.#config),
         body: new URLSearchParams({ query: `${selector}[${endMs - startMs}ms]`, time: (endMs / 1_000).toFixed(3) }),
         timeoutMs: this.#config.timeout,
-        answerBytesMax: ANSWER_BYTES_MAX,
-        signal: this.#ended.signal,
+        responseBytesMax: RESPONSE_BYTES_MAX,
+        signal: this.#closed.signal,
       });
-      if (answer.isCut) return undefined;
-      if (answer.status !== 200) throw new Error(`HTTP ${answer.status}: ${excerpt(answer.text)}`);
-      return parseQueryAnswer(answer.text, nameOf);
+      if (response.isCut) return undefined;
+      if (response.status !== 200) throw new Error(`HTTP ${response.status}: ${formatExcerpt(response.text)}`);
+      return parseQueryResponse(response.text, getName);
     } catch (error) {
-      const from = placeOf(this.#url);
-      throw new StorageError("storage-remote", `cannot read ${excerpt(selector)} from ${from}: ${messageOf(error)}`);
+      const from = formatUrlForLog(this.#url);
+      throw new StorageError(
+        "storage-remote",
+        `cannot read ${formatExcerpt(selector)} from ${from}: ${getErrorMessage(error)}`,
+      );
     }
   }
 
-  #tooMuch(selector: string): StorageError {
+  #createTooLargeError(selector: string): StorageError {
     return new StorageError(
       "storage-too-much",
-      `cannot read ${excerpt(selector)}: the answer of ${placeOf(this.#url)} has more than ` +
-        `${ANSWER_BYTES_MAX} bytes; ask for a shorter range`,
+      `cannot read ${formatExcerpt(selector)}: the response from ${formatUrlForLog(this.#url)} exceeds ` +
+        `${RESPONSE_BYTES_MAX} bytes; request a shorter range`,
     );
   }
 }

@@ -1,8 +1,3 @@
-/**
- * An archive on another machine, written by Prometheus remote write and read through the Prometheus API. Text metrics are
- * skipped, because the protocol has none.
- */
-
 import type { Clock } from "../../core/base/clock.js";
 import type {
   Archive,
@@ -14,23 +9,26 @@ import type {
 } from "../../core/model/history/archive.js";
 import type { Series } from "../../core/model/history/series.js";
 import { DAY_MS } from "../../core/model/util/duration.js";
-import { areNames, requireBatches } from "../batch.js";
+import { areValidNames, requireBatches } from "../batch.js";
 import { StorageError } from "../errors.js";
 import type { StoreHealth } from "../health.js";
-import { cutSeries, endOf } from "../series.js";
+import { getRangeEndMs, sliceByTime } from "../series.js";
 import type { StoreLog } from "../store.js";
 import { REMOTE_TRAITS } from "../traits.js";
 import type { RemoteConfig } from "./config.js";
 import { RemoteReader } from "./reader.js";
 import { RemoteSender } from "./sender.js";
 import { SentSeries } from "./sent-series.js";
-import { wholeMs } from "./whole-ms.js";
+import { toWholeMs } from "./whole-ms.js";
 
-/** Number of repeated values and markers sent together. When a large cluster ends, there are hundreds of thousands. */
+/**
+ * Number of repeated values and staleness markers to send at a time. When a large cluster disappears, there are
+ * hundreds of thousands of them.
+ */
 const SAMPLES_PER_PART = 20_000;
 
 /** How far back queries go if `since` is not configured. */
-const READ_BACK_MS = 400 * DAY_MS;
+const DEFAULT_LOOKBACK_MS = 400 * DAY_MS;
 
 export interface RemoteArchiveOptions {
   readonly config: RemoteConfig;
@@ -38,13 +36,17 @@ export interface RemoteArchiveOptions {
   readonly log: StoreLog;
 }
 
+/**
+ * An archive on another machine, written with Prometheus remote write and read through the Prometheus API. String
+ * metrics are skipped, because the protocol does not support them.
+ */
 export class RemoteArchive implements Archive {
   readonly traits = REMOTE_TRAITS;
   readonly #config: RemoteConfig;
   readonly #sender: RemoteSender;
   readonly #reader: RemoteReader | undefined;
   readonly #clock: Clock;
-  readonly #sent = new SentSeries();
+  readonly #sentSeries = new SentSeries();
   #closing: Promise<void> | undefined;
 
   constructor({ config, clock, log }: RemoteArchiveOptions) {
@@ -55,58 +57,60 @@ export class RemoteArchive implements Archive {
   }
 
   /**
-   * Resolves when the store has accepted or rejected the samples. @throws StorageError storage-remote if it is unavailable
+   * Sends samples, and resolves once the store has accepted or rejected them.
+   * @throws StorageError storage-remote if the store is unavailable
    */
   async append(batches: readonly SeriesBatch[]): Promise<void> {
     this.#requireOpen();
     requireBatches(batches);
-    const whole = wholeMs(batches);
-    await this.#sender.send(this.#sent.missing(whole));
-    this.#sent.note(whole);
+    const rounded = toWholeMs(batches);
+    await this.#sender.send(this.#sentSeries.findMissing(rounded));
+    this.#sentSeries.recordSent(rounded);
   }
 
   async resume(batches: readonly SeriesBatch[], fromMs: number): Promise<void> {
     this.#requireOpen();
-    this.#sent.resume(wholeMs(batches), fromMs);
+    this.#sentSeries.resume(toWholeMs(batches), fromMs);
   }
 
   /**
-   * Repeats valid values, and marks the end of series. Only now is it known which hosts have sent nothing.
+   * Repeats values that are still valid, and sends staleness markers for expired series. This must wait until the end
+   * of the spill, when it is known which hosts were silent.
    */
   async endSpill(): Promise<void> {
     this.#requireOpen();
-    for (const part of this.#sent.take(SAMPLES_PER_PART)) await this.#sender.send(part);
+    for (const part of this.#sentSeries.takePending(SAMPLES_PER_PART)) await this.#sender.send(part);
   }
 
   async read({ key, fromMs, toMs }: SeriesQuery): Promise<Series | undefined> {
-    const found = await this.readMany({ ...key, fromMs, toMs, samplesMax: Number.POSITIVE_INFINITY });
-    return found?.[0]?.series;
+    const results = await this.readMany({ ...key, fromMs, toMs, samplesMax: Number.POSITIVE_INFINITY });
+    return results?.[0]?.series;
   }
 
-  /** Uses one request for several hours, instead of one for each series. */
+  /** Reads many series, using one request for every few hours of data instead of one request per series. */
   async readMany(query: ManySamplesQuery): Promise<readonly NamedSeries[] | undefined> {
     this.#requireOpen();
-    const held = this.#coverage();
-    if (this.#reader === undefined || held === undefined) return undefined;
+    const coverage = this.#coverage();
+    if (this.#reader === undefined || coverage === undefined) return undefined;
     const { cluster, host, metric } = query;
-    if (!areNames(cluster, host ?? "-", metric ?? "-")) return [];
-    const fromMs = Math.max(query.fromMs, held.fromMs);
-    const toMs = Math.min(query.toMs, held.toMs + 1);
+    if (!areValidNames(cluster, host ?? "-", metric ?? "-")) return [];
+    const fromMs = Math.max(query.fromMs, coverage.fromMs);
+    const toMs = Math.min(query.toMs, coverage.toMs + 1);
     if (!(fromMs < toMs)) return [];
-    const found = await this.#reader.readMany({ ...query, fromMs, toMs });
-    return found
-      .map(({ name, series }) => ({ name, series: cutSeries(series, fromMs, endOf(query, name)) }))
+    const results = await this.#reader.readMany({ ...query, fromMs, toMs });
+    return results
+      .map(({ name, series }) => ({ name, series: sliceByTime(series, fromMs, getRangeEndMs(query, name)) }))
       .filter(({ series }) => series.timesMs.length > 0);
   }
 
-  /** The store does not report its coverage, so this is the range in which it is queried. */
+  /** Returns the time range that the store is assumed to cover. The remote API does not report the actual range. */
   async coverage(): Promise<Coverage | undefined> {
     this.#requireOpen();
     return this.#coverage();
   }
 
   health(): StoreHealth {
-    const counters = { ...this.#sender.counts, endedSeriesTotal: this.#sent.marked };
+    const counters = { ...this.#sender.counts, endedSeriesTotal: this.#sentSeries.markerCount };
     return { store: this.traits.name, message: this.#sender.message, counters };
   }
 
@@ -120,7 +124,10 @@ export class RemoteArchive implements Archive {
     if (this.#reader === undefined) return undefined;
     const { since } = this.#config;
     const nowMs = this.#clock.nowMs();
-    return { fromMs: since === undefined ? nowMs - READ_BACK_MS : Date.parse(`${since}T00:00:00Z`), toMs: nowMs };
+    return {
+      fromMs: since === undefined ? nowMs - DEFAULT_LOOKBACK_MS : Date.parse(`${since}T00:00:00Z`),
+      toMs: nowMs,
+    };
   }
 
   #requireOpen(): void {

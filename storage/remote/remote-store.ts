@@ -2,9 +2,9 @@
 import type { Store, StoreContext } from "../store.js";
 import { RemoteArchive } from "./remote-archive.js";
 
-/** Does not connect, because the remote store may be unavailable. */
+/** Opens the remote store without connecting to it, because it may be unavailable. */
 export function openRemoteStore({ config, clock, log }: StoreContext): Store {
-  if (config.remote === undefined) throw new Error("BUG: a remote store is opened that is not configured");
+  if (config.remote === undefined) throw new Error("BUG: opened a remote store that is not configured");
   const archive = new RemoteArchive({ config: config.remote, clock, log });
   return { archive, health: () => archive.health() };
 }

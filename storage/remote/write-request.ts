@@ -1,11 +1,11 @@
 /**
- * Encodes the body of a remote write: a protobuf WriteRequest, compressed as a Snappy block. Field numbers are from
- * Prometheus's remote.proto and types.proto. Pure.
+ * Pure functions that encode the body of a remote write request: a protobuf WriteRequest, compressed as a Snappy block.
+ * Field numbers are from Prometheus's remote.proto and types.proto.
  */
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { compress } from "snappyjs";
 import type { SeriesBatch } from "../../core/model/history/archive.js";
-import { labelsOf, type Naming } from "./names.js";
+import { buildLabels, type Naming } from "./names.js";
 
 const FIELD = {
   request: { timeseries: 1 },
@@ -15,12 +15,15 @@ const FIELD = {
 } as const;
 
 /**
- * The NaN that means "no value from here on". Its exact bits matter, and would change if it were handled as a number,
- * because it is a signaling NaN.
+ * The staleness marker: a special NaN that marks the end of a series. It is kept as a bigint, because converting a
+ * signaling NaN to a number would change its bit pattern.
  */
 const STALE_MARKER_BITS = 0x7ff0000000000002n;
 
-/** @param batches numeric series with times in whole ms */
+/**
+ * Encodes batches as a compressed WriteRequest, with NaN values as staleness markers.
+ * @param batches numeric series with times in whole ms
+ */
 export function encodeWriteRequest(batches: readonly SeriesBatch[], naming: Naming): Uint8Array<ArrayBuffer> {
   const writer = new BinaryWriter();
   for (const batch of batches) writeSeries(writer, batch, naming);
@@ -28,9 +31,9 @@ export function encodeWriteRequest(batches: readonly SeriesBatch[], naming: Nami
 }
 
 function writeSeries(writer: BinaryWriter, { key, series, target }: SeriesBatch, naming: Naming): void {
-  if (series.kind !== "number") throw new Error("BUG: text cannot be written to a remote store");
+  if (series.kind !== "number") throw new Error("BUG: strings cannot be written to a remote store");
   writer.tag(FIELD.request.timeseries, WireType.LengthDelimited).fork();
-  for (const [name, value] of labelsOf(key, naming, target)) {
+  for (const [name, value] of buildLabels(key, naming, target)) {
     writer.tag(FIELD.series.label, WireType.LengthDelimited).fork();
     writer.tag(FIELD.label.name, WireType.LengthDelimited).string(name);
     writer.tag(FIELD.label.value, WireType.LengthDelimited).string(value);

@@ -1,18 +1,18 @@
 /** The public interface of the package. */
-export { readingText } from "./arithmetic/value-text.js";
-export { ReplacedError, RrdFleet } from "./bulk/fleet.js";
+export { formatReading } from "./arithmetic/value-text.js";
+export { FileReplacedError, RrdFleet } from "./bulk/fleet.js";
 export type { Command, CommandContext } from "./commands/command.js";
 export { type FetchedRows, fetchRows } from "./commands/fetch-rows.js";
 export { COMMANDS } from "./commands/list.js";
 export { LINE_LENGTH_MAX, type PipeOptions, type PipeTimes, RrdPipe } from "./commands/pipe.js";
 export {
-  currentRow,
+  getCurrentRow,
+  getLastReading,
+  getLastUpdateS,
+  getNewestRowS,
   type LiveView,
-  lastReadingText,
-  lastUpdateS,
-  liveView,
-  newestRowS,
-  readSettled,
+  readConsistently,
+  readLiveView,
 } from "./commands/times.js";
 export { createRrdFile, type RandomInteger } from "./file/create-file.js";
 export { RrdFile, withRrdFile } from "./file/rrd-file.js";

@@ -1,44 +1,45 @@
 /**
- * A damaged file is quarantined, never deleted: a new file takes further samples, and the old one can be recovered
- * manually. The store reports it until it is moved elsewhere.
+ * Detects and quarantines damaged database files. A damaged file is never deleted, so that it can be recovered
+ * manually; new samples go to a new file. The store keeps reporting the damaged file until it is moved elsewhere.
  */
 import { closeSync, constants, openSync, readdirSync, readSync, renameSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
 const MAGIC = Buffer.from("SQLite format 3\0");
 
-/** The size of our files is a multiple of this, see PAGE_BYTES in database.ts. */
+/** Page size of a Grate database; see PAGE_BYTES in database.ts. The file size is always a multiple of this value. */
 const PAGE_BYTES = 8_192;
 
 /**
- * Whether it was one of our files. Other files, configured by mistake, are not moved.
+ * Guesses whether a file is a Grate database, so that an unrelated file configured by mistake is not moved.
  * @returns true if it begins with SQLite's signature or with zeros, or consists of whole pages
  */
-export function looksLikeOurs(file: string): boolean {
+export function looksLikeGrateDatabase(file: string): boolean {
   try {
     const { size } = statSync(file);
-    const head = headOf(file, MAGIC.length);
+    const head = readHead(file, MAGIC.length);
     return head.equals(MAGIC) || head.every((byte) => byte === 0) || (size > 0 && size % PAGE_BYTES === 0);
   } catch {
     return false;
   }
 }
 
-/** Offset of PRAGMA user_version in the file, u32 big endian. */
+/** Offset of PRAGMA user_version in the file. The value is a big-endian 32-bit integer. */
 const VERSION_OFFSET = 60;
 
 /**
- * Reads the header directly, because SQLite would create files beside it. Call it before this process opens the database:
- * closing a file releases all locks on it.
- * @returns the version as of the last checkpoint; undefined if it is no database @throws system errors
+ * Reads the schema version directly from the header, because SQLite would create files next to the database. Call it
+ * before this process opens the database: closing a file releases all locks on it.
+ * @returns the version as of the last checkpoint, or undefined if the file is not a database
+ * @throws system errors
  */
-export function schemaVersionIn(file: string): number | undefined {
-  const head = headOf(file, VERSION_OFFSET + 4);
+export function peekSchemaVersion(file: string): number | undefined {
+  const head = readHead(file, VERSION_OFFSET + 4);
   return head.subarray(0, MAGIC.length).equals(MAGIC) ? head.readUInt32BE(VERSION_OFFSET) : undefined;
 }
 
-/** @returns the first bytes, padded with zeros */
-function headOf(file: string, sizeBytes: number): Buffer {
+/** Reads the first bytes of a file, padded with zeros. */
+function readHead(file: string, sizeBytes: number): Buffer {
   const head = Buffer.alloc(sizeBytes);
   const descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
@@ -49,31 +50,34 @@ function headOf(file: string, sizeBytes: number): Buffer {
   return head;
 }
 
-/** 20261122T010203Z */
-export function stampOf(timeMs: number): string {
+/** Formats a time as a compact UTC timestamp, such as 20261122T010203Z. */
+export function formatCompactTimestamp(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/\.\d+/, "").replaceAll(/[-:]/g, "");
 }
 
-/** Renames the file, which must be closed, and SQLite's files that belong to it. @returns its new name */
+/**
+ * Moves a closed database aside, together with its -wal and -shm files.
+ * @returns its new path
+ */
 export function quarantine(file: string, nowMs: number, label = "damaged"): string {
-  const moved = `${file}.${label}-${stampOf(nowMs)}`;
-  renameSync(file, moved);
+  const newPath = `${file}.${label}-${formatCompactTimestamp(nowMs)}`;
+  renameSync(file, newPath);
   for (const suffix of ["-wal", "-shm"]) {
     try {
-      renameSync(file + suffix, moved + suffix);
+      renameSync(file + suffix, newPath + suffix);
     } catch {
-      // Usually there is none.
+      // The -wal and -shm files usually do not exist.
     }
   }
-  return moved;
+  return newPath;
 }
 
-/** @returns paths of quarantined files in the same directory */
-export function damagedBeside(file: string): string[] {
-  const begin = `${basename(file)}.damaged-`;
+/** Returns the sorted paths of a file's quarantined copies, which are stored in the same directory. */
+export function listDamagedFiles(file: string): string[] {
+  const prefix = `${basename(file)}.damaged-`;
   try {
     return readdirSync(dirname(file))
-      .filter((name) => name.startsWith(begin) && !/-(?:wal|shm)$/.test(name))
+      .filter((name) => name.startsWith(prefix) && !/-(?:wal|shm)$/.test(name))
       .map((name) => join(dirname(file), name))
       .sort();
   } catch {

@@ -1,42 +1,50 @@
 /**
- * Opens and closes the file: creates it or verifies that it is ours, and checks it for damage after a crash. Unknown files
- * are rejected and not changed.
+ * Opens and closes the database file. Opening creates the file if needed, verifies that it is a Grate database, and
+ * runs an integrity check after a crash. Unrecognized files are rejected and left unchanged.
  */
 import { chmodSync, closeSync, constants, mkdirSync, openSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import Database from "better-sqlite3";
-import { codeOf } from "../../core/base/errors.js";
+import { getErrorCode } from "../../core/base/errors.js";
 import { StorageError } from "../errors.js";
 import type { StoreLog } from "../store.js";
 import { rejectNetworkFileSystem } from "./file-system.js";
-import { APPLICATION_ID, createTables, SCHEMA_VERSION, versionOf } from "./schema.js";
-import { corruptFile, storageErrorOf, unrecognizedFile } from "./sqlite-errors.js";
+import { APPLICATION_ID, createTables, readSchemaVersion, SCHEMA_VERSION } from "./schema.js";
+import { createCorruptError, createUnrecognizedError, toStorageError } from "./sqlite-errors.js";
 
 /**
- * Chunks have 0.5 to 4 kB. In pages of 4 kB, SQLite's default, a row above 2 kB leaves the rest of its page empty. In
- * larger pages, each changed row costs more writing.
+ * Database page size. Chunks are 0.5 to 4 kB, and with SQLite's default of 4 kB, a row above 2 kB would leave the rest
+ * of its page empty. Larger pages make each changed row more expensive to write.
  */
 const PAGE_BYTES = 8_192;
 
 /**
- * Page cache. A spill goes through all tails in order, about 30 MB for 1,000 hosts, so none of them is still cached when it
- * is needed again, and the kernel caches them anyway. 16 MB, the default of better-sqlite3, was no faster.
+ * Size of SQLite's page cache. A larger cache does not help: a spill scans all tails in order (about 30 MB for 1,000
+ * hosts), so pages are evicted before they are reused, and the kernel caches them anyway. The better-sqlite3 default of
+ * 16 MB was no faster.
  */
 const CACHE_KIB = 4_000;
 
-/** After a checkpoint, the log file is truncated to this size. Otherwise, it would keep the size of the largest append. */
-const LOG_BYTES_MAX = 32 * 2 ** 20;
+/**
+ * Size to which the write-ahead log is truncated after a checkpoint. Otherwise, it would stay as large as the largest
+ * append.
+ */
+const WAL_BYTES_MAX = 32 * 2 ** 20;
 
-/** How long to wait for the lock of another program, such as a backup. */
+/** How long to wait for a lock held by another program, such as a backup. */
 const LOCK_WAIT_MS = 5_000;
 
 /**
- * PRAGMA quick_check reads the whole file: a third of a second for this size from memory, a few seconds from a slow disk.
- * Larger files are opened without it, because SQLite itself repairs the effects of a crash.
+ * Maximum size of a file to check after a crash. PRAGMA quick_check reads the whole file, which at this size takes a
+ * third of a second from the page cache and a few seconds from a slow disk. Larger files are not checked, because
+ * SQLite recovers from crashes automatically.
  */
 const CHECK_BYTES_MAX = 256 * 2 ** 20;
 
-/** @throws StorageError */
+/**
+ * Opens the history database for writing, creating it if necessary. Runs an integrity check after an unclean shutdown.
+ * @throws StorageError
+ */
 export function openDatabase(file: string, log: StoreLog): Database.Database {
   let db: Database.Database | undefined;
   try {
@@ -44,38 +52,41 @@ export function openDatabase(file: string, log: StoreLog): Database.Database {
     rejectNetworkFileSystem(dirname(file));
     restrictToOwner(file);
     db = new Database(file, { timeout: LOCK_WAIT_MS });
-    requireOurs(db, file);
-    // Only has an effect while the file is empty.
+    requireOwnDatabase(db, file);
+    // This only has an effect while the file is empty.
     db.pragma(`page_size = ${PAGE_BYTES}`);
     db.pragma("journal_mode = WAL");
     db.pragma("synchronous = FULL");
     db.pragma(`cache_size = -${CACHE_KIB}`);
-    db.pragma(`journal_size_limit = ${LOG_BYTES_MAX}`);
+    db.pragma(`journal_size_limit = ${WAL_BYTES_MAX}`);
     createTables(db);
     if (readMeta(db, "clean") === "no") checkAfterCrash(db, file, log);
     markOpened(db, file, log);
     return db;
   } catch (error) {
     db?.close();
-    throw storageErrorOf(error, "open", file);
+    throw toStorageError(error, "open", file);
   }
 }
 
-/** Opens the file read-only, while another process writes to it. @throws StorageError */
+/**
+ * Opens the file read-only, for use while another process is writing to it.
+ * @throws StorageError
+ */
 export function openForReading(file: string): Database.Database {
   let db: Database.Database | undefined;
   try {
     db = new Database(file, { readonly: true, fileMustExist: true, timeout: LOCK_WAIT_MS });
-    requireOurs(db, file);
+    requireOwnDatabase(db, file);
     db.pragma(`cache_size = -${CACHE_KIB}`);
     return db;
   } catch (error) {
     db?.close();
-    throw storageErrorOf(error, "open", file);
+    throw toStorageError(error, "open", file);
   }
 }
 
-/** Makes a new or existing file accessible only to its owner. SQLite gives the files next to it the same mode. */
+/** Makes a new or existing file accessible only to its owner. SQLite applies the same mode to its auxiliary files. */
 export function restrictToOwner(file: string): void {
   // With O_NONBLOCK, a FIFO without a reader causes an error instead of blocking forever.
   closeSync(openSync(file, constants.O_WRONLY | constants.O_CREAT | constants.O_NONBLOCK, 0o600));
@@ -88,55 +99,58 @@ export function closeDatabase(db: Database.Database): void {
   try {
     writeMeta(db, "clean", "yes");
   } catch {
-    // The disk is full or failing. Everything appended is in the log file, and the next start checks the file.
+    // The disk is full or failing. All appended data is in the write-ahead log, and the file is checked at the next
+    // startup.
   }
-  // The last connection writes the log to the database and deletes it.
+  // Closing the last connection checkpoints the write-ahead log and deletes it.
   db.close();
 }
 
-function requireOurs(db: Database.Database, file: string): void {
+function requireOwnDatabase(db: Database.Database, file: string): void {
   // The first read throws SQLITE_NOTADB if the file is not a database.
   const tables = db.prepare("SELECT count(*) FROM sqlite_schema").pluck().get() as number;
   if (tables === 0) return;
   const id = db.pragma("application_id", { simple: true });
-  if (id !== APPLICATION_ID) throw unrecognizedFile(file, `it belongs to another program (application_id ${id})`);
-  const version = versionOf(db);
+  if (id !== APPLICATION_ID)
+    throw createUnrecognizedError(file, `it belongs to another program (application_id ${id})`);
+  const version = readSchemaVersion(db);
   if (version !== SCHEMA_VERSION) {
     throw new StorageError(
       "storage-newer",
-      `${file} has schema version ${version}, this program uses version ${SCHEMA_VERSION}: it was written by another ` +
-        "version of Grate. Use that one, or move the file aside and start again",
+      `${file} has schema version ${version}, but this program uses version ${SCHEMA_VERSION}: it was written by a different ` +
+        "version of Grate. Use that version, or move the file aside and start again",
     );
   }
 }
 
-/** A full disk must not prevent a start, because the history can still be read. */
+/** Records that the file is in use. A full disk must not prevent startup, because the history can still be read. */
 function markOpened(db: Database.Database, file: string, log: StoreLog): void {
   try {
     writeMeta(db, "clean", "no");
   } catch (error) {
-    if (codeOf(error) !== "SQLITE_FULL") throw error;
-    log.warn(`${file} is on a full file system: history can be read, but appends will fail until there is space`);
+    if (getErrorCode(error) !== "SQLITE_FULL") throw error;
+    log.warn(`${file} is on a full file system: history can be read, but appends will fail until space is freed`);
   }
 }
 
 function checkAfterCrash(db: Database.Database, file: string, log: StoreLog): void {
   const bytes = statSync(file).size;
   if (bytes > CHECK_BYTES_MAX) {
-    log.info(`${file} was not closed last time; it is not checked for damage because of its size (${bytes} bytes)`);
+    log.info(`${file} was not closed cleanly; skipping the integrity check because of its size (${bytes} bytes)`);
     return;
   }
   const result = db.pragma("quick_check(1)", { simple: true });
   if (result !== "ok")
-    throw corruptFile(file, `the check after a crash found: ${String(result).replaceAll("\n", " ")}`);
-  log.info(`${file} was not closed last time; checked, no damage found`);
+    throw createCorruptError(file, `the post-crash integrity check reported: ${String(result).replaceAll("\n", " ")}`);
+  log.info(`${file} was not closed cleanly; the integrity check found no damage`);
 }
 
+/** Returns a value from the meta table, or undefined if the key is not set. */
 export function readMeta(db: Database.Database, key: string): string | undefined {
   return db.prepare("SELECT value FROM meta WHERE key = ?").pluck().get(key) as string | undefined;
 }
 
-/** @param value undefined deletes the key */
+/** Sets a key in the meta table, or deletes it if the value is undefined. */
 export function writeMeta(db: Database.Database, key: string, value: string | undefined): void {
   if (value === undefined) {
     db.prepare("DELETE FROM meta WHERE key = ?").run(key);

@@ -1,20 +1,24 @@
-/** Stores alert events in the same SQLite file, as JSON, by sequence number. */
 import type { Database } from "better-sqlite3";
 import type { AlertEvent } from "../../core/model/alerts/alert.js";
 import { requireSequences } from "../batch.js";
 import { EVENTS_READ_MAX, type EventQuery, type EventStore } from "../event-store.js";
-import { runOn } from "./sqlite-errors.js";
+import { withDatabase } from "./sqlite-errors.js";
 
-/** Maximum number of events, about 500 MB. Beyond it, the oldest are deleted. */
+/** Maximum number of stored events (about 500 MB). Beyond this limit, the oldest events are deleted. */
 const EVENTS_MAX = 1_000_000;
 
+/** Stores alert events as JSON in the same SQLite file as the samples, keyed by sequence number. */
 export class SqliteEventStore implements EventStore {
   readonly #db: Database;
   readonly #file: string;
   readonly #append: (events: readonly AlertEvent[]) => void;
   readonly #read;
 
-  /** @param db from openDatabase; the archive closes it @param file for messages */
+  /**
+   * Creates a store on an open database.
+   * @param db the result of openDatabase; the archive is responsible for closing it
+   * @param file the path to use in messages
+   */
   constructor(db: Database, file: string, eventsMax = EVENTS_MAX) {
     this.#db = db;
     this.#file = file;
@@ -25,7 +29,7 @@ export class SqliteEventStore implements EventStore {
     this.#append = db.transaction((events: readonly AlertEvent[]) => {
       requireSequences(events);
       for (const event of events) insert.run(event.sequence, event.timeMs, JSON.stringify(event));
-      // Sequence numbers increase by one, so their difference is the number of events.
+      // Sequence numbers are consecutive, so the excess events can be found by subtraction, without counting rows.
       if (events.length > 0) trim.run(eventsMax);
     }).immediate;
     this.#read = db
@@ -34,11 +38,11 @@ export class SqliteEventStore implements EventStore {
   }
 
   async append(events: readonly AlertEvent[]): Promise<void> {
-    runOn(this.#db, this.#file, "append to", () => this.#append(events));
+    withDatabase(this.#db, this.#file, "append to", () => this.#append(events));
   }
 
   async read({ limit, beforeSequence = Number.MAX_SAFE_INTEGER }: EventQuery): Promise<AlertEvent[]> {
-    return runOn(this.#db, this.#file, "read", () => {
+    return withDatabase(this.#db, this.#file, "read", () => {
       // SQLite interprets a negative limit as "no limit".
       const count = Math.max(0, Math.min(Math.floor(limit), EVENTS_READ_MAX)) || 0;
       return this.#read.all(beforeSequence, count).map((json) => JSON.parse(json) as AlertEvent);

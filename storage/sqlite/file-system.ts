@@ -1,13 +1,14 @@
 /**
- * SQLite's write-ahead log needs memory shared by all users of the file. On a network file system, two machines do not
- * share memory, which would damage the file, so such directories are rejected at startup. Linux identifies the file system
- * by a number in statfs(2). FUSE can hide any file system, so the mount table is read too.
+ * Rejects directories on network file systems at startup. SQLite's write-ahead log requires memory shared by all
+ * processes that use the file. Separate machines cannot share memory, so the file would be corrupted. On Linux,
+ * statfs(2) reports the file system type as a number. FUSE can hide any file system, so the mount table is checked as
+ * well.
  */
 import { existsSync, readFileSync, realpathSync, statfsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { StorageError } from "../errors.js";
 
-/** f_type of network and shared-disk file systems, from Linux's magic.h and the vendors' sources. */
+/** The f_type values of network and shared-disk file systems, from Linux's magic.h and the vendors' sources. */
 const NETWORK_TYPES: ReadonlyMap<number, string> = new Map([
   [0x6969, "NFS"],
   [0x517b, "SMB"],
@@ -28,20 +29,20 @@ const NETWORK_TYPES: ReadonlyMap<number, string> = new Map([
 
 const FUSE_TYPE = 0x6573_5546;
 
-/** Types after "fuse." in the mount table whose files are on other machines. */
-const NETWORK_FUSE =
+/** Matches the mount table types of remote FUSE file systems. */
+const NETWORK_FUSE_PATTERN =
   /^fuse\.(?:sshfs|glusterfs|ceph|ceph-fuse|s3fs|goofys|gcsfuse|rclone|juicefs|seaweedfs|weed|mfs|moosefs|lizardfs|beegfs|davfs|davfs2|curlftpfs|smbnetfs|cvmfs2|dfuse|hdfs|fuse_dfs|blobfuse2?|objectivefs|quobyte|nfs)$/;
 
 export interface FileSystemProbe {
-  /** f_type of the file system that holds the path. */
-  typeOf(path: string): number;
-  /** The contents of /proc/self/mountinfo, "" if it does not exist. */
-  mountTable(): string;
+  /** Returns the f_type of the file system that contains the path. */
+  getType(path: string): number;
+  /** Returns the contents of /proc/self/mountinfo, or "" if it does not exist. */
+  readMountTable(): string;
 }
 
 export const nodeProbe: FileSystemProbe = Object.freeze({
-  typeOf: (path: string) => statfsSync(path).type,
-  mountTable() {
+  getType: (path: string) => statfsSync(path).type,
+  readMountTable() {
     try {
       return readFileSync("/proc/self/mountinfo", "utf8");
     } catch {
@@ -51,14 +52,16 @@ export const nodeProbe: FileSystemProbe = Object.freeze({
 });
 
 /**
- * @param directory need not exist yet
+ * Checks that a directory is not on a network file system.
+ * @param directory a path that need not exist yet
  * @throws StorageError "storage-network-file-system"
  */
 export function rejectNetworkFileSystem(directory: string, probe: FileSystemProbe = nodeProbe): void {
-  const path = existingPart(resolve(directory));
+  const path = findExistingAncestor(resolve(directory));
   // Some kernels return the 32 bits as a signed number.
-  const type = probe.typeOf(path) >>> 0;
-  const name = type === FUSE_TYPE ? networkFuse(mountOf(path, probe.mountTable())) : NETWORK_TYPES.get(type);
+  const type = probe.getType(path) >>> 0;
+  const name =
+    type === FUSE_TYPE ? matchNetworkFuse(findMountType(path, probe.readMountTable())) : NETWORK_TYPES.get(type);
   if (name === undefined) return;
   throw new StorageError(
     "storage-network-file-system",
@@ -67,35 +70,36 @@ export function rejectNetworkFileSystem(directory: string, probe: FileSystemProb
   );
 }
 
-function networkFuse(type: string | undefined): string | undefined {
-  return type !== undefined && NETWORK_FUSE.test(type) ? type : undefined;
+function matchNetworkFuse(type: string | undefined): string | undefined {
+  return type !== undefined && NETWORK_FUSE_PATTERN.test(type) ? type : undefined;
 }
 
-/** The path itself, or the nearest directory above it that exists, links resolved. */
-function existingPart(path: string): string {
-  let part = path;
-  while (!existsSync(part) && part !== dirname(part)) part = dirname(part);
-  return realpathSync(part);
+/** Returns the path itself or, if it does not exist, its nearest existing ancestor, with symlinks resolved. */
+function findExistingAncestor(path: string): string {
+  let ancestor = path;
+  while (!existsSync(ancestor) && ancestor !== dirname(ancestor)) ancestor = dirname(ancestor);
+  return realpathSync(ancestor);
 }
 
 /**
- * @param table lines "36 35 98:0 /root /mount/point options optional... - type source options"
- * @returns type of the mount that contains the path; if several have the same mount point, the last one counts
+ * Returns the type of the mount that contains a path. If several mounts have the same mount point, the last one wins.
+ * @param table lines of the form "36 35 98:0 /root /mount/point options optional... - type source options"
  */
-export function mountOf(path: string, table: string): string | undefined {
+export function findMountType(path: string, table: string): string | undefined {
   let found: { point: string; type: string } | undefined;
   for (const line of table.split("\n")) {
-    const [places = "", kinds = ""] = line.split(" - ");
-    const point = unescapeOctal(places.split(" ")[4] ?? "");
-    const type = kinds.split(" ")[0] ?? "";
-    if (point === "" || type === "") continue;
-    const holds = path === point || path.startsWith(point.endsWith("/") ? point : `${point}/`);
-    if (holds && point.length >= (found?.point.length ?? 0)) found = { point, type };
+    const [mountFields = "", typeFields = ""] = line.split(" - ");
+    const mountPoint = unescapeOctal(mountFields.split(" ")[4] ?? "");
+    const type = typeFields.split(" ")[0] ?? "";
+    if (mountPoint === "" || type === "") continue;
+    const containsPath =
+      path === mountPoint || path.startsWith(mountPoint.endsWith("/") ? mountPoint : `${mountPoint}/`);
+    if (containsPath && mountPoint.length >= (found?.point.length ?? 0)) found = { point: mountPoint, type };
   }
   return found?.type;
 }
 
-/** Spaces in mount points are written as \040. */
+/** Decodes octal escapes in a mount point, such as \040 for a space. */
 function unescapeOctal(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)));
 }

@@ -1,7 +1,3 @@
-/**
- * The table hourly: for one metric of a large cluster, the sum and number of each host's samples in an hour. It only makes reading
- * averages faster. The hours of a metric have no gaps, and all others are read from the samples. See SCHEMA.md.
- */
 import type { Database, Statement } from "better-sqlite3";
 import { getOrInsert } from "../../core/base/maps.js";
 import { HOURLY_SUMS_HOSTS_MIN, type ManyBucketsQuery, type NamedBuckets } from "../../core/model/history/archive.js";
@@ -9,78 +5,102 @@ import type { NamedGrid } from "../../core/model/history/bucket-table.js";
 import type { SeriesKey } from "../../core/model/history/series.js";
 import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 
-/** Created when it is first needed, so files of small sites do not have it. */
-const TABLE = `CREATE TABLE IF NOT EXISTS hourly (
+/** SQL that creates the table. It runs on first use, so databases at small sites do not have the table. */
+const CREATE_TABLE = `CREATE TABLE IF NOT EXISTS hourly (
   cluster TEXT NOT NULL, metric TEXT NOT NULL, start_ms REAL NOT NULL, blob BLOB NOT NULL,
   UNIQUE (cluster, metric, start_ms)) STRICT`;
 
-/** Constants are never compared, and metrics with labels would multiply the cost by 30. */
-const WANTED = `SELECT cluster, metric FROM series WHERE type <> 'string' AND slope <> 'zero' AND instr(metric, '{') = 0
+/**
+ * Selects the metrics to sum. Constant metrics are excluded because they are never compared, and labeled metrics
+ * because they would multiply the cost by 30.
+ */
+const SELECT_METRICS = `SELECT cluster, metric FROM series WHERE type <> 'string' AND slope <> 'zero' AND instr(metric, '{') = 0
   GROUP BY cluster, metric HAVING count(*) >= ${HOURLY_SUMS_HOSTS_MIN}`;
 
-const METRIC = "cluster = @cluster AND metric = @metric";
+const METRIC_CONDITION = "cluster = @cluster AND metric = @metric";
 
-/** An hour is summed up when it ended this long ago; a sample that is even later makes it necessary again. */
+/**
+ * How long to wait after the end of an hour before computing its sums. If a sample arrives even later, the sums are
+ * recomputed.
+ */
 const DELAY_MS = 20 * 60_000;
-/** A day is compared with the nine days before it, and the longest range, a month, with two months. */
-const BACK_MS = { first: 10 * DAY_MS, kept: 100 * DAY_MS } as const;
-/** Little-endian: series id and number of samples (32 bits each), sum (double). */
+/**
+ * How far back the sums are initially computed, and how long they are retained. Comparisons use the preceding nine days
+ * as the baseline for a one-day range, and the preceding two months for the longest range (one month).
+ */
+const LOOKBACK_MS = { first: 10 * DAY_MS, retained: 100 * DAY_MS } as const;
+/** Size of an entry: series id and sample count (32 bits each), then the sum (double), all little-endian. */
 const ENTRY_BYTES = 16;
 
 type Metric = Pick<SeriesKey, "cluster" | "metric">;
 
+/**
+ * Manages the `hourly` table, a cache that speeds up reading averages. For each metric of a large cluster, it holds the
+ * sum and count of each host's samples per hour. The stored hours of a metric are contiguous, and all other hours are
+ * computed from raw samples. See SCHEMA.md.
+ */
 export class HourlySums {
   readonly #db: Database;
   readonly #statements = new Map<string, Statement>();
-  /** Metrics that still have their turn for the hours before #dueMs. */
-  #waiting: Metric[] = [];
+  /** Metrics that still need to be summed up to #dueMs. */
+  #pendingMetrics: Metric[] = [];
   #dueMs = Number.NaN;
-  /** No row ends after this time; undefined until it is needed. */
+  /** Upper bound on the end time of all rows. Computed lazily. */
   #endMs: number | undefined;
 
   constructor(db: Database) {
     this.#db = db;
   }
 
-  /** Call if another program has written to the file, or a transaction was rolled back. */
-  forget(): void {
+  /**
+   * Discards the cached end time. Call it if another program has written to the file, or a transaction was rolled back.
+   */
+  clearCache(): void {
     this.#endMs = undefined;
   }
 
-  /** Hot: call for each series of an append. Deletes the hours that its new samples make wrong, and all later ones. */
-  noteSamples({ cluster, metric }: Metric, firstMs: number): void {
-    this.#endMs ??= this.#exists() ? this.#endOf("true", {}) : Number.NEGATIVE_INFINITY;
+  /**
+   * Deletes the hours that new samples invalidate, and all later hours. Hot path: called for each series in an append.
+   */
+  invalidateFrom({ cluster, metric }: Metric, firstMs: number): void {
+    this.#endMs ??= this.#exists() ? this.#readEndMs("true", {}) : Number.NEGATIVE_INFINITY;
     if (firstMs >= this.#endMs) return;
-    this.#run(`DELETE FROM hourly WHERE ${METRIC} AND start_ms > @ms`, { cluster, metric, ms: firstMs - HOUR_MS });
+    this.#run(`DELETE FROM hourly WHERE ${METRIC_CONDITION} AND start_ms > @ms`, {
+      cluster,
+      metric,
+      ms: firstMs - HOUR_MS,
+    });
   }
 
   /**
-   * Adds the missing hours of one metric, at most a day of them, so that no append takes long. Call at the end of each append.
-   * @param nowMs time of its oldest new sample
-   * @param read summarizes the samples; undefined if they are damaged
+   * Computes the missing sums for one metric, at most one day's worth per call to keep appends fast. Call this at the
+   * end of each append.
+   * @param nowMs the time of the append's oldest new sample
+   * @param read aggregates the samples; returns undefined if they are damaged
    */
   extend(nowMs: number, read: (query: ManyBucketsQuery) => NamedBuckets | undefined): void {
-    const dueMs = hourOf(nowMs - DELAY_MS);
-    if (this.#waiting.length === 0 && dueMs !== this.#dueMs) {
-      [this.#waiting, this.#dueMs] = [this.#prepared(WANTED).all() as Metric[], dueMs];
-      if (this.#exists()) this.#run("DELETE FROM hourly WHERE start_ms < @ms", { ms: this.#oldestMs(BACK_MS.kept) });
+    const dueMs = floorToHour(nowMs - DELAY_MS);
+    if (this.#pendingMetrics.length === 0 && dueMs !== this.#dueMs) {
+      [this.#pendingMetrics, this.#dueMs] = [this.#prepare(SELECT_METRICS).all() as Metric[], dueMs];
+      if (this.#exists())
+        this.#run("DELETE FROM hourly WHERE start_ms < @ms", { ms: this.#findOldestMs(LOOKBACK_MS.retained) });
     }
-    const names = this.#waiting.pop();
+    const names = this.#pendingMetrics.pop();
     if (names === undefined) return;
-    this.#db.exec(TABLE);
-    const endMs = this.#endOf(METRIC, names);
-    const fromMs = Number.isFinite(endMs) ? endMs : this.#oldestMs(BACK_MS.first);
+    this.#db.exec(CREATE_TABLE);
+    const endMs = this.#readEndMs(METRIC_CONDITION, names);
+    const fromMs = Number.isFinite(endMs) ? endMs : this.#findOldestMs(LOOKBACK_MS.first);
     const toMs = Math.min(fromMs + DAY_MS, dueMs);
-    const found =
+    const result =
       fromMs < toMs
         ? read({ ...names, fromMs, toMs, stepMs: HOUR_MS, isMeanOnly: true, cellsMax: Infinity })
         : undefined;
-    if (found === undefined) return;
-    const ids = new Map([...this.#hostsOf(names)].map(([id, host]) => [host, id]));
-    const { steps, counts, sums } = found.table;
+    if (result === undefined) return;
+    const ids = new Map([...this.#readHosts(names)].map(([id, host]) => [host, id]));
+    const { steps, counts, sums } = result.table;
     for (let step = 0; step < steps; step++) {
-      const blob = Buffer.alloc(found.names.length * ENTRY_BYTES);
-      for (const [row, host] of found.names.entries()) {
+      const blob = Buffer.alloc(result.names.length * ENTRY_BYTES);
+      for (const [row, host] of result.names.entries()) {
         blob.writeUInt32LE(ids.get(host) as number, row * ENTRY_BYTES);
         blob.writeUInt32LE(counts[row * steps + step] as number, row * ENTRY_BYTES + 4);
         blob.writeDoubleLE(sums[row * steps + step] as number, row * ENTRY_BYTES + 8);
@@ -88,24 +108,26 @@ export class HourlySums {
       const ms = fromMs + step * HOUR_MS;
       this.#run("INSERT INTO hourly VALUES (@cluster, @metric, @ms, @blob)", { ...names, ms, blob });
     }
-    this.forget();
+    this.clearCache();
   }
 
   /**
-   * Adds the stored hours if the query is for the means of one metric of all hosts.
-   * @returns the times that remain to be read
+   * Adds the stored hours to the buckets, if the query is for the means of one metric across all hosts.
+   * @returns the time ranges that remain to be read
    */
   addTo(buckets: NamedGrid, query: ManyBucketsQuery): { fromMs: number; toMs: number }[] {
     const { cluster, host, metric = "", fromMs, toMs, stepMs, endsMs } = query;
     if (!query.isMeanOnly || host !== undefined || stepMs % HOUR_MS !== 0 || !this.#exists()) return [query];
     let lastMs = toMs - HOUR_MS;
     for (const endMs of endsMs?.values() ?? []) lastMs = Math.min(lastMs, endMs - HOUR_MS);
-    const hosts = this.#hostsOf({ cluster, metric });
-    /** By position in the blob, which rarely changes from one hour to the next. */
+    const hosts = this.#readHosts({ cluster, metric });
+    /**
+     * Cache lookups by position in the blob, because the order of the series rarely changes from one hour to the next.
+     */
     const ids: number[] = [];
     const rows: (number | undefined)[] = [];
-    const sql = `SELECT start_ms, blob FROM hourly WHERE ${METRIC} AND start_ms BETWEEN @fromMs AND @lastMs ORDER BY start_ms`;
-    const hours = this.#prepared(sql).raw().iterate({ cluster, metric, fromMs, lastMs }) as Iterable<[number, Buffer]>;
+    const sql = `SELECT start_ms, blob FROM hourly WHERE ${METRIC_CONDITION} AND start_ms BETWEEN @fromMs AND @lastMs ORDER BY start_ms`;
+    const hours = this.#prepare(sql).raw().iterate({ cluster, metric, fromMs, lastMs }) as Iterable<[number, Buffer]>;
     let [firstMs, endMs] = [toMs, toMs];
     for (const [startMs, blob] of hours) {
       [firstMs, endMs] = [Math.min(firstMs, startMs), startMs + HOUR_MS];
@@ -118,7 +140,7 @@ export class HourlySums {
         if (ids[i] !== id) {
           // Retention may have deleted the series.
           const name = hosts.get(id);
-          [ids[i], rows[i]] = [id, name === undefined ? name : buckets.rowOf(name)];
+          [ids[i], rows[i]] = [id, name === undefined ? name : buckets.getOrAddRow(name)];
         }
         const row = rows[i];
         if (row !== undefined)
@@ -131,20 +153,23 @@ export class HourlySums {
     ];
   }
 
-  /** @returns names by series id */
-  #hostsOf({ cluster, metric }: Metric): Map<number, string> {
-    const sql = `SELECT json_array(json_group_array(id), json_group_array(host)) FROM series INDEXED BY series_by_metric WHERE ${METRIC}`;
+  /** Returns the host names of a metric, keyed by series id. */
+  #readHosts({ cluster, metric }: Metric): Map<number, string> {
+    const sql = `SELECT json_array(json_group_array(id), json_group_array(host)) FROM series INDEXED BY series_by_metric WHERE ${METRIC_CONDITION}`;
     const [ids, hosts] = JSON.parse(this.#get(sql, { cluster, metric })) as [number[], string[]];
     return new Map(ids.map((id, i) => [id, hosts[i] as string]));
   }
 
-  /** Hours are not kept longer than the samples, whose size may be limited. */
-  #oldestMs(backMs: number): number {
+  /**
+   * Returns the oldest hour to store. Sums are never kept longer than the raw samples, which a size limit may delete
+   * early.
+   */
+  #findOldestMs(lookbackMs: number): number {
     const chunkMs = this.#get<number | undefined>("SELECT start_ms FROM chunk ORDER BY end_ms LIMIT 1", {});
-    return Math.max(this.#dueMs - backMs, hourOf(chunkMs ?? this.#dueMs));
+    return Math.max(this.#dueMs - lookbackMs, floorToHour(chunkMs ?? this.#dueMs));
   }
 
-  #endOf(condition: string, names: object): number {
+  #readEndMs(condition: string, names: object): number {
     const startMs = this.#get<number | null>(`SELECT max(start_ms) FROM hourly WHERE ${condition}`, names);
     return (startMs ?? Number.NEGATIVE_INFINITY) + HOUR_MS;
   }
@@ -154,17 +179,17 @@ export class HourlySums {
   }
 
   #get<T = string>(sql: string, parameters: object): T {
-    return this.#prepared(sql).pluck().get(parameters) as T;
+    return this.#prepare(sql).pluck().get(parameters) as T;
   }
 
   #run(sql: string, parameters: object): void {
-    this.#prepared(sql).run(parameters);
+    this.#prepare(sql).run(parameters);
   }
 
-  /** Statements cannot be prepared before the table exists. */
-  #prepared(sql: string): Statement {
+  /** Prepares a statement lazily, because statements cannot be prepared before the table exists. */
+  #prepare(sql: string): Statement {
     return getOrInsert(this.#statements, sql, () => this.#db.prepare(sql));
   }
 }
 
-const hourOf = (timeMs: number) => Math.floor(timeMs / HOUR_MS) * HOUR_MS;
+const floorToHour = (timeMs: number) => Math.floor(timeMs / HOUR_MS) * HOUR_MS;

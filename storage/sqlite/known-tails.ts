@@ -1,38 +1,38 @@
-/**
- * Caches, by name, what an append needs to know of each series to extend its tail. An append changes every series, and
- * looking them up in the file took a third of a spill's time. The tails themselves are not cached.
- *
- * Valid only while no other program writes to the file. The archive clears the cache if SQLite reports such a write, and
- * after a failed transaction.
- */
 import { getOrInsert } from "../../core/base/maps.js";
 import type { SeriesKey } from "../../core/model/history/series.js";
-import { resized } from "../../core/model/util/resized.js";
-import { areAlike, type SeriesFacts } from "./series-facts.js";
+import { resizeArray } from "../../core/model/util/resize-array.js";
+import { isMetadataEqual, type SeriesMetadata } from "./series-metadata.js";
 
-/** Size of a series: 37 bytes in the arrays, about 50 in the map. */
+/** Memory per series: 37 bytes in the arrays, and about 50 in the map. */
 const BYTES_PER_SERIES = 90;
 
-/** A host has a map of its own. */
+/** Memory overhead per host, in bytes. Each host has its own map. */
 const BYTES_PER_HOST = 500;
 
-/** About 600,000 series. At the limit, the cache is cleared, and filled again from the file. */
+/** Maximum cache size, enough for about 600,000 series. A full cache is cleared and refilled from the database. */
 const BYTES_MAX = 64 * 2 ** 20;
 
 export interface KnownTail {
   readonly id: number;
-  readonly facts: SeriesFacts;
+  readonly metadata: SeriesMetadata;
   readonly isText: boolean;
   /** Time of the newest sample; -Infinity if there is none. */
   readonly endMs: number;
-  /** Samples and bytes of the tail. */
+  /** Size of the tail, in samples and in bytes. */
   readonly count: number;
   readonly bytes: number;
 }
 
+/**
+ * Caches the information needed to append to each series' tail, keyed by series name. An append touches every series,
+ * and looking them up in the database took a third of the spill time. The tail blobs themselves are not cached.
+ *
+ * The cache is valid only while no other program writes to the file. The archive clears the cache when SQLite reports
+ * an external write, and after a failed transaction.
+ */
 export class KnownTails {
   readonly #bytesMax: number;
-  /** Index in the arrays, by cluster, host and metric. */
+  /** Slot in the arrays, keyed by cluster, host and metric. */
   readonly #clusters = new Map<string, Map<string, Map<string, number>>>();
   #count = 0;
   #bytesUsed = 0;
@@ -41,10 +41,10 @@ export class KnownTails {
   counts = new Uint32Array(0);
   bytes = new Uint32Array(0);
   isText = new Uint8Array(0);
-  /** Equal facts share one object. */
-  #facts: SeriesFacts[] = [];
-  /** The latest facts of each metric. */
-  readonly #factsOf = new Map<string, SeriesFacts>();
+  /** Metadata by slot. Series with equal metadata share one object. */
+  #metadata: SeriesMetadata[] = [];
+  /** The latest metadata of each metric. */
+  readonly #metadataByMetric = new Map<string, SeriesMetadata>();
 
   constructor(bytesMax = BYTES_MAX) {
     this.#bytesMax = bytesMax;
@@ -55,47 +55,50 @@ export class KnownTails {
     return this.#count;
   }
 
-  /** Hot: called for each series of a spill. @returns its index in the arrays; undefined if it is not cached */
-  placeOf({ cluster, host, metric }: SeriesKey): number | undefined {
+  /**
+   * Returns the slot of a series in the arrays, or undefined if it is not cached. Hot path: runs for each series of a
+   * spill.
+   */
+  findSlot({ cluster, host, metric }: SeriesKey): number | undefined {
     return this.#clusters.get(cluster)?.get(host)?.get(metric);
   }
 
-  isAs(place: number, facts: SeriesFacts): boolean {
-    return areAlike(this.#facts[place] as SeriesFacts, facts);
+  hasMetadata(slot: number, metadata: SeriesMetadata): boolean {
+    return isMetadataEqual(this.#metadata[slot] as SeriesMetadata, metadata);
   }
 
-  /** Updates the facts of a series. */
-  describe(place: number, metric: string, { type, units, tmaxS, slope, target }: SeriesFacts): void {
-    const facts = { type, units, tmaxS, slope, target };
-    const last = this.#factsOf.get(metric);
-    if (last === undefined || !areAlike(last, facts)) this.#factsOf.set(metric, facts);
-    this.#facts[place] = this.#factsOf.get(metric) as SeriesFacts;
+  /** Updates the metadata of a series. */
+  setMetadata(slot: number, metric: string, { type, units, tmaxS, slope, target }: SeriesMetadata): void {
+    const metadata = { type, units, tmaxS, slope, target };
+    const last = this.#metadataByMetric.get(metric);
+    if (last === undefined || !isMetadataEqual(last, metadata)) this.#metadataByMetric.set(metric, metadata);
+    this.#metadata[slot] = this.#metadataByMetric.get(metric) as SeriesMetadata;
   }
 
   /** Adds or replaces a series. */
   set(key: SeriesKey, tail: KnownTail): void {
-    const place = this.placeOf(key) ?? this.#add(key);
-    this.ids[place] = tail.id;
-    this.endsMs[place] = tail.endMs;
-    this.counts[place] = tail.count;
-    this.bytes[place] = tail.bytes;
-    this.isText[place] = tail.isText ? 1 : 0;
-    this.describe(place, key.metric, tail.facts);
+    const slot = this.findSlot(key) ?? this.#add(key);
+    this.ids[slot] = tail.id;
+    this.endsMs[slot] = tail.endMs;
+    this.counts[slot] = tail.count;
+    this.bytes[slot] = tail.bytes;
+    this.isText[slot] = tail.isText ? 1 : 0;
+    this.setMetadata(slot, key.metric, tail.metadata);
   }
 
   /** Updates a series after samples were appended to its tail. */
-  grow(place: number, endMs: number, count: number, bytes: number): void {
-    this.endsMs[place] = endMs;
-    this.counts[place] = (this.counts[place] as number) + count;
-    this.bytes[place] = (this.bytes[place] as number) + bytes;
+  grow(slot: number, endMs: number, count: number, bytes: number): void {
+    this.endsMs[slot] = endMs;
+    this.counts[slot] = (this.counts[slot] as number) + count;
+    this.bytes[slot] = (this.bytes[slot] as number) + bytes;
   }
 
   clear(): void {
     this.#clusters.clear();
     this.#count = 0;
     this.#bytesUsed = 0;
-    this.#facts = [];
-    this.#factsOf.clear();
+    this.#metadata = [];
+    this.#metadataByMetric.clear();
     this.#resize(0);
   }
 
@@ -104,19 +107,19 @@ export class KnownTails {
     const hosts = getOrInsert(this.#clusters, cluster, () => new Map<string, Map<string, number>>());
     const metrics = getOrInsert(hosts, host, () => new Map<string, number>());
     if (metrics.size === 0) this.#bytesUsed += BYTES_PER_HOST + 2 * (host.length + cluster.length);
-    const place = this.#count++;
-    metrics.set(metric, place);
-    // Names are usually shared between series, but are counted for each.
+    const slot = this.#count++;
+    metrics.set(metric, slot);
+    // Name strings are usually shared between series, but the estimate counts them once per series.
     this.#bytesUsed += BYTES_PER_SERIES + 2 * metric.length;
-    if (place === this.ids.length) this.#resize(Math.max(1_024, Math.ceil(place * 1.5)));
-    return place;
+    if (slot === this.ids.length) this.#resize(Math.max(1_024, Math.ceil(slot * 1.5)));
+    return slot;
   }
 
   #resize(length: number): void {
-    this.ids = resized(this.ids, length);
-    this.endsMs = resized(this.endsMs, length);
-    this.counts = resized(this.counts, length);
-    this.bytes = resized(this.bytes, length);
-    this.isText = resized(this.isText, length);
+    this.ids = resizeArray(this.ids, length);
+    this.endsMs = resizeArray(this.endsMs, length);
+    this.counts = resizeArray(this.counts, length);
+    this.bytes = resizeArray(this.bytes, length);
+    this.isText = resizeArray(this.isText, length);
   }
 }

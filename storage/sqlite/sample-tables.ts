@@ -1,16 +1,15 @@
-/** Prepared statements for the tables series, tail and chunk, without any logic. */
 import type { Database } from "better-sqlite3";
 import type { Coverage, HostsByMetric, HostsQuery, ManyQuery, SeriesBatch } from "../../core/model/history/archive.js";
 import type { SeriesKey } from "../../core/model/history/series.js";
 import { TMAX_FACTOR } from "../../core/model/hosts/liveness.js";
 import type { MetricType, Slope } from "../../core/model/hosts/metric.js";
-import type { SeriesFacts } from "./series-facts.js";
+import type { SeriesMetadata } from "./series-metadata.js";
 import type { Chunk, Segment } from "./tail-growth.js";
 
-/** A series and its tail; without samples the columns of the tail are null. */
-export type SeriesRow = { readonly id: number; readonly facts: SeriesFacts } & TailColumns;
+/** A series and its tail. If it has no samples, the tail's columns are null. */
+export type SeriesRow = { readonly id: number; readonly metadata: SeriesMetadata } & TailColumns;
 
-interface FactsColumns {
+interface MetadataColumns {
   readonly id: number;
   readonly type: MetricType;
   readonly units: string;
@@ -19,21 +18,27 @@ interface FactsColumns {
   readonly target: string;
 }
 
-type HoldingKey = SeriesKey & { readonly id: number; readonly holdsMs: number };
+type KeyWithValidity = SeriesKey & { readonly id: number; readonly holdsMs: number };
 
 type TailColumns = Segment | { readonly [column in keyof Segment]: null };
 
 /** Consecutive chunks of a series, and possibly its tail. */
 export interface Segments {
-  /** Its host or metric, whichever the query did not specify. */
+  /**
+   * The name that distinguishes this series in the result: the host if the query specified a metric, or the metric if
+   * it specified a host.
+   */
   readonly name: string;
-  /** Their own times; for one metric of all hosts, those of the query. */
+  /** The time range of the blobs. For queries of one metric across all hosts, this is the query's range instead. */
   readonly startMs: number;
   readonly endMs: number;
   readonly blobs: readonly Uint8Array[];
 }
 
-/** A row as an array: queries return thousands, and better-sqlite3 sets the properties of objects one by one. */
+/**
+ * A row in array form. Queries return thousands of rows, and objects are slower because better-sqlite3 sets their
+ * properties one by one.
+ */
 type NamedRow = [name: string, startMs: number, endMs: number, blob: Buffer];
 
 interface ManyParameters {
@@ -44,14 +49,15 @@ interface ManyParameters {
   readonly toMs: number;
 }
 
-const HOST = "cluster = @cluster AND host = @host";
-const BOTH = `${HOST} AND metric = @metric`;
+const HOST_CONDITION = "cluster = @cluster AND host = @host";
+const HOST_AND_METRIC_CONDITION = `${HOST_CONDITION} AND metric = @metric`;
 
 /**
- * Selects the rows of the series in `wanted` that may have samples in the range: chunks, for each series in order of time, then
- * tails. Chunks of a series do not overlap, so the first one that can contain fromMs is the last that starts at or before it.
+ * Builds SQL that selects, for the series in `wanted`, the rows that may have samples in the range. Chunks come first,
+ * in chronological order within each series, followed by the tails. The chunks of a series do not overlap, so the first
+ * chunk that can contain fromMs is the last one that starts at or before it.
  */
-function segmentsSql(columns: string, blob: string): string {
+function buildSegmentsSql(columns: string, blob: string): string {
   return `SELECT ${columns}, ${blob} AS bytes FROM wanted CROSS JOIN chunk ON series_id = wanted.id
     WHERE start_ms < @toMs AND end_ms >= @fromMs AND start_ms >= coalesce(
       (SELECT max(start_ms) FROM chunk WHERE series_id = wanted.id AND start_ms <= @fromMs), @fromMs)
@@ -60,61 +66,65 @@ function segmentsSql(columns: string, blob: string): string {
     WHERE start_ms < @toMs AND end_ms >= @fromMs`;
 }
 
-const ofHostSql = (given: string) =>
-  `WITH wanted AS (SELECT id, metric FROM series WHERE ${given}) ${segmentsSql("metric, start_ms, end_ms", "blob")}`;
+const buildHostSql = (condition: string) =>
+  `WITH wanted AS (SELECT id, metric FROM series WHERE ${condition}) ${buildSegmentsSql("metric, start_ms, end_ms", "blob")}`;
 
-/** Hosts per statement. A day of them has about 400 kB, or 6 MB if the values are noise. */
-const HOSTS_AT_ONCE = 128;
+/** Number of hosts read per statement. A day of their data is about 400 kB, or 6 MB if the values are pure noise. */
+const HOSTS_PER_QUERY = 128;
 
-/** JSON arrays: the ids and hosts of some series, and the series id and length of each blob. Then all blobs, concatenated. */
+/**
+ * Four JSON arrays (series ids, host names, and the series id and length of each blob), followed by the concatenated
+ * blobs.
+ */
 type PackedRow = [ids: string, hosts: string, owners: string, lengths: string, blobs: Buffer | null];
 
 /**
- * Returns a single row, because creating a Buffer takes three times as long as finding its chunk. Without INDEXED BY, SQLite
- * prefers to scan all series of the cluster.
+ * Reads one metric for many hosts as a single row, because allocating a Buffer per chunk takes three times as long as
+ * finding the chunk. Without INDEXED BY, SQLite would scan all series in the cluster.
  */
-const OF_METRIC_SQL = `WITH wanted AS MATERIALIZED (SELECT id, host FROM series INDEXED BY series_by_metric
-    WHERE cluster = @cluster AND metric = @metric AND id > @after ORDER BY id LIMIT ${HOSTS_AT_ONCE})
+const METRIC_SQL = `WITH wanted AS MATERIALIZED (SELECT id, host FROM series INDEXED BY series_by_metric
+    WHERE cluster = @cluster AND metric = @metric AND id > @after ORDER BY id LIMIT ${HOSTS_PER_QUERY})
   SELECT (SELECT json_group_array(id) FROM wanted), (SELECT json_group_array(host) FROM wanted),
     json_group_array(series_id), json_group_array(length(bytes)), CAST(group_concat(bytes, '') AS BLOB)
-  FROM (${segmentsSql("series_id", "iif(@sparse, coalesce(sparse, blob), blob)")})`;
+  FROM (${buildSegmentsSql("series_id", "iif(@sparse, coalesce(sparse, blob), blob)")})`;
 
-/** Hosts are returned as a JSON array, because one row per host would take ten times as long. */
+/** Lists the hosts of each metric as a JSON array, because returning one row per host would take ten times as long. */
 const HOSTS_SQL = `SELECT metric, json_group_array(host) FROM series JOIN tail ON series_id = id
   WHERE cluster = @cluster AND metric IN (SELECT value FROM json_each(@metrics)) AND (
     (start_ms <= @toMs AND end_ms >= @fromMs) OR
     (SELECT end_ms FROM chunk WHERE series_id = series.id AND start_ms <= @toMs ORDER BY start_ms DESC LIMIT 1) >= @fromMs)
   GROUP BY metric`;
 
+/** A thin wrapper around the prepared statements for the series, tail and chunk tables. */
 export class SampleTables {
   readonly #db: Database;
-  readonly #find;
-  readonly #keysAfter;
-  readonly #holdingAt;
+  readonly #selectSeries;
+  readonly #selectKeysAfter;
+  readonly #selectValidAt;
   readonly #insertSeries;
   readonly #updateSeries;
   readonly #putTail;
   readonly #extendTail;
   readonly #dataVersion;
   readonly #insertChunk;
-  readonly #byMetric;
-  readonly #byHost;
-  readonly #byBoth;
-  readonly #hosts;
-  readonly #bounds;
+  readonly #selectByMetric;
+  readonly #selectByHost;
+  readonly #selectByHostAndMetric;
+  readonly #selectHosts;
+  readonly #selectBounds;
 
   constructor(db: Database) {
     this.#db = db;
-    this.#find = db.prepare<[string, string, string], FactsColumns & TailColumns>(
+    this.#selectSeries = db.prepare<[string, string, string], MetadataColumns & TailColumns>(
       `SELECT id, type, units, tmax_s AS tmaxS, slope, target, start_ms AS startMs, end_ms AS endMs, count, blob
        FROM series LEFT JOIN tail ON series_id = id
        WHERE cluster = ? AND host = ? AND metric = ?`,
     );
-    this.#keysAfter = db.prepare<[number, number, number], SeriesKey & { readonly id: number }>(
+    this.#selectKeysAfter = db.prepare<[number, number, number], SeriesKey & { readonly id: number }>(
       `SELECT id, cluster, host, metric FROM series JOIN tail ON series_id = id
        WHERE id > ? AND end_ms >= ? ORDER BY id LIMIT ?`,
     );
-    this.#holdingAt = db.prepare<[number, number, number, number], HoldingKey>(
+    this.#selectValidAt = db.prepare<[number, number, number, number], KeyWithValidity>(
       `SELECT id, cluster, host, metric, tmax_s * ? AS holdsMs FROM series JOIN tail ON series_id = id
        WHERE id > ? AND type <> 'string' AND tmax_s > 0 AND end_ms + holdsMs > ? ORDER BY id LIMIT ?`,
     );
@@ -129,7 +139,7 @@ export class SampleTables {
        ON CONFLICT DO UPDATE SET start_ms = excluded.start_ms, end_ms = excluded.end_ms,
          count = excluded.count, blob = excluded.blob`,
     );
-    // SQLite treats concatenated blobs as text, but with the same bytes: the file is UTF-8, so nothing is converted.
+    // SQLite treats concatenated blobs as text, but the bytes are unchanged because the database encoding is UTF-8.
     this.#extendTail = db.prepare<[number, number, Buffer, number]>(
       "UPDATE tail SET end_ms = ?, count = count + ?, blob = CAST(blob || ? AS BLOB) WHERE series_id = ?",
     );
@@ -137,14 +147,15 @@ export class SampleTables {
     this.#insertChunk = db.prepare<[number, number, number, number, Buffer, Buffer | null]>(
       "INSERT INTO chunk (series_id, start_ms, end_ms, count, blob, sparse) VALUES (?, ?, ?, ?, ?, ?)",
     );
-    this.#byMetric = db.prepare<ManyParameters & { after: number; sparse: number }, PackedRow>(OF_METRIC_SQL).raw();
-    this.#byBoth = db.prepare<ManyParameters, NamedRow>(ofHostSql(BOTH)).raw();
-    this.#byHost = db.prepare<ManyParameters, NamedRow>(ofHostSql(HOST)).raw();
-    this.#hosts = db
+    this.#selectByMetric = db.prepare<ManyParameters & { after: number; sparse: number }, PackedRow>(METRIC_SQL).raw();
+    this.#selectByHostAndMetric = db.prepare<ManyParameters, NamedRow>(buildHostSql(HOST_AND_METRIC_CONDITION)).raw();
+    this.#selectByHost = db.prepare<ManyParameters, NamedRow>(buildHostSql(HOST_CONDITION)).raw();
+    this.#selectHosts = db
       .prepare<Omit<HostsQuery, "metrics"> & { metrics: string }, [metric: string, hosts: string]>(HOSTS_SQL)
       .raw();
-    // The oldest sample of a series is at the start of its first chunk, or of its tail. The newest is always in the tail.
-    this.#bounds = db.prepare<[], { fromMs: number | null; toMs: number | null }>(
+    // The oldest sample of a series is at the start of its first chunk, or of its tail if it has no chunks. The newest
+    // sample is always in the tail.
+    this.#selectBounds = db.prepare<[], { fromMs: number | null; toMs: number | null }>(
       `SELECT min(coalesce((SELECT min(start_ms) FROM chunk WHERE chunk.series_id = tail.series_id), start_ms)) AS fromMs,
          max(end_ms) AS toMs
        FROM tail`,
@@ -152,31 +163,31 @@ export class SampleTables {
   }
 
   find(key: SeriesKey): SeriesRow | undefined {
-    const row = this.#find.get(key.cluster, key.host, key.metric);
+    const row = this.#selectSeries.get(key.cluster, key.host, key.metric);
     if (row === undefined) return undefined;
     const { type, units, tmaxS, slope, target } = row;
-    const known = { tmaxS: tmaxS || undefined, slope: slope || undefined, target: target || undefined };
-    return { ...row, facts: { type, units, ...known } };
+    const optionalMetadata = { tmaxS: tmaxS || undefined, slope: slope || undefined, target: target || undefined };
+    return { ...row, metadata: { type, units, ...optionalMetadata } };
   }
 
-  /** Returns series with samples at or after a time, ordered by id. */
-  keysAfter(id: number, fromMs: number, limit: number): readonly (SeriesKey & { readonly id: number })[] {
-    return this.#keysAfter.all(id, fromMs, limit);
+  /** Returns the series with samples at or after `fromMs`, ordered by id. */
+  listKeysAfter(id: number, fromMs: number, limit: number): readonly (SeriesKey & { readonly id: number })[] {
+    return this.#selectKeysAfter.all(id, fromMs, limit);
   }
 
-  /** Returns numeric series that may have a valid value at a time, ordered by id. */
-  holdingAt(id: number, atMs: number, limit: number): readonly HoldingKey[] {
-    return this.#holdingAt.all(1_000 * TMAX_FACTOR, id, atMs, limit);
+  /** Returns the numeric series that may have a valid value at `atMs`, ordered by id. */
+  listValidAt(id: number, atMs: number, limit: number): readonly KeyWithValidity[] {
+    return this.#selectValidAt.all(1_000 * TMAX_FACTOR, id, atMs, limit);
   }
 
-  /** @returns the id of the new series */
+  /** Inserts a series and returns its id. */
   insertSeries({ key, type, units, tmaxS = 0, slope, target = "" }: SeriesBatch): number {
     const { cluster, host, metric } = key;
     const { lastInsertRowid } = this.#insertSeries.run(cluster, host, metric, type, units, tmaxS, slope ?? "", target);
     return Number(lastInsertRowid);
   }
 
-  updateSeries(id: number, { type, units, tmaxS = 0, slope, target = "" }: SeriesFacts): void {
+  updateSeries(id: number, { type, units, tmaxS = 0, slope, target = "" }: SeriesMetadata): void {
     this.#updateSeries.run(type, units, tmaxS, slope ?? "", target, id);
   }
 
@@ -195,52 +206,56 @@ export class SampleTables {
   }
 
   /**
-   * Returns chunks and tails that may have samples in the range. For one metric of all hosts, those of a host come together;
-   * otherwise they come singly and unordered, and no other statement may run before the iteration ends.
-   * @param isSparse for one metric of all hosts: whether the samples needed every six minutes are sufficient
+   * Yields the chunks and tails that may have samples in the range. When one metric is read across all hosts, the rows
+   * are grouped by host. Otherwise, rows are yielded one at a time in no particular order, and no other statement may
+   * run until the iteration ends.
+   * @param isSparse whether data downsampled to six-minute steps is sufficient; applies only when reading one metric
+   *   across all hosts
    */
-  *segmentsOf({ cluster, host, metric, fromMs, toMs }: ManyQuery, isSparse: boolean): Generator<Segments> {
+  *readSegments({ cluster, host, metric, fromMs, toMs }: ManyQuery, isSparse: boolean): Generator<Segments> {
     const names = { cluster, host, metric, fromMs, toMs };
-    if (host === undefined) return yield* this.#ofMetric(names, isSparse);
-    const rows = (metric === undefined ? this.#byHost : this.#byBoth).iterate(names);
+    if (host === undefined) return yield* this.#readMetricSegments(names, isSparse);
+    const rows = (metric === undefined ? this.#selectByHost : this.#selectByHostAndMetric).iterate(names);
     for (const [name, startMs, endMs, blob] of rows) yield { name, startMs, endMs, blobs: [blob] };
   }
 
-  *#ofMetric(names: ManyParameters, isSparse: boolean): Generator<Segments> {
+  *#readMetricSegments(names: ManyParameters, isSparse: boolean): Generator<Segments> {
     const { fromMs: startMs, toMs: endMs } = names;
     for (let after: number | undefined = 0; after !== undefined; ) {
-      const row = this.#byMetric.get({ ...names, after, sparse: Number(isSparse) }) as PackedRow;
+      const row = this.#selectByMetric.get({ ...names, after, sparse: Number(isSparse) }) as PackedRow;
       const [ids, hosts, owners, lengths] = row.slice(0, 4).map((json) => JSON.parse(json as string));
       const { buffer, byteOffset } = row[4] ?? Buffer.of();
       const blobs = new Map<number, Uint8Array[]>(ids.map((id: number) => [id, []]));
-      for (let i = 0, at = byteOffset; i < owners.length; at += lengths[i++]) {
-        blobs.get(owners[i])?.push(new Uint8Array(buffer, at, lengths[i]));
+      for (let i = 0, offset = byteOffset; i < owners.length; offset += lengths[i++]) {
+        blobs.get(owners[i])?.push(new Uint8Array(buffer, offset, lengths[i]));
       }
-      for (const [i, own] of [...blobs.values()].entries()) yield { name: hosts[i], startMs, endMs, blobs: own };
-      after = ids[HOSTS_AT_ONCE - 1];
+      for (const [i, hostBlobs] of [...blobs.values()].entries())
+        yield { name: hosts[i], startMs, endMs, blobs: hostBlobs };
+      after = ids[HOSTS_PER_QUERY - 1];
     }
   }
 
-  /** Takes about 3 us for each series of the metrics. */
-  hostsOf(query: HostsQuery): HostsByMetric {
-    const rows = this.#hosts.all({ ...query, metrics: JSON.stringify(query.metrics) });
+  /** Returns, for each metric, the hosts that have samples in the range. Takes about 3 us per matching series. */
+  listHosts(query: HostsQuery): HostsByMetric {
+    const rows = this.#selectHosts.all({ ...query, metrics: JSON.stringify(query.metrics) });
     return new Map(rows.map(([metric, hosts]) => [metric, JSON.parse(hosts) as string[]]));
   }
 
-  /** Checks every series: about 1 us for each. */
-  bounds(): Coverage | undefined {
-    const { fromMs = null, toMs = null } = this.#bounds.get() ?? {};
+  /** Returns the time range covered by all samples. Scans every series, which takes about 1 µs per series. */
+  readBounds(): Coverage | undefined {
+    const { fromMs = null, toMs = null } = this.#selectBounds.get() ?? {};
     return fromMs === null || toMs === null ? undefined : { fromMs, toMs };
   }
 
-  /** Changes when another connection has written to the file. Call within a transaction. */
-  dataVersion(): number {
+  /** Returns a number that changes when another connection writes to the file. Call it within a transaction. */
+  readDataVersion(): number {
     return this.#dataVersion.get() as number;
   }
 
-  /** All or nothing. */
+  /** Runs `work` in a transaction. */
   inTransaction(work: () => void): void {
-    // Immediate: waits for other programs' locks before the work, not at its end.
+    // An immediate transaction acquires the write lock up front, so any wait for another program happens before the
+    // work is done.
     this.#db.transaction(work).immediate();
   }
 }

@@ -1,10 +1,10 @@
-/** The tables, see SCHEMA.md. */
+/** The history tables; see SCHEMA.md. */
 import type { Database } from "better-sqlite3";
 
 /** "GRAT" in ASCII. Distinguishes our files from other SQLite databases. */
 export const APPLICATION_ID = 0x47524154;
 
-/** PRAGMA user_version. Files with another version are rejected. */
+/** The schema version, stored as PRAGMA user_version. Files with a different version are rejected. */
 export const SCHEMA_VERSION = 1;
 
 const TABLES = `
@@ -69,14 +69,15 @@ const TABLES = `
 /** Creates the tables of a new file, in one transaction. */
 export function createTables(db: Database): void {
   db.transaction(() => {
-    // Checked again while holding the lock, because another program may have created them.
-    if (versionOf(db) !== 0) return;
+    // Check again while holding the lock, because another program may have created the tables.
+    if (readSchemaVersion(db) !== 0) return;
     db.exec(TABLES);
     db.pragma(`application_id = ${APPLICATION_ID}`);
     db.pragma(`user_version = ${SCHEMA_VERSION}`);
   }).exclusive();
 }
 
-export function versionOf(db: Database): number {
+/** Returns the schema version of an open database, or 0 for a new file. */
+export function readSchemaVersion(db: Database): number {
   return db.pragma("user_version", { simple: true }) as number;
 }

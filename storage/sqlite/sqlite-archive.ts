@@ -1,7 +1,3 @@
-/**
- * Stores history in a SQLite file: every sample, identical to the bit, including text. All calls are synchronous inside,
- * so it should run in the worker thread (worker.ts).
- */
 import type { Database } from "better-sqlite3";
 import { getOrInsert } from "../../core/base/maps.js";
 import type {
@@ -18,17 +14,17 @@ import type {
   SeriesQuery,
 } from "../../core/model/history/archive.js";
 import { NamedGrid } from "../../core/model/history/bucket-table.js";
-import { type HeldAt, isEverySixMinutes } from "../../core/model/history/held-at.js";
 import { joinSeries } from "../../core/model/history/join-series.js";
 import type { Series, SeriesKey } from "../../core/model/history/series.js";
-import { kindOf } from "../../core/model/hosts/metric.js";
+import { isEverySixMinutes, type TimeGrid } from "../../core/model/history/time-grid.js";
+import { getValueKind } from "../../core/model/hosts/metric.js";
 import { quoteName } from "../../core/model/hosts/names.js";
-import { areNames, requireBatches } from "../batch.js";
-import { ChunkError, decodeChunk, forEachNumberPart, kindOfChunk } from "../codec/chunk-codec.js";
+import { areValidNames, requireBatches } from "../batch.js";
+import { ChunkError, decodeChunk, forEachNumberPart, getChunkKind } from "../codec/chunk-codec.js";
 import type { Runs } from "../codec/chunk-runs.js";
 import { StorageError } from "../errors.js";
 import type { HeldQuery, HistoryFeed, PageQuery, SamplesPage } from "../history/history-feed.js";
-import { cutSeries, endOf, firstAfter, sliceSeries, widen } from "../series.js";
+import { findFirstAfter, getRangeEndMs, mergeRanges, sliceByTime, sliceSeries } from "../series.js";
 import { SQLITE_TRAITS } from "../traits.js";
 import { packBatches } from "../worker/pack.js";
 import { ChunkMerger } from "./chunk-merging.js";
@@ -39,113 +35,124 @@ import { KnownTails } from "./known-tails.js";
 import type { Retention } from "./retention.js";
 import { addRuns } from "./runs-buckets.js";
 import { SampleTables, type Segments, type SeriesRow } from "./sample-tables.js";
-import { areAlike, type SeriesFacts } from "./series-facts.js";
-import { runOn } from "./sqlite-errors.js";
-import { fits, growTail, partOf, type Segment, samplesMaxOf } from "./tail-growth.js";
+import { isMetadataEqual, type SeriesMetadata } from "./series-metadata.js";
+import { withDatabase } from "./sqlite-errors.js";
+import { createPart, fitsInTail, getSamplesMax, growTail, type Segment } from "./tail-growth.js";
 import { WrittenIntervals } from "./written-intervals.js";
 
-/** Limit of one read: five million numbers, more than two years with a sample every 15 s. */
+/** Size limit for one read: five million numbers, or more than two years with a sample every 15 s. */
 const READ_BYTES_MAX = 80_000_000;
 
-/** Prefix for the name of an output in the table meta. */
-const LACKS = "lacks-from ";
+/** Prefix of the meta table key that holds the start of an output's backlog. */
+const BACKLOG_KEY_PREFIX = "lacks-from ";
 
-/** The size of a part of a spill. */
+/** Number of samples per page, which matches the size of one part of a spill. */
 const PAGE_SAMPLES = 20_000;
-/** Series checked for one page: about 10 ms if they have no samples in the range. */
+/**
+ * Maximum number of series scanned per page. Scanning this many series takes about 10 ms if none has samples in the
+ * range.
+ */
 const PAGE_SERIES_MAX = 1_000;
 
 export interface SqliteArchiveOptions {
-  /** Runs after each append; absent: everything is kept. */
+  /** The retention policy, applied after each append. If absent, nothing is deleted. */
   readonly retention?: Retention | undefined;
-  /** For tests. */
+  /** Overrides for the limits, used by tests. */
   readonly readBytesMax?: number;
   readonly knownBytesMax?: number;
 }
 
+/**
+ * Stores history losslessly in a SQLite file, including string values. All calls are synchronous internally, so it
+ * should run in the worker thread (worker.ts).
+ */
 export class SqliteArchive implements Archive, HistoryFeed {
   readonly traits = SQLITE_TRAITS;
   readonly #db: Database;
   readonly #file: string;
   readonly #tables: SampleTables;
   readonly #merger: ChunkMerger;
-  readonly #known: KnownTails;
-  readonly #hourly: HourlySums;
-  readonly #written: WrittenIntervals;
-  /** SQLite's data version for which the caches are valid. */
+  readonly #tails: KnownTails;
+  readonly #hourlySums: HourlySums;
+  readonly #writtenIntervals: WrittenIntervals;
+  /** The SQLite data version at which the caches were last validated. */
   #dataVersion: number | undefined;
   readonly #retention: Retention | undefined;
   readonly #readBytesMax: number;
-  /** undefined until requested, and after samples were deleted. */
+  /** Cached coverage; undefined until it is requested, and after samples are deleted. */
   #coverage: Coverage | undefined;
 
-  /** @param db from openDatabase; this archive closes it @param file for messages */
+  /**
+   * Creates an archive on an open database.
+   * @param db the result of openDatabase; the archive is responsible for closing it
+   * @param file the path to use in messages
+   */
   constructor(db: Database, file: string, options: SqliteArchiveOptions = {}) {
     this.#db = db;
     this.#file = file;
     this.#tables = new SampleTables(db);
     this.#merger = new ChunkMerger(db, (id, chunk) => this.#tables.insertChunk(id, chunk));
-    this.#known = new KnownTails(options.knownBytesMax);
-    this.#hourly = new HourlySums(db);
-    this.#written = new WrittenIntervals(db);
+    this.#tails = new KnownTails(options.knownBytesMax);
+    this.#hourlySums = new HourlySums(db);
+    this.#writtenIntervals = new WrittenIntervals(db);
     this.#retention = options.retention;
     this.#readBytesMax = options.readBytesMax ?? READ_BYTES_MAX;
   }
 
   async append(batches: readonly SeriesBatch[]): Promise<void> {
-    runOn(this.#db, this.#file, "append to", () => {
+    withDatabase(this.#db, this.#file, "append to", () => {
       requireBatches(batches);
       let added: Coverage | undefined;
       try {
         this.#tables.inTransaction(() => {
-          this.#requireOwn();
+          this.#revalidateCaches();
           for (const batch of batches) {
             const span = this.#appendBatch(batch);
-            if (span !== undefined) this.#hourly.noteSamples(batch.key, span.fromMs);
-            added = widen(added, span);
+            if (span !== undefined) this.#hourlySums.invalidateFrom(batch.key, span.fromMs);
+            added = mergeRanges(added, span);
           }
-          if (added !== undefined) this.#hourly.extend(added.fromMs, (query) => this.#bucketsIfIntact(query));
-          this.#written.save();
+          if (added !== undefined) this.#hourlySums.extend(added.fromMs, (query) => this.#tryComputeBuckets(query));
+          this.#writtenIntervals.save();
         });
       } catch (error) {
-        // The caches contain data that were rolled back.
-        this.#known.clear();
-        this.#hourly.forget();
-        this.#written.forget();
+        // The caches contain data that was rolled back.
+        this.#tails.clear();
+        this.#hourlySums.clearCache();
+        this.#writtenIntervals.clearCache();
         throw error;
       }
-      if (this.#coverage !== undefined) this.#coverage = widen(this.#coverage, added);
+      if (this.#coverage !== undefined) this.#coverage = mergeRanges(this.#coverage, added);
       if (this.#retention?.sweep()) {
         this.#coverage = undefined;
-        this.#written.forget();
+        this.#writtenIntervals.clearCache();
       }
     });
   }
 
   async read({ key, fromMs, toMs }: SeriesQuery): Promise<Series | undefined> {
-    return runOn(this.#db, this.#file, "read", () => this.#readOne(key, fromMs, toMs));
+    return withDatabase(this.#db, this.#file, "read", () => this.#readOne(key, fromMs, toMs));
   }
 
   #readOne(key: SeriesKey, fromMs: number, toMs: number): Series | undefined {
     return this.#readSamples({ ...key, fromMs, toMs, samplesMax: Number.POSITIVE_INFINITY })[0]?.series;
   }
 
-  async written(): Promise<readonly Coverage[]> {
-    return runOn(this.#db, this.#file, "read", () => {
-      this.#requireOwn();
-      return this.#written.all();
+  async listIntervals(): Promise<readonly Coverage[]> {
+    return withDatabase(this.#db, this.#file, "read", () => {
+      this.#revalidateCaches();
+      return this.#writtenIntervals.list();
     });
   }
 
-  async page({ fromMs, toMs, after }: PageQuery): Promise<SamplesPage> {
-    return runOn(this.#db, this.#file, "read", () => {
+  async readPage({ fromMs, toMs, after }: PageQuery): Promise<SamplesPage> {
+    return withDatabase(this.#db, this.#file, "read", () => {
       const batches: SeriesBatch[] = [];
       let samples = 0;
       let last: number | undefined;
-      const keys = this.#tables.keysAfter(after, fromMs, PAGE_SERIES_MAX);
+      const keys = this.#tables.listKeysAfter(after, fromMs, PAGE_SERIES_MAX);
       for (const { id, ...key } of keys) {
         last = id;
-        const batch = this.#batchOf(key, fromMs, toMs);
+        const batch = this.#readBatch(key, fromMs, toMs);
         if (batch === undefined) continue;
         batches.push(batch);
         samples += batch.series.timesMs.length;
@@ -155,11 +162,11 @@ export class SqliteArchive implements Archive, HistoryFeed {
     });
   }
 
-  async held({ atMs, after }: HeldQuery): Promise<SamplesPage> {
-    return runOn(this.#db, this.#file, "read", () => {
-      const keys = this.#tables.holdingAt(after, atMs, PAGE_SERIES_MAX);
+  async readHeldPage({ atMs, after }: HeldQuery): Promise<SamplesPage> {
+    return withDatabase(this.#db, this.#file, "read", () => {
+      const keys = this.#tables.listValidAt(after, atMs, PAGE_SERIES_MAX);
       const batches = keys.flatMap(({ id: _, holdsMs, ...key }) => {
-        const batch = this.#batchOf(key, atMs - holdsMs, atMs);
+        const batch = this.#readBatch(key, atMs - holdsMs, atMs);
         return batch === undefined
           ? []
           : [{ ...batch, series: sliceSeries(batch.series, batch.series.timesMs.length - 1) }];
@@ -168,31 +175,34 @@ export class SqliteArchive implements Archive, HistoryFeed {
     });
   }
 
-  async lacksFrom(output: string): Promise<number | undefined> {
-    return runOn(this.#db, this.#file, "read", () => {
-      const fromMs = readMeta(this.#db, `${LACKS}${output}`);
+  async getBacklogStart(output: string): Promise<number | undefined> {
+    return withDatabase(this.#db, this.#file, "read", () => {
+      const fromMs = readMeta(this.#db, `${BACKLOG_KEY_PREFIX}${output}`);
       return fromMs === undefined ? undefined : Number(fromMs);
     });
   }
 
-  async setLacksFrom(output: string, fromMs: number | undefined): Promise<void> {
-    runOn(this.#db, this.#file, "write to", () => writeMeta(this.#db, `${LACKS}${output}`, fromMs?.toString()));
+  async setBacklogStart(output: string, fromMs: number | undefined): Promise<void> {
+    withDatabase(this.#db, this.#file, "write to", () =>
+      writeMeta(this.#db, `${BACKLOG_KEY_PREFIX}${output}`, fromMs?.toString()),
+    );
   }
 
-  #batchOf(key: SeriesKey, fromMs: number, toMs: number): SeriesBatch | undefined {
+  #readBatch(key: SeriesKey, fromMs: number, toMs: number): SeriesBatch | undefined {
     const row = this.#tables.find(key);
     if (row === undefined) return undefined;
-    // Damaged samples are lost, and must not block the others.
-    const series = unlessDamaged(() => this.#readOne(key, fromMs, toMs));
-    // If the metric has changed between number and text since, its type has changed too.
-    return series?.kind === kindOf(row.facts.type) ? { key, ...row.facts, series } : undefined;
+    // Skip a series with damaged samples, so that it does not block the others.
+    const series = readIfIntact(() => this.#readOne(key, fromMs, toMs));
+    // Skip the samples if the metric has since switched between numeric and string values, because the stored type no
+    // longer describes them.
+    return series?.kind === getValueKind(row.metadata.type) ? { key, ...row.metadata, series } : undefined;
   }
 
   async readMany(query: ManySamplesQuery): Promise<readonly NamedSeries[]> {
-    return runOn(this.#db, this.#file, "read", () => {
-      const isOfAllHosts = query.host === undefined && query.metric !== undefined;
-      const held = isOfAllHosts && query.heldAt ? this.#readHeld(query, query.heldAt) : undefined;
-      return held ?? this.#readSamples(query);
+    return withDatabase(this.#db, this.#file, "read", () => {
+      const isForAllHosts = query.host === undefined && query.metric !== undefined;
+      const heldSeries = isForAllHosts && query.heldAt ? this.#readHeld(query, query.heldAt) : undefined;
+      return heldSeries ?? this.#readSamples(query);
     });
   }
 
@@ -200,100 +210,106 @@ export class SqliteArchive implements Archive, HistoryFeed {
     const parts = new Map<string, { startMs: number; part: Series }[]>();
     let samples = 0;
     let bytes = 0;
-    for (const segments of this.#series(query)) {
+    for (const segments of this.#readSegments(query)) {
       const { name, startMs, blobs } = segments;
       for (const blob of blobs) {
-        const whole = this.#withDamageReport(query, segments, () => decodeChunk(blob));
-        const part = cutSeries(whole, query.fromMs, endOf(query, name));
+        const decoded = this.#withDamageReport(query, segments, () => decodeChunk(blob));
+        const part = sliceByTime(decoded, query.fromMs, getRangeEndMs(query, name));
         samples += part.timesMs.length;
-        bytes += bytesOf(part);
-        if (bytes > this.#readBytesMax) throw this.#tooMuch(query);
+        bytes += estimateBytes(part);
+        if (bytes > this.#readBytesMax) throw this.#createTooLargeError(query);
         getOrInsert(parts, name, () => []).push({ startMs, part });
       }
       if (samples > query.samplesMax) break;
     }
-    const found: NamedSeries[] = [];
+    const results: NamedSeries[] = [];
     for (const [name, rows] of parts) {
       const series = joinSeries(rows.sort((a, b) => a.startMs - b.startMs).map(({ part }) => part));
-      if (series !== undefined) found.push({ name, series });
+      if (series !== undefined) results.push({ name, series });
     }
-    return found;
+    return results;
   }
 
-  /** @returns undefined for texts, which are always returned completely */
-  #readHeld(query: ManySamplesQuery, heldAt: HeldAt): NamedSeries[] | undefined {
+  /**
+   * Reads only the most recent sample at each time of the grid. Returns undefined for string series, which are always
+   * read in full.
+   */
+  #readHeld(query: ManySamplesQuery, heldAt: TimeGrid): NamedSeries[] | undefined {
     const { fromMs, samplesMax } = query;
     const held = new HeldSamples(heldAt);
-    const found: NamedSeries[] = [];
+    const results: NamedSeries[] = [];
     let samples = 0;
-    for (const segments of this.#series(query, isEverySixMinutes(heldAt))) {
+    for (const segments of this.#readSegments(query, isEverySixMinutes(heldAt))) {
       const { name, blobs } = segments;
-      if (blobs.some((blob) => kindOfChunk(blob) === "text")) return undefined;
+      if (blobs.some((blob) => getChunkKind(blob) === "text")) return undefined;
       this.#readNumbers(query, segments, (runs) => held.add(runs, fromMs));
       const series = held.take();
       if (series === undefined) continue;
-      found.push({ name, series });
+      results.push({ name, series });
       samples += series.values.length;
-      if (SAMPLE_BYTES * samples > this.#readBytesMax) throw this.#tooMuch(query);
+      if (SAMPLE_BYTES * samples > this.#readBytesMax) throw this.#createTooLargeError(query);
       if (samples > samplesMax) break;
     }
-    return found;
+    return results;
   }
 
   async bucketMany(query: ManyBucketsQuery): Promise<NamedBuckets> {
-    return runOn(this.#db, this.#file, "read", () => {
+    return withDatabase(this.#db, this.#file, "read", () => {
       const buckets = new NamedGrid(query, query.cellsMax);
-      for (const rest of this.#hourly.addTo(buckets, query)) this.#sumUp({ ...query, ...rest }, buckets);
+      for (const rest of this.#hourlySums.addTo(buckets, query)) this.#addToBuckets({ ...query, ...rest }, buckets);
       return buckets.finish();
     });
   }
 
-  #sumUp(query: ManyQuery, buckets: NamedGrid): void {
+  #addToBuckets(query: ManyQuery, buckets: NamedGrid): void {
     const { fromMs } = query;
-    for (const segments of this.#series(query)) {
+    for (const segments of this.#readSegments(query)) {
       const { name } = segments;
       const addPart = (runs: Runs) => {
-        const first = runs.firstAtOrAfter(fromMs);
-        const row = first < runs.count ? buckets.rowOf(name) : undefined;
+        const first = runs.findFirstAtOrAfter(fromMs);
+        const row = first < runs.count ? buckets.getOrAddRow(name) : undefined;
         if (row !== undefined) addRuns(buckets.grid, row, runs, first);
       };
       this.#readNumbers(query, segments, addPart);
     }
   }
 
-  /** @returns undefined if samples are damaged, which is reported by the reads that need them */
-  #bucketsIfIntact(query: ManyBucketsQuery): NamedBuckets | undefined {
+  /**
+   * Computes buckets, or returns undefined if samples are damaged. The damage is reported later by the reads that need
+   * those samples.
+   */
+  #tryComputeBuckets(query: ManyBucketsQuery): NamedBuckets | undefined {
     const buckets = new NamedGrid(query, query.cellsMax);
-    return unlessDamaged(() => {
-      this.#sumUp(query, buckets);
+    return readIfIntact(() => {
+      this.#addToBuckets(query, buckets);
       return buckets.finish();
     });
   }
 
-  /** Like forEachNumberPart, up to the end of the query; texts are skipped. */
-  #readNumbers(query: ManyQuery, segments: Segments, takeRuns: (runs: Runs) => void) {
-    const toMs = endOf(query, segments.name);
+  /** Like forEachNumberPart, but stops at the end of the query and skips string series. */
+  #readNumbers(query: ManyQuery, segments: Segments, onRuns: (runs: Runs) => void) {
+    const toMs = getRangeEndMs(query, segments.name);
     if (toMs <= query.fromMs) return;
     this.#withDamageReport(query, segments, () => {
-      for (const blob of segments.blobs) if (kindOfChunk(blob) === "number") forEachNumberPart(blob, takeRuns, toMs);
+      for (const blob of segments.blobs) if (getChunkKind(blob) === "number") forEachNumberPart(blob, onRuns, toMs);
     });
   }
 
-  /** See SampleTables.segmentsOf. */
-  #series(query: ManyQuery, isSparse = false): Iterable<Segments> {
+  /** Reads the segments that match a query; see SampleTables.readSegments. */
+  #readSegments(query: ManyQuery, isSparse = false): Iterable<Segments> {
     const { cluster, host = cluster, metric = cluster, fromMs, toMs } = query;
-    // SQLite would replace an unpaired surrogate by U+FFFD and find a series with another name.
-    return areNames(cluster, host, metric) && fromMs < toMs ? this.#tables.segmentsOf(query, isSparse) : [];
+    // SQLite would replace an unpaired surrogate with U+FFFD and find a series with a different name.
+    return areValidNames(cluster, host, metric) && fromMs < toMs ? this.#tables.readSegments(query, isSparse) : [];
   }
 
-  async hostsOf(query: HostsQuery): Promise<HostsByMetric> {
-    return runOn(this.#db, this.#file, "read", () => this.#tables.hostsOf(query));
+  async listHosts(query: HostsQuery): Promise<HostsByMetric> {
+    return withDatabase(this.#db, this.#file, "read", () => this.#tables.listHosts(query));
   }
 
   async coverage(): Promise<Coverage | undefined> {
-    return runOn(this.#db, this.#file, "read", () => {
-      this.#requireOwn();
-      this.#coverage ??= this.#tables.bounds();
+    return withDatabase(this.#db, this.#file, "read", () => {
+      this.#revalidateCaches();
+      this.#coverage ??= this.#tables.readBounds();
       return this.#coverage;
     });
   }
@@ -303,70 +319,74 @@ export class SqliteArchive implements Archive, HistoryFeed {
   }
 
   /** Clears the caches if another program has written to the file. */
-  #requireOwn(): void {
-    const version = this.#tables.dataVersion();
+  #revalidateCaches(): void {
+    const version = this.#tables.readDataVersion();
     if (version === this.#dataVersion) return;
-    this.#known.clear();
-    this.#hourly.forget();
-    this.#written.forget();
+    this.#tails.clear();
+    this.#hourlySums.clearCache();
+    this.#writtenIntervals.clearCache();
     this.#coverage = undefined;
     this.#dataVersion = version;
   }
 
-  /** @returns the time range of the samples that were new */
+  /** Appends one batch, and returns the time range of the samples that were new. */
   #appendBatch(batch: SeriesBatch): Coverage | undefined {
-    const place = this.#known.placeOf(batch.key);
-    const fresh = place === undefined ? batch.series : newerThan(batch.series, this.#known.endsMs[place] as number);
-    if (fresh.timesMs.length === 0) return undefined;
-    const endMs = place === undefined ? Number.NEGATIVE_INFINITY : (this.#known.endsMs[place] as number);
-    if (place === undefined || !this.#extend(place, batch, fresh)) return this.#appendUncached(batch);
-    this.#written.note(endMs, fresh.timesMs);
-    return spanOf(fresh);
+    const slot = this.#tails.findSlot(batch.key);
+    const newSamples = slot === undefined ? batch.series : sliceAfter(batch.series, this.#tails.endsMs[slot] as number);
+    if (newSamples.timesMs.length === 0) return undefined;
+    const endMs = slot === undefined ? Number.NEGATIVE_INFINITY : (this.#tails.endsMs[slot] as number);
+    if (slot === undefined || !this.#extend(slot, batch, newSamples)) return this.#appendUncached(batch);
+    this.#writtenIntervals.record(endMs, newSamples.timesMs);
+    return getSpan(newSamples);
   }
 
-  /** Hot: used for nearly all series of a spill. @returns false if the tail is full, of the other kind, or deleted */
-  #extend(place: number, batch: SeriesBatch, fresh: Series): boolean {
-    const known = this.#known;
-    const id = known.ids[place] as number;
-    const count = (known.counts[place] as number) + fresh.timesMs.length;
-    if (known.isText[place] !== (fresh.kind === "text" ? 1 : 0) || !fits(count, 0, samplesMaxOf(id))) return false;
-    const part = partOf(fresh);
+  /**
+   * Appends samples to a cached tail. Hot path: used for nearly all series in a spill.
+   * @returns false if the tail is full, holds a different kind of value, or was deleted
+   */
+  #extend(slot: number, batch: SeriesBatch, newSamples: Series): boolean {
+    const tails = this.#tails;
+    const id = tails.ids[slot] as number;
+    const count = (tails.counts[slot] as number) + newSamples.timesMs.length;
+    if (tails.isText[slot] !== (newSamples.kind === "text" ? 1 : 0) || !fitsInTail(count, 0, getSamplesMax(id)))
+      return false;
+    const part = createPart(newSamples);
     const bytes = part.blob.length;
-    if (!fits(count, (known.bytes[place] as number) + bytes, samplesMaxOf(id))) return false;
-    // Retention has deleted the series.
+    if (!fitsInTail(count, (tails.bytes[slot] as number) + bytes, getSamplesMax(id))) return false;
+    // This fails if retention has deleted the series.
     if (!this.#tables.extendTail(id, part)) return false;
-    if (!known.isAs(place, batch)) {
+    if (!tails.hasMetadata(slot, batch)) {
       this.#tables.updateSeries(id, batch);
-      known.describe(place, batch.key.metric, batch);
+      tails.setMetadata(slot, batch.key.metric, batch);
     }
-    known.grow(place, part.endMs, part.count, bytes);
+    tails.grow(slot, part.endMs, part.count, bytes);
     return true;
   }
 
-  /** Appends a series that is not cached, or whose tail is full, by reading it from the file. */
+  /** Appends to a series that is not cached, or whose tail is full, by reading its tail from the file. */
   #appendUncached(batch: SeriesBatch): Coverage | undefined {
     const { key } = batch;
     const row = this.#tables.find(key);
-    const held = tailOf(row);
-    const fresh = newerThan(batch.series, held?.endMs ?? Number.NEGATIVE_INFINITY);
-    if (fresh.timesMs.length === 0) {
-      if (row !== undefined && held !== undefined) this.#remember(key, row.id, row.facts, held);
+    const oldTail = getTail(row);
+    const newSamples = sliceAfter(batch.series, oldTail?.endMs ?? Number.NEGATIVE_INFINITY);
+    if (newSamples.timesMs.length === 0) {
+      if (row !== undefined && oldTail !== undefined) this.#cacheTail(key, row.id, row.metadata, oldTail);
       return undefined;
     }
-    this.#written.note(held?.endMs ?? Number.NEGATIVE_INFINITY, fresh.timesMs);
+    this.#writtenIntervals.record(oldTail?.endMs ?? Number.NEGATIVE_INFINITY, newSamples.timesMs);
     const id = row?.id ?? this.#tables.insertSeries(batch);
-    if (row !== undefined && !areAlike(row.facts, batch)) this.#tables.updateSeries(id, batch);
-    const { tail, chunks } = growTail(held, fresh, samplesMaxOf(id));
+    if (row !== undefined && !isMetadataEqual(row.metadata, batch)) this.#tables.updateSeries(id, batch);
+    const { tail, chunks } = growTail(oldTail, newSamples, getSamplesMax(id));
     for (const chunk of chunks) this.#tables.insertChunk(id, chunk);
     if (chunks.length > 0) this.#merger.merge(id, chunks.length);
     this.#tables.putTail(id, tail);
-    this.#remember(key, id, batch, tail);
-    return spanOf(fresh);
+    this.#cacheTail(key, id, batch, tail);
+    return getSpan(newSamples);
   }
 
-  #remember(key: SeriesKey, id: number, facts: SeriesFacts, { endMs, count, blob }: Segment): void {
-    const isText = kindOfChunk(blob) === "text";
-    this.#known.set(key, { id, facts, isText, endMs, count, bytes: blob.length });
+  #cacheTail(key: SeriesKey, id: number, metadata: SeriesMetadata, { endMs, count, blob }: Segment): void {
+    const isText = getChunkKind(blob) === "text";
+    this.#tails.set(key, { id, metadata, isText, endMs, count, bytes: blob.length });
   }
 
   #withDamageReport<T>({ cluster, host, metric }: ManyQuery, { name, startMs, endMs }: Segments, work: () => T): T {
@@ -374,25 +394,25 @@ export class SqliteArchive implements Archive, HistoryFeed {
       return work();
     } catch (error) {
       if (!(error instanceof ChunkError)) throw error;
-      const who = [cluster, host ?? name, metric ?? name].map(quoteName).join(" / ");
+      const seriesName = [cluster, host ?? name, metric ?? name].map(quoteName).join(" / ");
       throw new StorageError(
         "storage-corrupt",
-        `cannot read samples of ${who} from ${startMs} to ${endMs} in ${this.#file}: ${error.message}; ` +
-          "this part of the history is damaged, the rest can be read",
+        `cannot read samples of ${seriesName} from ${startMs} to ${endMs} in ${this.#file}: ${error.message}; ` +
+          "this part of the history is damaged, but the rest can be read",
       );
     }
   }
 
-  #tooMuch({ host, metric, fromMs, toMs }: ManyQuery): StorageError {
+  #createTooLargeError({ host, metric, fromMs, toMs }: ManyQuery): StorageError {
     return new StorageError(
       "storage-too-much",
-      `cannot read ${nameOr(metric, "all metrics")} of ${nameOr(host, "all hosts")} from ${fromMs} to ${toMs}: ` +
-        `the answer has more than ${this.#readBytesMax} bytes; ask for a shorter range`,
+      `cannot read ${quoteNameOrDefault(metric, "all metrics")} of ${quoteNameOrDefault(host, "all hosts")} from ${fromMs} to ${toMs}: ` +
+        `the response exceeds ${this.#readBytesMax} bytes; request a shorter range`,
     );
   }
 }
 
-function unlessDamaged<T>(read: () => T): T | undefined {
+function readIfIntact<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
@@ -401,28 +421,28 @@ function unlessDamaged<T>(read: () => T): T | undefined {
   }
 }
 
-function nameOr(name: string | undefined, other: string): string {
-  return name === undefined ? other : quoteName(name);
+function quoteNameOrDefault(name: string | undefined, fallback: string): string {
+  return name === undefined ? fallback : quoteName(name);
 }
 
-function tailOf(row: SeriesRow | undefined): Segment | undefined {
+function getTail(row: SeriesRow | undefined): Segment | undefined {
   return row !== undefined && row.blob !== null ? row : undefined;
 }
 
-function newerThan(series: Series, timeMs: number): Series {
-  return sliceSeries(series, firstAfter(series.timesMs, timeMs));
+function sliceAfter(series: Series, timeMs: number): Series {
+  return sliceSeries(series, findFirstAfter(series.timesMs, timeMs));
 }
 
-/** @param series at least one sample */
-function spanOf({ timesMs }: Series): Coverage {
+/** Returns the time range of a non-empty series. */
+function getSpan({ timesMs }: Series): Coverage {
   return { fromMs: timesMs[0] as number, toMs: timesMs.at(-1) as number };
 }
 
-/** Size of a time and a number. */
+/** Size of one sample: a timestamp and a numeric value. */
 const SAMPLE_BYTES = 16;
 
-/** Approximate size in memory: eight bytes for a time, eight for a number, two for a character. */
-function bytesOf(series: Series): number {
+/** Estimates the size in memory: eight bytes per timestamp, eight per number, and two per character. */
+function estimateBytes(series: Series): number {
   const count = series.timesMs.length;
   if (series.kind === "number") return SAMPLE_BYTES * count;
   return series.texts.reduce((total, text) => total + 2 * text.length, 8 * count);

@@ -1,34 +1,45 @@
 /**
- * The SQLite store: one file for samples and events. If the file is damaged, at startup or during a write, it is
- * quarantined and a new one is created: the collector must neither stop nor lose new samples.
+ * The SQLite store, which keeps samples and events in one file. If damage is found at startup or during a write, the
+ * file is quarantined and replaced, because the collector must neither stop nor lose new samples.
  */
 
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Database } from "better-sqlite3";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Archive } from "../../core/model/history/archive.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { StorageError } from "../errors.js";
-import { callMethod, forward } from "../forward.js";
+import { callMethod, createForwardingProxy } from "../forward.js";
 import type { StoreHealth } from "../health.js";
 import type { Store, StoreContext, StoreLog } from "../store.js";
 import { SQLITE_TRAITS } from "../traits.js";
-import { damagedBeside, looksLikeOurs, quarantine } from "./damaged-file.js";
+import { listDamagedFiles, looksLikeGrateDatabase, quarantine } from "./damaged-file.js";
 import { openDatabase, openForReading } from "./database.js";
 import { SqliteEventStore } from "./event-store.js";
 import { Retention } from "./retention.js";
 import { SqliteArchive } from "./sqlite-archive.js";
-import { storageErrorOf } from "./sqlite-errors.js";
+import { toStorageError } from "./sqlite-errors.js";
 
-/** A disk that damages every new file must not be filled with them. Within this time, the error is reported instead. */
-const QUARANTINE_EVERY_MS = HOUR_MS;
+/**
+ * Minimum time between quarantines, so that a disk that corrupts every new file does not fill up with quarantined
+ * copies. Within this interval, the error is reported instead.
+ */
+const QUARANTINE_INTERVAL_MS = HOUR_MS;
 
-/** @throws StorageError */
+/**
+ * Opens the SQLite store. A read-only store has no event store, does not report its health, and opens the file on first
+ * use.
+ * @throws StorageError
+ */
 export function openSqliteStore(context: StoreContext): Store {
-  if (context.isReader === true) return storeOf(new SharedFile(context));
+  if (context.isReader === true) return createStore(new SharedFile(context));
   const file = new HistoryFile(context);
-  return { ...storeOf(file), events: guarded(file, "events", ["append", "read"]), health: () => file.health() };
+  return {
+    ...createStore(file),
+    events: createGuardedProxy(file, "events", ["append", "read"]),
+    health: () => file.health(),
+  };
 }
 
 interface ArchiveFile {
@@ -38,26 +49,38 @@ interface ArchiveFile {
   write<T>(work: () => Promise<T>): Promise<T>;
 }
 
-const WRITING = ["append", "setLacksFrom"];
+const WRITE_METHODS = ["append", "setBacklogStart"];
 
-/** Calls the file's current archive or event store, with the file's way to handle damage. */
-function guarded<T>(file: ArchiveFile, part: "archive" | "events", methods: readonly (keyof T & string)[]): T {
-  return forward(methods, (method, args) => {
+/**
+ * Creates a proxy for the file's current archive or event store. Each call goes through the file's corruption handling.
+ */
+function createGuardedProxy<T>(
+  file: ArchiveFile,
+  part: "archive" | "events",
+  methods: readonly (keyof T & string)[],
+): T {
+  return createForwardingProxy(methods, (method, args) => {
     const work = async () => callMethod(file[part] as object, method, args);
-    return WRITING.includes(method) ? file.write(work) : file.read(work);
+    return WRITE_METHODS.includes(method) ? file.write(work) : file.read(work);
   });
 }
 
-function storeOf(file: ArchiveFile): Pick<Store, "archive" | "feed"> {
-  const reads = ["read", "readMany", "bucketMany", "hostsOf", "coverage"] as const;
-  const archive = guarded<Archive>(file, "archive", ["append", ...reads]);
+function createStore(file: ArchiveFile): Pick<Store, "archive" | "feed"> {
+  const reads = ["read", "readMany", "bucketMany", "listHosts", "coverage"] as const;
+  const archive = createGuardedProxy<Archive>(file, "archive", ["append", ...reads]);
   return {
     archive: { ...archive, traits: SQLITE_TRAITS, close: () => file.archive.close() },
-    feed: guarded(file, "archive", ["written", "page", "held", "lacksFrom", "setLacksFrom"]),
+    feed: createGuardedProxy(file, "archive", [
+      "listIntervals",
+      "readPage",
+      "readHeldPage",
+      "getBacklogStart",
+      "setBacklogStart",
+    ]),
   };
 }
 
-/** A file that another Grate process writes, and may replace. */
+/** A database file that is written by another Grate process. That process may replace the file at any time. */
 class SharedFile implements ArchiveFile {
   readonly #path: string;
   readonly #log: StoreLog;
@@ -68,7 +91,7 @@ class SharedFile implements ArchiveFile {
     this.#log = log;
   }
 
-  /** Opened by the first call that succeeds, and again if the file was replaced. */
+  /** Returns the archive. It is opened on first use, and reopened whenever the file has been replaced. */
   get archive(): SqliteArchive {
     const ino = statSync(this.#path, { throwIfNoEntry: false })?.ino ?? 0;
     if (this.#opened?.ino !== ino) {
@@ -83,7 +106,7 @@ class SharedFile implements ArchiveFile {
     try {
       return await work();
     } catch (error) {
-      if (isDamage(error)) this.#log.warn(readDamage(error));
+      if (isDamage(error)) this.#log.warn(formatReadDamage(error));
       throw error;
     }
   }
@@ -97,13 +120,13 @@ class HistoryFile implements ArchiveFile {
   readonly #context: StoreContext;
   readonly #path: string;
   #db: Database;
-  /** Quarantined files in the same directory, from this process or an earlier one. */
-  #damaged: readonly string[] = [];
-  /** Why the file was closed, until there is a new one. */
-  #fault: unknown;
+  /** Quarantined files in the same directory, including those left by earlier processes. */
+  #damagedFiles: readonly string[] = [];
+  /** The error that caused the file to be closed. Cleared once a new file has been created. */
+  #failure: unknown;
   #quarantinedAtMs = Number.NEGATIVE_INFINITY;
-  /** Damage that a read has found in the current file; "" if there is none. */
-  #readDamage = "";
+  /** Describes damage that a read has found in the current file; "" if there is none. */
+  #readDamageMessage = "";
   archive: SqliteArchive;
   events: SqliteEventStore;
 
@@ -118,19 +141,19 @@ class HistoryFile implements ArchiveFile {
       this.#db = this.#openDatabase();
     }
     try {
-      ({ archive: this.archive, events: this.events } = this.#stores());
+      ({ archive: this.archive, events: this.events } = this.#createStores());
     } catch (error) {
       this.#db.close();
-      throw storageErrorOf(error, "open", this.#path);
+      throw toStorageError(error, "open", this.#path);
     }
-    this.#damaged = damagedBeside(this.#path);
-    if (this.#damaged.length > 0) context.log.warn(this.#damagedMessage());
+    this.#damagedFiles = listDamagedFiles(this.#path);
+    if (this.#damagedFiles.length > 0) context.log.warn(this.#formatDamagedFiles());
   }
 
-  /** Runs work that writes. If the file is damaged, the work is repeated on a new one. */
+  /** Runs a write. If the file is damaged, the write is retried on a new file. */
   async write<T>(work: () => Promise<T>): Promise<T> {
-    // The last attempt to create a new file failed for lack of space or permissions.
-    if (this.#fault !== undefined) this.#renew(this.#fault);
+    // Try again to create a new file if the last attempt failed, for example because the disk was full.
+    if (this.#failure !== undefined) this.#replaceFile(this.#failure);
     try {
       return await work();
     } catch (error) {
@@ -138,56 +161,56 @@ class HistoryFile implements ArchiveFile {
       try {
         this.#db.close();
       } catch {
-        // Anything not written back remains in the log file, which is quarantined too.
+        // Changes that were not checkpointed remain in the write-ahead log, which is quarantined too.
       }
-      this.#fault = error;
-      this.#renew(error);
+      this.#failure = error;
+      this.#replaceFile(error);
       return await work();
     }
   }
 
   /**
-   * Runs work that reads. The caller gets the error; damage is also reported in the store's health. The file stays in use,
-   * because it still accepts samples.
+   * Runs a read. Errors propagate to the caller, and damage is also reported in the store's health. The file stays in
+   * use, because it still accepts samples.
    */
   async read<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (error) {
-      if (isDamage(error) && this.#readDamage === "") {
-        this.#readDamage = readDamage(error);
-        this.#context.log.warn(this.#readDamage);
+      if (isDamage(error) && this.#readDamageMessage === "") {
+        this.#readDamageMessage = formatReadDamage(error);
+        this.#context.log.warn(this.#readDamageMessage);
       }
       throw error;
     }
   }
 
-  #renew(fault: unknown): void {
+  #replaceFile(problem: unknown): void {
     try {
-      if (existsSync(this.#path)) this.#quarantine(fault);
+      if (existsSync(this.#path)) this.#quarantine(problem);
       this.#db = this.#openDatabase();
     } catch (error) {
-      throw storageErrorOf(error, "replace the damaged", this.#path);
+      throw toStorageError(error, "replace the damaged", this.#path);
     }
-    ({ archive: this.archive, events: this.events } = this.#stores());
-    this.#fault = undefined;
-    this.#readDamage = "";
+    ({ archive: this.archive, events: this.events } = this.#createStores());
+    this.#failure = undefined;
+    this.#readDamageMessage = "";
   }
 
   health(): StoreHealth {
-    // Updated only while there are any, because health is requested every few seconds.
-    if (this.#damaged.length > 0) this.#damaged = damagedBeside(this.#path);
-    const messages = [this.#damaged.length === 0 ? "" : this.#damagedMessage(), this.#readDamage];
-    const shown = messages.filter((message) => message !== "");
-    const damagedFiles = this.#damaged.length + (this.#readDamage === "" ? 0 : 1);
-    return { store: "sqlite", message: shown.join("; "), counters: { damagedFiles } };
+    // Refresh the list only while it is non-empty, because health is requested every few seconds.
+    if (this.#damagedFiles.length > 0) this.#damagedFiles = listDamagedFiles(this.#path);
+    const messages = [this.#damagedFiles.length === 0 ? "" : this.#formatDamagedFiles(), this.#readDamageMessage];
+    const nonEmptyMessages = messages.filter((message) => message !== "");
+    const damagedFiles = this.#damagedFiles.length + (this.#readDamageMessage === "" ? 0 : 1);
+    return { store: "sqlite", message: nonEmptyMessages.join("; "), counters: { damagedFiles } };
   }
 
   #openDatabase(): Database {
     return openDatabase(this.#path, this.#context.log);
   }
 
-  #stores(): { archive: SqliteArchive; events: SqliteEventStore } {
+  #createStores(): { archive: SqliteArchive; events: SqliteEventStore } {
     const { clock, config, log } = this.#context;
     const { keep, "size-limit": sizeLimit } = config.sqlite;
     const retention =
@@ -200,32 +223,32 @@ class HistoryFile implements ArchiveFile {
     };
   }
 
-  /** @throws the error, unless a new file would solve it */
+  /** Rethrows the error unless replacing the database file would fix it. */
   #requireRecoverable(error: unknown): void {
-    if (!isDamage(error) || !looksLikeOurs(this.#path)) throw error;
-    if (this.#context.clock.nowMs() - this.#quarantinedAtMs < QUARANTINE_EVERY_MS) throw error;
+    if (!isDamage(error) || !looksLikeGrateDatabase(this.#path)) throw error;
+    if (this.#context.clock.nowMs() - this.#quarantinedAtMs < QUARANTINE_INTERVAL_MS) throw error;
   }
 
   #quarantine(error: unknown): void {
     const { clock, log } = this.#context;
     this.#quarantinedAtMs = clock.nowMs();
-    const moved = quarantine(this.#path, this.#quarantinedAtMs);
-    this.#damaged = damagedBeside(this.#path);
-    const [fault] = messageOf(error).split(". ");
-    log.warn(`${fault}. It was moved to ${moved}; history continues in a new file`);
+    const quarantinePath = quarantine(this.#path, this.#quarantinedAtMs);
+    this.#damagedFiles = listDamagedFiles(this.#path);
+    const [problem] = getErrorMessage(error).split(". ");
+    log.warn(`${problem}. It was moved to ${quarantinePath}; history continues in a new file`);
   }
 
-  #damagedMessage(): string {
+  #formatDamagedFiles(): string {
     return (
-      `${this.#damaged.join(", ")}: damaged, so its history is not shown; recover it with ` +
-      "sqlite3's .recover, or a backup with grate restore. Move it elsewhere to end this message"
+      `${this.#damagedFiles.join(", ")}: this file is damaged, so its history is not shown. Recover it with ` +
+      "sqlite3's .recover, or restore a backup with grate restore. Move the file elsewhere to clear this message"
     );
   }
 }
 
-function readDamage(error: unknown): string {
-  const [fault] = messageOf(error).split(". ");
-  return `a read found damage: ${fault}; grate restore replaces it with a backup`;
+function formatReadDamage(error: unknown): string {
+  const [problem] = getErrorMessage(error).split(". ");
+  return `corruption detected while reading: ${problem}; use grate restore to restore a backup`;
 }
 
 function isDamage(error: unknown): boolean {

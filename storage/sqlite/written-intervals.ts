@@ -1,39 +1,41 @@
-/**
- * The intervals in which this file was written. Within them it has the whole history; outside, other stores may have some.
- *
- * Derived from the samples: two samples of a series at most GAP_MS apart belong to the same interval. A single sample does
- * not start one, because the first frame after a long stop has values that were reported long before.
- */
 import type { Database } from "better-sqlite3";
 import type { Coverage } from "../../core/model/history/archive.js";
 import { GAP_MS } from "../history/gaps.js";
 
+/**
+ * Tracks the intervals during which this file was being written. The file has the complete history for these intervals;
+ * data for other times may be in other stores.
+ *
+ * The intervals are derived from the samples: two samples of a series at most GAP_MS apart belong to the same interval.
+ * A single sample does not start an interval, because the first frame after a long downtime contains values that were
+ * reported much earlier.
+ */
 export class WrittenIntervals {
-  readonly #read;
+  readonly #select;
   readonly #insert;
   readonly #clear;
-  /** Ascending, without overlaps; undefined until requested. */
-  #known: Coverage[] | undefined;
-  #isChanged = false;
+  /** Sorted, non-overlapping intervals; undefined until requested. */
+  #cached: Coverage[] | undefined;
+  #isDirty = false;
 
   constructor(db: Database) {
-    this.#read = db.prepare<[], Coverage>("SELECT from_ms AS fromMs, to_ms AS toMs FROM written ORDER BY from_ms");
+    this.#select = db.prepare<[], Coverage>("SELECT from_ms AS fromMs, to_ms AS toMs FROM written ORDER BY from_ms");
     this.#insert = db.prepare<[number, number]>("INSERT INTO written (from_ms, to_ms) VALUES (?, ?)");
     this.#clear = db.prepare("DELETE FROM written");
   }
 
-  all(): readonly Coverage[] {
-    this.#known ??= this.#read.all();
-    return this.#known;
+  list(): readonly Coverage[] {
+    this.#cached ??= this.#select.all();
+    return this.#cached;
   }
 
   /**
-   * Hot: called for each series of an append.
-   * @param previousMs time of the series' previous sample; -Infinity if there is none
-   * @param timesMs at least one
+   * Extends the intervals to cover new samples. Hot path: runs for each series of an append.
+   * @param previousMs the time of the series' previous sample, or -Infinity if there is none
+   * @param timesMs the times of the new samples, at least one
    */
-  note(previousMs: number, timesMs: Float64Array): void {
-    const newest = this.all().at(-1);
+  record(previousMs: number, timesMs: Float64Array): void {
+    const newest = this.list().at(-1);
     const lastMs = timesMs[timesMs.length - 1] as number;
     if (newest !== undefined && (timesMs[0] as number) >= newest.fromMs && lastMs <= newest.toMs) return;
     let fromMs = previousMs;
@@ -50,33 +52,36 @@ export class WrittenIntervals {
 
   /** Saves the intervals, in the same transaction as the samples. */
   save(): void {
-    if (!this.#isChanged) return;
+    if (!this.#isDirty) return;
     this.#clear.run();
-    for (const { fromMs, toMs } of this.all()) this.#insert.run(fromMs, toMs);
-    this.#isChanged = false;
+    for (const { fromMs, toMs } of this.list()) this.#insert.run(fromMs, toMs);
+    this.#isDirty = false;
   }
 
   /** Discards cached intervals that may differ from the file. */
-  forget(): void {
-    this.#known = undefined;
-    this.#isChanged = false;
+  clearCache(): void {
+    this.#cached = undefined;
+    this.#isDirty = false;
   }
 
   #add(fromMs: number, toMs: number): void {
     if (!(fromMs < toMs)) return;
-    const apart: Coverage[] = [];
+    const disjoint: Coverage[] = [];
     let merged = { fromMs, toMs };
-    for (const each of this.all()) {
-      if (each.toMs < fromMs || each.fromMs > toMs) apart.push(each);
-      else merged = { fromMs: Math.min(merged.fromMs, each.fromMs), toMs: Math.max(merged.toMs, each.toMs) };
+    for (const interval of this.list()) {
+      if (interval.toMs < fromMs || interval.fromMs > toMs) disjoint.push(interval);
+      else merged = { fromMs: Math.min(merged.fromMs, interval.fromMs), toMs: Math.max(merged.toMs, interval.toMs) };
     }
-    this.#known = [...apart, merged].sort((a, b) => a.fromMs - b.fromMs);
-    this.#isChanged = true;
+    this.#cached = [...disjoint, merged].sort((a, b) => a.fromMs - b.fromMs);
+    this.#isDirty = true;
   }
 }
 
-/** Returns a function to remove a time before which samples were deleted; other stores may have them. */
-export function prepareCut(db: Database): (beforeMs: number) => void {
+/**
+ * Returns a function that removes the parts of the intervals before a given time. Call the function after deleting old
+ * samples, so that reads for that period fall back to other stores.
+ */
+export function prepareIntervalTrim(db: Database): (beforeMs: number) => void {
   const drop = db.prepare<[number]>("DELETE FROM written WHERE to_ms <= ?");
   const shorten = db.prepare<[number, number]>("UPDATE written SET from_ms = ? WHERE from_ms < ?");
   return (beforeMs) => {

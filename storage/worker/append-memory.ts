@@ -1,33 +1,36 @@
 /**
- * Reuses the memory in which appends are passed to a store's thread and back. A part of a spill takes about 400 kB. When each
- * part allocated its own, V8 counted it as growth of both heaps: a spill of 1,000 hosts caused fifteen full garbage
- * collections.
+ * Pools the buffers that carry appends to a store's thread and back. One part of a spill takes about 400 kB. When each
+ * part allocated its own buffer, V8 counted it as growth of both heaps, and a spill of 1,000 hosts caused fifteen full
+ * garbage collections.
  */
 
-/** Number of buffers to keep, usually enough for one per store. If there are more, the smallest are dropped. */
-const SPARE_MAX = 4;
+/**
+ * Maximum number of pooled buffers, usually enough for one per store. If the pool overflows, the smallest buffers are
+ * dropped.
+ */
+const POOLED_BUFFERS_MAX = 4;
 
-/** Larger buffers are rare and not kept, which limits the total to 4 MiB. */
-const SPARE_BYTES_MAX = 2 ** 20;
+/** Maximum size of a pooled buffer, which limits the pool to 4 MiB. Larger buffers are rare. */
+const POOLED_BUFFER_BYTES_MAX = 2 ** 20;
 
 /** Sizes are rounded up to a multiple of this, so that a buffer fits parts of slightly different sizes. */
-const STEP_BYTES = 2 ** 16;
+const SIZE_INCREMENT_BYTES = 2 ** 16;
 
-/** Smallest first. */
-const spare: ArrayBuffer[] = [];
+/** Spare buffers, smallest first. */
+const spareBuffers: ArrayBuffer[] = [];
 
-/** @returns a buffer of at least this size, not cleared */
-export function takeAppendMemory(bytesMin: number): ArrayBuffer {
-  const at = spare.findIndex(({ byteLength }) => byteLength >= bytesMin);
-  const found = at === -1 ? undefined : spare.splice(at, 1)[0];
-  return found ?? new ArrayBuffer(Math.ceil(bytesMin / STEP_BYTES) * STEP_BYTES);
+/** Returns a pooled or new buffer of at least this size. Its contents are not cleared. */
+export function acquireAppendMemory(bytesMin: number): ArrayBuffer {
+  const index = spareBuffers.findIndex(({ byteLength }) => byteLength >= bytesMin);
+  const found = index === -1 ? undefined : spareBuffers.splice(index, 1)[0];
+  return found ?? new ArrayBuffer(Math.ceil(bytesMin / SIZE_INCREMENT_BYTES) * SIZE_INCREMENT_BYTES);
 }
 
-/** @param memory must no longer be used */
-export function giveBackAppendMemory(memory: ArrayBuffer): void {
+/** Returns a buffer to the pool. The caller must not use it afterwards. */
+export function releaseAppendMemory(memory: ArrayBuffer): void {
   // A buffer that was transferred to another thread has a length of 0 here.
-  if (memory.byteLength === 0 || memory.byteLength > SPARE_BYTES_MAX) return;
-  spare.push(memory);
-  spare.sort((a, b) => a.byteLength - b.byteLength);
-  if (spare.length > SPARE_MAX) spare.shift();
+  if (memory.byteLength === 0 || memory.byteLength > POOLED_BUFFER_BYTES_MAX) return;
+  spareBuffers.push(memory);
+  spareBuffers.sort((a, b) => a.byteLength - b.byteLength);
+  if (spareBuffers.length > POOLED_BUFFERS_MAX) spareBuffers.shift();
 }

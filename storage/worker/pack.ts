@@ -1,16 +1,16 @@
 /**
- * Packs an append into one buffer, which is transferred to another thread without copying; 35,000 separate batches would each
- * be cloned. Batches are validated and copied once for all stores, and remain the caller's. Each additional store gets a copy
- * of the buffer. Shared memory would save these copies, but the garbage collector does not count it: with 1,000 hosts, the
- * process kept 50 MB more.
+ * Packs an append into one buffer that can be transferred to another thread without copying. Otherwise, 35,000 separate
+ * batches would each be cloned. Batches are validated and copied once for all stores, and the caller keeps the
+ * originals. Each additional store gets a copy of the buffer. Shared memory would avoid these copies, but the garbage
+ * collector does not account for it: with 1,000 hosts, the process used 50 MB more.
  */
 import type { Archive, SeriesBatch } from "../../core/model/history/archive.js";
 import { type MetricType, SLOPES } from "../../core/model/hosts/metric.js";
-import { noteChecked, requireBatches } from "../batch.js";
-import { takeAppendMemory } from "./append-memory.js";
+import { markValidated, requireBatches } from "../batch.js";
+import { acquireAppendMemory } from "./append-memory.js";
 
-/** Positions of a batch's numbers in PackedBatches.heads. */
-const HEAD = {
+/** Offsets of the header fields of a batch in PackedBatches.heads. */
+const HEADER_FIELD = {
   cluster: 0,
   host: 1,
   metric: 2,
@@ -22,126 +22,126 @@ const HEAD = {
   slope: 8,
   target: 9,
 } as const;
-const HEAD_LENGTH = 10;
+const HEADER_LENGTH = 10;
 
 export interface PackedBatches {
-  /** Each distinct name, type and unit once. */
+  /** A table of the distinct names, types and units. */
   readonly strings: readonly string[];
   /**
-   * Ten numbers for each batch: indexes of cluster, host, metric, type and units in strings; number of samples; 1 for text;
-   * longest expected time between two samples in whole seconds, 0 if unknown; index of the slope in SLOPES plus 1, 0 if
-   * unknown; index of the target in strings.
+   * Ten header fields per batch: the indexes in `strings` of the cluster, host, metric, type and units; the sample
+   * count; 1 if the values are strings; the maximum expected time between samples in whole seconds (0 if unknown); the
+   * index of the slope in SLOPES plus 1 (0 if unknown); and the index of the target in `strings`.
    */
   readonly heads: Uint32Array<ArrayBuffer>;
-  /** Times of all batches, one batch after another. */
+  /** Timestamps of all batches, concatenated. */
   readonly timesMs: Float64Array<ArrayBuffer>;
   /** Values of all numeric batches. */
   readonly values: Float64Array<ArrayBuffer>;
-  /** Texts of all text batches. */
+  /** Values of all string batches. */
   readonly texts: readonly string[];
 }
 
 /** A store that accepts packed batches, so that a caller with several stores validates and packs them only once. */
-export interface PackedTaker {
-  /** @param packed belongs to the store from now on */
+export interface PackedAppender {
+  /** Appends packed batches. The store takes ownership of them. */
   appendPacked?(packed: PackedBatches): Promise<void>;
 }
 
-/** Appends packed batches to any store. They belong to the store from now on, even if it does not answer in time. */
-export function givePacked(store: Archive & PackedTaker, packed: PackedBatches): Promise<void> {
+/** Appends packed batches to any store. The store takes ownership of them, even if it does not respond in time. */
+export function appendPackedTo(store: Archive & PackedAppender, packed: PackedBatches): Promise<void> {
   return store.appendPacked?.(packed) ?? store.append(unpackBatches(packed));
 }
 
 /**
- * Hot: runs on the main thread for each part of a spill.
- * @throws StorageError "storage-bad-batch" that names the first invalid batch
+ * Validates batches and copies them into one buffer. Hot path: runs on the main thread for each part of a spill.
+ * @throws StorageError "storage-bad-batch", naming the first invalid batch
  */
 export function packBatches(batches: readonly SeriesBatch[]): PackedBatches {
   requireBatches(batches);
   const positions = new Map<string, number>();
-  const positionOf = (text: string) => {
-    const known = positions.get(text);
-    if (known === undefined) positions.set(text, positions.size);
-    return known ?? positions.size - 1;
+  const intern = (text: string) => {
+    const position = positions.get(text);
+    if (position === undefined) positions.set(text, positions.size);
+    return position ?? positions.size - 1;
   };
-  const { heads, timesMs, values } = arraysFor(batches);
+  const { heads, timesMs, values } = allocateArrays(batches);
   const texts: string[] = [];
-  let timeAt = 0;
-  let valueAt = 0;
-  let at = 0;
+  let timeOffset = 0;
+  let valueOffset = 0;
+  let offset = 0;
   for (const { key, type, units, tmaxS, slope, target = "", series } of batches) {
     const count = series.timesMs.length;
-    heads[at + HEAD.cluster] = positionOf(key.cluster);
-    heads[at + HEAD.host] = positionOf(key.host);
-    heads[at + HEAD.metric] = positionOf(key.metric);
-    heads[at + HEAD.type] = positionOf(type);
-    heads[at + HEAD.units] = positionOf(units);
-    heads[at + HEAD.tmaxS] = Math.ceil(tmaxS ?? 0);
-    heads[at + HEAD.slope] = slope === undefined ? 0 : 1 + SLOPES.indexOf(slope);
-    heads[at + HEAD.target] = positionOf(target);
-    heads[at + HEAD.count] = count;
-    heads[at + HEAD.text] = series.kind === "text" ? 1 : 0;
-    timesMs.set(series.timesMs, timeAt);
-    timeAt += count;
+    heads[offset + HEADER_FIELD.cluster] = intern(key.cluster);
+    heads[offset + HEADER_FIELD.host] = intern(key.host);
+    heads[offset + HEADER_FIELD.metric] = intern(key.metric);
+    heads[offset + HEADER_FIELD.type] = intern(type);
+    heads[offset + HEADER_FIELD.units] = intern(units);
+    heads[offset + HEADER_FIELD.tmaxS] = Math.ceil(tmaxS ?? 0);
+    heads[offset + HEADER_FIELD.slope] = slope === undefined ? 0 : 1 + SLOPES.indexOf(slope);
+    heads[offset + HEADER_FIELD.target] = intern(target);
+    heads[offset + HEADER_FIELD.count] = count;
+    heads[offset + HEADER_FIELD.text] = series.kind === "text" ? 1 : 0;
+    timesMs.set(series.timesMs, timeOffset);
+    timeOffset += count;
     if (series.kind === "number") {
-      // Copied as bytes, because as a number a NaN would lose its payload.
-      values.set(series.values, valueAt);
-      valueAt += count;
+      // The values are copied as bytes, because a NaN would lose its payload if copied as a number.
+      values.set(series.values, valueOffset);
+      valueOffset += count;
     } else for (const text of series.texts) texts.push(text);
-    at += HEAD_LENGTH;
+    offset += HEADER_LENGTH;
   }
   return { strings: [...positions.keys()], heads, timesMs, values, texts };
 }
 
 /** Creates all arrays in one buffer, which may be larger than needed. */
-function arraysFor(batches: readonly SeriesBatch[]) {
+function allocateArrays(batches: readonly SeriesBatch[]) {
   let times = 0;
   let numbers = 0;
   for (const { series } of batches) {
     times += series.timesMs.length;
     if (series.kind === "number") numbers += series.values.length;
   }
-  const buffer = takeAppendMemory(8 * (times + numbers) + 4 * HEAD_LENGTH * batches.length);
+  const buffer = acquireAppendMemory(8 * (times + numbers) + 4 * HEADER_LENGTH * batches.length);
   return {
     timesMs: new Float64Array(buffer, 0, times),
     values: new Float64Array(buffer, 8 * times, numbers),
-    heads: new Uint32Array(buffer, 8 * (times + numbers), HEAD_LENGTH * batches.length),
+    heads: new Uint32Array(buffer, 8 * (times + numbers), HEADER_LENGTH * batches.length),
   };
 }
 
-/** @returns batches whose arrays are views of the packed ones */
+/** Unpacks into individual batches, whose arrays are views of the packed arrays. */
 export function unpackBatches({ strings, heads, timesMs, values, texts }: PackedBatches): readonly SeriesBatch[] {
   const batches: SeriesBatch[] = [];
-  let timeAt = 0;
-  let valueAt = 0;
-  let textAt = 0;
-  for (let at = 0; at < heads.length; at += HEAD_LENGTH) {
-    const text = (part: keyof typeof HEAD) => strings[heads[at + HEAD[part]] as number] as string;
-    const count = heads[at + HEAD.count] as number;
-    const times = timesMs.subarray(timeAt, timeAt + count);
-    timeAt += count;
-    const isText = heads[at + HEAD.text] === 1;
+  let timeOffset = 0;
+  let valueOffset = 0;
+  let textOffset = 0;
+  for (let offset = 0; offset < heads.length; offset += HEADER_LENGTH) {
+    const text = (part: keyof typeof HEADER_FIELD) => strings[heads[offset + HEADER_FIELD[part]] as number] as string;
+    const count = heads[offset + HEADER_FIELD.count] as number;
+    const times = timesMs.subarray(timeOffset, timeOffset + count);
+    timeOffset += count;
+    const isText = heads[offset + HEADER_FIELD.text] === 1;
     batches.push({
       key: { cluster: text("cluster"), host: text("host"), metric: text("metric") },
       type: text("type") as MetricType,
       units: text("units"),
-      tmaxS: heads[at + HEAD.tmaxS] || undefined,
-      slope: SLOPES[(heads[at + HEAD.slope] as number) - 1],
+      tmaxS: heads[offset + HEADER_FIELD.tmaxS] || undefined,
+      slope: SLOPES[(heads[offset + HEADER_FIELD.slope] as number) - 1],
       target: text("target") || undefined,
       series: isText
-        ? { kind: "text", timesMs: times, texts: texts.slice(textAt, textAt + count) }
-        : { kind: "number", timesMs: times, values: values.subarray(valueAt, valueAt + count) },
+        ? { kind: "text", timesMs: times, texts: texts.slice(textOffset, textOffset + count) }
+        : { kind: "number", timesMs: times, values: values.subarray(valueOffset, valueOffset + count) },
     });
-    if (isText) textAt += count;
-    else valueAt += count;
+    if (isText) textOffset += count;
+    else valueOffset += count;
   }
-  return noteChecked(batches);
+  return markValidated(batches);
 }
 
-/** Makes a copy for an additional store. */
+/** Copies packed batches for an additional store. */
 export function copyPacked({ strings, heads, timesMs, values, texts }: PackedBatches): PackedBatches {
   const bytes = heads.byteOffset + heads.byteLength;
-  const buffer = takeAppendMemory(bytes);
+  const buffer = acquireAppendMemory(bytes);
   new Uint8Array(buffer).set(new Uint8Array(heads.buffer, 0, bytes));
   return {
     strings,
@@ -153,12 +153,12 @@ export function copyPacked({ strings, heads, timesMs, values, texts }: PackedBat
 }
 
 /** Returns the buffer to transfer, which contains everything but the strings. */
-export function memoryOf({ heads }: PackedBatches): ArrayBuffer {
+export function getPackedBuffer({ heads }: PackedBatches): ArrayBuffer {
   return heads.buffer;
 }
 
-/** Approximate memory taken by a message with these batches. */
-export function bytesOfPacked({ heads, timesMs, values, texts, strings }: PackedBatches): number {
+/** Estimates the memory usage, in bytes, of a message containing these batches. */
+export function estimatePackedBytes({ heads, timesMs, values, texts, strings }: PackedBatches): number {
   let characters = 0;
   for (const text of texts) characters += text.length;
   for (const text of strings) characters += text.length;

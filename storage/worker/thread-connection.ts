@@ -1,19 +1,18 @@
-/** Connects the main thread to one run of a store's worker thread: numbered requests, their answers, and its end. */
 import { type Transferable, Worker } from "node:worker_threads";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { StorageError } from "../errors.js";
 import type { StoreHealth } from "../health.js";
 import type { StoreLog } from "../store.js";
-import { errorFromData, type StoreRequest, type StoreWorkerData, type WorkerMessage } from "./worker-protocol.js";
+import { deserializeError, type StoreRequest, type StoreWorkerData, type WorkerMessage } from "./worker-protocol.js";
 
 /**
- * An append creates thousands of blobs, which keep their bytes outside the heap until they are collected. Collecting early
- * saves about 50 MB with 1,000 hosts, compared with the default. With 4 or 8 MB, spills of 1,000 hosts and queries for them
- * were no faster.
+ * Size of the worker's young generation. An append creates thousands of blobs, which hold off-heap memory until they
+ * are garbage collected. Collecting early saves about 50 MB over the default with 1,000 hosts. At that scale, 4 or 8 MB
+ * did not speed up spills or queries.
  */
 const YOUNG_GENERATION_MB = 2;
 
-interface Pending {
+interface PendingRequest {
   readonly bytes: number;
   resolve(value: unknown): void;
   reject(error: StorageError): void;
@@ -24,22 +23,26 @@ export interface WorkerThreadOptions {
   readonly data: StoreWorkerData;
   readonly log: StoreLog;
   onHealth(health: StoreHealth): void;
-  /** Runs once, when the thread is gone, before pending requests are rejected. */
+  /** Called once when the thread exits, before pending requests are rejected. */
   onEnd(reason: StorageError): void;
 }
 
+/**
+ * Connects the main thread to one instance of a store's worker thread. Matches responses to requests by id, and handles
+ * the thread's exit.
+ */
 export class ThreadConnection {
   /** Rejects if the store cannot be opened. */
   readonly opened: Promise<void>;
-  /** Resolves when the thread is gone, for whatever reason. */
+  /** Resolves when the thread exits, for whatever reason. */
   readonly ended: Promise<void>;
 
   readonly #worker: Worker;
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new Map<number, PendingRequest>();
   #pendingBytes = 0;
   #nextId = 1;
   #reason: StorageError | undefined;
-  #gone: StorageError | undefined;
+  #exitError: StorageError | undefined;
 
   constructor({ url, data, log, onHealth, onEnd }: WorkerThreadOptions) {
     this.#worker = new Worker(url, {
@@ -48,28 +51,28 @@ export class ThreadConnection {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
     });
     // After an error, the thread is unusable; "exit" follows.
-    this.#worker.on("error", (error) => this.#fail(messageOf(error)));
+    this.#worker.on("error", (error) => this.#fail(getErrorMessage(error)));
     this.#worker.on("messageerror", (error) => {
-      this.#fail(`a message could not be read: ${messageOf(error)}`);
+      this.#fail(`a message could not be read: ${getErrorMessage(error)}`);
       void this.terminate();
     });
     this.ended = new Promise((resolve) => {
       this.#worker.once("exit", (code) => {
-        this.#end(this.#fail(`it ended with code ${code}`), onEnd);
+        this.#handleExit(this.#fail(`it exited with code ${code}`), onEnd);
         resolve();
       });
     });
     this.opened = new Promise((resolve, reject) => {
       this.#worker.on("message", (message: WorkerMessage) => {
         if (message.kind === "opened") resolve();
-        else if (message.kind === "not-opened") this.#reason = errorFromData(message.error);
+        else if (message.kind === "not-opened") this.#reason = deserializeError(message.error);
         else if (message.kind === "health") onHealth(message.health);
         else if (message.kind === "log") log[message.level](message.message);
         else this.#settle(message);
       });
       this.#worker.once("exit", () => reject(this.#reason));
     });
-    // Callers of ask() get the error too, so nobody has to handle this one.
+    // Callers of send() receive the same error, so this rejection is safe to ignore.
     this.opened.catch(() => {});
   }
 
@@ -77,33 +80,40 @@ export class ThreadConnection {
     return this.#pending.size;
   }
 
-  /** Sum of the sizes passed to ask(). */
+  /** Sum of the sizes passed to send() for the pending requests. */
   get pendingBytes(): number {
     return this.#pendingBytes;
   }
 
-  /** @param bytes memory that the request takes until it is answered */
-  ask(request: StoreRequest, transfer: readonly Transferable[], bytes: number): Promise<unknown> {
+  /**
+   * Sends a request to the thread and resolves with its response.
+   * @param bytes the memory that the request occupies until it completes
+   */
+  send(request: StoreRequest, transfer: readonly Transferable[], bytes: number): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      if (this.#gone !== undefined) return reject(this.#gone);
+      if (this.#exitError !== undefined) return reject(this.#exitError);
       const id = this.#nextId++;
-      // If the request cannot be cloned, this throws, which rejects the promise; nothing is pending then.
+      // If the request cannot be cloned, this throws and the promise is rejected before the request is registered as
+      // pending.
       this.#worker.postMessage({ id, request }, transfer);
       this.#pending.set(id, { bytes, resolve, reject });
       this.#pendingBytes += bytes;
     });
   }
 
-  /** Ends the thread immediately. A write in progress may or may not be completed. */
+  /** Kills the thread immediately. A write in progress may or may not complete. */
   async terminate(): Promise<void> {
     await this.#worker.terminate();
   }
 
-  /** @returns the first reason: an uncaught error, not the exit that it causes */
-  #fail(what: string): StorageError {
+  /**
+   * Records why the thread died, and returns the reason. Only the first reason is kept, so an uncaught error takes
+   * precedence over the exit that follows.
+   */
+  #fail(cause: string): StorageError {
     this.#reason ??= new StorageError(
       "storage-crashed",
-      `the storage worker died: ${what}; what was being appended may or may not be written, appending it again is safe`,
+      `the storage worker died: ${cause}; an append in progress may or may not have been written, and is safe to retry`,
     );
     return this.#reason;
   }
@@ -114,11 +124,11 @@ export class ThreadConnection {
     this.#pending.delete(message.id);
     this.#pendingBytes -= pending.bytes;
     if (message.kind === "done") pending.resolve(message.value);
-    else pending.reject(errorFromData(message.error));
+    else pending.reject(deserializeError(message.error));
   }
 
-  #end(reason: StorageError, onEnd: (reason: StorageError) => void): void {
-    this.#gone = reason;
+  #handleExit(reason: StorageError, onEnd: (reason: StorageError) => void): void {
+    this.#exitError = reason;
     onEnd(reason);
     for (const pending of this.#pending.values()) pending.reject(reason);
     this.#pending.clear();

@@ -1,34 +1,38 @@
-/** The parts of a store that runs in a worker thread. Each call is a request to the thread. */
+/** Proxies for the parts of a store that runs in a worker thread. Each call is a request to the thread. */
 import type { Archive, ArchiveTraits, NamedSeries } from "../../core/model/history/archive.js";
 import type { EventStore } from "../event-store.js";
-import { forward } from "../forward.js";
+import { createForwardingProxy } from "../forward.js";
 import type { HistoryFeed } from "../history/history-feed.js";
-import { giveBackAppendMemory } from "./append-memory.js";
-import { bytesOfPacked, memoryOf, type PackedBatches, packBatches } from "./pack.js";
+import { releaseAppendMemory } from "./append-memory.js";
+import { estimatePackedBytes, getPackedBuffer, type PackedBatches, packBatches } from "./pack.js";
 import type { WorkerClient } from "./worker-client.js";
 
 export interface WorkerArchive extends Archive {
   appendPacked(packed: PackedBatches): Promise<void>;
-  /** Number of times the store was started; each time, it has lost what it had in memory. */
+  /** Number of times the store has been started. The store loses its in-memory state on each restart. */
   readonly starts: number;
 }
 
-/** @param traits of the store, see storage/traits.ts */
-export function workerArchive(client: WorkerClient, traits: ArchiveTraits): WorkerArchive {
+/**
+ * Creates a proxy for the archive of a store in a worker thread. Batches are packed and transferred to the thread.
+ * @param traits the store's traits; see storage/traits.ts
+ */
+export function createWorkerArchive(client: WorkerClient, traits: ArchiveTraits): WorkerArchive {
   const call = (op: string, args: readonly unknown[]) => client.request({ op, args });
-  const give = async (op: "append" | "resume", packed: PackedBatches, ...args: readonly unknown[]) => {
-    const bytes = bytesOfPacked(packed);
-    const memory = await client.request({ op, args: [packed, ...args] }, [memoryOf(packed)], bytes);
-    giveBackAppendMemory(memory as ArrayBuffer);
+  const sendPacked = async (op: "append" | "resume", packed: PackedBatches, ...args: readonly unknown[]) => {
+    const bytes = estimatePackedBytes(packed);
+    const memory = await client.request({ op, args: [packed, ...args] }, [getPackedBuffer(packed)], bytes);
+    releaseAppendMemory(memory as ArrayBuffer);
   };
   return {
-    ...forward<Archive>(["endSpill", "read", "bucketMany", "hostsOf", "coverage"], call),
+    ...createForwardingProxy<Archive>(["endSpill", "read", "bucketMany", "listHosts", "coverage"], call),
     traits,
-    // The arrays of the batches are copied before this returns, so the caller may reuse them at once.
-    append: async (batches) => give("append", packBatches(batches)),
-    appendPacked: (packed) => give("append", packed),
-    resume: async (batches, fromMs) => give("resume", packBatches(batches), fromMs),
-    // A store recognizes the array by its identity, which a copy does not have.
+    // The batches' arrays are copied before this returns, so the caller may reuse them immediately.
+    append: async (batches) => sendPacked("append", packBatches(batches)),
+    appendPacked: (packed) => sendPacked("append", packed),
+    resume: async (batches, fromMs) => sendPacked("resume", packBatches(batches), fromMs),
+    // Omit `alike`: stores use the array's identity as a cache key, and identity is lost when the array is cloned to
+    // another thread.
     readMany: async (query) =>
       (await call("readMany", [{ ...query, alike: undefined }])) as readonly NamedSeries[] | undefined,
     get starts() {
@@ -38,11 +42,13 @@ export function workerArchive(client: WorkerClient, traits: ArchiveTraits): Work
   };
 }
 
-export function workerFeed(client: WorkerClient): HistoryFeed {
-  const methods = ["written", "page", "held", "lacksFrom", "setLacksFrom"] as const;
-  return forward(methods, (op, args) => client.request({ op, part: "feed", args }));
+/** Creates a proxy for the history feed of a store in a worker thread. */
+export function createWorkerFeed(client: WorkerClient): HistoryFeed {
+  const methods = ["listIntervals", "readPage", "readHeldPage", "getBacklogStart", "setBacklogStart"] as const;
+  return createForwardingProxy(methods, (op, args) => client.request({ op, part: "feed", args }));
 }
 
-export function workerEvents(client: WorkerClient): EventStore {
-  return forward(["append", "read"], (op, args) => client.request({ op, part: "events", args }));
+/** Creates a proxy for the event store of a store in a worker thread. */
+export function createWorkerEventStore(client: WorkerClient): EventStore {
+  return createForwardingProxy(["append", "read"], (op, args) => client.request({ op, part: "events", args }));
 }

@@ -1,11 +1,11 @@
-/** Messages between the main thread and the worker thread of a store; plain data only. */
-import { messageOf } from "../../core/base/errors.js";
+/** Messages between the main thread and a store's worker thread. They contain only plain data. */
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { StorageConfig } from "../config.js";
 import { StorageError, type StorageErrorCode } from "../errors.js";
 import type { StoreHealth } from "../health.js";
 import type { StoreName } from "../list.js";
 
-/** Passed to the thread when it starts. */
+/** Data passed to the thread at startup. */
 export interface StoreWorkerData {
   readonly role: "grate-store";
   readonly store: StoreName;
@@ -13,28 +13,28 @@ export interface StoreWorkerData {
   readonly config: StorageConfig;
 }
 
-/** A call of one of the store's methods. */
+/** A call to one of the store's methods. */
 export interface StoreRequest {
-  /** The method. After "close", the thread ends. */
+  /** The method name. After "close", the thread exits. */
   readonly op: string;
-  /** The part of the store that has the method; by default, its archive. */
+  /** The part of the store on which to call the method. Defaults to the archive. */
   readonly part?: "archive" | "events" | "feed";
-  /** Plain data; batches are packed. */
+  /** The method arguments as plain data. Batches are packed. */
   readonly args?: readonly unknown[];
 }
 
-/** Main thread to worker. */
+/** A message from the main thread to the worker. */
 export interface RequestMessage {
-  /** Repeated in the answer. */
+  /** Request id, echoed in the response. */
   readonly id: number;
   readonly request: StoreRequest;
 }
 
-/** Worker to main thread. */
+/** A message from the worker to the main thread. */
 export type WorkerMessage =
-  /** The first message, if the store could be opened. */
+  /** Sent as the first message if the store opened successfully. */
   | { readonly kind: "opened" }
-  /** Otherwise, the only message; the thread then ends. */
+  /** Sent if the store could not be opened. The thread exits afterwards. */
   | { readonly kind: "not-opened"; readonly error: ErrorData }
   /** Sent when the store's health has changed. */
   | { readonly kind: "health"; readonly health: StoreHealth }
@@ -42,16 +42,18 @@ export type WorkerMessage =
   | { readonly kind: "done"; readonly id: number; readonly value: unknown }
   | { readonly kind: "failed"; readonly id: number; readonly error: ErrorData };
 
-/** An error object would lose its class and code when it is cloned. */
+/** An error as plain data, because an error object would lose its class and code when cloned. */
 export interface ErrorData {
   readonly code: StorageErrorCode;
   readonly message: string;
 }
 
-export function errorToData(error: unknown): ErrorData {
-  return { code: error instanceof StorageError ? error.code : "storage-error", message: messageOf(error) };
+/** Converts any error to plain data that can be sent between threads. */
+export function serializeError(error: unknown): ErrorData {
+  return { code: error instanceof StorageError ? error.code : "storage-error", message: getErrorMessage(error) };
 }
 
-export function errorFromData({ code, message }: ErrorData): StorageError {
+/** Rebuilds a StorageError from the data sent by another thread. */
+export function deserializeError({ code, message }: ErrorData): StorageError {
   return new StorageError(code, message);
 }

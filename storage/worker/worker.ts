@@ -1,6 +1,6 @@
 /**
- * The worker thread of a store: opens the store and answers requests, so that file access never blocks the main loop. Importing
- * this file has no effect, unless it is the entry point of such a thread.
+ * The worker thread of a store: opens the store and handles requests, so that file access never blocks the main loop.
+ * Importing this file has no effect, unless it is the entry point of such a thread.
  */
 import { setPriority } from "node:os";
 import { isMainThread, type MessagePort, parentPort, workerData } from "node:worker_threads";
@@ -9,12 +9,12 @@ import { StorageError } from "../errors.js";
 import { callMethod } from "../forward.js";
 import { STORES } from "../list.js";
 import type { Store } from "../store.js";
-import { memoryOf, type PackedBatches, unpackBatches } from "./pack.js";
+import { getPackedBuffer, type PackedBatches, unpackBatches } from "./pack.js";
 import {
-  errorToData,
   type RequestMessage,
   type StoreRequest,
   type StoreWorkerData,
+  serializeError,
   type WorkerMessage,
 } from "./worker-protocol.js";
 
@@ -29,7 +29,7 @@ async function serveStore(port: MessagePort, { store: name, stateDir, config }: 
     const open = await STORES[name]();
     store = open({ stateDir, config, clock: systemClock, log });
   } catch (error) {
-    post({ kind: "not-opened", error: errorToData(error) });
+    post({ kind: "not-opened", error: serializeError(error) });
     port.close();
     return;
   }
@@ -37,10 +37,10 @@ async function serveStore(port: MessagePort, { store: name, stateDir, config }: 
   const health = reportHealth(store, post);
   port.on("message", async ({ id, request }: RequestMessage) => {
     try {
-      const value = await answer(store, request);
-      post({ kind: "done", id, value }, [...buffersOf(value)]);
+      const value = await handleRequest(store, request);
+      post({ kind: "done", id, value }, [...collectBuffers(value)]);
     } catch (error) {
-      post({ kind: "failed", id, error: errorToData(error) });
+      post({ kind: "failed", id, error: serializeError(error) });
     }
     if (request.op !== "close") return health.update();
     // Nothing else keeps the thread alive.
@@ -49,29 +49,32 @@ async function serveStore(port: MessagePort, { store: name, stateDir, config }: 
   });
 }
 
-/** About a third of the normal share of a core, so that history is still available on a busy machine. */
+/**
+ * Nice value of the worker thread. At this level, the thread still gets about a third of a normal CPU share, so history
+ * remains available on a busy machine.
+ */
 const NICENESS = 5;
 
 /**
- * Lowers the thread's priority. During a spill, two stores can keep two cores busy, while the main loop, which handles polls
- * and alerts, waits for one. Other programs on the machine also take precedence over history. On Linux, priorities apply to a
- * single thread, not to the whole process.
+ * Lowers the thread's priority. During a spill, two stores can keep two cores busy and starve the main loop, which
+ * handles polls and alerts. Other processes on the machine should also take precedence over history. On Linux, the
+ * priority applies to a single thread, not to the whole process.
  */
-function giveWay(): void {
+function lowerPriority(): void {
   if (process.platform !== "linux") return;
   try {
     setPriority(0, NICENESS);
   } catch {
-    // A sandbox may forbid it; the thread then keeps its normal priority.
+    // A sandbox may forbid changing the priority, in which case the thread keeps the default.
   }
 }
 
-/** For changes without a request; after each request, the health is checked immediately. */
-const HEALTH_EVERY_MS = 10_000;
+/** Polling interval for health changes that are not caused by a request. Health is also checked after each request. */
+const HEALTH_INTERVAL_MS = 10_000;
 
 /**
- * Sends the health only when it has changed, because each message wakes the main loop. A store without a fault that does
- * nothing by itself is only checked after requests, so that its thread can sleep.
+ * Sends the store's health only when it has changed, because each message wakes the main loop. A healthy store with no
+ * background work is only checked after requests, so that its thread can sleep.
  */
 function reportHealth(store: Store, post: (message: WorkerMessage) => void): { update(): void; end(): void } {
   if (store.health === undefined) return { update() {}, end() {} };
@@ -82,8 +85,8 @@ function reportHealth(store: Store, post: (message: WorkerMessage) => void): { u
     const health = store.health?.();
     if (health === undefined || ended) return;
     timer?.cancel();
-    const changesAlone = store.worksAlone === true || health.message !== "";
-    timer = changesAlone ? systemClock.setTimer(update, HEALTH_EVERY_MS) : undefined;
+    const needsPolling = store.hasBackgroundWork === true || health.message !== "";
+    timer = needsPolling ? systemClock.setTimer(update, HEALTH_INTERVAL_MS) : undefined;
     const text = JSON.stringify(health);
     if (text === sent) return;
     sent = text;
@@ -97,25 +100,29 @@ function reportHealth(store: Store, post: (message: WorkerMessage) => void): { u
   return { update, end };
 }
 
-async function answer(store: Store, { op, part = "archive", args = [] }: StoreRequest): Promise<unknown> {
-  const called = store[part];
-  if (called === undefined) throw new StorageError("storage-error", "BUG: this store keeps samples only");
-  if (part !== "archive" || (op !== "append" && op !== "resume")) return callMethod(called, op, args);
+async function handleRequest(store: Store, { op, part = "archive", args = [] }: StoreRequest): Promise<unknown> {
+  const target = store[part];
+  if (target === undefined) throw new StorageError("storage-error", "BUG: this store only holds samples");
+  if (part !== "archive" || (op !== "append" && op !== "resume")) return callMethod(target, op, args);
   const [packed, ...others] = args as [PackedBatches, ...unknown[]];
-  await callMethod(called, op, [unpackBatches(packed), ...others]);
-  // The main thread reuses the memory.
-  return memoryOf(packed);
+  await callMethod(target, op, [unpackBatches(packed), ...others]);
+  // Send the buffer back so that the main thread can reuse it.
+  return getPackedBuffer(packed);
 }
 
-/** Returns the memory of a result, which is transferred instead of copied: nothing else in this thread uses it. */
-function buffersOf(value: unknown, found = new Set<ArrayBuffer>()): Set<ArrayBuffer> {
-  if (value instanceof ArrayBuffer) found.add(value);
-  else if (ArrayBuffer.isView(value)) found.add(value.buffer as ArrayBuffer);
-  else if (typeof value === "object" && value !== null) for (const each of Object.values(value)) buffersOf(each, found);
-  return found;
+/**
+ * Collects the buffers in a result so that they can be transferred instead of copied. This is safe because the worker
+ * does not use the buffers again.
+ */
+function collectBuffers(value: unknown, buffers = new Set<ArrayBuffer>()): Set<ArrayBuffer> {
+  if (value instanceof ArrayBuffer) buffers.add(value);
+  else if (ArrayBuffer.isView(value)) buffers.add(value.buffer as ArrayBuffer);
+  else if (typeof value === "object" && value !== null)
+    for (const child of Object.values(value)) collectBuffers(child, buffers);
+  return buffers;
 }
 
 if (!isMainThread && parentPort !== null && (workerData as Partial<StoreWorkerData> | null)?.role === "grate-store") {
-  giveWay();
+  lowerPriority();
   await serveStore(parentPort, workerData as StoreWorkerData);
 }

@@ -16,29 +16,33 @@ const REJECTED = [
 ] as const;
 const ACCEPTED = "export const text = (timeMs: number) => new Date(timeMs).toISOString();\n";
 
-// The check of the import rules, which may run at the same time, ignores this name.
+// The import rule check may be running concurrently, but it ignores directories with this prefix.
 const folder = mkdtempSync(join(import.meta.dirname, "seeded-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** One run for all files, because each run first reads the whole project. A complaint is a line with the name of its file. */
-let complaints: string[];
+/**
+ * All files are linted in a single run, because every run starts by reading the whole project. Each diagnostic is one
+ * line that includes the file name.
+ */
+let diagnostics: string[];
 beforeAll(() => {
   const sources = [...REJECTED.map(([, source]) => source), ACCEPTED];
   for (const [i, source] of sources.entries()) writeFileSync(join(folder, `${i}.ts`), source);
   const args = ["lint", "--reporter=github", folder];
   const run = spawnSync(resolve(ROOT, "node_modules/.bin/biome"), args, { cwd: ROOT, encoding: "utf8" });
-  complaints = run.stdout.split("\n").filter((line) => line.startsWith("::"));
+  diagnostics = run.stdout.split("\n").filter((line) => line.startsWith("::"));
 });
 
-const about = (file: number) => complaints.filter((line) => line.includes(join(folder, `${file}.ts`))).join("\n");
+const getDiagnostics = (file: number) =>
+  diagnostics.filter((line) => line.includes(join(folder, `${file}.ts`))).join("\n");
 
-test.each(REJECTED.map(([name, , complaint], i) => [name, i, complaint] as const))(
+test.each(REJECTED.map(([name, , diagnostic], i) => [name, i, diagnostic] as const))(
   "lint rejects %s",
-  (_, file, complaint) => {
-    expect(about(file)).toContain(complaint);
+  (_, file, diagnostic) => {
+    expect(getDiagnostics(file)).toContain(diagnostic);
   },
 );
 
-test("lint accepts a date created from a given time", () => {
-  expect(about(REJECTED.length)).not.toContain("Take a Clock");
+test("lint accepts a Date constructed from an explicit timestamp", () => {
+  expect(getDiagnostics(REJECTED.length)).not.toContain("Take a Clock");
 });

@@ -8,11 +8,11 @@ test.each([
   ["x = { ...{ ...a, b }, ...c };", "x = { ...null, ...{ ...null, ...a, b }, ...c };"],
   ['x = ["größer 😀", { ...a, b }];', 'x = ["größer 😀", { ...null, ...a, b }];'],
   ["x = [{ ...a }, { b, ...a }, '{ ...a, b }', ({ ...rest }) => rest];", undefined],
-])("%s", (code, expected) => {
+])("compiles %s", (code, expected) => {
   expect(withoutLeadingSpreads(code)).toBe(expected ?? code);
 });
 
-test("in a bundle, objects that begin with a spread share their hidden class", async ({ onTestFinished }) => {
+test("objects that begin with a spread share a hidden class after bundling", async ({ onTestFinished }) => {
   const source = "test/arch/spread-objects.ts";
   const compiled = await compile(source);
   onTestFinished(() => compiled.remove());

@@ -1,33 +1,33 @@
 /**
- * Measures the cost of a packet of the channel: 1,000 hosts with 22 metrics each send over loopback, at 5,000 and 20,000
- * packets a second, to one after the other of
+ * Measures the cost of receiving a packet on the channel. 1,000 hosts with 22 metrics each send over loopback, at 5,000
+ * and 20,000 packets per second, to each of these receivers in turn:
  *
- * - an empty handler in Node, which is the lower limit for every listener in Node,
+ * - an empty Node handler, which is the lower bound for any listener in Node,
  * - the real gmond, if it is installed,
- * - our listener, from the socket to the table of the current state.
+ * - our listener, from the socket to the current-state table.
  *
- * CPU is that of all threads of the process; lost packets are those that the kernel dropped because buffers were full. Since
- * machines and conditions differ, compare with the lower limit. The budget, at 20,000 packets a second, is 6.5 us per packet,
- * 80 MiB of memory and no loss.
+ * CPU time covers all threads of the process; lost packets are those that the kernel dropped because buffers were full.
+ * Since machines and conditions differ, compare the results with the lower bound. The budget at 20,000 packets per
+ * second is 6.5 us per packet, 80 MiB of memory and no loss.
  *
- * Hosts send in no order, each a whole collection group, like real ones.
- * SECONDS=10 of each rate are measured; NODE_FLAGS goes to Node (`--cpu-prof --cpu-prof-dir=...` writes a profile).
+ * Like real hosts, the emulated hosts send in no particular order, a whole collection group at a time. Each rate is
+ * measured for SECONDS (default 10). NODE_FLAGS is passed to Node (`--cpu-prof --cpu-prof-dir=...` writes a profile).
  *
- * Without socket and kernel, a packet takes 0.30 us, of which 0.03 us are for the table. Packets that differ from a known one
- * only in the value are recognized by comparing bytes (packets/shapes.ts); decoding each of them took 0.54 us. Everything else
- * is spent in Node and the kernel. At 5,000 packets a second, most of the difference to the lower limit comes from caches that
- * are cold after each pause.
+ * Excluding the socket and the kernel, a packet takes 0.30 us, of which the table takes 0.03 us. Packets that differ
+ * from a known packet only in their value are recognized by comparing bytes (packets/shapes.ts); fully decoding them
+ * took 0.54 us each. The remaining time is spent in Node and the kernel. At 5,000 packets per second, most of the gap
+ * to the lower bound is due to cold caches after each pause.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
-import { listenerArguments, tell } from "../support/rig/channel-listener.js";
+import { buildListenerArguments, readListenerReport } from "../support/rig/channel-listener.js";
 import { eventually } from "../support/rig/eventually.js";
+import { type InteractiveProcess, startInteractiveProcess } from "../support/rig/interactive-process.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
-import { startTalking, type Talking } from "../support/rig/talking.js";
-import { usageOf } from "../support/rig/usage.js";
+import { readProcessUsage } from "../support/rig/usage.js";
 
 const SECONDS = Number(process.env["SECONDS"] ?? 10);
 const RIG = join(import.meta.dirname, "../support/rig");
@@ -47,16 +47,16 @@ interface Figures {
   readonly lost: number;
 }
 
-test("what a packet costs", { timeout: 300_000 }, async () => {
+test("measures the cost per packet", { timeout: 300_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-bench-"));
   const machine = makeEmptyNamespace();
   try {
     const figures: Figures[] = [];
     const node = [...(process.env["NODE_FLAGS"]?.split(" ") ?? [])];
-    for (const [name, program, args] of receivers(folder, node)) {
+    for (const [name, program, args] of listReceivers(folder, node)) {
       figures.push(...(await measure(name, machine.namespace, program, args)));
     }
-    report(figures);
+    printReport(figures);
     const fast = figures.filter(({ name, rate }) => name === "ours" && rate === RATES[1]);
     expect(fast.map(({ lost }) => lost)).toEqual([0]);
   } finally {
@@ -65,18 +65,20 @@ test("what a packet costs", { timeout: 300_000 }, async () => {
   }
 });
 
-function receivers(folder: string, flags: readonly string[]): [name: string, program: string, args: string[]][] {
-  const node = (script: string, ...args: string[]) => [...flags, join(RIG, script), ...args];
+function listReceivers(folder: string, flags: readonly string[]): [name: string, program: string, args: string[]][] {
+  const buildNodeArgs = (script: string, ...args: string[]) => [...flags, join(RIG, script), ...args];
   const gmond = findProgram("gmond");
   return [
-    ["floor", process.execPath, node("channel-floor.mjs", String(PORT))],
-    ...(gmond === undefined ? [] : [["gmond", gmond, ["-c", gmondFile(folder), "-f"]] as [string, string, string[]]]),
-    ["ours", process.execPath, [...flags, ...listenerArguments(SOURCE)]],
+    ["floor", process.execPath, buildNodeArgs("channel-floor.mjs", String(PORT))],
+    ...(gmond === undefined
+      ? []
+      : [["gmond", gmond, ["-c", writeGmondConfig(folder), "-f"]] as [string, string, string[]]]),
+    ["ours", process.execPath, [...flags, ...buildListenerArguments(SOURCE)]],
   ];
 }
 
-/** Only receives, so that all its CPU time is spent on packets. */
-function gmondFile(folder: string): string {
+/** Writes the configuration of a gmond that only receives, so that all its CPU time is spent on packets. */
+function writeGmondConfig(folder: string): string {
   const file = join(folder, "gmond.conf");
   writeFileSync(
     file,
@@ -91,58 +93,73 @@ modules { module { name = "core_metrics" } }
 }
 
 async function measure(name: string, namespace: string, program: string, args: string[]): Promise<Figures[]> {
-  const receiver = startTalking(program, args, namespace);
-  const load = startTalking(process.execPath, [join(RIG, "channel-load.mjs"), String(PORT), String(HOSTS)], namespace);
+  const receiver = startInteractiveProcess(program, args, namespace);
+  const load = startInteractiveProcess(
+    process.execPath,
+    [join(RIG, "channel-load.mjs"), String(PORT), String(HOSTS)],
+    namespace,
+  );
   try {
     await load.line("ready");
-    const pid = await eventually("a bound port", () => boundBy(receiver));
-    // Metadata first, as after a restart of all gmonds, then values until everything is warm.
-    await load.ask("metadata 5000", "done");
-    await load.ask("values 20000 3", "done");
+    const pid = await eventually("a bound port", () => getBoundPid(receiver));
+    // Send the metadata first, as if all gmonds had restarted, and then send values to warm up.
+    await load.request("metadata 5000", "done");
+    await load.request("values 20000 3", "done");
     const figures: Figures[] = [];
     for (const rate of RATES) {
-      const dropsBefore = drops(pid);
-      const before = usageOf(pid);
-      const sent = Number(await load.ask(`values ${rate} ${SECONDS}`, "done"));
-      const after = usageOf(pid);
-      const lost = drops(pid) - dropsBefore;
+      const dropsBefore = countDrops(pid);
+      const before = readProcessUsage(pid);
+      const sent = Number(await load.request(`values ${rate} ${SECONDS}`, "done"));
+      const after = readProcessUsage(pid);
+      const lost = countDrops(pid) - dropsBefore;
       const us = ((after.cpuMs - before.cpuMs) * 1_000) / (sent - lost);
       figures.push({ name, rate, us, mebibytes: after.rssBytes / 2 ** 20, lost });
     }
     if (name === "ours") {
-      expect(await tell(receiver)).toMatchObject({ malformed: 0, dropped: 0, heldForName: 0, heldForMetadata: 0 });
+      expect(await readListenerReport(receiver)).toMatchObject({
+        malformed: 0,
+        dropped: 0,
+        heldForName: 0,
+        heldForMetadata: 0,
+      });
     }
     return figures;
   } finally {
-    await load.end();
-    await receiver.end();
+    await load.stop();
+    await receiver.stop();
   }
 }
 
-/** The process behind `ip netns exec`, which replaces itself. @throws while the port is not bound */
-function boundBy(receiver: Talking): number {
+/**
+ * Returns the receiver's pid. `ip netns exec` replaces itself with the receiver, so the pid stays the same.
+ * @throws if the port is not bound yet
+ */
+function getBoundPid(receiver: InteractiveProcess): number {
   const { pid } = receiver;
-  drops(pid);
+  countDrops(pid);
   return pid;
 }
 
-/** Datagrams that the kernel has dropped for the port. @throws if no process has bound it */
-function drops(pid: number): number {
+/**
+ * Returns the number of datagrams that the kernel has dropped for the port.
+ * @throws if no process has bound it
+ */
+function countDrops(pid: number): number {
   const port = PORT.toString(16).toUpperCase().padStart(4, "0");
   const line = readFileSync(`/proc/${pid}/net/udp`, "utf8")
     .split("\n")
     .find((text) => text.trim().split(/\s+/)[1]?.endsWith(`:${port}`));
-  if (line === undefined) throw new Error(`nobody receives on port ${PORT}`);
+  if (line === undefined) throw new Error(`nothing is listening on port ${PORT}`);
   return Number(line.trim().split(/\s+/).at(-1));
 }
 
-function report(figures: readonly Figures[]): void {
-  process.stdout.write("receiver  packets/s  us a packet  of the floor  MiB  lost\n");
+function printReport(figures: readonly Figures[]): void {
+  process.stdout.write("receiver  packets/s    us/packet     vs. floor  MiB  lost\n");
   for (const { name, rate, us, mebibytes, lost } of figures) {
     const floor = figures.find((other) => other.name === "floor" && other.rate === rate)?.us ?? Number.NaN;
     const cells = [name.padEnd(8), String(rate).padStart(10), us.toFixed(2).padStart(12)];
     const rest = [(us / floor).toFixed(2).padStart(13), mebibytes.toFixed(0).padStart(4), String(lost).padStart(6)];
     process.stdout.write(`${[...cells, ...rest].join(" ")}\n`);
   }
-  process.stdout.write(`budget at ${RATES[1]} packets/s: ${BUDGET_US} us, ${BUDGET_MIB} MiB, nothing lost\n`);
+  process.stdout.write(`budget at ${RATES[1]} packets/s: ${BUDGET_US} us, ${BUDGET_MIB} MiB, no packet loss\n`);
 }

@@ -1,20 +1,21 @@
 /**
- * The cost of the collector compared with gmetad, on the same emulated cluster at the same time: whole processes, with 50
- * triggers in ours. Each polls its own port and writes to its own disk.
+ * Compares the cost of the collector and gmetad as whole processes, on the same emulated cluster at the same time.
+ * Grate evaluates 50 triggers. Each program polls its own port and writes to its own disk.
  *
- * HOSTS=8,100,1000   sizes, one after the other
- * WARM=0             minutes to wait after all files have been created: V8 compiles for half an hour
- * MINUTES=6          measured for each size, then
- * DELAY=150          that of rrdcached, seconds
- * SPILL=150s         our delay: rrdcached's by default; the configuration's default is 10m
- * RRAS=default       gmetad's default, for ours too; small above 2,000 hosts, and if asked for
- * FRESH=all          all values are sent again in each round; changed: only those that changed
- * WRITES=whole       how a document leaves the emulator; lines: one at a time, as a gmond writes it, while the socket takes them
- * PROFILE=1          runs Grate with --cpu-prof, and prints where the profiles are
- * PEERS=all          or some of: gmetad, cached, off, grate
- * GRATE_DIST=DIR     another build of Grate instead of dist/
- * BEFORE=DIR         an older build, measured as well
- * SEED, BENCH_DIR    seed of the values; directory for the disks
+ * - HOSTS=8,100,1000: the cluster sizes, which are measured in turn
+ * - WARM=0: minutes to wait after all files have been created; V8 keeps compiling for half an hour
+ * - MINUTES=6: minutes to measure each size after the warm-up
+ * - DELAY=150: rrdcached's write delay, in seconds
+ * - SPILL=150s: Grate's write delay, which defaults to rrdcached's; the configuration default is 10m
+ * - RRAS=default: gmetad's default archives, also used for Grate; `small` is used above 2,000 hosts or on request
+ * - FRESH=all: resends all values in each round; `changed` sends only the changed values
+ * - WRITES=whole: the emulator writes each document at once; `lines` writes it line by line, like gmond
+ * - PROFILE=1: runs Grate with --cpu-prof and prints the location of the profiles
+ * - PEERS=all: the programs to run, or a subset of gmetad, cached, off and grate
+ * - GRATE_DIST=DIR: a build of Grate to use instead of dist/
+ * - BEFORE=DIR: an older build to measure as well
+ * - SEED: the seed for the values
+ * - BENCH_DIR: the directory for the disks
  */
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,23 +23,23 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { eventually } from "../support/rig/eventually.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
-import type { Running } from "../support/rig/process.js";
-import { usageOf } from "../support/rig/usage.js";
+import type { RunningProcess } from "../support/rig/process.js";
+import { readProcessUsage } from "../support/rig/usage.js";
 import { measureDecisions } from "./collector/decision.js";
 import { type BenchDisk, makeDisk } from "./collector/disk.js";
 import {
-  type Ground,
-  grateCounters,
+  fetchGrateCounters,
+  type PeerSetup,
   POLL_S,
-  queryProcessOf,
-  RRD_BYTES_OF_HOST,
+  RRD_BYTES_PER_HOST,
   type Rras,
   startGmetad,
   startGrate,
+  startQueryProcess,
   startRrdcached,
   WRITES_RRD,
 } from "./collector/peers.js";
-import { type Figures, figuresOf, printTable, type Reading } from "./collector/report.js";
+import { computeFigures, type Figures, printTable, type Reading } from "./collector/report.js";
 import { TRIGGER_COUNT } from "./collector/triggers.js";
 import { SEED, startEmulator } from "./emulator/start.js";
 
@@ -54,7 +55,7 @@ const PROFILE = environment["PROFILE"] !== undefined;
 const BENCH_DIR = environment["BENCH_DIR"] ?? tmpdir();
 const GIB = 2 ** 30;
 
-/** Ratio of our CPU to gmetad's with RRD on, for both. */
+/** Maximum allowed ratio of Grate's CPU time to gmetad's when both write RRD files. */
 const BUDGETS: ReadonlyMap<number, number> = new Map([
   [8, 0.35],
   [100, 0.15],
@@ -67,7 +68,7 @@ const BEFORE = environment["BEFORE"];
 
 const KINDS = ["gmetad", "cached", "off", "before", "grate"] as const;
 type Kind = (typeof KINDS)[number];
-const WANTED = KINDS.filter((kind) =>
+const SELECTED_KINDS = KINDS.filter((kind) =>
   kind === "before" ? BEFORE !== undefined : (environment["PEERS"] ?? "all").match(new RegExp(`\\b(all|${kind})\\b`)),
 );
 
@@ -81,30 +82,30 @@ const NAMES: Readonly<Record<Kind, string>> = {
 
 interface Peer {
   readonly kind: Kind;
-  readonly ground: Ground;
+  readonly setup: PeerSetup;
   readonly disk: BenchDisk;
-  readonly processes: readonly Running[];
+  readonly processes: readonly RunningProcess[];
 }
 
 test.each(SIZES)(
-  "what a collector costs at %i hosts",
+  "measures the collector's resource usage with %i hosts",
   { timeout: (WARM_MINUTES + MINUTES + 20) * 60_000 },
   async (hosts) => {
     const folder = mkdtempSync(join(BENCH_DIR, "grate-bench-"));
     const machine = makeEmptyNamespace();
     const rras: Rras = environment["RRAS"] === "small" || hosts > 2_000 ? "small" : "default";
     const peers: Peer[] = [];
-    let emulator: Running | undefined;
+    let emulator: RunningProcess | undefined;
     try {
-      const ports = WANTED.map((_, i) => 9_000 + i);
+      const ports = SELECTED_KINDS.map((_, i) => 9_000 + i);
       emulator = await startEmulator(
         { hosts, address: "127.0.0.1", ports, fresh: FRESH, writes: WRITES },
         { namespace: machine.namespace },
       );
-      for (const [i, kind] of WANTED.entries()) {
-        const disk = await makeDisk(folder, kind, sizeOf(kind, hosts, rras));
+      for (const [i, kind] of SELECTED_KINDS.entries()) {
+        const disk = await makeDisk(folder, kind, estimateDiskBytes(kind, hosts, rras));
         const source = ports[i] as number;
-        const ground = {
+        const setup = {
           source,
           ports: 10_000 + i * 10,
           namespace: machine.namespace,
@@ -112,31 +113,31 @@ test.each(SIZES)(
           rras,
           spillEvery: SPILL,
         };
-        peers.push({ kind, ground, disk, processes: await startPeer(kind, ground, folder) });
+        peers.push({ kind, setup, disk, processes: await startPeer(kind, setup, folder) });
       }
-      for (const peer of peers) await warm(peer, hosts);
+      for (const peer of peers) await waitUntilWarm(peer, hosts);
       await pause(2 * POLL_S * 1_000 + WARM_MINUTES * 60_000);
       const before = new Map<Peer, Reading>();
       const after = new Map<Peer, Reading>();
-      // Requests take CPU time as well, so they are sent outside of the measured interval.
-      const spills = await spillsOf(peers);
-      for (const peer of peers) before.set(peer, await read(peer));
+      // Requests also use CPU time, so they are sent outside the measured interval.
+      const spills = await countSpills(peers);
+      for (const peer of peers) before.set(peer, await takeReading(peer));
       await pause(MINUTES * 60_000);
-      for (const peer of peers) after.set(peer, await read(peer));
+      for (const peer of peers) after.set(peer, await takeReading(peer));
       const rows = peers.map((peer) =>
-        figuresOf(NAMES[peer.kind], before.get(peer) as Reading, after.get(peer) as Reading),
+        computeFigures(NAMES[peer.kind], before.get(peer) as Reading, after.get(peer) as Reading),
       );
-      print(hosts, rras, rows, (await spillsOf(peers)) - spills);
-      for (const { kind, ground, processes } of peers) {
+      print(hosts, rras, rows, (await countSpills(peers)) - spills);
+      for (const { kind, setup, processes } of peers) {
         if (kind !== "grate") continue;
-        const { rssBytes, cpuMs } = usageOf(await queryProcessOf(ground, processes[0]?.child.pid ?? 0));
+        const { rssBytes, cpuMs } = readProcessUsage(await startQueryProcess(setup, processes[0]?.child.pid ?? 0));
         const cost = `${(rssBytes / 1e6).toFixed(1)} MB RSS, ${cpuMs.toFixed(0)} ms of CPU`;
-        process.stdout.write(`the process that answers queries, after one for a metric of all hosts: ${cost}\n`);
+        process.stdout.write(`query process, after querying one metric on all hosts: ${cost}\n`);
       }
-      if (PROFILE) process.stdout.write(`profiles of ours: ${join(folder, "profiles")}\n`);
+      if (PROFILE) process.stdout.write(`Grate's profiles: ${join(folder, "profiles")}\n`);
     } finally {
-      for (const { processes } of peers) for (const running of processes.toReversed()) await running.end();
-      await emulator?.end();
+      for (const { processes } of peers) for (const running of processes.toReversed()) await running.stop();
+      await emulator?.stop();
       for (const { disk } of peers) await disk.remove();
       machine.remove();
       if (!PROFILE) rmSync(folder, { recursive: true, force: true });
@@ -144,15 +145,17 @@ test.each(SIZES)(
   },
 );
 
-test("from the last byte of a document to the decision, 1,000 hosts", { timeout: 300_000 }, async () => {
+test("measures the time from a document's last byte to the alert decision, with 1,000 hosts", {
+  timeout: 300_000,
+}, async () => {
   const folder = mkdtempSync(join(BENCH_DIR, "grate-bench-"));
   try {
     const rounds = 120;
     const tookMs = (await measureDecisions(folder, 1_000, rounds)).slice(20).toSorted((a, b) => a - b);
     const [median, slowest] = [tookMs[tookMs.length >> 1] as number, tookMs.at(-1) as number];
     process.stdout.write(
-      `\ndecided after the last byte, 1,000 hosts, ${TRIGGER_COUNT} triggers: median ${median.toFixed(1)} ms, ` +
-        `slowest of ${tookMs.length} ${slowest.toFixed(1)} ms; budget ${DECISION_MS_MAX} ms\n`,
+      `\nlast byte to decision, 1,000 hosts, ${TRIGGER_COUNT} triggers: median ${median.toFixed(1)} ms, ` +
+        `slowest of ${tookMs.length}: ${slowest.toFixed(1)} ms; budget ${DECISION_MS_MAX} ms\n`,
     );
     expect(tookMs.length).toBe(rounds - 20);
   } finally {
@@ -160,92 +163,96 @@ test("from the last byte of a document to the decision, 1,000 hosts", { timeout:
   }
 });
 
-async function startPeer(kind: Kind, ground: Ground, folder: string): Promise<Running[]> {
-  if (kind === "grate") return [startGrate(ground, PROFILE ? join(folder, "profiles") : undefined)];
-  if (kind === "before") return [startGrate(ground, undefined, BEFORE)];
-  if (kind === "gmetad") return [startGmetad(ground)];
-  if (kind === "off") return [startGmetad(ground, ["write_rrds off"])];
-  const { running, line } = await startRrdcached(ground, DELAY_S);
-  return [running, startGmetad(ground, [line])];
+async function startPeer(kind: Kind, setup: PeerSetup, folder: string): Promise<RunningProcess[]> {
+  if (kind === "grate") return [startGrate(setup, PROFILE ? join(folder, "profiles") : undefined)];
+  if (kind === "before") return [startGrate(setup, undefined, BEFORE)];
+  if (kind === "gmetad") return [startGmetad(setup)];
+  if (kind === "off") return [startGmetad(setup, ["write_rrds off"])];
+  const { running, line } = await startRrdcached(setup, DELAY_S);
+  return [running, startGmetad(setup, [line])];
 }
 
 function isGrate(kind: Kind): boolean {
   return kind === "grate" || kind === "before";
 }
 
-function sizeOf(kind: Kind, hosts: number, rras: Rras): number {
+function estimateDiskBytes(kind: Kind, hosts: number, rras: Rras): number {
   const writesRrd = kind === "gmetad" || kind === "cached" || (isGrate(kind) && WRITES_RRD);
-  return GIB + (writesRrd ? Math.ceil(hosts * RRD_BYTES_OF_HOST[rras] * 1.1) : 0);
+  return GIB + (writesRrd ? Math.ceil(hosts * RRD_BYTES_PER_HOST[rras] * 1.1) : 0);
 }
 
-/** Waits until the last file of the last host exists and, for ours, until the first spill. */
-async function warm({ kind, ground, processes }: Peer, hosts: number): Promise<void> {
+/** Waits until the peer has created its last RRD file or, for Grate, until the first spill. */
+async function waitUntilWarm({ kind, setup, processes }: Peer, hosts: number): Promise<void> {
   const lastHost = `node${String(hosts).padStart(5, "0")}`;
   const isWarm = eventually(
     `${NAMES[kind]} is warm`,
     async () => {
-      if (isGrate(kind)) expect((await grateCounters(ground)).get("spills_total")).toBeGreaterThan(0);
+      if (isGrate(kind)) expect((await fetchGrateCounters(setup)).get("spills_total")).toBeGreaterThan(0);
       else if (kind !== "off") {
-        expect(existsSync(join(ground.path, "rrds", "emulated", lastHost, "swap_free.rrd"))).toBe(true);
+        expect(existsSync(join(setup.path, "rrds", "emulated", lastHost, "swap_free.rrd"))).toBe(true);
       }
     },
     1_000,
     15 * 60_000,
   );
-  const ended = processes.map(async (running) => {
-    const code = await running.ended;
-    throw new Error(`${NAMES[kind]} ended with ${code} while it was warming up: ${running.stderr()}`);
+  const exits = processes.map(async (running) => {
+    const code = await running.exited;
+    throw new Error(`${NAMES[kind]} exited with ${code} during warm-up: ${running.stderr()}`);
   });
-  await Promise.race([isWarm, ...ended]);
+  await Promise.race([isWarm, ...exits]);
 }
 
-async function read({ disk, processes }: Peer): Promise<Reading> {
+async function takeReading({ disk, processes }: Peer): Promise<Reading> {
   const written = await disk.written();
-  const usages = processes.map((running) => usageOf(running.child.pid as number));
+  const usages = processes.map((running) => readProcessUsage(running.child.pid as number));
   return { atMs: performance.now(), usages, disk: written };
 }
 
-async function spillsOf(peers: readonly Peer[]): Promise<number> {
+async function countSpills(peers: readonly Peer[]): Promise<number> {
   const grate = peers.find(({ kind }) => kind === "grate");
-  return grate === undefined ? 0 : ((await grateCounters(grate.ground)).get("spills_total") ?? 0);
+  return grate === undefined ? 0 : ((await fetchGrateCounters(grate.setup)).get("spills_total") ?? 0);
 }
 
 function print(hosts: number, rras: Rras, rows: readonly Figures[], spills: number): void {
-  const say = (text: string) => process.stdout.write(`${text}\n`);
-  say(
+  const printLine = (text: string) => process.stdout.write(`${text}\n`);
+  printLine(
     `\n${hosts} hosts x 39 metrics, every ${POLL_S} s, seed ${SEED}, fresh: ${FRESH}, writes: ${WRITES}, RRAs ${rras}, ` +
-      `${TRIGGER_COUNT} triggers in ours, ${MINUTES} min after ${WARM_MINUTES}, with ${spills} spills of ours`,
+      `${TRIGGER_COUNT} triggers in Grate, ${MINUTES} min after ${WARM_MINUTES} min of warm-up, ${spills} spills`,
   );
   printTable(rows);
-  say("CPU: of one core, all threads, schedstat. dirtied: pages made dirty by the process, by write(2) or a mapping.");
-  say(
-    "read: from the disk. If it is not about 0, pages of RRD files left the cache between updates, which costs CPU time.",
+  printLine("CPU: % of one core, all threads, from schedstat. dirtied: pages dirtied through write(2) or a mapping.");
+  printLine(
+    "read: from disk. If it is not near 0, RRD pages were evicted from the cache between updates, which costs CPU time.",
   );
-  say(
-    "to disk: sectors written by the loop device of each one's own ext4, metadata and journal with it; synced before.",
+  printLine(
+    "to disk: sectors written to each program's own ext4 loop device after a sync, including metadata and journal.",
   );
-  say(
-    "wchar, syscw: write(2) and its kin only, sockets with it; rrdtool's library writes through mappings, not counted there.",
+  printLine(
+    "wchar, syscw: write(2) and related calls only, including sockets; excludes librrd's writes through mappings.",
   );
-  const row = (kind: Kind) => rows.find(({ name }) => name === NAMES[kind]);
-  const ours = row("grate");
+  const findRow = (kind: Kind) => rows.find(({ name }) => name === NAMES[kind]);
+  const ours = findRow("grate");
   if (ours === undefined) return;
   const budget = BUDGETS.get(hosts);
   if (!WRITES_RRD)
-    say("ours writes no RRD files yet: the fair ratio is that to write_rrds off, the budget is for RRD in both");
+    printLine("Grate writes no RRD files yet, so compare with write_rrds off; the budget assumes that both write them");
   const compare = (kind: Kind) => {
-    const peer = row(kind);
+    const peer = findRow(kind);
     if (peer === undefined) return;
-    const ratio = (mine: number | undefined, theirs: number | undefined) =>
+    const formatRatio = (mine: number | undefined, theirs: number | undefined) =>
       mine === undefined || theirs === undefined ? "-" : (mine / theirs).toFixed(3);
     const note = kind === "gmetad" && budget !== undefined ? ` (budget ${budget})` : "";
     const diskNote =
-      kind === "gmetad" ? " (budget 0.025 at the default delay)" : kind === "cached" ? " (budget 1 at the same)" : "";
-    say(
-      `ours / ${peer.name}: CPU ${ratio(ours.cpuPercent, peer.cpuPercent)}${note}, ` +
-        `RSS ${ratio(ours.rssBytes, peer.rssBytes)}, dirtied ${ratio(ours.dirtied, peer.dirtied)}, ` +
-        `to disk ${ratio(ours.toDisk, peer.toDisk)}${kind === "off" ? "" : diskNote}, ` +
-        `requests to it ${ratio(ours.requests, peer.requests)}`,
+      kind === "gmetad"
+        ? " (budget 0.025 at the default delay)"
+        : kind === "cached"
+          ? " (budget 1 at the same delay)"
+          : "";
+    printLine(
+      `ours / ${peer.name}: CPU ${formatRatio(ours.cpuPercent, peer.cpuPercent)}${note}, ` +
+        `RSS ${formatRatio(ours.rssBytes, peer.rssBytes)}, dirtied ${formatRatio(ours.dirtied, peer.dirtied)}, ` +
+        `to disk ${formatRatio(ours.toDisk, peer.toDisk)}${kind === "off" ? "" : diskNote}, ` +
+        `disk requests ${formatRatio(ours.requests, peer.requests)}`,
     );
   };
   for (const kind of ["gmetad", "cached", "off", "before"] as const) compare(kind);

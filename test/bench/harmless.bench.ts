@@ -1,13 +1,13 @@
 /**
- * Checks that Grate does not affect a running Ganglia.
+ * Checks that Grate does not affect a running Ganglia installation.
  *
- * First, MINUTES=10 without Grate and as long with it: three gmonds on multicast, a collector on its own machine, and one next
- * to a gmond that receives unicast packets on the channel's port. The kernel of each host counts lost datagrams and everything
- * that our own machine has sent.
+ * The first test runs for MINUTES (default 10) without Grate and for the same time with it. There are three gmonds on
+ * multicast, a collector on its own machine, and another next to a gmond that receives unicast packets on the channel's
+ * port. Each host's kernel counts lost datagrams and everything that our own machine has sent.
  *
- * Then, a bare reader, gmetad and Grate poll a gmond with BIG=400 hosts (4.9 MB) POLLS=12 times each, while it keeps receiving
- * packets. This shows how long the gmond holds its lock for each client, and how many packets it drops meanwhile. The times are
- * printed, not asserted.
+ * In the second test, a bare reader, gmetad and Grate each poll a gmond POLLS times (default 12) while it keeps
+ * receiving packets. The gmond has BIG hosts (default 400, or 4.9 MB). This shows how long the gmond holds its lock for
+ * each client, and how many packets it drops in the meantime. The times are printed, not asserted.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,24 +15,26 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
 import { eventually } from "../support/rig/eventually.js";
-import { hostsOf } from "../support/rig/ganglia-document.js";
-import { gmondConfig, startGmond, startGmondGroup } from "../support/rig/gmond.js";
+import { parseGangliaHosts } from "../support/rig/ganglia-document.js";
+import { startGmond, startGmondGroup, writeGmondConfig } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
-import { type NetCounters, netCounters, since } from "../support/rig/net-counters.js";
-import { type Running, startProcess } from "../support/rig/process.js";
-import { ask } from "../support/rig/request.js";
+import { diffCounters, type NetCounters, readNetCounters } from "../support/rig/net-counters.js";
+import { type RunningProcess, startProcess } from "../support/rig/process.js";
+import { sendRequestIn } from "../support/rig/request.js";
 import { SEED, startEmulator } from "./emulator/start.js";
-import { listeningGmondConfig, medianMs, startTracedGmond, visitsIn } from "./harmless/lock-time.js";
+import { computeMedianMs, readVisits, startTracedGmond, writeListeningGmondConfig } from "./harmless/lock-time.js";
 
 const MINUTES = Number(process.env["MINUTES"] ?? 10);
 const POLLS = Number(process.env["POLLS"] ?? 12);
-const BIG = Number(process.env["BIG"] ?? 400);
+const LARGE_HOST_COUNT = Number(process.env["BIG"] ?? 400);
 const MULTICAST_HOSTS = ["10.77.0.11", "10.77.0.12", "10.77.0.13"];
 const UNICAST_HOSTS = 20;
-/** Hosts of the rig: three with gmonds, one with a gmond for unicast, one with only our collector. */
-const UNICAST = 3;
-const OURS = 4;
+/**
+ * Host indexes in the rig. Three hosts run multicast gmonds, one runs a unicast gmond, and one runs only our collector.
+ */
+const UNICAST_INDEX = 3;
+const COLLECTOR_INDEX = 4;
 const IGMP_MAX = 4;
 
 const POLLING = `
@@ -44,112 +46,128 @@ const CONFIG = `${POLLING}
   - { name: channel, type: ganglia-udp, cluster: rig, listen: "239.2.11.71:8649", interface: eth0, metadata-from: "10.77.0.11:8649" }
 `;
 
-test(`harmless: ${MINUTES} minutes without us and ${MINUTES} with us`, {
+test(`leaves Ganglia unaffected: ${MINUTES} minutes without Grate and ${MINUTES} with it`, {
   timeout: (2 * MINUTES + 5) * 60_000,
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-bench-"));
   const rig = makeRig(5);
-  const running: Running[] = [];
+  const running: RunningProcess[] = [];
   try {
-    const config = gmondConfig(folder, "rig");
+    const config = writeGmondConfig(folder, "rig");
     running.push(...(await startGmondGroup(rig, rig.hosts.slice(0, 3), config)));
-    running.push(startGmond(namespaceOf(rig, UNICAST), listeningGmondConfig(folder, "unicast")));
+    running.push(startGmond(getNamespace(rig, UNICAST_INDEX), writeListeningGmondConfig(folder, "unicast")));
     await eventually("three hosts in every gmond", async () => {
-      for (const address of MULTICAST_HOSTS) expect(await hostNames(rig, address)).toEqual(MULTICAST_HOSTS);
+      for (const address of MULTICAST_HOSTS) expect(await fetchHostNames(rig, address)).toEqual(MULTICAST_HOSTS);
     });
     const packets = { address: "10.77.0.14", port: 8649, perSecond: 500 };
-    const orders = { hosts: UNICAST_HOSTS, address: "127.0.0.1", ports: [], packets };
-    running.push(await startEmulator(orders, { namespace: rig.bridge }));
+    const settings = { hosts: UNICAST_HOSTS, address: "127.0.0.1", ports: [], packets };
+    running.push(await startEmulator(settings, { namespace: rig.bridge }));
     await eventually("all hosts in the unicast gmond", async () =>
-      expect((await hostNames(rig, "10.77.0.14")).length).toBe(UNICAST_HOSTS),
+      expect((await fetchHostNames(rig, "10.77.0.14")).length).toBe(UNICAST_HOSTS),
     );
-    const without = await phase(rig, "without us", async () => {});
-    const with_ = await phase(rig, "with us", async () => {
-      const both = writeConfig(folder, CONFIG);
-      // A gmond that listens on all addresses would receive the group's packets because of us, so the channel is rejected
-      // there.
-      const polling = writeConfig(folder, POLLING, "polling.yaml");
-      const ours = [OURS, UNICAST].map((index) => {
-        const config = index === OURS ? both : polling;
+    const withoutGrate = await runPhase(rig, "without Grate", async () => {});
+    const withGrate = await runPhase(rig, "with Grate", async () => {
+      const fullConfig = writeConfig(folder, CONFIG);
+      // That host only polls. Grate refuses to join the channel there, because the gmond listening on all addresses
+      // would then receive the multicast packets too.
+      const pollingConfig = writeConfig(folder, POLLING, "polling.yaml");
+      const ours = [COLLECTOR_INDEX, UNICAST_INDEX].map((index) => {
+        const config = index === COLLECTOR_INDEX ? fullConfig : pollingConfig;
         const args = ["collector", "-c", config, "--state", join(folder, `state${index}`)];
-        return startGrate(args, { namespace: namespaceOf(rig, index) });
+        return startGrate(args, { namespace: getNamespace(rig, index) });
       });
       return async () => {
-        for (const index of [OURS, UNICAST]) {
-          expect(hostsOf(await ask(namespaceOf(rig, index), "127.0.0.1", 8661)).size).toBeGreaterThanOrEqual(3);
+        for (const index of [COLLECTOR_INDEX, UNICAST_INDEX]) {
+          expect(
+            parseGangliaHosts(await sendRequestIn(getNamespace(rig, index), "127.0.0.1", 8661)).size,
+          ).toBeGreaterThanOrEqual(3);
         }
-        for (const process of ours) await process.end();
+        for (const process of ours) await process.stop();
       };
     });
-    expect(with_.lists.slice(0, UNICAST)).toEqual(without.lists.slice(0, UNICAST));
-    for (const counters of [...without.counters, ...with_.counters]) expect(counters.lostUdp).toBe(0);
-    const sent = with_.counters[OURS] as NetCounters;
+    expect(withGrate.lists.slice(0, UNICAST_INDEX)).toEqual(withoutGrate.lists.slice(0, UNICAST_INDEX));
+    for (const counters of [...withoutGrate.counters, ...withGrate.counters]) expect(counters.lostUdp).toBe(0);
+    const sent = withGrate.counters[COLLECTOR_INDEX] as NetCounters;
     expect(sent.sentUdp).toBe(0);
     expect(sent.sentMulticast).toBeLessThanOrEqual(IGMP_MAX);
     expect(sent.sentIp - sent.sentTcp - sent.sentMulticast).toBe(0);
-    expect(with_.lists[UNICAST], "hosts of a unicast gmond beside us").toEqual(without.lists[UNICAST]);
+    expect(withGrate.lists[UNICAST_INDEX], "hosts of a unicast gmond next to Grate").toEqual(
+      withoutGrate.lists[UNICAST_INDEX],
+    );
   } finally {
-    for (const process of running.reverse()) await process.end();
+    for (const process of running.reverse()) await process.stop();
     rig.remove();
     rmSync(folder, { recursive: true, force: true });
   }
 });
 
-test(`harmless: how long a poll holds gmond's lock, ${BIG} hosts`, { timeout: 900_000 }, async () => {
+test(`measures how long a poll holds gmond's lock, with ${LARGE_HOST_COUNT} hosts`, { timeout: 900_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-bench-"));
   const rig = makeRig(4);
-  const running: Running[] = [];
+  const running: RunningProcess[] = [];
   try {
-    const gmond = namespaceOf(rig, 0);
+    const gmond = getNamespace(rig, 0);
     const trace = join(folder, "trace");
-    running.push(startTracedGmond(gmond, listeningGmondConfig(folder, "big"), trace));
+    running.push(startTracedGmond(gmond, writeListeningGmondConfig(folder, "big"), trace));
     const packets = { address: "10.77.0.11", port: 8649, perSecond: 4_000 };
     running.push(
-      await startEmulator({ hosts: BIG, address: "127.0.0.1", ports: [], packets }, { namespace: rig.bridge }),
+      await startEmulator(
+        { hosts: LARGE_HOST_COUNT, address: "127.0.0.1", ports: [], packets },
+        { namespace: rig.bridge },
+      ),
     );
     let documentBytes = 0;
     await eventually(
       "all hosts with all metrics",
       async () => {
-        // Uses a file, because only part of a process's output is kept.
+        // Write the output to a file, because only part of a process's stdout is retained.
         const file = join(folder, "big.xml");
-        await startProcess("bash", ["-c", `cat < /dev/tcp/10.77.0.11/8649 > ${file}`], { namespace: rig.bridge }).ended;
+        await startProcess("bash", ["-c", `cat < /dev/tcp/10.77.0.11/8649 > ${file}`], { namespace: rig.bridge })
+          .exited;
         const document = readFileSync(file, "latin1");
         documentBytes = document.length;
-        expect(document.match(/<METRIC /g)?.length).toBe(BIG * 39);
+        expect(document.match(/<METRIC /g)?.length).toBe(LARGE_HOST_COUNT * 39);
       },
       5_000,
     );
 
-    const clients: readonly (readonly [name: string, address: string, start: () => Promise<Running | undefined>])[] = [
-      ["bare reader", "10.77.0.12", () => readBarely(namespaceOf(rig, 1))],
-      ["gmetad", "10.77.0.13", async () => startGmetad(folder, namespaceOf(rig, 2))],
-      ["grate", "10.77.0.14", async () => startOurs(folder, namespaceOf(rig, 3))],
+    const clients: readonly (readonly [
+      name: string,
+      address: string,
+      start: () => Promise<RunningProcess | undefined>,
+    ])[] = [
+      ["bare reader", "10.77.0.12", () => pollAndDiscard(getNamespace(rig, 1))],
+      ["gmetad", "10.77.0.13", async () => startGmetad(folder, getNamespace(rig, 2))],
+      ["grate", "10.77.0.14", async () => startCollector(folder, getNamespace(rig, 3))],
     ];
-    say(`\ngmond with ${BIG} hosts, ${(documentBytes / 1e6).toFixed(1)} MB, 4,000 packets/s, seed ${SEED}`);
-    say(
-      `${"".padEnd(14)}${["polls", "median ms", "least ms", "most ms", "packets lost"].map((head) => head.padStart(14)).join("")}`,
+    printLine(
+      `\ngmond with ${LARGE_HOST_COUNT} hosts, ${(documentBytes / 1e6).toFixed(1)} MB, 4,000 packets/s, seed ${SEED}`,
+    );
+    printLine(
+      `${"".padEnd(14)}${["polls", "median ms", "min ms", "max ms", "packets lost"].map((heading) => heading.padStart(14)).join("")}`,
     );
     for (const [name, address, start] of clients) {
-      const before = await netCounters(gmond, "eth0");
+      const before = await readNetCounters(gmond, "eth0");
       const client = await start();
       const visits = await eventually(`${POLLS} polls by ${name}`, () => {
-        const made = visitsIn(trace).filter((visit) => visit.client === address);
-        expect(made.length).toBeGreaterThanOrEqual(POLLS);
-        return made;
+        const clientVisits = readVisits(trace).filter((visit) => visit.client === address);
+        expect(clientVisits.length).toBeGreaterThanOrEqual(POLLS);
+        return clientVisits;
       });
-      await client?.end();
-      const { lostUdp } = since(before, await netCounters(gmond, "eth0"));
-      const held = visits.map(({ heldMs }) => heldMs);
-      const cells = [medianMs(visits), Math.min(...held), Math.max(...held)].map((ms) => ms.toFixed(1));
-      say(
+      await client?.stop();
+      const { lostUdp } = diffCounters(before, await readNetCounters(gmond, "eth0"));
+      const lockTimesMs = visits.map(({ heldMs }) => heldMs);
+      const cells = [computeMedianMs(visits), Math.min(...lockTimesMs), Math.max(...lockTimesMs)].map((ms) =>
+        ms.toFixed(1),
+      );
+      printLine(
         `${name.padEnd(14)}${[String(visits.length), ...cells, String(lostUdp)].map((cell) => cell.padStart(14)).join("")}`,
       );
     }
   } finally {
     for (const process of running.reverse()) process.child.kill("SIGTERM");
     rig.remove();
-    for (const process of running) await process.ended;
+    for (const process of running) await process.exited;
     rmSync(folder, { recursive: true, force: true });
   }
 });
@@ -159,23 +177,28 @@ interface Phase {
   readonly counters: readonly NetCounters[];
 }
 
-/** @param start starts Grate; the function that it returns stops it again, before the last count */
-async function phase(rig: Rig, name: string, start: () => Promise<(() => Promise<void>) | void>): Promise<Phase> {
-  const count = () => Promise.all(rig.hosts.map(({ namespace }) => netCounters(namespace, "eth0")));
+/**
+ * Runs one phase and prints its network counters.
+ * @param start starts Grate, and returns a function that stops it before the final count
+ */
+async function runPhase(rig: Rig, name: string, start: () => Promise<(() => Promise<void>) | void>): Promise<Phase> {
+  const count = () => Promise.all(rig.hosts.map(({ namespace }) => readNetCounters(namespace, "eth0")));
   const before = await count();
   const stop = await start();
   await new Promise((resolve) => setTimeout(resolve, MINUTES * 60_000));
-  const oldest = await oldestValue(rig, "10.77.0.14");
+  const oldest = await fetchOldestAge(rig, "10.77.0.14");
   await stop?.();
-  const counters = (await count()).map((after, i) => since(before[i] as NetCounters, after));
-  const lists = await Promise.all([...MULTICAST_HOSTS, "10.77.0.14"].map((address) => hostNames(rig, address)));
-  say(`\n${MINUTES} min ${name}`);
-  const heads = ["UDP in", "UDP lost", "UDP out", "TCP out", "IGMP out", "ICMP out", "IP rest", "frames out"];
-  say(`${"".padEnd(14)}${heads.map((head) => head.padStart(12)).join("")}`);
+  const counters = (await count()).map((after, i) => diffCounters(before[i] as NetCounters, after));
+  const lists = await Promise.all([...MULTICAST_HOSTS, "10.77.0.14"].map((address) => fetchHostNames(rig, address)));
+  printLine(`\n${MINUTES} min ${name}`);
+  const headings = ["UDP in", "UDP lost", "UDP out", "TCP out", "IGMP out", "ICMP out", "other IP", "frames out"];
+  printLine(`${"".padEnd(14)}${headings.map((heading) => heading.padStart(12)).join("")}`);
   for (const [i, sent] of counters.entries()) {
-    // On hosts that serve documents, TCP counts segments and IP counts bundles of them, so only our numbers can be added.
-    const rest = i === OURS ? sent.sentIp - sent.sentTcp - sent.sentUdp - sent.sentIcmp - sent.sentMulticast : "-";
-    const igmp = i === OURS ? sent.sentMulticast : "-";
+    // On hosts that serve documents, the TCP counter counts segments while the IP counter counts batches of segments.
+    // The totals therefore match only on the collector's host.
+    const rest =
+      i === COLLECTOR_INDEX ? sent.sentIp - sent.sentTcp - sent.sentUdp - sent.sentIcmp - sent.sentMulticast : "-";
+    const igmp = i === COLLECTOR_INDEX ? sent.sentMulticast : "-";
     const cells = [
       sent.receivedUdp,
       sent.lostUdp,
@@ -186,36 +209,36 @@ async function phase(rig: Rig, name: string, start: () => Promise<(() => Promise
       rest,
       sent.sentFrames,
     ];
-    const who = i === OURS ? "ours alone" : i === UNICAST ? "unicast gmond" : `gmond ${i + 1}`;
-    say(`${who.padEnd(14)}${cells.map((cell) => String(cell).padStart(12)).join("")}`);
+    const label = i === COLLECTOR_INDEX ? "Grate only" : i === UNICAST_INDEX ? "unicast gmond" : `gmond ${i + 1}`;
+    printLine(`${label.padEnd(14)}${cells.map((cell) => String(cell).padStart(12)).join("")}`);
   }
-  say(`unicast gmond beside us: ${lists[UNICAST]?.length} hosts, oldest value ${oldest} s`);
+  printLine(`unicast gmond next to Grate: ${lists[UNICAST_INDEX]?.length} hosts, oldest value ${oldest} s`);
   return { lists, counters };
 }
 
-/** Age (TN) of the oldest value, seconds. */
-async function oldestValue(rig: Rig, address: string): Promise<number> {
-  const hosts = [...hostsOf(await ask(rig.bridge, address, 8649)).values()];
+/** Returns the age (TN) of the oldest value, in seconds. */
+async function fetchOldestAge(rig: Rig, address: string): Promise<number> {
+  const hosts = [...parseGangliaHosts(await sendRequestIn(rig.bridge, address, 8649)).values()];
   return Math.max(...hosts.flatMap(({ metrics }) => [...metrics.values()].map(({ TN }) => Number(TN))));
 }
 
-async function hostNames(rig: Rig, address: string): Promise<string[]> {
-  return [...hostsOf(await ask(rig.bridge, address, 8649)).keys()].sort();
+async function fetchHostNames(rig: Rig, address: string): Promise<string[]> {
+  return [...parseGangliaHosts(await sendRequestIn(rig.bridge, address, 8649)).keys()].sort();
 }
 
-function namespaceOf(rig: Rig, index: number): string {
+function getNamespace(rig: Rig, index: number): string {
   return (rig.hosts[index] as Rig["hosts"][number]).namespace;
 }
 
-/** No client can be faster than this one, which discards everything it reads. */
-async function readBarely(namespace: string): Promise<undefined> {
+/** Polls the gmond and discards the response. This is the fastest possible client. */
+async function pollAndDiscard(namespace: string): Promise<undefined> {
   for (let poll = 0; poll < POLLS; poll++) {
-    await startProcess("bash", ["-c", "cat < /dev/tcp/10.77.0.11/8649 > /dev/null"], { namespace }).ended;
+    await startProcess("bash", ["-c", "cat < /dev/tcp/10.77.0.11/8649 > /dev/null"], { namespace }).exited;
     await new Promise((resolve) => setTimeout(resolve, 1_000));
   }
 }
 
-function startGmetad(folder: string, namespace: string): Running {
+function startGmetad(folder: string, namespace: string): RunningProcess {
   const file = join(folder, "gmetad.conf");
   mkdirSync(join(folder, "rrds"));
   const lines = [
@@ -228,12 +251,12 @@ function startGmetad(folder: string, namespace: string): Running {
   return startProcess(findProgram("gmetad") ?? "gmetad", ["-c", file, "-d", "1"], { namespace });
 }
 
-function startOurs(folder: string, namespace: string): Running {
+function startCollector(folder: string, namespace: string): RunningProcess {
   const text = 'sources:\n  - { name: big, type: ganglia-xml, address: ["10.77.0.11:8649"], every: 3s }\n';
   const args = ["collector", "-c", writeConfig(folder, text, "big.yaml"), "--state", join(folder, "big-state")];
   return startGrate(args, { namespace });
 }
 
-function say(text: string): void {
+function printLine(text: string): void {
   process.stdout.write(`${text}\n`);
 }

@@ -1,6 +1,7 @@
 /**
- * The cost of a host's charts for the collector: 1,000 hosts, one sample every 15 s, one hour in the window and the day before
- * it in SQLite, all in one thread. CPU time of the process, medians of several runs: compare them only on the same machine.
+ * Measures the collector's cost of serving a host's charts. There are 1,000 hosts with one sample every 15 s; the last
+ * hour is in the window and the preceding day is in SQLite, all in one thread. The results are medians of the process's
+ * CPU time over several runs, so they are comparable only on the same machine.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +16,7 @@ import { Frame } from "../../core/model/hosts/frame.js";
 import { parseRequest, readHistory } from "../../core/wire/query-port/index.js";
 import { SqliteArchive } from "../../storage/sqlite/sqlite-archive.js";
 import { openTestDatabase } from "../storage/support/sqlite.js";
-import { madeQuestions } from "../support/fake-handlers.js";
+import { createFakeHandlers } from "../support/fake-handlers.js";
 import { SeededRandom } from "../support/seeded-random.js";
 
 const HOSTS = 1_000;
@@ -36,9 +37,9 @@ const index = new ClusterIndex("khab");
 const options = { window, archive, lastReplayed: () => 0, index: () => index };
 const history = new History(options);
 const clock = { ...systemClock, nowMs: () => END_MS };
-const questions = madeQuestions({ clock, history });
+const handlers = createFakeHandlers({ clock, history });
 
-function cpuMs(): number {
+function readCpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }
@@ -57,7 +58,7 @@ beforeAll(async () => {
     for (const row of rows) {
       for (const column of columns) {
         const at = row * METRICS + column;
-        // One value in three changes, as for a load.
+        // One value in three changes, as with a load average.
         if (random.chance(1 / 3)) values[at] = Math.round(random.next() * 3_200) / 100;
         frame.pushNumber(row, column, values[at] as number, frame.timeMs - random.below(5) * 1_000, 2);
       }
@@ -67,9 +68,9 @@ beforeAll(async () => {
     if (number % 40 > 0) continue;
     for (const part of window.batches(number, 20_000, memory)) {
       await archive.append(part);
-      memory.takeBack();
+      memory.markReturned();
     }
-    window.archived(number);
+    window.markArchived(number);
     window.trim(frame.timeMs);
   }
 }, 600_000);
@@ -81,12 +82,12 @@ afterAll(() => {
 
 test.each([
   ["all metrics of a host x 50 min, 240 steps, from the window", "host=node0500&from=-50m&step=12500ms"],
-  ["all metrics of a host x 1 h, 240 steps, over the boundary", "host=node0500&from=-1h&step=15s"],
+  ["all metrics of a host x 1 h, 240 steps, across the boundary", "host=node0500&from=-1h&step=15s"],
   ["all metrics of a host x 23 h, 240 steps", "host=node0500&from=-23h&step=345s"],
   ["1 metric of a host x 1 h, samples", "host=node0500&metric=metric_0&from=-1h"],
 ])(
   "%s",
-  async (what, query) => {
+  async (label, query) => {
     const request = parseRequest(`grate:2/history?cluster=khab&${query}`);
     if (request.verb !== "history") throw new Error(JSON.stringify(request));
     const names = { cluster: "khab", host: request.host };
@@ -94,20 +95,20 @@ test.each([
     const [total, read]: number[][] = [[], []];
     let text = "";
     for (let run = 0; run < RUNS; run++) {
-      const before = cpuMs();
+      const before = readCpuMs();
       if (request.stepMs !== undefined) {
         await history.bucketMany(names, { ...range, stepMs: request.stepMs });
       }
-      read?.push(cpuMs() - before);
-      const begun = cpuMs();
-      text = [...(await questions.answer(request, new AbortController().signal, "")).build()].join("");
-      total?.push(cpuMs() - begun);
+      read?.push(readCpuMs() - before);
+      const startMs = readCpuMs();
+      text = [...(await handlers.handle(request, new AbortController().signal, "")).build()].join("");
+      total?.push(readCpuMs() - startMs);
     }
     const document = readHistory(text);
     expect(document.series.length).toBeGreaterThan(0);
     const median = (times: number[] = []) => (times.sort((a, b) => a - b)[RUNS >> 1] ?? 0).toFixed(1);
     process.stderr.write(
-      `${what}: ${median(total)} ms of CPU, of it to read ${median(read)} ms; ${text.length} bytes\n`,
+      `${label}: ${median(total)} ms of CPU, of which ${median(read)} ms for reading; ${text.length} bytes\n`,
     );
   },
   120_000,

@@ -1,34 +1,41 @@
-/** Measures how long the turns of this thread's event loop take. */
+/** Measures the duration of this thread's event-loop turns. */
 import { readFileSync } from "node:fs";
 import { PerformanceObserver } from "node:perf_hooks";
 import { setTimeout } from "node:timers/promises";
 
 interface Turn {
-  /** Its duration, without the time in which the thread waited for a core. */
+  /** Duration of the turn, excluding the time that the thread spent waiting for a core. */
   readonly ms: number;
-  /** CPU time of the thread. The rest is waiting for the disk, or for helper threads in a garbage collection. */
+  /**
+   * CPU time of the thread. The rest of the turn is spent waiting for the disk or for the garbage collector's helper
+   * threads.
+   */
   readonly cpuMs: number;
 }
 
 export interface Pauses {
-  /** The longest first. */
+  /** The longest turns, in descending order. */
   readonly longest: readonly Turn[];
-  /** 99 % of the turns are not longer. */
-  readonly mostMs: number;
-  /** Garbage collections above a millisecond, the longest first. They are part of the turns. */
+  /** The 99th percentile of turn durations. */
+  readonly p99Ms: number;
+  /**
+   * Durations of the garbage collections that took over a millisecond, longest first. This time is also included in the
+   * turn durations.
+   */
   readonly collectionsMs: readonly number[];
-  /** Total time in which the thread waited for a core. */
+  /** Total time that the thread spent waiting for a core. */
   readonly waitedMs: number;
 }
 
-const LONGEST = 5;
+const LONGEST_COUNT = 5;
 
-/** Since this thread's start: how long it ran, and how long it waited for a core. */
-function timesOfThread(): { cpuMs: number; queuedMs: number } {
+/** Returns how long this thread has run, and how long it has waited for a core, since it started. */
+function readThreadTimes(): { cpuMs: number; queuedMs: number } {
   const [cpuNs, queuedNs] = readFileSync("/proc/thread-self/schedstat", "utf8").split(" ");
   return { cpuMs: Number(cpuNs) / 1e6, queuedMs: Number(queuedNs) / 1e6 };
 }
 
+/** Times every event-loop turn and garbage collection until `isOver` returns true. */
 export async function watchTurns(isOver: () => boolean): Promise<Pauses> {
   const turns: Turn[] = [];
   const collectionsMs: number[] = [];
@@ -36,11 +43,11 @@ export async function watchTurns(isOver: () => boolean): Promise<Pauses> {
     for (const { duration } of list.getEntries()) if (duration > 1) collectionsMs.push(duration);
   });
   observer.observe({ entryTypes: ["gc"] });
-  const begin = timesOfThread();
+  const begin = readThreadTimes();
   let before = { atMs: performance.now(), ...begin };
   while (!isOver()) {
     await setTimeout(1);
-    const now = { atMs: performance.now(), ...timesOfThread() };
+    const now = { atMs: performance.now(), ...readThreadTimes() };
     turns.push({ ms: now.atMs - before.atMs - (now.queuedMs - before.queuedMs), cpuMs: now.cpuMs - before.cpuMs });
     before = now;
   }
@@ -49,9 +56,9 @@ export async function watchTurns(isOver: () => boolean): Promise<Pauses> {
   observer.disconnect();
   turns.sort((a, b) => b.ms - a.ms);
   return {
-    longest: turns.slice(0, LONGEST),
-    mostMs: turns[Math.floor(turns.length / 100)]?.ms ?? 0,
-    collectionsMs: collectionsMs.sort((a, b) => b - a).slice(0, LONGEST),
+    longest: turns.slice(0, LONGEST_COUNT),
+    p99Ms: turns[Math.floor(turns.length / 100)]?.ms ?? 0,
+    collectionsMs: collectionsMs.sort((a, b) => b - a).slice(0, LONGEST_COUNT),
     waitedMs: before.queuedMs - begin.queuedMs,
   };
 }

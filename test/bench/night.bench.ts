@@ -1,10 +1,10 @@
 /**
- * A bad night with Grate and with a real Alertmanager: when the first message about each problem arrives, and how many messages
- * there are.
+ * Runs a night of incidents through Grate and a real Alertmanager. Compares how soon each problem is first reported and
+ * how many messages are sent in total.
  *
- * Grate's night passes on the virtual clock. Alertmanager gets each critical alert at the moment it fires, groups by alertname
- * and cluster, and has its default times. It needs the real clock, so its night passes SPEED times as fast (default 20: 10
- * minutes). MAILS=folder keeps what Grate sends as HTML.
+ * Grate runs on the virtual clock. Alertmanager receives each critical alert the moment it fires, groups by alertname
+ * and cluster, and uses its default timings. Alertmanager needs the real clock, so its run is sped up by a factor of
+ * SPEED (default 20, which takes 10 minutes). MAILS=directory saves Grate's emails as HTML.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,12 +14,12 @@ import { expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
 import { expandHosts } from "../../core/config/host-pattern.js";
 import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
-import { mailHtml } from "../../triggers/notify/email/mail.js";
-import { notificationText } from "../../triggers/notify/text.js";
+import { renderMailHtml } from "../../triggers/notify/email/mail.js";
+import { formatNotification } from "../../triggers/notify/text.js";
 import { startAlertmanager } from "../storage/remote/support/servers.js";
-import { httpServer } from "../support/http-server.js";
+import { startHttpServer } from "../support/http-server.js";
 import { SITE } from "../triggers/notify/notifications.js";
-import { deferred, Harness, START_MS, TestReceiver } from "../triggers/support/harness.js";
+import { deferAll, Harness, START_MS, TestReceiver } from "../triggers/support/harness.js";
 import { TestTable } from "../triggers/support/table.js";
 
 const SPEED = Number(process.env["SPEED"] ?? 20);
@@ -28,7 +28,7 @@ const FRAME_S = 15;
 const MINUTE_S = 60;
 const END_S = 180 * MINUTE_S;
 
-const hosts = (list: string) => expandHosts(list, 1_000) ?? [];
+const parseHosts = (list: string) => expandHosts(list, 1_000) ?? [];
 const RACKS = {
   r1: "cn[001-040]",
   r2: "cn[041-080]",
@@ -37,7 +37,7 @@ const RACKS = {
   r5: "cn[161-200]",
   g1: "gn[041-080]",
 };
-const ALL = [...Object.values(RACKS).flatMap(hosts), "head1", "nfs1"];
+const ALL_HOSTS = [...Object.values(RACKS).flatMap(parseHosts), "head1", "nfs1"];
 
 interface Problem {
   readonly name: string;
@@ -48,23 +48,23 @@ interface Problem {
 const PROBLEMS = [
   { name: "the head node dies", atS: 5 * MINUTE_S, hosts: ["head1"] },
   { name: "one fan fails; acknowledged", atS: 20 * MINUTE_S, hosts: ["gn051"] },
-  { name: "20 hosts join it", atS: 45 * MINUTE_S, hosts: hosts("gn[052-071]") },
-  { name: "40 nodes heat up one by one", atS: 95 * MINUTE_S, hosts: hosts("cn[001-040]") },
-  { name: "a rack goes silent", atS: 130 * MINUTE_S, hosts: hosts("cn[161-200]") },
-  { name: "the file server dies, no mail", atS: 145 * MINUTE_S, hosts: ["nfs1"] },
+  { name: "20 more hosts overheat", atS: 45 * MINUTE_S, hosts: parseHosts("gn[052-071]") },
+  { name: "40 nodes heat up one by one", atS: 95 * MINUTE_S, hosts: parseHosts("cn[001-040]") },
+  { name: "a rack goes silent", atS: 130 * MINUTE_S, hosts: parseHosts("cn[161-200]") },
+  { name: "file server dies, email down", atS: 145 * MINUTE_S, hosts: ["nfs1"] },
 ] as const satisfies readonly Problem[];
 const [HEAD, FAN, JOINING, HEATING, SILENT, FILES] = PROBLEMS;
 
 const ACKNOWLEDGED_S = 30 * MINUTE_S;
 const COOL_S = 60 * MINUTE_S;
-const HEATS_EVERY_S = 45;
+const HEATING_INTERVAL_S = 45;
 const MAIL_DOWN = { fromS: 145 * MINUTE_S, toS: 155 * MINUTE_S };
 const isMailDown = (atS: number) => atS >= MAIL_DOWN.fromS && atS < MAIL_DOWN.toS;
 
 const isHot = (host: string, atS: number) =>
   (atS >= FAN.atS && atS < COOL_S && host === "gn051") ||
   (atS >= JOINING.atS && atS < COOL_S && JOINING.hosts.includes(host)) ||
-  (HEATING.hosts.includes(host) && atS >= HEATING.atS + HEATING.hosts.indexOf(host) * HEATS_EVERY_S);
+  (HEATING.hosts.includes(host) && atS >= HEATING.atS + HEATING.hosts.indexOf(host) * HEATING_INTERVAL_S);
 const isDead = (host: string, atS: number) =>
   [HEAD, SILENT, FILES].some((problem: Problem) => problem.hosts.includes(host) && atS >= problem.atS);
 
@@ -75,43 +75,45 @@ interface Message {
   readonly subject: string;
 }
 
-const hostsIn = (all: readonly AlertLabels[]) => all.flatMap(({ host }) => host ?? []);
+const listHosts = (all: readonly AlertLabels[]) => all.flatMap(({ host }) => host ?? []);
 
-test("a bad night", { timeout: (END_S / SPEED + 120) * 1_000 }, async () => {
-  const { messages: ours, events } = await ourNight();
-  const theirs = await theirNight(events);
-  const found = PROBLEMS.map((problem) => ({
+test("reports a night of incidents about as quickly as Alertmanager, with fewer messages", {
+  timeout: (END_S / SPEED + 120) * 1_000,
+}, async () => {
+  const { messages: ours, events } = await runGrateNight();
+  const theirs = await runAlertmanagerNight(events);
+  const results = PROBLEMS.map((problem) => ({
     ...problem,
-    ours: delayOf(problem, ours),
-    theirs: delayOf(problem, theirs),
+    ours: computeDelay(problem, ours),
+    theirs: computeDelay(problem, theirs),
   }));
-  const row = (name: string, mine: string, other: string) =>
+  const printRow = (name: string, mine: string, other: string) =>
     `${name.padEnd(30)} ${mine.padStart(5)} ${other.padStart(13)}`;
   const lines = [
-    row("first message after", "Grate", "Alertmanager"),
-    ...found.map((one) => row(one.name, spoken(one.ours), spoken(one.theirs))),
-    row("messages about problems", `${ours.length}`, `${theirs.length}`),
+    printRow("first message after", "Grate", "Alertmanager"),
+    ...results.map((result) => printRow(result.name, formatDuration(result.ours), formatDuration(result.theirs))),
+    printRow("messages about problems", `${ours.length}`, `${theirs.length}`),
     "",
-    ...ours.map(({ atS, subject }) => `${spoken(atS).padStart(8)}  ${subject}`),
+    ...ours.map(({ atS, subject }) => `${formatDuration(atS).padStart(8)}  ${subject}`),
   ];
   process.stdout.write(`\n${lines.join("\n")}\n`);
-  for (const one of found) expect(one.ours, one.name).toBeLessThanOrEqual(one.theirs + 30);
+  for (const result of results) expect(result.ours, result.name).toBeLessThanOrEqual(result.theirs + 30);
   expect(ours.length).toBeLessThan(theirs.length);
 });
 
-function delayOf(problem: Problem, messages: readonly Message[]): number {
+function computeDelay(problem: Problem, messages: readonly Message[]): number {
   const first = messages.find(
     ({ atS, hosts }) => atS >= problem.atS && hosts.some((host) => problem.hosts.includes(host)),
   );
   return first === undefined ? Number.POSITIVE_INFINITY : first.atS - problem.atS;
 }
 
-function spoken(seconds: number): string {
+function formatDuration(seconds: number): string {
   if (!Number.isFinite(seconds)) return "never";
   return `${Math.floor(seconds / 60)}:${String(Math.round(seconds % 60)).padStart(2, "0")}`;
 }
 
-async function ourNight(): Promise<{ messages: Message[]; events: AlertEvent[] }> {
+async function runGrateNight(): Promise<{ messages: Message[]; events: AlertEvent[] }> {
   const messages: Message[] = [];
   const ops = new TestReceiver();
   let mails = 0;
@@ -120,29 +122,32 @@ async function ourNight(): Promise<{ messages: Message[]; events: AlertEvent[] }
     builtIn: { infra: ["head1", "nfs1"] },
     notifications: {},
     labels: { rack: Object.fromEntries(Object.entries(RACKS).map(([rack, list]) => [rack, [list]])) },
-    table: new TestTable("khab", ALL.length),
+    table: new TestTable("khab", ALL_HOSTS.length),
     receivers: new Map([["ops", ops]]),
   });
-  ops.answer = (notification, recipients, signal) => {
-    if (isMailDown(h.nowS)) return deferred(notification, recipients);
+  ops.respond = (notification, recipients, signal) => {
+    if (isMailDown(h.nowS)) return deferAll(notification, recipients);
     const problems = notification.reports.filter(({ kind }) => kind !== "ended");
-    const { subject } = notificationText(notification, SITE);
+    const { subject } = formatNotification(notification, SITE);
     if (MAILS !== undefined) {
       mkdirSync(MAILS, { recursive: true });
-      writeFileSync(join(MAILS, `${String(++mails).padStart(2, "0")}.html`), mailHtml(notification, SITE, new Map()));
+      writeFileSync(
+        join(MAILS, `${String(++mails).padStart(2, "0")}.html`),
+        renderMailHtml(notification, SITE, new Map()),
+      );
     }
     if (problems.length > 0) {
       messages.push({
         atS: h.nowS,
         subject,
-        hosts: hostsIn(problems.flatMap(({ items }) => items.map(({ labels }) => labels))),
+        hosts: listHosts(problems.flatMap(({ items }) => items.map(({ labels }) => labels))),
       });
     }
-    return new TestReceiver().answer(notification, recipients, signal);
+    return new TestReceiver().respond(notification, recipients, signal);
   };
   for (let atS = 0; atS <= END_S; atS += FRAME_S) {
-    const living = ALL.filter((host) => !isDead(host, atS));
-    await h.frame(atS, Object.fromEntries(living.map((host) => [`${host}:cpu_temp`, isHot(host, atS) ? 95 : 60])));
+    const liveHosts = ALL_HOSTS.filter((host) => !isDead(host, atS));
+    await h.frame(atS, Object.fromEntries(liveHosts.map((host) => [`${host}:cpu_temp`, isHot(host, atS) ? 95 : 60])));
     if (atS === ACKNOWLEDGED_S) {
       const [incident] = h.alerting.reporting.incidents().filter(({ trigger }) => trigger === "cpu-too-hot");
       if (incident === undefined) throw new Error("nothing to acknowledge");
@@ -153,14 +158,14 @@ async function ourNight(): Promise<{ messages: Message[]; events: AlertEvent[] }
   return { messages, events: h.allEvents };
 }
 
-async function theirNight(events: readonly AlertEvent[]): Promise<Message[]> {
+async function runAlertmanagerNight(events: readonly AlertEvent[]): Promise<Message[]> {
   const folder = mkdtempSync(join(tmpdir(), "grate-night-"));
-  const beganMs = systemClock.monotonicMs();
-  const nowS = () => ((systemClock.monotonicMs() - beganMs) * SPEED) / 1_000;
-  const until = (atS: number) => sleep(Math.max(0, ((atS - nowS()) * 1_000) / SPEED));
+  const startMs = systemClock.monotonicMs();
+  const getElapsedS = () => ((systemClock.monotonicMs() - startMs) * SPEED) / 1_000;
+  const sleepUntil = (atS: number) => sleep(Math.max(0, ((atS - getElapsedS()) * 1_000) / SPEED));
   const messages: Message[] = [];
-  const receiver = await httpServer((response, request) => {
-    if (isMailDown(nowS())) return void response.writeHead(503).end();
+  const receiver = await startHttpServer((response, request) => {
+    if (isMailDown(getElapsedS())) return void response.writeHead(503).end();
     const { alerts, groupLabels } = JSON.parse(request.body) as {
       alerts: { status: string; labels: AlertLabels }[];
       groupLabels: AlertLabels;
@@ -168,17 +173,17 @@ async function theirNight(events: readonly AlertEvent[]): Promise<Message[]> {
     const firing = alerts.filter(({ status }) => status === "firing");
     if (firing.length > 0) {
       const subject = `${groupLabels["alertname"]} (${firing.length})`;
-      messages.push({ atS: nowS(), subject, hosts: hostsIn(firing.map(({ labels }) => labels)) });
+      messages.push({ atS: getElapsedS(), subject, hosts: listHosts(firing.map(({ labels }) => labels)) });
     }
     response.writeHead(200).end();
   });
-  const server = await startAlertmanager(folder, configuration(receiver.url));
+  const server = await startAlertmanager(folder, createAlertmanagerConfig(receiver.url));
   try {
     const changes = events.filter(
       ({ kind, severity }) => severity === "critical" && (kind === "fired" || kind === "resolved"),
     );
     for (const timeMs of new Set(changes.map((change) => change.timeMs))) {
-      await until((timeMs - START_MS) / 1_000);
+      await sleepUntil((timeMs - START_MS) / 1_000);
       const alerts = changes
         .filter((change) => change.timeMs === timeMs)
         .map(({ kind, trigger, labels }) => ({
@@ -188,7 +193,7 @@ async function theirNight(events: readonly AlertEvent[]): Promise<Message[]> {
       const headers = { "content-type": "application/json" };
       await fetch(`${server.url}/api/v2/alerts`, { method: "POST", headers, body: JSON.stringify(alerts) });
     }
-    await until(END_S);
+    await sleepUntil(END_S);
   } finally {
     await server.stop();
     rmSync(folder, { recursive: true });
@@ -196,7 +201,7 @@ async function theirNight(events: readonly AlertEvent[]): Promise<Message[]> {
   return messages;
 }
 
-const configuration = (url: string) => `
+const createAlertmanagerConfig = (url: string) => `
 route:
   receiver: ops
   group_by: [alertname, cluster]

@@ -1,4 +1,7 @@
-/** What the pages weigh over the network, packed. Budget: the first view 70 kB, everything but Explore's editor 160 kB. */
+/**
+ * Measures the compressed size of the pages. The budget is 70 kB for the first view, and 160 kB for everything but
+ * Explore's editor.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,10 +11,10 @@ import { expect, test } from "vitest";
 
 const FIRST_VIEW_BYTES_MAX = 70_000;
 const ALL_BYTES_MAX = 160_000;
-/** Loaded when somebody writes a query. */
+/** Matches the editor's files, which are loaded only when a user writes a query. */
 const EDITOR = /^editor-/;
 
-test("weight of the pages", { timeout: 60_000 }, async () => {
+test("the pages stay within their size budgets", { timeout: 60_000 }, async () => {
   const outDir = mkdtempSync(join(tmpdir(), "grate-weight-"));
   try {
     const configFile = join(import.meta.dirname, "../../scripts/vite.pages.config.ts");
@@ -25,15 +28,15 @@ test("weight of the pages", { timeout: 60_000 }, async () => {
       gzip: gzipSync(content, { level: 9 }).length,
       brotli: brotliCompressSync(content).length,
     }));
-    const sum = (some: typeof rows) => some.reduce((total, row) => total + row.gzip, 0);
+    const sum = (subset: typeof rows) => subset.reduce((total, row) => total + row.gzip, 0);
     const page = readFileSync(join(outDir, "index.html"), "utf8");
-    // Files that index.html refers to; all others are loaded with the page that needs them.
+    // The first view consists of the files that index.html references. All other files are loaded on demand.
     const first = sum(rows.filter(({ name }) => name === "index.html" || page.includes(name)));
     const all = sum(rows.filter(({ name }) => !EDITOR.test(name)));
-    const line = (name: string, ...cells: (number | string)[]) =>
+    const printRow = (name: string, ...cells: (number | string)[]) =>
       process.stdout.write(`${name.padEnd(28)}${cells.map((cell) => String(cell).padStart(9)).join("")}\n`);
-    line("file", "plain", "gzip", "brotli");
-    for (const row of rows) line(row.name, row.plain, row.gzip, row.brotli);
+    printRow("file", "plain", "gzip", "brotli");
+    for (const row of rows) printRow(row.name, row.plain, row.gzip, row.brotli);
     process.stdout.write(`first view ${first} bytes gzip, budget ${FIRST_VIEW_BYTES_MAX}\n`);
     process.stdout.write(`everything but the editor ${all} bytes gzip, budget ${ALL_BYTES_MAX}\n`);
     expect(first).toBeLessThan(FIRST_VIEW_BYTES_MAX);

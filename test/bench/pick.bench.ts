@@ -1,6 +1,6 @@
 /**
- * `grate pick` with a real collector of HOSTS hosts (default 10,000): the collector's CPU time for a request, and the time from
- * the shell next to that of an empty Node.js. Needs `npm run build`.
+ * Measures `grate pick` with a real collector of HOSTS hosts (default 10,000): the collector's CPU time per request,
+ * and the command's wall time compared with that of an empty Node.js script. Needs `npm run build`.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,14 +10,14 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { cluster, document, host, metric } from "../support/ganglia-documents.js";
-import { ask } from "../support/loopback.js";
+import { sendRequest } from "../support/loopback.js";
 import { eventually } from "../support/rig/eventually.js";
 import { ENTRY_POINT, startGrate, writeConfig } from "../support/rig/grate.js";
 
 const HOSTS = Number(process.env["HOSTS"] ?? 10_000);
 const ROUNDS = 41;
 
-function gmondDocument(): string {
+function createGmondDocument(): string {
   const hosts = Array.from({ length: HOSTS }, (_, i) => {
     const values = {
       cpu_num: 64,
@@ -39,7 +39,7 @@ async function median(measure: () => Promise<number>, rounds = ROUNDS): Promise<
   return `${(all.sort((a, b) => a - b)[rounds >> 1] ?? 0).toFixed(1).padStart(7)} ms`;
 }
 
-async function wallMs(...args: string[]): Promise<number> {
+async function measureWallMs(...args: string[]): Promise<number> {
   const startMs = performance.now();
   await promisify(execFile)(process.execPath, args);
   return performance.now() - startMs;
@@ -47,10 +47,10 @@ async function wallMs(...args: string[]): Promise<number> {
 
 test.each([
   ["no scheduler", "[]"],
-  ["half of them in a scheduler", JSON.stringify(Array.from({ length: HOSTS / 2 }, (_, i) => `cn${2 * i}`))],
-])(`${HOSTS} hosts, %s`, { timeout: 600_000 }, async (title, nodes) => {
+  ["half of them managed by a scheduler", JSON.stringify(Array.from({ length: HOSTS / 2 }, (_, i) => `cn${2 * i}`))],
+])(`measures grate pick with ${HOSTS} hosts, %s`, { timeout: 600_000 }, async (title, nodes) => {
   const folder = mkdtempSync(join(tmpdir(), "grate-pick-"));
-  const xml = gmondDocument();
+  const xml = createGmondDocument();
   const gmond = createServer((socket) => socket.on("error", () => {}).end(xml));
   await new Promise<void>((resolve) => gmond.listen(0, "127.0.0.1", resolve));
   writeFileSync(join(folder, "nodes.json"), `{"nodes":${nodes},"jobs":[]}`);
@@ -63,14 +63,17 @@ serve: { dump: "127.0.0.1:0", query: "127.0.0.1:0", control: "127.0.0.1:0" }
 `;
   const collector = startGrate(["collector", "-c", writeConfig(folder, config), "--state", folder]);
   try {
-    const port = () => Number(/"query":(\d+)/.exec(collector.stderr())?.[1]);
-    await eventually("hosts", async () => expect(await ask(port(), "grate:2/pick\n")).toContain('"name"'));
+    const getQueryPort = () => Number(/"query":(\d+)/.exec(collector.stderr())?.[1]);
+    await eventually("hosts", async () =>
+      expect(await sendRequest(getQueryPort(), "grate:2/pick\n")).toContain('"name"'),
+    );
     if (nodes !== "[]") await new Promise((resolve) => setTimeout(resolve, 12_000));
-    const cpuMs = () => Number(readFileSync(`/proc/${collector.child.pid}/schedstat`, "latin1").split(" ")[0]) / 1e6;
+    const readCpuMs = () =>
+      Number(readFileSync(`/proc/${collector.child.pid}/schedstat`, "latin1").split(" ")[0]) / 1e6;
     const request = (line: string) => async () => {
-      const beforeMs = cpuMs();
-      await ask(port(), `grate:2/${line}\n`);
-      return cpuMs() - beforeMs;
+      const beforeMs = readCpuMs();
+      await sendRequest(getQueryPort(), `grate:2/${line}\n`);
+      return readCpuMs() - beforeMs;
     };
     const lines = [`${HOSTS} hosts, ${title}. CPU time of the collector's main thread (budget 5 ms):`];
     for (const line of [
@@ -82,11 +85,11 @@ serve: { dump: "127.0.0.1:0", query: "127.0.0.1:0", control: "127.0.0.1:0" }
     ]) {
       lines.push(`${await median(request(line))}  ${line}`);
     }
-    lines.push("From the shell (budget 300 ms):", `${await median(() => wallMs("-e", ""), 11)}  node -e ""`);
-    const pick = () => wallMs(ENTRY_POINT, "pick", "--gpus", "1", "--query", `127.0.0.1:${port()}`);
+    lines.push("From the shell (budget 300 ms):", `${await median(() => measureWallMs("-e", ""), 11)}  node -e ""`);
+    const pick = () => measureWallMs(ENTRY_POINT, "pick", "--gpus", "1", "--query", `127.0.0.1:${getQueryPort()}`);
     process.stdout.write([...lines, `${await median(pick, 11)}  grate pick --gpus 1\n`].join("\n"));
   } finally {
-    await collector.end();
+    await collector.stop();
     gmond.close();
     rmSync(folder, { recursive: true });
   }

@@ -1,8 +1,9 @@
 /**
- * Measures queries over history, including reading: a metric of 1,000 hosts over a day and over the last ten minutes,
- * one value every 15 s, from our window and SQLite. VictoriaMetrics and Prometheus have the same samples and are queried over HTTP in the same
- * way: median times to the last byte of the answer. Ours is also measured within the collector, and how long its main loop,
- * which handles polls, is blocked. HOSTS, RUNS and GRATE_SEED set the size; PEERS=no skips the others.
+ * Measures history queries, including the time to read the data. They cover one metric on 1,000 hosts, sampled every 15
+ * s, over a day and over the last ten minutes, from the window and SQLite. VictoriaMetrics and Prometheus hold the same
+ * samples and are queried over HTTP in the same way. The results are median times to the last byte of the response.
+ * Grate is also measured inside the collector, along with how long its main loop, which handles polls, is blocked.
+ * HOSTS, RUNS and GRATE_SEED control the run; PEERS=no skips the other programs.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
@@ -12,10 +13,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ALLOCATOR_ENVIRONMENT } from "../../app/process/allocator.js";
-import { type Asked as AskedOfPeer, askPrometheus, difference } from "../core/promql/peer/responses.js";
-import { type Compiled, compile } from "../storage/support/compiled.js";
-import type { Answer, Asked, Orders, Ready } from "./query-history/collector.js";
-import { filledPrometheus, filledVictoriaMetrics } from "./query-history/peers.js";
+import { fetchFromPrometheus, findDifference, type TestQuery as PeerQuery } from "../core/promql/peer/responses.js";
+import { type CompiledBundle, compile } from "../storage/support/compiled.js";
+import type { BenchRequest, BenchResponse, Ready, Settings } from "./query-history/collector.js";
+import { startFilledPrometheus, startFilledVictoriaMetrics } from "./query-history/peers.js";
 import { END_MS, METRIC, START_MS } from "./query-history/samples.js";
 
 const HOSTS = Number(process.env["HOSTS"] ?? 1_000);
@@ -29,27 +30,27 @@ const PAUSE_MS_MAX = 20;
 const folder = mkdtempSync(join(tmpdir(), "grate-query-bench-"));
 const children: ChildProcess[] = [];
 const stops: (() => Promise<void>)[] = [];
-/** URLs of Prometheus's API, by name. */
+/** Base URL of each program's Prometheus API, keyed by name. */
 const urls = new Map<string, string>();
-let compiled: Compiled;
+let compiled: CompiledBundle;
 let collector: ChildProcess;
 
-async function started(source: string, ...args: string[]): Promise<{ child: ChildProcess; said: unknown }> {
+async function startChild(source: string, ...args: string[]): Promise<{ child: ChildProcess; message: unknown }> {
   const child = fork(fileURLToPath(compiled.url(source)), args, {
     env: { ...process.env, ...ALLOCATOR_ENVIRONMENT },
     execArgv: process.env["PROFILE"] === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${process.env["PROFILE"]}`],
   });
   children.push(child);
-  const ended = once(child, "exit").then(([code]) => Promise.reject(new Error(`${source} ended with ${code}`)));
-  const [said] = await Promise.race([once(child, "message"), ended]);
-  ended.catch(() => {});
-  return { child, said };
+  const exited = once(child, "exit").then(([code]) => Promise.reject(new Error(`${source} exited with ${code}`)));
+  const [message] = await Promise.race([once(child, "message"), exited]);
+  exited.catch(() => {});
+  return { child, message };
 }
 
-async function ask(asked: Asked): Promise<Answer> {
-  const answer = once(collector, "message");
-  collector.send(asked);
-  return (await answer)[0] as Answer;
+async function sendRequest(request: BenchRequest): Promise<BenchResponse> {
+  const response = once(collector, "message");
+  collector.send(request);
+  return (await response)[0] as BenchResponse;
 }
 
 beforeAll(async () => {
@@ -58,18 +59,18 @@ beforeAll(async () => {
     "test/bench/query-history/viewer.ts",
     "storage/worker/worker.ts",
   );
-  const orders: Orders = { directory: join(folder, "state"), hosts: HOSTS, seed: SEED };
+  const settings: Settings = { directory: join(folder, "state"), hosts: HOSTS, seed: SEED };
   const pages = join(folder, "pages");
   mkdirSync(join(pages, "assets"), { recursive: true });
   writeFileSync(join(pages, "index.html"), "");
-  const ours = await started("test/bench/query-history/collector.ts", JSON.stringify(orders));
+  const ours = await startChild("test/bench/query-history/collector.ts", JSON.stringify(settings));
   collector = ours.child;
-  const viewer = await started("test/bench/query-history/viewer.ts", `${(ours.said as Ready).port}`, pages);
-  urls.set("grate", `http://127.0.0.1:${viewer.said}/prometheus`);
+  const viewer = await startChild("test/bench/query-history/viewer.ts", `${(ours.message as Ready).port}`, pages);
+  urls.set("grate", `http://127.0.0.1:${viewer.message}/prometheus`);
   if (!PEERS) return;
   for (const [name, fill] of [
-    ["victoria-metrics", filledVictoriaMetrics],
-    ["prometheus", filledPrometheus],
+    ["victoria-metrics", startFilledVictoriaMetrics],
+    ["prometheus", startFilledPrometheus],
   ] as const) {
     const path = join(folder, name);
     mkdirSync(path);
@@ -90,36 +91,39 @@ afterAll(async () => {
 
 test.each([
   ["one metric", METRIC, DAY, " (budget 100 ms)"],
-  ["their average", `avg by (cluster) (${METRIC})`, DAY, " (budget 60 ms)"],
+  ["the average of one metric", `avg by (cluster) (${METRIC})`, DAY, " (budget 60 ms)"],
   ["one recent metric", METRIC, RECENT, ""],
-  ["their recent average", `avg by (cluster) (${METRIC})`, RECENT, ""],
-])(`${HOSTS} hosts: %s`, { timeout: 600_000 }, async (what, text, { name, lengthMs, steps }, budget) => {
+  ["the average of one recent metric", `avg by (cluster) (${METRIC})`, RECENT, ""],
+])(`queries ${HOSTS} hosts: %s`, { timeout: 600_000 }, async (label, text, { name, lengthMs, steps }, budget) => {
   const stepMs = lengthMs / steps;
   const times = { startMs: END_MS - lengthMs + stepMs, endMs: END_MS, stepMs };
-  const peerAsked: AskedOfPeer = { text, startS: times.startMs / 1e3, endS: times.endMs / 1e3, stepS: stepMs / 1e3 };
-  const found = await Promise.all([...urls.values()].map((url) => askPrometheus(url, peerAsked)));
-  for (const theirs of found) expect(difference(theirs, found[0] as (typeof found)[0])).toBeUndefined();
-  expect(found[0]).toHaveProperty("size", text === METRIC ? HOSTS : 1);
+  const peerQuery: PeerQuery = { text, startS: times.startMs / 1e3, endS: times.endMs / 1e3, stepS: stepMs / 1e3 };
+  const results = await Promise.all([...urls.values()].map((url) => fetchFromPrometheus(url, peerQuery)));
+  for (const theirs of results) expect(findDifference(theirs, results[0] as (typeof results)[0])).toBeUndefined();
+  expect(results[0]).toHaveProperty("size", text === METRIC ? HOSTS : 1);
 
-  say(`${HOSTS} hosts over ${name} in ${steps} steps, ${what}${budget}:`);
-  const { tookMs = [], cpuMs: [store = 0, main = 0] = [] } = await ask({ text, runs: RUNS, ...times });
-  say(`  grate, within the collector      ${shown(tookMs)}`);
-  say(`  its CPU, store and main loop     ${(store + main).toFixed(0).padStart(5)} ms`);
-  for (const [name, url] of urls) say(`  ${`${name}, over HTTP`.padEnd(32)} ${shown(await timesOf(url, peerAsked))}`);
+  printLine(`${HOSTS} hosts over ${name} in ${steps} steps, ${label}${budget}:`);
+  const { tookMs = [], cpuMs: [store = 0, main = 0] = [] } = await sendRequest({ text, runs: RUNS, ...times });
+  printLine(`  grate, inside the collector      ${formatTimes(tookMs)}`);
+  printLine(`  its CPU, store and main loop     ${(store + main).toFixed(0).padStart(5)} ms`);
+  for (const [name, url] of urls)
+    printLine(`  ${`${name}, over HTTP`.padEnd(32)} ${formatTimes(await timeQuery(url, peerQuery))}`);
 
-  const watched = ask("watch");
-  await timesOf(urls.get("grate") as string, peerAsked);
-  collector.send("watched" satisfies Asked);
-  const { longest = [], collectionsMs = [] } = (await watched).pauses ?? {};
+  const pauseReport = sendRequest("watch");
+  await timeQuery(urls.get("grate") as string, peerQuery);
+  collector.send("watched" satisfies BenchRequest);
+  const { longest = [], collectionsMs = [] } = (await pauseReport).pauses ?? {};
   const turns = longest.map(({ ms, cpuMs }) => `${ms.toFixed(1)}/${cpuMs.toFixed(1)}`).join(", ");
-  say(`  longest turns of the collector's main loop and their CPU, ms (budget ${PAUSE_MS_MAX}): ${turns}`);
-  say(`  garbage collections in it, ms: ${collectionsMs.map((ms) => ms.toFixed(1)).join(", ") || "none"}`);
+  printLine(`  longest turns of the collector's main loop and their CPU, ms (budget ${PAUSE_MS_MAX}): ${turns}`);
+  printLine(
+    `  garbage collections in the main loop, ms: ${collectionsMs.map((ms) => ms.toFixed(1)).join(", ") || "none"}`,
+  );
 });
 
-/** Times to the last byte, ms. */
-async function timesOf(url: string, { text, startS, endS, stepS }: AskedOfPeer): Promise<number[]> {
-  // Disables the cache of VictoriaMetrics, because the others have none.
-  const asked = new URLSearchParams({
+/** Runs a query RUNS times, and returns the times to the last byte, in ms. */
+async function timeQuery(url: string, { text, startS, endS, stepS }: PeerQuery): Promise<number[]> {
+  // `nocache` disables the VictoriaMetrics cache, because the other programs do not cache results.
+  const request = new URLSearchParams({
     query: text,
     start: `${startS}`,
     end: `${endS}`,
@@ -129,20 +133,22 @@ async function timesOf(url: string, { text, startS, endS, stepS }: AskedOfPeer):
   const tookMs: number[] = [];
   for (let run = 0; run < RUNS; run++) {
     const startedMs = performance.now();
-    const answer = await fetch(`${url}/api/v1/query_range?${asked}`, { headers: { "accept-encoding": "identity" } });
-    await answer.arrayBuffer();
+    const response = await fetch(`${url}/api/v1/query_range?${request}`, {
+      headers: { "accept-encoding": "identity" },
+    });
+    await response.arrayBuffer();
     tookMs.push(performance.now() - startedMs);
-    expect(answer.status).toBe(200);
+    expect(response.status).toBe(200);
   }
   return tookMs;
 }
 
-function shown(tookMs: readonly number[]): string {
+function formatTimes(tookMs: readonly number[]): string {
   const sorted = tookMs.toSorted((a, b) => a - b);
   const text = (ms: number | undefined) => `${(ms ?? 0).toFixed(0).padStart(5)} ms`;
-  return `${text(sorted[sorted.length >> 1])}, at best ${text(sorted[0])}`;
+  return `${text(sorted[sorted.length >> 1])}, best ${text(sorted[0])}`;
 }
 
-function say(line: string): void {
+function printLine(line: string): void {
   process.stdout.write(`${line}\n`);
 }

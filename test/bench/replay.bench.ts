@@ -1,6 +1,7 @@
 /**
- * The duration of `grate replay` with the default triggers and the pack: a day of 1,000 hosts, one value every 15 s, read over
- * the query port as the command does, and an estimate for a month. HOSTS and GRATE_SEED set the data.
+ * Measures `grate replay` with the default triggers and the trigger pack. The data covers one day of 1,000 hosts at 15
+ * s intervals and is read over the query port, as in real use. The benchmark also estimates the time for a month. HOSTS
+ * and GRATE_SEED determine the data.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
@@ -10,23 +11,23 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { ALLOCATOR_ENVIRONMENT } from "../../app/process/allocator.js";
-import { askHistory } from "../../cli/commands/set-up/replay.js";
+import { createHistoryReader } from "../../cli/commands/set-up/replay.js";
 import { systemClock } from "../../core/base/clock.js";
-import { triggersInForce } from "../../triggers/config.js";
+import { listEnabledTriggers } from "../../triggers/config.js";
 import { replayTrigger } from "../../triggers/replay/replay.js";
 import { QueryClient } from "../../viewer/client/query-client.js";
 import { compile } from "../storage/support/compiled.js";
-import { usageOf } from "../support/rig/usage.js";
+import { readProcessUsage } from "../support/rig/usage.js";
 import { END_MS } from "./query-history/samples.js";
 
 const HOSTS = Number(process.env["HOSTS"] ?? 1_000);
 const SEED = Number(process.env["GRATE_SEED"] ?? 20_261);
 const STEP_MS = 60_000;
-/** Two lengths are measured, because each replay has a fixed startup time. */
+/** Lengths of the two replays, in hours. Two are needed to factor out the fixed startup time. */
 const SHORT_H = 5;
 const LONG_H = 23;
 
-test(`a day of ${HOSTS} hosts`, { timeout: 0 }, async () => {
+test(`replays a day of ${HOSTS} hosts`, { timeout: 0 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-replay-bench-"));
   const source = "test/bench/replay/collector.ts";
   const compiled = await compile(source, "storage/worker/worker.ts");
@@ -34,30 +35,40 @@ test(`a day of ${HOSTS} hosts`, { timeout: 0 }, async () => {
     env: { ...process.env, ...ALLOCATOR_ENVIRONMENT },
   });
   try {
-    const ended = once(collector, "exit").then(([code]) =>
-      Promise.reject(new Error(`the collector ended with ${code}`)),
+    const exited = once(collector, "exit").then(([code]) =>
+      Promise.reject(new Error(`the collector exited with ${code}`)),
     );
-    const [port] = (await Promise.race([once(collector, "message"), ended])) as [number];
-    ended.catch(() => {});
+    const [port] = (await Promise.race([once(collector, "message"), exited])) as [number];
+    exited.catch(() => {});
     const client = new QueryClient({ host: "127.0.0.1", port }, systemClock);
-    const ask = askHistory(client, new AbortController().signal);
+    const fetchHistory = createHistoryReader(client, new AbortController().signal);
     let [shortMs, longMs, cpuMs] = [0, 0, 0];
-    for (const trigger of triggersInForce({ triggers: [], "trigger-packs": ["cluster"], infra: ["node000*"] })) {
+    for (const trigger of listEnabledTriggers({ triggers: [], "trigger-packs": ["cluster"], infra: ["node000*"] })) {
       const replay = async (hours: number) => {
-        const [startedMs, startedCpuMs] = [performance.now(), cpuOf(collector)];
+        const [startedMs, startedCpuMs] = [performance.now(), getTotalCpuMs(collector)];
         const range = { fromMs: END_MS - hours * 3_600_000, toMs: END_MS, stepMs: STEP_MS };
-        const { incidents, knownFromMs } = await replayTrigger(trigger, range, ask);
-        const found = knownFromMs === undefined ? "no data" : `${incidents.length} alerts`;
-        return { tookMs: performance.now() - startedMs, usedMs: cpuOf(collector) - startedCpuMs, found };
+        const { incidents, knownFromMs } = await replayTrigger(trigger, range, fetchHistory);
+        const summary = knownFromMs === undefined ? "no data" : `${incidents.length} alerts`;
+        return {
+          tookMs: performance.now() - startedMs,
+          usedMs: getTotalCpuMs(collector) - startedCpuMs,
+          found: summary,
+        };
       };
       const [short, long] = [await replay(SHORT_H), await replay(LONG_H)];
       shortMs += short.tookMs;
       longMs += long.tookMs;
-      cpuMs += monthOf(short.usedMs, long.usedMs);
-      say(`  ${trigger.name.padEnd(20)} ${seconds(long.tookMs)}, CPU ${seconds(long.usedMs)}  ${long.found}`);
+      cpuMs += estimateMonthMs(short.usedMs, long.usedMs);
+      printLine(
+        `  ${trigger.name.padEnd(20)} ${formatSeconds(long.tookMs)}, CPU ${formatSeconds(long.usedMs)}  ${long.found}`,
+      );
     }
-    say(`${LONG_H} h of ${HOSTS} hosts: ${seconds(longMs)}, the last ${SHORT_H} h alone ${seconds(shortMs)}`);
-    say(`30 days by that: ${minutes(monthOf(shortMs, longMs))}, CPU of both ${minutes(cpuMs)}`);
+    printLine(
+      `${LONG_H} h of ${HOSTS} hosts: ${formatSeconds(longMs)}, the last ${SHORT_H} h alone ${formatSeconds(shortMs)}`,
+    );
+    printLine(
+      `estimate for 30 days: ${formatMinutes(estimateMonthMs(shortMs, longMs))}, combined CPU ${formatMinutes(cpuMs)}`,
+    );
     expect(longMs).toBeGreaterThan(0);
   } finally {
     if (collector.connected) {
@@ -69,19 +80,19 @@ test(`a day of ${HOSTS} hosts`, { timeout: 0 }, async () => {
   }
 });
 
-/** CPU time of the collector and of the command, ms. */
-function cpuOf(collector: ChildProcess): number {
+/** Returns the combined CPU time of the collector and the command, in ms. */
+function getTotalCpuMs(collector: ChildProcess): number {
   const { user, system } = process.cpuUsage();
-  return usageOf(collector.pid as number).cpuMs + (user + system) / 1_000;
+  return readProcessUsage(collector.pid as number).cpuMs + (user + system) / 1_000;
 }
 
-/** Estimate for 30 days. */
-const monthOf = (shortMs: number, longMs: number) =>
+/** Extrapolates the two measurements to 30 days. */
+const estimateMonthMs = (shortMs: number, longMs: number) =>
   shortMs + ((longMs - shortMs) * (30 * 24 - SHORT_H)) / (LONG_H - SHORT_H);
 
-const minutes = (ms: number) => `${(ms / 60_000).toFixed(1)} min`;
-const seconds = (ms: number) => `${(ms / 1_000).toFixed(1).padStart(6)} s`;
+const formatMinutes = (ms: number) => `${(ms / 60_000).toFixed(1)} min`;
+const formatSeconds = (ms: number) => `${(ms / 1_000).toFixed(1).padStart(6)} s`;
 
-function say(line: string): void {
+function printLine(line: string): void {
   process.stdout.write(`${line}\n`);
 }

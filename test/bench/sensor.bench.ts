@@ -1,6 +1,7 @@
 /**
- * What measuring costs a compute node: ours, gmond, node_exporter and collectd side by side for MINUTES=10, each on a host of its
- * own, all every 20 s. A burst is the CPU time that a program uses without a pause: it delays the slowest process of a parallel job.
+ * Measures the monitoring overhead on a compute node. Our sensor, gmond, node_exporter and collectd run side by side
+ * for MINUTES=10, each on its own host, all sampling every 20 s. A burst is an uninterrupted stretch of CPU use. Bursts
+ * matter because they delay the slowest process of a parallel job.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,22 +9,22 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
-import { gmondConfig } from "../support/rig/gmond.js";
+import { writeGmondConfig } from "../support/rig/gmond.js";
 import { writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig } from "../support/rig/namespaces.js";
 import { startProcess } from "../support/rig/process.js";
 import { get } from "../support/rig/request.js";
-import { sensorProgram } from "../support/rig/sensor.js";
-import { type Usage, usageOf } from "../support/rig/usage.js";
+import { ensureSensorBinary } from "../support/rig/sensor.js";
+import { readProcessUsage, type Usage } from "../support/rig/usage.js";
 
 const MINUTES = Number(process.env["MINUTES"] ?? 10);
 const EVERY_S = 20;
-/** The first rounds measure more than later ones. */
+/** Warm-up time. The first rounds take more measurements than later ones. */
 const WARM_S = 3 * EVERY_S;
-/** Two bursts are at least this far apart. It is short enough to see the sensor's pauses of 25 ms within a round. */
-const LOOK_MS = 10;
+/** Minimum gap between two bursts. It is short enough to detect the sensor's 25 ms pauses within a round. */
+const CHECK_INTERVAL_MS = 10;
 
-/** What a gmond measures, sent over the network as gmond does. */
+/** A collectd configuration that collects the same metrics as gmond and also sends them over the network. */
 const COLLECTD = `
 Hostname "node"
 Interval ${EVERY_S}
@@ -41,13 +42,13 @@ interface Program {
   readonly scraped?: boolean;
 }
 
-function programs(folder: string): Program[] {
-  const gmond = readFileSync(gmondConfig(folder, "bench"), "utf8")
+function listPrograms(folder: string): Program[] {
+  const gmond = readFileSync(writeGmondConfig(folder, "bench"), "utf8")
     .replace(/deaf = no/, "deaf = yes")
     .replace(/(udp_send_channel \{)\s+mcast_join = \S+/, `$1\n  host = ${BRIDGE_ADDRESS}`);
   const all = [
-    { name: "grate-sensor", path: sensorProgram(), args: ["--send", BRIDGE_ADDRESS, "--every", `${EVERY_S}s`] },
-    { name: "gmond, only sending", path: "gmond", args: ["-c", writeConfig(folder, gmond, "deaf.conf"), "-f"] },
+    { name: "grate-sensor", path: ensureSensorBinary(), args: ["--send", BRIDGE_ADDRESS, "--every", `${EVERY_S}s`] },
+    { name: "gmond, send only", path: "gmond", args: ["-c", writeConfig(folder, gmond, "deaf.conf"), "-f"] },
     { name: "collectd", path: "collectd", args: ["-f", "-C", writeConfig(folder, COLLECTD, "collectd.conf")] },
     {
       name: "node_exporter",
@@ -62,9 +63,9 @@ function programs(folder: string): Program[] {
   });
 }
 
-test("what a sensor costs a node", { timeout: (MINUTES + 5) * 60_000 }, async () => {
+test("measures the sensor's overhead on a node", { timeout: (MINUTES + 5) * 60_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-bench-"));
-  const all = programs(folder);
+  const all = listPrograms(folder);
   const rig = makeRig(all.length);
   let timer: NodeJS.Timeout | undefined;
   try {
@@ -80,16 +81,16 @@ test("what a sensor costs a node", { timeout: (MINUTES + 5) * 60_000 }, async ()
       for (const { scrape } of running) scrape();
     }, EVERY_S * 1_000);
     await sleep(WARM_S * 1_000);
-    const before = running.map(({ pid }) => ({ ...usageOf(pid), wakeUps: wakeUpsOf(pid) }));
-    const bursts = await longestBursts(running.map(({ pid }) => pid));
-    const after = running.map(({ pid }) => ({ ...usageOf(pid), wakeUps: wakeUpsOf(pid) }));
+    const before = running.map(({ pid }) => ({ ...readProcessUsage(pid), wakeUps: countWakeUps(pid) }));
+    const bursts = await measureLongestBursts(running.map(({ pid }) => pid));
+    const after = running.map(({ pid }) => ({ ...readProcessUsage(pid), wakeUps: countWakeUps(pid) }));
     const used = after.map((usage, i) => ({ ...usage, cpuMs: usage.cpuMs - (before[i]?.cpuMs ?? 0) }));
     const gmondMs = used[all.findIndex(({ path }) => path.endsWith("gmond"))]?.cpuMs ?? Number.NaN;
-    const heads = ["resident MB", "own MB", "CPU ms", "of gmond", "wake-ups", "burst ms", "file kB"];
-    say(`\n${MINUTES} min, every ${EVERY_S} s`, heads);
+    const headings = ["resident MB", "PSS MB", "CPU ms", "vs. gmond", "wake-ups", "burst ms", "file kB"];
+    printRow(`\n${MINUTES} min, every ${EVERY_S} s`, headings);
     for (const [i, { name, path }] of all.entries()) {
       const { rssBytes, pssBytes, cpuMs, wakeUps } = used[i] as Usage & { wakeUps: number };
-      say(name, [
+      printRow(name, [
         (rssBytes / 1e6).toFixed(2),
         (pssBytes / 1e6).toFixed(2),
         cpuMs.toFixed(1),
@@ -107,33 +108,33 @@ test("what a sensor costs a node", { timeout: (MINUTES + 5) * 60_000 }, async ()
   }
 });
 
-/** Times that its threads have waited for something. */
-function wakeUpsOf(pid: number): number {
+/** Returns how many times the process's threads have blocked. */
+function countWakeUps(pid: number): number {
   const threads = readdirSync(`/proc/${pid}/task`).map((id) => readFileSync(`/proc/${pid}/task/${id}/status`, "utf8"));
   return threads.reduce((sum, text) => sum + Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(text)?.[1]), 0);
 }
 
-/** Looks on for MINUTES. @returns CPU time in ms by process */
-async function longestBursts(pids: readonly number[]): Promise<number[]> {
-  const seen = pids.map((pid) => ({ pid, cpuMs: cpuMsOf(pid), burstMs: 0, longestMs: 0 }));
-  for (const endMs = performance.now() + MINUTES * 60_000; performance.now() < endMs; await sleep(LOOK_MS)) {
-    for (const one of seen) {
-      const cpuMs = cpuMsOf(one.pid);
-      one.burstMs = cpuMs === one.cpuMs ? 0 : one.burstMs + cpuMs - one.cpuMs;
-      one.longestMs = Math.max(one.longestMs, one.burstMs);
-      one.cpuMs = cpuMs;
+/** Watches the processes for MINUTES minutes and returns the longest burst of each process, in ms of CPU time. */
+async function measureLongestBursts(pids: readonly number[]): Promise<number[]> {
+  const trackers = pids.map((pid) => ({ pid, cpuMs: readCpuMs(pid), burstMs: 0, longestMs: 0 }));
+  for (const endMs = performance.now() + MINUTES * 60_000; performance.now() < endMs; await sleep(CHECK_INTERVAL_MS)) {
+    for (const tracker of trackers) {
+      const cpuMs = readCpuMs(tracker.pid);
+      tracker.burstMs = cpuMs === tracker.cpuMs ? 0 : tracker.burstMs + cpuMs - tracker.cpuMs;
+      tracker.longestMs = Math.max(tracker.longestMs, tracker.burstMs);
+      tracker.cpuMs = cpuMs;
     }
   }
-  return seen.map(({ longestMs }) => longestMs);
+  return trackers.map(({ longestMs }) => longestMs);
 }
 
-function cpuMsOf(pid: number): number {
+function readCpuMs(pid: number): number {
   const threads = readdirSync(`/proc/${pid}/task`).map((id) =>
     readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8"),
   );
   return threads.reduce((sum, text) => sum + Number(text.split(" ")[0]) / 1e6, 0);
 }
 
-function say(name: string, cells: readonly string[]): void {
+function printRow(name: string, cells: readonly string[]): void {
   process.stdout.write(`${name.padEnd(22)}${cells.map((cell) => cell.padStart(12)).join("")}\n`);
 }

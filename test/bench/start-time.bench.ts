@@ -1,4 +1,4 @@
-/** The time from `grate start` to the first page with data, on a bare machine. Budget: 2 s. */
+/** Measures the time from `grate start` to the first page with data, on a bare machine. The budget is 2 s. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 
 const RUNS = 5;
 
-test("grate start to the first page with data", { timeout: 120_000 }, async () => {
+test("measures the time from grate start to the first page with data", { timeout: 120_000 }, async () => {
   const machine = makeEmptyNamespace();
   const folder = mkdtempSync(join(tmpdir(), "grate-bench-"));
   const browser = await launchBrowser(machine.namespace, folder);
@@ -32,11 +32,11 @@ test("grate start to the first page with data", { timeout: 120_000 }, async () =
 
 async function measure(browser: Browser, namespace: string, state: string): Promise<number> {
   const page = await browser.newPage();
-  // Loading a new window is not part of the start.
+  // Opening a new window does not count as startup time.
   await setTimeout(1_000);
   const startMs = performance.now();
   const grate = startGrate(["start", "--state", state], { namespace });
-  // Like a user: start it, wait for the address, open it. Earlier requests would only slow down the start.
+  // Act like a user: start Grate, wait for the address, and open it. Earlier requests would only slow down startup.
   while (!grate.stdout().includes("http://127.0.0.1:8660") && performance.now() - startMs < 30_000) await setTimeout(5);
   const addressMs = performance.now() - startMs;
   await page.goto("http://127.0.0.1:8660/");
@@ -44,6 +44,6 @@ async function measure(browser: Browser, namespace: string, state: string): Prom
   const tookMs = performance.now() - startMs;
   process.stdout.write(`address after ${Math.round(addressMs)} ms, page with data after ${Math.round(tookMs)} ms\n`);
   await page.close();
-  await grate.end();
+  await grate.stop();
   return tookMs;
 }

@@ -1,6 +1,6 @@
 /**
- * The cost of the collector for three real hosts, compared with a gmetad that polls the same gmond at the same time. MINUTES=10
- * by default.
+ * Measures the cost of the collector for three real hosts, compared with a gmetad that polls the same gmond at the same
+ * time. It runs for MINUTES=10 by default.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,13 +8,13 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
 import { eventually } from "../support/rig/eventually.js";
-import { hostsOf } from "../support/rig/ganglia-document.js";
-import { gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
+import { parseGangliaHosts } from "../support/rig/ganglia-document.js";
+import { startGmondGroup, writeGmondConfig } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeRig } from "../support/rig/namespaces.js";
-import { type Running, startProcess } from "../support/rig/process.js";
-import { ask } from "../support/rig/request.js";
-import { type Usage, usageOf } from "../support/rig/usage.js";
+import { type RunningProcess, startProcess } from "../support/rig/process.js";
+import { sendRequestIn } from "../support/rig/request.js";
+import { readProcessUsage, type Usage } from "../support/rig/usage.js";
 
 const MINUTES = Number(process.env["MINUTES"] ?? 10);
 
@@ -26,40 +26,40 @@ triggers:
   - { name: full, when: "part_max_used > 90", for: 1m }
 `;
 
-test("three hosts", { timeout: (MINUTES + 5) * 60_000 }, async () => {
+test("compares the collector with gmetad on three hosts", { timeout: (MINUTES + 5) * 60_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-bench-"));
   const rig = makeRig(3);
-  const running: Running[] = [];
+  const running: RunningProcess[] = [];
   try {
-    const config = gmondConfig(folder, "rig");
+    const config = writeGmondConfig(folder, "rig");
     running.push(...(await startGmondGroup(rig, rig.hosts, config)));
     await eventually("three hosts", async () =>
-      expect(hostsOf(await ask(rig.bridge, "10.77.0.11", 8649)).size).toBe(3),
+      expect(parseGangliaHosts(await sendRequestIn(rig.bridge, "10.77.0.11", 8649)).size).toBe(3),
     );
     const grate = startGrate(["collector", "-c", writeConfig(folder, CONFIG), "--state", join(folder, "state")], {
       namespace: rig.bridge,
     });
-    const gmetad = startProcess(findProgram("gmetad") ?? "gmetad", ["-c", gmetadConfig(folder), "-d", "1"], {
+    const gmetad = startProcess(findProgram("gmetad") ?? "gmetad", ["-c", writeGmetadConfig(folder), "-d", "1"], {
       namespace: rig.bridge,
     });
     running.push(grate, gmetad);
-    await eventually("three hosts in ours", async () =>
-      expect(hostsOf(await ask(rig.bridge, "127.0.0.1", 8661)).size).toBe(3),
+    await eventually("three hosts in Grate", async () =>
+      expect(parseGangliaHosts(await sendRequestIn(rig.bridge, "127.0.0.1", 8661)).size).toBe(3),
     );
-    const before = [grate, gmetad].map((process) => usageOf(process.child.pid as number));
+    const before = [grate, gmetad].map((process) => readProcessUsage(process.child.pid as number));
     await new Promise((resolve) => setTimeout(resolve, MINUTES * 60_000));
-    const after = [grate, gmetad].map((process) => usageOf(process.child.pid as number));
-    report("grate collector", before[0] as Usage, after[0] as Usage);
-    report("gmetad (writes RRD files)", before[1] as Usage, after[1] as Usage);
+    const after = [grate, gmetad].map((process) => readProcessUsage(process.child.pid as number));
+    printUsage("grate collector", before[0] as Usage, after[0] as Usage);
+    printUsage("gmetad (writes RRD files)", before[1] as Usage, after[1] as Usage);
   } finally {
-    for (const process of running.reverse()) await process.end();
+    for (const process of running.reverse()) await process.stop();
     rig.remove();
     rmSync(folder, { recursive: true, force: true });
   }
 });
 
-/** gmetad on different ports from ours, with RRD files in a folder of the test. */
-function gmetadConfig(folder: string): string {
+/** Writes a configuration for a gmetad on different ports from ours, with RRD files in the test's directory. */
+function writeGmetadConfig(folder: string): string {
   const rrds = join(folder, "rrds");
   mkdirSync(rrds);
   const file = join(folder, "gmetad.conf");
@@ -74,12 +74,12 @@ function gmetadConfig(folder: string): string {
   return file;
 }
 
-function report(name: string, before: Usage, after: Usage): void {
+function printUsage(name: string, before: Usage, after: Usage): void {
   const cpuPercent = ((after.cpuMs - before.cpuMs) / (MINUTES * 60_000)) * 100;
   const writtenPerS = (after.writtenBytes - before.writtenBytes) / (MINUTES * 60);
-  const mebibytes = (bytes: number) => (bytes / 2 ** 20).toFixed(1);
+  const formatMebibytes = (bytes: number) => (bytes / 2 ** 20).toFixed(1);
   process.stdout.write(
-    `${name}: ${cpuPercent.toFixed(3)} % CPU, ${mebibytes(after.rssBytes)} MiB RSS, ` +
-      `${mebibytes(after.pssBytes)} MiB PSS, ${(writtenPerS / 1000).toFixed(2)} kB/s written, over ${MINUTES} min\n`,
+    `${name}: ${cpuPercent.toFixed(3)} % CPU, ${formatMebibytes(after.rssBytes)} MiB RSS, ` +
+      `${formatMebibytes(after.pssBytes)} MiB PSS, ${(writtenPerS / 1000).toFixed(2)} kB/s written, over ${MINUTES} min\n`,
   );
 }

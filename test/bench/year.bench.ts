@@ -1,13 +1,13 @@
 /**
- * The mails that a cluster of 1,000 nodes sends in a year, with the default triggers and the pack: nodes die, there are a power
- * failure, a hot week and a hanging file system, and jobs behave as usual. The goal is five mails a week.
+ * Counts the emails that a 1,000-node cluster sends in a year with the default triggers and the pack. Nodes die, jobs
+ * behave as usual, and there is a power failure, a hot week and a hung file system. The goal is five emails a week.
  *
- * WEEKS=52, SEED=1. LIST=1 prints every mail with its time instead of each subject once.
+ * The defaults are WEEKS=52 and SEED=1. LIST=1 prints every email with its time, instead of each subject once.
  */
 
 import { test } from "vitest";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
-import { notificationText } from "../../triggers/notify/text.js";
+import { formatNotification } from "../../triggers/notify/text.js";
 import { SeededRandom } from "../support/seeded-random.js";
 import { Harness } from "../triggers/support/harness.js";
 import { TestTable } from "../triggers/support/table.js";
@@ -19,14 +19,14 @@ const WEEK_MS = 7 * DAY_MS;
 const START_MS = Date.parse("2026-01-05T00:00Z");
 
 const NODES = 1_000;
-const NODES_OF_RACK = 40;
-const RACKS_OF_ROW = 5;
+const NODES_PER_RACK = 40;
+const RACKS_PER_ROW = 5;
 const INFRA = ["head1", "login1", "login2", "nfs1", "nfs2"];
 const HOSTS = [...Array.from({ length: NODES }, (_, i) => `n${String(i + 1).padStart(4, "0")}`), ...INFRA];
 
 /**
- * Time between evaluations: shorter after hosts fell silent or came back, longer while only jobs change, which alert after 30
- * min.
+ * Time between evaluations. The interval is shorter after hosts go silent or recover. It is longer while only jobs
+ * change, because job-related alerts take 30 min to fire.
  */
 const STEP_MS = MINUTE_MS;
 const SUDDEN_MS = 20 * MINUTE_MS;
@@ -47,8 +47,8 @@ type Values = Partial<typeof BUSY>;
 const CONSTANT = { cpu_num: CORES, swap_total: 1_000, boottime: 1 };
 
 const IDLE: Values = { cpu_idle: 100, cpu_wio: 0, load_one: 0, load_five: 0, load_fifteen: 0, cpu_temp: 40 };
-/** What happens on single nodes: how often a week, for how many hours, and the values. */
-const JOBS: readonly (readonly [perWeek: number, hours: number, values: Values])[] = [
+/** Events on individual nodes, each with its weekly frequency, duration in hours, and metric values. */
+const NODE_EVENTS: readonly (readonly [perWeek: number, hours: number, values: Values])[] = [
   [300, 12, IDLE],
   [5, 3, { cpu_wio: 60, cpu_idle: 20, swap_free: 10 }],
   [3, 30, { part_max_used: 99 }],
@@ -70,7 +70,7 @@ class Cluster {
     for (const [name, value] of Object.entries(values)) this.#table.set(HOSTS[host] as string, name, value, START_MS);
   }
 
-  die(host: number): void {
+  killHost(host: number): void {
     this.#dead.add(host);
   }
 
@@ -79,7 +79,7 @@ class Cluster {
     this.set(host, { ...BUSY, boottime: atMs / 1_000 });
   }
 
-  /** All live hosts send all values. */
+  /** Makes all live hosts send all their values. */
   send(atMs: number): void {
     const columns = [...this.#table.columns()];
     for (let host = 0; host < HOSTS.length; host++) {
@@ -90,64 +90,64 @@ class Cluster {
   }
 }
 
-interface Happening {
+interface ClusterEvent {
   readonly atMs: number;
-  readonly happens: () => void;
-  /** Whether evaluations must follow within minutes. */
+  readonly apply: () => void;
+  /** Whether the event needs frequent evaluations in the minutes that follow. */
   readonly isSudden: boolean;
 }
 
-function yearOf(cluster: Cluster, random: SeededRandom): Happening[] {
-  const year: Happening[] = [];
-  const slowly = (atMs: number, happens: () => void) => void year.push({ atMs, happens, isSudden: false });
-  const at = (atMs: number, happens: () => void) => void year.push({ atMs, happens, isSudden: true });
-  const anyNode = () => random.below(NODES);
-  const outage = (hosts: readonly number[], fromMs: number, lastsMs: number) => {
+function generateYear(cluster: Cluster, random: SeededRandom): ClusterEvent[] {
+  const year: ClusterEvent[] = [];
+  const addGradual = (atMs: number, apply: () => void) => void year.push({ atMs, apply, isSudden: false });
+  const addSudden = (atMs: number, apply: () => void) => void year.push({ atMs, apply, isSudden: true });
+  const pickNode = () => random.below(NODES);
+  const addOutage = (hosts: readonly number[], fromMs: number, durationMs: number) => {
     for (const host of hosts) {
-      at(fromMs, () => cluster.die(host));
-      // They do not boot at the same moment.
-      at(fromMs + lastsMs + random.below(10) * MINUTE_MS, () => cluster.boot(host, fromMs + lastsMs));
+      addSudden(fromMs, () => cluster.killHost(host));
+      // The hosts do not all boot at the same moment.
+      addSudden(fromMs + durationMs + random.below(10) * MINUTE_MS, () => cluster.boot(host, fromMs + durationMs));
     }
   };
-  const row = NODES_OF_RACK * RACKS_OF_ROW;
+  const row = NODES_PER_RACK * RACKS_PER_ROW;
   for (let week = 0; week < WEEKS; week++) {
     const weekMs = START_MS + week * WEEK_MS;
-    const sometime = () => weekMs + random.below(WEEK_MS / MINUTE_MS) * MINUTE_MS;
-    // Somebody repairs it within two days.
-    for (let i = 0; i < 2; i++) outage([anyNode()], sometime(), (4 + random.below(44)) * HOUR_MS);
-    for (const [perWeek, hours, values] of JOBS) {
+    const pickTime = () => weekMs + random.below(WEEK_MS / MINUTE_MS) * MINUTE_MS;
+    // The node is repaired within two days.
+    for (let i = 0; i < 2; i++) addOutage([pickNode()], pickTime(), (4 + random.below(44)) * HOUR_MS);
+    for (const [perWeek, hours, values] of NODE_EVENTS) {
       for (let i = 0; i < perWeek; i++) {
-        const [host, fromMs] = [anyNode(), sometime()];
-        slowly(fromMs, () => cluster.set(host, values));
-        slowly(fromMs + hours * HOUR_MS * (0.5 + random.next()), () => cluster.set(host, BUSY));
+        const [host, fromMs] = [pickNode(), pickTime()];
+        addGradual(fromMs, () => cluster.set(host, values));
+        addGradual(fromMs + hours * HOUR_MS * (0.5 + random.next()), () => cluster.set(host, BUSY));
       }
     }
-    if (week % 4 === 1) outage([NODES + random.below(INFRA.length)], sometime(), 6 * MINUTE_MS);
+    if (week % 4 === 1) addOutage([NODES + random.below(INFRA.length)], pickTime(), 6 * MINUTE_MS);
     if (week === 10) {
-      outage(
+      addOutage(
         Array.from({ length: row }, (_, i) => 2 * row + i),
-        sometime(),
+        pickTime(),
         3 * HOUR_MS,
       );
     }
     if (week === 20 || week === 40) {
-      const fromMs = sometime();
-      const hanging = Array.from({ length: 300 }, anyNode);
-      for (const host of hanging) {
-        at(fromMs + random.below(5) * MINUTE_MS, () => cluster.set(host, { cpu_idle: 50, cpu_wio: 48 }));
-        at(fromMs + 50 * MINUTE_MS, () => cluster.set(host, BUSY));
+      const fromMs = pickTime();
+      const hungHosts = Array.from({ length: 300 }, pickNode);
+      for (const host of hungHosts) {
+        addSudden(fromMs + random.below(5) * MINUTE_MS, () => cluster.set(host, { cpu_idle: 50, cpu_wio: 48 }));
+        addSudden(fromMs + 50 * MINUTE_MS, () => cluster.set(host, BUSY));
       }
     }
     if (week === 28) {
-      // The cooling is too weak in the afternoons; temperatures differ between nodes and days.
-      const warmer = Array.from({ length: NODES }, () => random.next() * 24);
+      // Cooling is insufficient in the afternoons. Temperatures differ between nodes and days.
+      const peakRises = Array.from({ length: NODES }, () => random.next() * 24);
       for (let day = 0; day < 7; day++) {
         const heat = 0.9 + 0.2 * random.next();
         for (let minute = 9 * 60; minute <= 21 * 60; minute += 10) {
-          const more = heat * Math.sin((minute / 60 - 9) * (Math.PI / 12));
-          at(weekMs + day * DAY_MS + minute * MINUTE_MS, () => {
-            warmer.forEach((most, host) => {
-              cluster.set(host, { cpu_temp: 68 + more * most });
+          const factor = heat * Math.sin((minute / 60 - 9) * (Math.PI / 12));
+          addSudden(weekMs + day * DAY_MS + minute * MINUTE_MS, () => {
+            peakRises.forEach((peakRise, host) => {
+              cluster.set(host, { cpu_temp: 68 + factor * peakRise });
             });
           });
         }
@@ -157,39 +157,42 @@ function yearOf(cluster: Cluster, random: SeededRandom): Happening[] {
   return year.sort((a, b) => a.atMs - b.atMs);
 }
 
-test("a year of mails", { timeout: 0 }, async () => {
-  const racks = Array.from({ length: NODES / NODES_OF_RACK }, (_, i) => i);
-  const placed = (size: number) => (i: number) => [
+test("counts the emails of a simulated year", { timeout: 0 }, async () => {
+  const racks = Array.from({ length: NODES / NODES_PER_RACK }, (_, i) => i);
+  const toLabelEntry = (size: number) => (i: number) => [
     String(i + 1),
     [`n[${String(i * size + 1).padStart(4, "0")}-${String((i + 1) * size).padStart(4, "0")}]`],
   ];
   const table = new TestTable("khab", HOSTS.length);
   const cluster = new Cluster(table);
-  const year = yearOf(cluster, new SeededRandom(SEED));
+  const year = generateYear(cluster, new SeededRandom(SEED));
   cluster.send(START_MS);
   const h = await Harness.started({
-    // This trigger looks back a day, which takes longer than all others together, and nothing here restarts three times a day.
+    // Disable this trigger. Its one-day lookback is slower than all other triggers combined, and no simulated host
+    // restarts three times a day.
     triggers: [{ name: "host-unstable", enabled: false }],
     builtIn: { "trigger-packs": ["cluster"], infra: INFRA },
     notifications: { timezone: "Europe/Berlin" },
     labels: {
-      rack: Object.fromEntries(racks.map(placed(NODES_OF_RACK))),
-      row: Object.fromEntries(racks.slice(0, racks.length / RACKS_OF_ROW).map(placed(NODES_OF_RACK * RACKS_OF_ROW))),
+      rack: Object.fromEntries(racks.map(toLabelEntry(NODES_PER_RACK))),
+      row: Object.fromEntries(
+        racks.slice(0, racks.length / RACKS_PER_ROW).map(toLabelEntry(NODES_PER_RACK * RACKS_PER_ROW)),
+      ),
     },
     table,
     startMs: START_MS,
   });
-  const sudden = year.filter(({ isSudden }) => isSudden).map(({ atMs }) => atMs);
+  const suddenEventTimes = year.filter(({ isSudden }) => isSudden).map(({ atMs }) => atMs);
   let suddenUntilMs = 0;
   let next = 0;
   for (const endMs = START_MS + WEEKS * WEEK_MS; h.clock.nowMs() < endMs; ) {
     const beforeMs = h.clock.nowMs();
-    const suddenMs = sudden.find((atMs) => atMs > beforeMs) ?? endMs;
+    const suddenMs = suddenEventTimes.find((atMs) => atMs > beforeMs) ?? endMs;
     h.clock.skip(beforeMs < suddenUntilMs ? STEP_MS : Math.min(QUIET_STEP_MS, suddenMs - beforeMs));
     const nowMs = h.clock.nowMs();
-    for (let one = year[next]; one !== undefined && one.atMs <= nowMs; one = year[++next]) {
-      one.happens();
-      if (one.isSudden) suddenUntilMs = nowMs + SUDDEN_MS;
+    for (let event = year[next]; event !== undefined && event.atMs <= nowMs; event = year[++next]) {
+      event.apply();
+      if (event.isSudden) suddenUntilMs = nowMs + SUDDEN_MS;
     }
     cluster.send(nowMs);
     h.evaluate();
@@ -203,11 +206,11 @@ function print({ ops, alerting }: Harness): void {
   const subjects = new Map<string, number>();
   const lines: string[] = [];
   for (const notification of ops.attempts) {
-    const { subject } = notificationText(notification, { timezone: "Europe/Berlin", link: "" });
+    const { subject } = formatNotification(notification, { timezone: "Europe/Berlin", link: "" });
     const week = Math.floor((notification.createdMs - START_MS) / WEEK_MS);
     weeks[week] = (weeks[week] ?? 0) + 1;
     lines.push(`${new Date(notification.createdMs).toISOString().slice(0, 16)} ${subject}`);
-    // All weekly reports count as one kind.
+    // Count all weekly reports under a single subject.
     const kind = notification.letter === undefined ? subject : subject.replaceAll(/\d+/g, "N");
     subjects.set(kind, (subjects.get(kind) ?? 0) + 1);
   }
@@ -215,7 +218,7 @@ function print({ ops, alerting }: Harness): void {
   const listed =
     process.env["LIST"] === undefined ? [...subjects].map(([subject, times]) => `${times} x ${subject}`) : lines;
   process.stdout.write(
-    `${listed.join("\n")}\n\n${(ops.attempts.length / WEEKS).toFixed(1)} mails a week, aim 5; most in a week ` +
+    `${listed.join("\n")}\n\n${(ops.attempts.length / WEEKS).toFixed(1)} emails per week, goal 5; weekly maximum ` +
       `${Math.max(...weeks)}; by week ${weeks.join(" ")}\n${evaluations} evaluations, ${failures} failures, seed ${SEED}\n`,
   );
 }

@@ -1,4 +1,4 @@
-/** Errors of the command line: wrong arguments, invalid files, unreachable collectors, closed output. */
+/** Tests command-line errors: invalid arguments, invalid files, unreachable collectors and closed output. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { check } from "../../cli/commands/set-up/check.js";
 import { ConfigError } from "../../core/base/errors.js";
-import { grateProcess } from "./entry-point.js";
+import { runGrateProcess } from "./entry-point.js";
 import { grate } from "./in-process.js";
 
 let directory: string;
@@ -16,7 +16,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-describe("a wrong command line exits with 2 and one line", () => {
+describe("an invalid command line exits with code 2 and a one-line error", () => {
   test.each<[string[], string]>([
     [["bogus"], "grate: unknown command 'bogus'"],
     [["collecter"], "grate: unknown command 'collecter' (Did you mean collector?)"],
@@ -26,7 +26,7 @@ describe("a wrong command line exits with 2 and one line", () => {
     [["status", "extra"], "grate: too many arguments for 'status'. Expected 0 arguments but got 1."],
     [["collector"], "grate: required option '-c, --config <file>' not specified"],
     [["viewer"], "grate: required option '-c, --config <file>' not specified"],
-    [["check"], "grate: check: expected a file, as in grate check FILE"],
+    [["check"], "grate: check: a file is required, as in grate check FILE"],
     [["test"], "grate: missing required argument 'file'"],
     [
       ["replay", "deploy/grate.yaml", "--from", "yesterday"],
@@ -56,8 +56,8 @@ describe("a wrong command line exits with 2 and one line", () => {
       ["status", "--wait", "10s"],
       "grate: option '--wait [service]' argument '10s' is invalid. Allowed choices are collector, viewer.",
     ],
-    [["status", "--timeout", "10s"], "grate: status: --timeout needs --wait"],
-    [["status", "--wait", "viewer", "--ignore-sources"], "grate: status: --ignore-sources needs --wait collector"],
+    [["status", "--timeout", "10s"], "grate: status: --timeout requires --wait"],
+    [["status", "--wait", "viewer", "--ignore-sources"], "grate: status: --ignore-sources requires --wait collector"],
     [["status", "--wait", "viewer", "--control", "h:1"], "grate: status: --control cannot be used with --wait viewer"],
     [
       ["run", "--resume", "drain", "--dry-run"],
@@ -74,25 +74,25 @@ describe("a wrong command line exits with 2 and one line", () => {
       "grate: option '--from <time>' argument 'yesterday' is invalid. " +
         'Expected a time such as "-1h", "now" or "2026-01-31T12:00Z".',
     ],
-    [["query", "up", "--step", "1m"], "grate: --step is given without --from, expected both for a range"],
-    [["query", "up", "--from", "now"], "grate: --from is not before --to"],
+    [["query", "up", "--step", "1m"], "grate: --step requires --from"],
+    [["query", "up", "--from", "now"], "grate: --from must be before --to"],
     [
       ["hosts", "-c", "x", "--query", "h:1"],
       "grate: option '-c, --config <file>' cannot be used with option '--query <address>'",
     ],
-  ])("%j", async (args, expected) => {
+  ])("rejects %j", async (args, expected) => {
     expect(await grate(args)).toEqual({ code: 2, stdout: "", stderr: `${expected}\n` });
   });
 
-  test("without a command, prints the help to stderr", async () => {
+  test("prints the help to stderr if no command is given", async () => {
     const { code, stdout, stderr } = await grate([]);
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr).toMatch(/^Usage: grate /);
   });
 });
 
-/** Content of the file, and the expected faults after its name. */
-const BAD: readonly (readonly [name: string, text: string, faults: readonly string[]])[] = [
+/** Each invalid file's content, and the error messages expected after its file name. */
+const INVALID_FILES: readonly (readonly [name: string, text: string, problems: readonly string[]])[] = [
   ["unknown key", "window: 1h\nwindos: 2h\n", ['2:1: unknown key "windos", did you mean "window"?']],
   [
     "unknown key of a source",
@@ -125,14 +125,14 @@ const BAD: readonly (readonly [name: string, text: string, faults: readonly stri
   [
     "a missing limit",
     'triggers:\n  - { name: hot, when: "a > 1 and b < $limit" }\n',
-    ['2:39: $limit is used without "limits", expected for example limits: {'],
+    ['2:39: $limit requires "limits", for example limits: {'],
   ],
   [
     "an unknown receiver",
     "triggers:\n  - { name: hot, when: a > 1, notify: [nobody] }\n",
     ["2:40: there is no receiver called nobody"],
   ],
-  ["not YAML", "sources: [\n", ["2:1: bad YAML: "]],
+  ["not YAML", "sources: [\n", ["2:1: invalid YAML: "]],
   [
     "several at once",
     "a: 1\nwindow: x\nb: 2\n",
@@ -140,8 +140,8 @@ const BAD: readonly (readonly [name: string, text: string, faults: readonly stri
   ],
 ];
 
-describe("a bad configuration exits with 78 and lists every fault with its position", () => {
-  test.each(BAD)("%s", (_, text, faults) => {
+describe("an invalid configuration exits with code 78 and lists every error with its position", () => {
+  test.each(INVALID_FILES)("%s", (_, text, problems) => {
     const file = join(directory, "bad.yaml");
     writeFileSync(file, text);
     let error: unknown;
@@ -152,17 +152,17 @@ describe("a bad configuration exits with 78 and lists every fault with its posit
     }
     expect(error).toBeInstanceOf(ConfigError);
     const lines = (error as ConfigError).message.split("\n");
-    expect(lines).toHaveLength(faults.length);
-    for (const [i, fault] of faults.entries()) expect(lines[i]).toContain(`${file}:${fault}`);
+    expect(lines).toHaveLength(problems.length);
+    for (const [i, fault] of problems.entries()) expect(lines[i]).toContain(`${file}:${fault}`);
   });
 
-  test("the program prints one line for each fault", () => {
+  test("prints one line per error", () => {
     const file = join(directory, "bad.yaml");
     writeFileSync(file, "a: 1\nb: 2\n");
-    const { code, stdout, stderr } = grateProcess(["check", file]);
+    const { code, stdout, stderr } = runGrateProcess(["check", file]);
     expect([code, stdout]).toEqual([78, ""]);
-    const places = stderr.split("\n").map((line) => line.replace(/: unknown key .*/, ""));
-    expect(places).toEqual([`${file}:1:1`, `${file}:2:1`, ""]);
+    const positions = stderr.split("\n").map((line) => line.replace(/: unknown key .*/, ""));
+    expect(positions).toEqual([`${file}:1:1`, `${file}:2:1`, ""]);
   });
 
   test.each([
@@ -174,14 +174,14 @@ describe("a bad configuration exits with 78 and lists every fault with its posit
     ["hosts", ["-c"]],
     ["alerts", ["-c"]],
     ["status", ["-c"]],
-  ])("%s with a file that is missing", async (command, flags) => {
+  ])("%s reports a missing file", async (command, flags) => {
     const file = join(directory, "missing.yaml");
     const { code, stdout, stderr } = await grate([command, ...flags, file], { XDG_STATE_HOME: directory });
     expect([code, stdout]).toEqual([78, ""]);
-    expect(stderr).toBe(`${file}:1:1: cannot read the configuration: there is no such file\n`);
+    expect(stderr).toBe(`${file}:1:1: cannot read the configuration: no such file\n`);
   });
 
-  test("a file without a sensor", async () => {
+  test("reports a file that has no sensor source", async () => {
     const file = join(directory, "none.yaml");
     writeFileSync(file, "window: 1h\n");
     const { code, stderr } = await grate(["sensor", "-c", file]);
@@ -205,15 +205,15 @@ describe("check", () => {
       ": good: 0 sources, 0 triggers, 0 receivers, 0 commands",
       ": warning: there are no sources, so only a viewer can use this file",
     ],
-    ["window: 1h", 78, "", ':1:1: "sources" is empty or missing, expected at least one source to collect from'],
-  ])("without sources: %s", async (text, code, stdout, stderr) => {
+    ["window: 1h", 78, "", ':1:1: "sources" is empty or missing; at least one source is required'],
+  ])("handles a file without sources: %s", async (text, code, stdout, stderr) => {
     const file = join(directory, "no-sources.yaml");
     writeFileSync(file, text);
-    const line = (reported: string) => (reported === "" ? "" : `${file}${reported}\n`);
-    expect(await grate(["check", file])).toEqual({ code, stdout: line(stdout), stderr: line(stderr) });
+    const formatLine = (suffix: string) => (suffix === "" ? "" : `${file}${suffix}\n`);
+    expect(await grate(["check", file])).toEqual({ code, stdout: formatLine(stdout), stderr: formatLine(stderr) });
   });
 
-  test("prints the configuration in use, which is valid itself", async () => {
+  test("prints the effective configuration, which is itself valid", async () => {
     const { code, stdout } = await grate(["check", "--print", "deploy/grate.yaml"]);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^window-memory: /m);
@@ -222,7 +222,7 @@ describe("check", () => {
     expect(await grate(["check", "--print", file])).toEqual({ code: 0, stdout, stderr: "" });
   });
 
-  test("prints triggers and rules of included files once, as if they were in one file", async () => {
+  test("merges triggers and rules from included files into the printed configuration without duplicates", async () => {
     const [file, printed] = [join(directory, "files.yaml"), join(directory, "one.yaml")];
     writeFileSync(join(directory, "t.yaml"), "- { name: a, when: x > 1 }");
     writeFileSync(join(directory, "r.yaml"), "groups: [ { name: g, rules: [ { alert: B, expr: x > 2, for: 5m } ] } ]");
@@ -230,7 +230,7 @@ describe("check", () => {
     writeFileSync(file, `${source}\ntrigger-files: [ t.yaml, { path: r.yaml, notify: [] } ]`);
     const { stdout } = await grate(["check", "--print", file]);
     writeFileSync(printed, stdout);
-    // With the built-in triggers.
+    // The count includes the built-in triggers.
     expect((await grate(["check", printed])).stdout).toMatch(
       /: good: 1 source, \d\d triggers, 1 rule, 0 receivers, 0 commands\n$/,
     );
@@ -238,7 +238,7 @@ describe("check", () => {
     expect((await grate(["check", "--print", printed])).stdout).toBe(stdout);
   });
 
-  test("prints built-in triggers that are changed by name, and reports which ones are off", async () => {
+  test("prints built-in triggers that are overridden by name, and reports which ones are disabled", async () => {
     const [file, printed] = [join(directory, "pack.yaml"), join(directory, "whole.yaml")];
     const triggers =
       "[{ name: host-down, for: 10m }, { name: cpu-too-hot, limits: { gpu1: 95 } }, { name: idle-node, enabled: false }]";
@@ -246,14 +246,17 @@ describe("check", () => {
     writeFileSync(file, `${source}\ntrigger-packs: [cluster]\ntriggers: ${triggers}`);
     const { stdout, stderr } = await grate(["check", "--print", file]);
     expect(stderr).toMatch(
-      /:2:16: warning: infra-down, infra-disk-filling, and infra-disk-full are off: "infra" does not say which hosts /,
+      /:2:16: warning: infra-down, infra-disk-filling, and infra-disk-full are disabled because "infra" does not list the head, /,
     );
-    const shown = parse(stdout).triggers as { name: string }[];
-    const shownOf = (name: string) => shown.find((trigger) => trigger.name === name);
-    expect(shownOf("host-down")).toMatchObject({ for: "10m", "small-clusters": { for: "10m", severity: "critical" } });
-    expect(shownOf("cpu-too-hot")).toMatchObject({ when: "cpu_temp > $limit", limits: { gpu1: 95, default: 90 } });
-    expect(shownOf("idle-node")).toMatchObject({ enabled: false });
-    expect(shownOf("thrashing")).toMatchObject({ for: "30m", enabled: true });
+    const printedTriggers = parse(stdout).triggers as { name: string }[];
+    const findTrigger = (name: string) => printedTriggers.find((trigger) => trigger.name === name);
+    expect(findTrigger("host-down")).toMatchObject({
+      for: "10m",
+      "small-clusters": { for: "10m", severity: "critical" },
+    });
+    expect(findTrigger("cpu-too-hot")).toMatchObject({ when: "cpu_temp > $limit", limits: { gpu1: 95, default: 90 } });
+    expect(findTrigger("idle-node")).toMatchObject({ enabled: false });
+    expect(findTrigger("thrashing")).toMatchObject({ for: "30m", enabled: true });
     writeFileSync(printed, stdout);
     expect((await grate(["check", "--print", printed])).stdout).toBe(stdout);
   });
@@ -271,7 +274,7 @@ describe("check", () => {
 
 describe("an unreachable collector", () => {
   test.each([[["replay", "deploy/grate.yaml", "--from", "-1d"]], [["triggers"]]])(
-    "%j reports it as well",
+    "%j prints a connection error",
     async (args) => {
       const { code, stdout, stderr } = await grate([...args, "--query", "127.0.0.1:1"]);
       expect([code, stdout]).toEqual([1, ""]);
@@ -279,31 +282,34 @@ describe("an unreachable collector", () => {
     },
   );
 
-  test.each([["hosts"], ["alerts"], ["status"]])("%s reports it in one line and exits with 1", async (command) => {
-    // Port 1 is tcpmux, which has been out of use for decades.
-    const args = [command, "--query", "127.0.0.1:1", "--control", "127.0.0.1:1"];
-    const { code, stdout, stderr } = await grate(args, { XDG_STATE_HOME: directory });
-    expect([code, stdout]).toEqual([1, ""]);
-    expect(stderr).toMatch(
-      /^grate: cannot reach the collector at 127\.0\.0\.1:1: connection refused; .* -c FILE or --query .*\n$/,
-    );
-  });
+  test.each([["hosts"], ["alerts"], ["status"]])(
+    "%s prints a one-line error and exits with code 1",
+    async (command) => {
+      // Port 1 is tcpmux, which has been out of use for decades.
+      const args = [command, "--query", "127.0.0.1:1", "--control", "127.0.0.1:1"];
+      const { code, stdout, stderr } = await grate(args, { XDG_STATE_HOME: directory });
+      expect([code, stdout]).toEqual([1, ""]);
+      expect(stderr).toMatch(
+        /^grate: cannot reach the collector at 127\.0\.0\.1:1: connection refused; .* -c FILE or --query .*\n$/,
+      );
+    },
+  );
 });
 
-test("a reader that closes the pipe early is not an error", () => {
+test("does not fail when the reader closes the pipe early", () => {
   const script = 'set -o pipefail; "$0" "$1" check --json-schema | true';
   const result = spawnSync("bash", ["-c", script, process.execPath, "dist/cli/grate.js"], { encoding: "utf8" });
   expect([result.status, result.stderr]).toEqual([0, ""]);
 });
 
-test("output that cannot be written is reported in one line", () => {
+test("prints a one-line error when the output cannot be written", () => {
   const script = '"$0" "$1" check --json-schema > /dev/full';
   const result = spawnSync("bash", ["-c", script, process.execPath, "dist/cli/grate.js"], { encoding: "utf8" });
   expect(result.status).toBe(1);
   expect(result.stderr).toMatch(/^grate: cannot write the output: ENOSPC: .*\n$/);
 });
 
-test("one reading of this machine, as a table and as JSON", async () => {
+test("prints a single reading of this machine, as a table and as JSON", async () => {
   const table = await grate(["sensor"]);
   expect([table.code, table.stderr]).toEqual([0, ""]);
   expect(table.stdout).toMatch(/^GROUP +METRIC +VALUE +UNITS$/m);

@@ -1,27 +1,33 @@
-/** Runs the built program as a process, as a user does. */
+/** Runs the built program in a separate process, as a user would. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { ownEnvironment } from "./environment.js";
+import { createTestEnvironment } from "./environment.js";
 
-/** GRATE_ENTRY_POINT can name a different build. */
+/** Path of the built program. GRATE_ENTRY_POINT selects a different build. */
 const ENTRY_POINT = process.env["GRATE_ENTRY_POINT"] ?? resolve(import.meta.dirname, "../../dist/cli/grate.js");
 
-function needBuild(): void {
+function requireBuild(): void {
   if (!existsSync(ENTRY_POINT)) throw new Error(`${ENTRY_POINT} is not there: run "npm run build" before these tests`);
 }
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Waits until the process ends. If the process itself is not under test, `grate` of in-process.ts is faster. */
-export function grateProcess(args: readonly string[], env: Readonly<Record<string, string>> = {}): Ended {
-  needBuild();
-  const result = spawnSync(process.execPath, [ENTRY_POINT, ...args], { encoding: "utf8", env: ownEnvironment(env) });
+/**
+ * Runs the program and waits for it to exit. If the process itself is not under test, `grate` in in-process.ts is
+ * faster.
+ */
+export function runGrateProcess(args: readonly string[], env: Readonly<Record<string, string>> = {}): CommandResult {
+  requireBuild();
+  const result = spawnSync(process.execPath, [ENTRY_POINT, ...args], {
+    encoding: "utf8",
+    env: createTestEnvironment(env),
+  });
   return { code: result.status, stdout: result.stdout, stderr: result.stderr };
 }
 
@@ -29,34 +35,34 @@ export interface RunningGrate {
   readonly pid: number;
   stdout(): string;
   stderr(): string;
-  /** Resolves when the test returns true for the output; rejects if the process ends first. */
-  until(test: (running: RunningGrate) => boolean): Promise<void>;
-  /** Sends the signal and waits for the end. */
-  end(signal?: NodeJS.Signals): Promise<Ended>;
+  /** Resolves when the predicate is true for the output; rejects if the process exits first. */
+  until(predicate: (running: RunningGrate) => boolean): Promise<void>;
+  /** Sends the signal and waits for the process to exit. */
+  kill(signal?: NodeJS.Signals): Promise<CommandResult>;
   signal(signal: NodeJS.Signals): void;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<CommandResult>;
 }
 
 /** Starts the program and leaves it running. */
 export function startGrate(args: readonly string[], env: Readonly<Record<string, string>> = {}): RunningGrate {
-  needBuild();
+  requireBuild();
   const child = spawn(process.execPath, [ENTRY_POINT, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
-    env: ownEnvironment(env),
+    env: createTestEnvironment(env),
   });
   let stdout = "";
   let stderr = "";
-  const waiting = new Set<() => void>();
-  const tell = () => {
-    for (const look of [...waiting]) look();
+  const waiters = new Set<() => void>();
+  const notifyWaiters = () => {
+    for (const check of [...waiters]) check();
   };
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     stdout += text;
-    tell();
+    notifyWaiters();
   });
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     stderr += text;
-    tell();
+    notifyWaiters();
   });
   const ended = once(child, "close").then(([code]) => ({ code: code as number | null, stdout, stderr }));
   const running: RunningGrate = {
@@ -65,23 +71,23 @@ export function startGrate(args: readonly string[], env: Readonly<Record<string,
     stderr: () => stderr,
     ended,
     signal: (signal) => void child.kill(signal),
-    end(signal = "SIGTERM") {
+    kill(signal = "SIGTERM") {
       child.kill(signal);
       return ended;
     },
-    until(test) {
+    until(predicate) {
       return new Promise((resolve, reject) => {
-        const look = () => {
-          if (!test(running)) return;
-          waiting.delete(look);
+        const check = () => {
+          if (!predicate(running)) return;
+          waiters.delete(check);
           resolve();
         };
-        waiting.add(look);
+        waiters.add(check);
         void ended.then(({ code }) => {
-          waiting.delete(look);
+          waiters.delete(check);
           reject(new Error(`the process ended with ${code} before that: ${stdout}${stderr}`));
         });
-        look();
+        check();
       });
     },
   };

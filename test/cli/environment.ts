@@ -1,5 +1,5 @@
 /** Returns the environment for a command under test, without the user's own state directory and color settings. */
-export function ownEnvironment(env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
+export function createTestEnvironment(env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
   const { STATE_DIRECTORY: _, XDG_STATE_HOME: __, NO_COLOR: ___, ...rest } = process.env;
   return { ...rest, ...env };
 }

@@ -1,15 +1,20 @@
-/** Runs a command within the process of the test, because a separate one takes half a second. */
 import { vi } from "vitest";
 import { runCommandLine } from "../../cli/command-line.js";
-import type { Ended } from "./entry-point.js";
-import { ownEnvironment } from "./environment.js";
+import type { CommandResult } from "./entry-point.js";
+import { createTestEnvironment } from "./environment.js";
 
-/** Waits until the command ends. Not for services, which run until a signal. */
-export async function grate(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ended> {
+/**
+ * Runs a command in the test process and waits for it to finish. This avoids the half second needed to spawn a process.
+ * Do not use it for services, which run until they receive a signal.
+ */
+export async function grate(
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<CommandResult> {
   let [stdout, stderr] = ["", ""];
   const { env: before } = process;
   const umask = process.umask();
-  process.env = ownEnvironment(env);
+  process.env = createTestEnvironment(env);
   const out = vi.spyOn(process.stdout, "write").mockImplementation((text) => {
     stdout += text;
     return true;

@@ -2,12 +2,12 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type { Collector } from "../../collector/collector.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
 import type { Frame } from "../../core/model/hosts/frame.js";
-import { newHostFacts } from "../../core/model/hosts/host.js";
+import { createHostFacts } from "../../core/model/hosts/host.js";
 import { LogFormatError } from "../../core/record-log/record-log.js";
-import { knownOf } from "../support/changes-mirror.js";
-import { diskError, MemoryLogFiles } from "../support/memory-log-files.js";
+import { snapshotCluster } from "../support/changes-mirror.js";
+import { createDiskError, MemoryLogFiles } from "../support/memory-log-files.js";
 import { VirtualClock } from "../support/virtual-clock.js";
-import { type Cell, directoryOf, makeCollector, makeFrame, meta } from "./support.js";
+import { type Cell, getIndex, makeCollector, makeFrame, meta } from "./support.js";
 
 const S = 1_000;
 const MINUTE = 60 * S;
@@ -22,66 +22,66 @@ beforeEach(async () => {
   await collector.start();
 });
 
-/** A frame with the current time, like all of its cells. */
-function accept(of: Collector, ...cells: [host: string, metric: string, value: number | string][]): void {
+/** Passes a frame to the collector. The frame and all of its cells are stamped with the current time. */
+function accept(target: Collector, ...cells: [host: string, metric: string, value: number | string][]): void {
   const timeMs = clock.nowMs();
   const timed = cells.map(([host, metric, value]): Cell => [host, metric, value, timeMs]);
-  of.accept(makeFrame(directoryOf(of), { timeMs, cells: timed }));
+  target.accept(makeFrame(getIndex(target), { timeMs, cells: timed }));
 }
 
-/** The value of a cell in the current state. */
-function stateOf(of: Collector, host: string, metric: string, kind: "number" | "text" = "number") {
-  const view = of.view("c");
+/** Returns the value of a cell in the current state. */
+function getCellValue(target: Collector, host: string, metric: string, kind: "number" | "text" = "number") {
+  const view = target.view("c");
   const row = view?.index.findRow(host) ?? -1;
   const column = view?.column(view.index.findColumn(metric, kind));
   return column?.kind === "number" ? column.values[row] : column?.texts[row];
 }
 
-/** Starts the next process on the same disk; the previous one was killed. */
-async function restart(on: MemoryLogFiles = files.afterKill(), config = {}): Promise<Collector> {
-  const next = makeCollector({ clock, files: on, config });
+/** Starts a new collector on the same disk, as if the previous process had been killed. */
+async function restart(disk: MemoryLogFiles = files.afterKill(), config = {}): Promise<Collector> {
+  const next = makeCollector({ clock, files: disk, config });
   await next.start();
   return next;
 }
 
-describe("a frame", () => {
-  it("is in the table and in the log when the listeners are called", async () => {
+describe("frame ingestion", () => {
+  it("writes a frame to the table and the log before calling listeners", async () => {
     const seen: unknown[] = [];
     let onDisk = new MemoryLogFiles();
     collector.onFrame((view: ClusterView, frame: Frame) => {
-      seen.push([view.index.name, view.frameNumber, frame.count, stateOf(collector, "h", "m")]);
+      seen.push([view.index.name, view.frameNumber, frame.count, getCellValue(collector, "h", "m")]);
       onDisk = files.afterKill();
     });
     accept(collector, ["h", "m", 5]);
     expect(seen).toEqual([["c", 1, 1, 5]]);
-    expect(stateOf(await restart(onDisk), "h", "m")).toBe(5);
+    expect(getCellValue(await restart(onDisk), "h", "m")).toBe(5);
   });
 
-  it("goes to every listener in order, even if one of them throws", () => {
-    const called: string[] = [];
+  it("passes a frame to every listener in order, even if one throws", () => {
+    const calls: string[] = [];
     collector.onFrame(() => {
-      called.push("first");
+      calls.push("first");
       throw new Error("a listener's bug");
     });
-    collector.onFrame(() => called.push("second"));
+    collector.onFrame(() => calls.push("second"));
     accept(collector, ["h", "m", 5]);
     accept(collector, ["h", "m", 6]);
-    expect(called).toEqual(["first", "second", "first", "second"]);
+    expect(calls).toEqual(["first", "second", "first", "second"]);
     expect(collector.health().counters["listenerErrors"]).toBe(2);
   });
 
-  it("can be reused at once", () => {
-    const index = directoryOf(collector);
+  it("the caller can reuse a frame immediately after passing it in", () => {
+    const index = getIndex(collector);
     const frame = makeFrame(index, { timeMs: clock.nowMs(), cells: [["h", "t", "x", clock.nowMs()]] });
     collector.accept(frame);
     frame.clear();
     frame.pushText(0, 0, "overwritten", 1);
-    expect(stateOf(collector, "h", "t", "text")).toBe("x");
+    expect(getCellValue(collector, "h", "t", "text")).toBe("x");
   });
 
-  it("has a number that counts the frames of all clusters", () => {
+  it("numbers frames consecutively across all clusters", () => {
     accept(collector, ["h", "m", 1]);
-    const other = directoryOf(collector, "d");
+    const other = getIndex(collector, "d");
     collector.accept(makeFrame(other, { timeMs: clock.nowMs(), cells: [["h", "m", 2, clock.nowMs()]] }));
     expect(collector.frameNumber).toBe(2);
     expect(collector.views().map((view) => [view.index.name, view.frameNumber])).toEqual([
@@ -94,28 +94,28 @@ describe("a frame", () => {
     ["without a time", () => 0],
     ["with NaN as its time", () => Number.NaN],
     ["from the future", (nowMs) => nowMs + MINUTE + 1],
-  ])("%s is rejected and counted", (_name, timeMs) => {
-    const index = directoryOf(collector);
+  ])("rejects and counts a frame %s", (_name, timeMs) => {
+    const index = getIndex(collector);
     const cells: Cell[] = [["h", "m", 1, clock.nowMs()]];
     collector.accept(makeFrame(index, { timeMs: timeMs(clock.nowMs()), cells }));
     expect([collector.frameNumber, collector.health().counters["rejectedFrames"]]).toEqual([0, 1]);
   });
 
-  it("has its impossible values counted", () => {
-    const frame = makeFrame(directoryOf(collector), { timeMs: clock.nowMs() });
+  it("counts malformed cells", () => {
+    const frame = makeFrame(getIndex(collector), { timeMs: clock.nowMs() });
     frame.pushNumber(99, 0, 1, clock.nowMs(), 0);
     collector.accept(frame);
     expect(collector.health()).toMatchObject({ ready: true, counters: { frames: 1, malformedCells: 1, newCells: 0 } });
   });
 
-  it("of another collector's index, or before the start, is a bug", () => {
-    const stranger = makeCollector({ clock });
-    const frame = makeFrame(directoryOf(stranger), { timeMs: clock.nowMs() });
-    expect(() => stranger.accept(frame)).toThrow("BUG: the collector is handed a frame before it was started");
-    expect(() => collector.accept(frame)).toThrow("BUG: a frame of an index that is not the collector's");
+  it("throws when a frame uses another collector's index or arrives before startup", () => {
+    const otherCollector = makeCollector({ clock });
+    const frame = makeFrame(getIndex(otherCollector), { timeMs: clock.nowMs() });
+    expect(() => otherCollector.accept(frame)).toThrow("BUG: the collector received a frame before it was started");
+    expect(() => collector.accept(frame)).toThrow("BUG: the frame's index does not belong to this collector");
   });
 
-  it("is ignored after the stop", async () => {
+  it("ignores frames after shutdown", async () => {
     await collector.stop();
     accept(collector, ["h", "m", 1]);
     expect(collector.frameNumber).toBe(0);
@@ -123,7 +123,7 @@ describe("a frame", () => {
 });
 
 describe("clusters", () => {
-  it("are rejected if the name is bad or the limit is reached", async () => {
+  it("rejects a cluster with an invalid name or beyond the cluster limit", async () => {
     const small = makeCollector({ clock, config: { limits: { clusters: 2 } } });
     await small.start();
     expect(["a", "", "b\n", "b", "c", "a"].map((name) => small.index(name)?.name)).toEqual([
@@ -137,17 +137,17 @@ describe("clusters", () => {
     expect(small.health().counters["rejectedClusters"]).toBe(3);
   });
 
-  it("have the limits of the configuration", async () => {
+  it("applies the configured limits to each cluster", async () => {
     const small = makeCollector({ clock, config: { limits: { hosts: 1, metrics: 1 } } });
-    const index = directoryOf(small);
+    const index = getIndex(small);
     expect([index.row("a"), index.row("b")]).toEqual([0, -1]);
     expect([index.column("m", "number"), index.column("n", "number")]).toEqual([0, -1]);
   });
 
-  it("are summarized again for each frame and when hosts fall silent", async () => {
-    const index = directoryOf(collector);
+  it("recomputes cluster summaries on each frame and when hosts go silent", async () => {
+    const index = getIndex(collector);
     accept(collector, ["a", "m", 1]);
-    index.describeMetric(0, 0, meta("m"));
+    index.setMetricMeta(0, 0, meta("m"));
     const sum = () => collector.summary("c")?.metrics[0]?.sum;
     expect([sum(), collector.summary("c")?.hostsUp]).toEqual([1, 1]);
     accept(collector, ["b", "m", 2]);
@@ -159,63 +159,63 @@ describe("clusters", () => {
 });
 
 describe("a restart", () => {
-  it("keeps labels, both those that few hosts have and those that many have", async () => {
-    type Words = [host: string, metric: string, value: number];
+  it("preserves both rare and common host labels", async () => {
+    type CellSpec = [host: string, metric: string, value: number];
     const hosts = Array.from({ length: 40 }, (_, host) => `h${host}`);
-    accept(collector, ...hosts.map((host, i): Words => [host, `bytes{device="${host}"}`, i]));
-    accept(collector, ...hosts.toReversed().map((host): Words => [host, 'bytes{device="eth0"}', 7]));
+    accept(collector, ...hosts.map((host, i): CellSpec => [host, `bytes{device="${host}"}`, i]));
+    accept(collector, ...hosts.toReversed().map((host): CellSpec => [host, 'bytes{device="eth0"}', 7]));
     const view = (await restart()).view("c");
     if (view === undefined) throw new Error("no cluster");
-    expect(knownOf(view)).toEqual(knownOf(collector.view("c") as ClusterView));
-    expect(knownOf(view).get("h39")?.cells.get('number bytes{device="h39"}')?.value).toBe(39);
+    expect(snapshotCluster(view)).toEqual(snapshotCluster(collector.view("c") as ClusterView));
+    expect(snapshotCluster(view).get("h39")?.cells.get('number bytes{device="h39"}')?.value).toBe(39);
     expect(view.column(view.index.findColumn('bytes{device="h39"}', "number"))?.rows).toHaveLength(1);
   });
 
-  it("restores the current state: values, decimals, texts, facts, metadata, times", async () => {
-    const index = directoryOf(collector);
+  it("restores the current state: values, decimals, strings, facts, metadata and times", async () => {
+    const index = getIndex(collector);
     index.setFacts({ owner: "o", latlong: "l", url: "u" });
-    index.describeHost(index.row("a"), { ...newHostFacts("a"), ip: "10.0.0.1", tmaxS: 33, startedS: 7 });
+    index.setHostFacts(index.row("a"), { ...createHostFacts("a"), ip: "10.0.0.1", tmaxS: 33, startedS: 7 });
     index.row("b");
     const column = index.column("m", "number");
-    index.describeMetric(0, column, meta("m", { units: "C" }));
-    index.describeMetric(1, column, meta("m", { units: "F", extra: [["GROUP", "x"]] }));
+    index.setMetricMeta(0, column, meta("m", { units: "C" }));
+    index.setMetricMeta(1, column, meta("m", { units: "F", extra: [["GROUP", "x"]] }));
     const atMs = clock.nowMs();
     const frame = makeFrame(index, { timeMs: atMs, seen: [["b", atMs - 3 * S]] });
     frame.pushNumber(0, column, 1.5, atMs - S, 7);
     frame.pushText(0, index.column("t", "text"), "ä", atMs - 2 * S);
     collector.accept(frame);
 
-    for (const next of [await restart(), await restart((await stopped()).afterPowerCut())]) {
+    for (const next of [await restart(), await restart((await stopCollector()).afterPowerCut())]) {
       const view = next.view("c");
       expect(view?.index.facts).toEqual({ owner: "o", latlong: "l", url: "u" });
       expect(view?.index.host(0)).toMatchObject({ name: "a", ip: "10.0.0.1", tmaxS: 33, startedS: 7 });
       expect([0, 1].map((row) => view?.index.meta(row, 0)?.units)).toEqual(["C", "F"]);
       expect(view?.index.meta(1, 0)?.extra).toEqual([["GROUP", "x"]]);
-      expect([stateOf(next, "a", "m"), stateOf(next, "a", "t", "text"), stateOf(next, "b", "m")]).toEqual([
-        1.5,
-        "ä",
-        Number.NaN,
-      ]);
+      expect([
+        getCellValue(next, "a", "m"),
+        getCellValue(next, "a", "t", "text"),
+        getCellValue(next, "b", "m"),
+      ]).toEqual([1.5, "ä", Number.NaN]);
       const number = view?.column(0);
       expect(number?.kind === "number" && [number.decimals[0], number.timesMs[0]]).toEqual([7, atMs - S]);
       expect([...(view?.reportedMs.subarray(0, 2) ?? [])]).toEqual([atMs - S, atMs - 3 * S]);
       expect([view?.frameTimeMs, view?.frameNumber, next.frameNumber]).toEqual([atMs, 1, 1]);
     }
 
-    async function stopped(): Promise<MemoryLogFiles> {
+    async function stopCollector(): Promise<MemoryLogFiles> {
       await collector.stop();
       return files;
     }
   });
 
-  it("continues the numbers of frames", async () => {
+  it("continues the frame numbering", async () => {
     for (let i = 0; i < 5; i++) accept(collector, ["h", "m", i]);
     const next = await restart();
     accept(next, ["h", "m", 9]);
     expect([next.frameNumber, next.view("c")?.frameNumber]).toEqual([6, 6]);
   });
 
-  it("does not accept the same sample again", async () => {
+  it("does not accept a duplicate of a restored sample", async () => {
     accept(collector, ["h", "m", 1]);
     const next = await restart();
     accept(next, ["h", "m", 1]);
@@ -225,24 +225,24 @@ describe("a restart", () => {
   it("maps rows and columns by name, not by number", async () => {
     accept(collector, ["a", "m", 1], ["b", "n", 2], ["b", "t", "x"]);
     const next = makeCollector({ clock, files: files.afterKill() });
-    const index = directoryOf(next);
+    const index = getIndex(next);
     for (const metric of ["z", "n"]) index.column(metric, "number");
     for (const host of ["y", "b", "a"]) index.row(host);
     await next.start();
     expect(index.findRow("a")).toBe(2);
-    expect(["a", "b", "y"].map((host) => [stateOf(next, host, "m"), stateOf(next, host, "n")])).toEqual([
+    expect(["a", "b", "y"].map((host) => [getCellValue(next, host, "m"), getCellValue(next, host, "n")])).toEqual([
       [1, Number.NaN],
       [Number.NaN, 2],
       [Number.NaN, Number.NaN],
     ]);
-    expect(stateOf(next, "b", "t", "text")).toBe("x");
+    expect(getCellValue(next, "b", "t", "text")).toBe("x");
     const range = { fromMs: 0, toMs: clock.nowMs() + 1 };
     expect(await next.series.history.read({ key: { cluster: "c", host: "b", metric: "n" }, ...range })).toMatchObject({
       values: Float64Array.of(2),
     });
   });
 
-  it("can be repeated without any change", async () => {
+  it("preserves the state across repeated restarts", async () => {
     accept(collector, ["a", "m", 1], ["b", "m", 2]);
     let disk = files.afterKill();
     for (let i = 0; i < 4; i++) {
@@ -252,59 +252,59 @@ describe("a restart", () => {
       disk = disk.afterKill();
     }
     const last = await restart(disk);
-    expect([stateOf(last, "a", "m"), stateOf(last, "b", "m"), last.frameNumber]).toEqual([13, 2, 5]);
+    expect([getCellValue(last, "a", "m"), getCellValue(last, "b", "m"), last.frameNumber]).toEqual([13, 2, 5]);
     const key = { cluster: "c", host: "a", metric: "m" };
-    const answer = await last.series.history.read({ key, fromMs: 0, toMs: clock.nowMs() + 1 });
-    expect(answer).toMatchObject({ kind: "number", values: Float64Array.of(1, 10, 11, 12, 13) });
+    const series = await last.series.history.read({ key, fromMs: 0, toMs: clock.nowMs() + 1 });
+    expect(series).toMatchObject({ kind: "number", values: Float64Array.of(1, 10, 11, 12, 13) });
   });
 
-  it("skips what a smaller limit rejects, and counts it", async () => {
+  it("skips and counts restored data that exceeds a newly reduced limit", async () => {
     accept(collector, ["a", "m", 1], ["b", "m", 2]);
     const next = await restart(files.afterKill(), { limits: { hosts: 1 } });
-    expect([stateOf(next, "a", "m"), next.view("c")?.index.findRow("b")]).toEqual([1, -1]);
+    expect([getCellValue(next, "a", "m"), next.view("c")?.index.findRow("b")]).toEqual([1, -1]);
   });
 
-  it("fails if there is a file of another program", async () => {
+  it("fails when it finds a third-party file", async () => {
     files.put("frames-00000009.log", new TextEncoder().encode("something else"));
     const next = makeCollector({ clock, files });
     await expect(next.start()).rejects.toThrow(LogFormatError);
   });
 
-  it("skips a damaged part and reports it", async () => {
+  it("skips and reports a corrupt part of the log", async () => {
     accept(collector, ["a", "m", 1]);
     const disk = files.afterKill();
     const name = "frames-00000001.log";
-    const bytes = disk.bytesOf(name);
+    const bytes = disk.getBytes(name);
     bytes[bytes.length - 1] = (bytes[bytes.length - 1] as number) ^ 1;
     disk.put(name, bytes);
     const next = await restart(disk);
-    expect(stateOf(next, "a", "m")).toBeUndefined();
+    expect(getCellValue(next, "a", "m")).toBeUndefined();
     expect(next.health().counters["logTornBytes"]).toBeGreaterThan(0);
     accept(next, ["a", "m", 2]);
-    expect(stateOf(await restart(disk.afterKill()), "a", "m")).toBe(2);
+    expect(getCellValue(await restart(disk.afterKill()), "a", "m")).toBe(2);
   });
 });
 
 describe("hosts past their DMAX", () => {
-  let gone: string[];
+  let removed: string[];
   beforeEach(() => {
-    gone = [];
-    collector.onExpired((cluster, host) => gone.push(`${cluster}/${host}`));
-    const index = directoryOf(collector);
-    index.describeHost(index.row("h"), { ...newHostFacts("h"), dmaxS: 100 });
+    removed = [];
+    collector.onExpired((cluster, host) => removed.push(`${cluster}/${host}`));
+    const index = getIndex(collector);
+    index.setHostFacts(index.row("h"), { ...createHostFacts("h"), dmaxS: 100 });
     accept(collector, ["h", "m", 1], ["other", "m", 2]);
   });
 
-  it("leave within 20 s, and every listener is notified", async () => {
+  it("removes expired hosts within 20 s and notifies every listener", async () => {
     await clock.advance(100 * S);
-    expect(gone).toEqual([]);
+    expect(removed).toEqual([]);
     await clock.advance(20 * S);
-    expect(gone).toEqual(["c/h"]);
-    expect(stateOf(collector, "h", "m")).toBeNaN();
-    expect(stateOf(collector, "other", "m")).toBe(2);
+    expect(removed).toEqual(["c/h"]);
+    expect(getCellValue(collector, "h", "m")).toBeNaN();
+    expect(getCellValue(collector, "other", "m")).toBe(2);
   });
 
-  it("leave as a numbered change", async () => {
+  it("assigns a frame number to the removal", async () => {
     await clock.advance(120 * S);
     expect([collector.frameNumber, collector.view("c")?.frameNumber]).toEqual([2, 2]);
     const column = collector.view("c")?.column(0);
@@ -313,44 +313,44 @@ describe("hosts past their DMAX", () => {
     expect(collector.frameNumber).toBe(3);
   });
 
-  it("do not leave because of the time in which the collector was down", async () => {
+  it("does not count the collector's own downtime toward host expiry", async () => {
     await clock.advance(5 * S);
     const next = await restart();
-    next.onExpired((cluster, host) => gone.push(`${cluster}/${host} after restart`));
+    next.onExpired((cluster, host) => removed.push(`${cluster}/${host} after restart`));
     await clock.advance(9 * MINUTE);
-    expect(gone).toEqual(["c/h"]);
+    expect(removed).toEqual(["c/h"]);
     await clock.advance(2 * MINUTE);
-    expect(gone).toEqual(["c/h", "c/h after restart"]);
+    expect(removed).toEqual(["c/h", "c/h after restart"]);
   });
 
-  it("leave after a restart once the cluster is seen again", async () => {
+  it("removes expired hosts after a restart once their cluster reports again", async () => {
     await collector.stop();
     await clock.advance(120 * S);
     const next = await restart();
-    next.onExpired((cluster, host) => gone.push(`${cluster}/${host} after restart`));
+    next.onExpired((cluster, host) => removed.push(`${cluster}/${host} after restart`));
     await clock.advance(30 * S);
-    expect(gone).toEqual([]);
+    expect(removed).toEqual([]);
     accept(next, ["other", "m", 5]);
     await clock.advance(15 * S);
-    expect(gone).toEqual(["c/h after restart"]);
+    expect(removed).toEqual(["c/h after restart"]);
   });
 
-  it("stay away after a restart, and return when they are seen", async () => {
+  it("does not restore removed hosts after a restart until they report again", async () => {
     await clock.advance(120 * S);
     const next = await restart();
-    next.onExpired((cluster, host) => gone.push(`${cluster}/${host} again`));
-    expect([next.view("c")?.reportedMs[0], stateOf(next, "h", "m"), next.frameNumber]).toEqual([0, Number.NaN, 2]);
+    next.onExpired((cluster, host) => removed.push(`${cluster}/${host} again`));
+    expect([next.view("c")?.reportedMs[0], getCellValue(next, "h", "m"), next.frameNumber]).toEqual([0, Number.NaN, 2]);
     accept(next, ["other", "m", 9]);
     await clock.advance(MINUTE);
-    expect(gone).toEqual(["c/h"]);
+    expect(removed).toEqual(["c/h"]);
     accept(next, ["h", "m", 7]);
-    expect(stateOf(next, "h", "m")).toBe(7);
+    expect(getCellValue(next, "h", "m")).toBe(7);
   });
 
-  it("never pass on their history to the next host in their row", async () => {
+  it("does not leak a removed host's history to a new host that reuses its row", async () => {
     const nowMs = clock.nowMs();
     await clock.advance(2 * 3_600 * S);
-    const index = directoryOf(collector);
+    const index = getIndex(collector);
     expect(index.findRow("h")).toBe(-1);
     accept(collector, ["new", "m", 5]);
     expect(index.findRow("new")).toBe(0);
@@ -359,33 +359,33 @@ describe("hosts past their DMAX", () => {
       values: Float64Array.of(5),
     });
     const next = await restart();
-    expect([stateOf(next, "new", "m"), stateOf(next, "h", "m")]).toEqual([5, Number.NaN]);
+    expect([getCellValue(next, "new", "m"), getCellValue(next, "h", "m")]).toEqual([5, Number.NaN]);
     expect(await next.series.history.read({ key, fromMs: nowMs - S, toMs: clock.nowMs() + 1 })).toMatchObject({
       values: Float64Array.of(5),
     });
   });
 });
 
-describe("stopping", () => {
-  it("leaves no timer, can be repeated, and syncs", async () => {
+describe("shutdown", () => {
+  it("syncs the log, clears all timers, and is idempotent", async () => {
     accept(collector, ["h", "m", 5]);
     await collector.stop();
     await collector.stop();
     expect([clock.pendingTimers, files.openHandles]).toEqual([0, 0]);
-    expect(stateOf(await restart(files.afterPowerCut()), "h", "m")).toBe(5);
+    expect(getCellValue(await restart(files.afterPowerCut()), "h", "m")).toBe(5);
     expect(collector.health()).toMatchObject({ ready: false, messages: ["collector: not running"] });
   });
 });
 
 describe("sync", () => {
-  it("happens every second, so a power cut costs no more", async () => {
+  it("syncs every second, so a power failure loses at most a second of data", async () => {
     accept(collector, ["h", "m", 1]);
     await clock.advance(S);
     accept(collector, ["h", "m", 2]);
-    expect(stateOf(await restart(files.afterPowerCut()), "h", "m")).toBe(1);
+    expect(getCellValue(await restart(files.afterPowerCut()), "h", "m")).toBe(1);
   });
 
-  describe("of a slow disk", () => {
+  describe("on a slow disk", () => {
     const syncs: string[] = [];
     beforeEach(async () => {
       await collector.stop();
@@ -395,70 +395,70 @@ describe("sync", () => {
       files.before = (operation, name) => void (operation === "sync" && syncs.push(name));
       collector = await restart(files);
       await clock.advance(2 * S);
-      for (const end of files.flushes.splice(0)) end();
+      for (const finish of files.flushes.splice(0)) finish();
       syncs.length = 0;
     });
 
-    it("blocks nobody: frames are accepted meanwhile, with at most one flush at a time", async () => {
+    it("keeps accepting frames and runs at most one flush at a time", async () => {
       accept(collector, ["h", "m", 1]);
       await clock.advance(S);
       for (const value of [2, 3, 4]) {
         accept(collector, ["h", "m", value]);
         await clock.advance(S);
       }
-      expect([files.flushes?.length, syncs, stateOf(collector, "h", "m")]).toEqual([1, [], 4]);
-      for (const end of files.flushes?.splice(0) ?? []) end();
+      expect([files.flushes?.length, syncs, getCellValue(collector, "h", "m")]).toEqual([1, [], 4]);
+      for (const finish of files.flushes?.splice(0) ?? []) finish();
       expect(syncs.length).toBe(1);
-      expect(stateOf(await restart(files.afterPowerCut()), "h", "m")).toBe(4);
+      expect(getCellValue(await restart(files.afterPowerCut()), "h", "m")).toBe(4);
     });
 
-    it("is reported if it fails, and lost frames are written again", async () => {
+    it("reports a failed sync and rewrites the lost frames", async () => {
       accept(collector, ["h", "m", 1]);
       await clock.advance(S);
       const { before } = files;
       files.before = (operation) => {
-        if (operation === "flush") throw diskError("EIO");
+        if (operation === "flush") throw createDiskError("EIO");
       };
-      for (const end of files.flushes?.splice(0) ?? []) end();
+      for (const finish of files.flushes?.splice(0) ?? []) finish();
       files.before = before;
       expect(collector.health().messages.join()).toContain("EIO");
       files.flushes = undefined;
       await clock.advance(20 * S);
       expect(collector.health().messages).toEqual([]);
-      expect(stateOf(await restart(files.afterPowerCut()), "h", "m")).toBe(1);
+      expect(getCellValue(await restart(files.afterPowerCut()), "h", "m")).toBe(1);
     });
 
-    it("is reported if the disk does not answer at all, and hosts still leave", async () => {
-      const index = directoryOf(collector);
-      index.describeHost(index.row("h"), { ...newHostFacts("h"), dmaxS: 30 });
+    it("reports an unresponsive disk and keeps expiring hosts", async () => {
+      const index = getIndex(collector);
+      index.setHostFacts(index.row("h"), { ...createHostFacts("h"), dmaxS: 30 });
       accept(collector, ["h", "m", 1]);
       await clock.advance(10 * S);
       expect([collector.health().messages, collector.problems.logFailing]).toEqual([[], false]);
       await clock.advance(2 * S);
       expect(collector.health()).toMatchObject({
         ready: false,
-        messages: ["log: the disk has not answered for 11 s; a power failure would lose the data received since then"],
+        messages: ["log: the disk has not responded for 11 s; a power failure would lose the data received since then"],
         counters: { logFailing: 1 },
       });
       expect(collector.problems.logFailing).toBe(true);
       await clock.advance(40 * S);
-      expect(stateOf(collector, "h", "m")).toBeNaN();
-      for (const end of files.flushes?.splice(0) ?? []) end();
+      expect(getCellValue(collector, "h", "m")).toBeNaN();
+      for (const finish of files.flushes?.splice(0) ?? []) finish();
       expect([collector.health().messages, collector.problems.logFailing]).toEqual([[], false]);
     });
 
-    it("does not keep the collector from stopping, and its end is then ignored", async () => {
+    it("shuts down without waiting for a pending sync, and ignores the sync's result", async () => {
       accept(collector, ["h", "m", 1]);
       await clock.advance(S);
       await collector.stop();
-      for (const end of files.flushes?.splice(0) ?? []) end();
-      expect(stateOf(await restart(files.afterPowerCut()), "h", "m")).toBe(1);
+      for (const finish of files.flushes?.splice(0) ?? []) finish();
+      expect(getCellValue(await restart(files.afterPowerCut()), "h", "m")).toBe(1);
     });
   });
 });
 
 describe("health", () => {
-  it("is ready, without messages, while all is well", () => {
+  it("reports ready with no messages when everything is healthy", () => {
     accept(collector, ["h", "m", 1]);
     expect(collector.health()).toMatchObject({
       ready: true,

@@ -4,7 +4,7 @@ import { collectorSchema } from "../../collector/config.js";
 const QUERIES = { series: 50_000, samples: 7_000_000, steps: 11_000, time: 30_000 };
 
 describe("defaults", () => {
-  it("suit a cluster of 1,000 hosts on one machine", () => {
+  it("the defaults suit a 1,000-host cluster on one machine", () => {
     expect(collectorSchema.parse({})).toEqual({
       "window-memory": 256 * 2 ** 20,
       "spill-every": 600_000,
@@ -30,26 +30,26 @@ describe("defaults", () => {
   });
 });
 
-describe("accepted", () => {
-  it.each<[name: string, given: object, expected: object]>([
+describe("valid input", () => {
+  it.each<[name: string, input: object, expected: object]>([
     [
-      "durations and sizes as people write them",
+      "human-readable durations and sizes",
       { window: "2h30m", "window-memory": "1G" },
       { window: 9_000_000, "window-memory": 2 ** 30 },
     ],
     [
-      "one limit alone",
+      "a single limit",
       { limits: { hosts: 10 } },
       { limits: { clusters: 1_000, hosts: 10, metrics: 65_536, cells: 3_000_000, queries: QUERIES } },
     ],
-    ["one address alone", { serve: { dump: "[::]:9000" } }, { serve: { dump: { host: "::", port: 9000 } } }],
+    ["a single address", { serve: { dump: "[::]:9000" } }, { serve: { dump: { host: "::", port: 9000 } } }],
     [
       "networks and addresses",
       { serve: { allow: ["10.0.0.0/16", "10.1.2.3", "fd00::/8", "::1"] } },
       { serve: { allow: ["10.0.0.0/16", "10.1.2.3", "fd00::/8", "::1"] } },
     ],
     [
-      "who serves, as gmetad's gridname and authority",
+      "the server's identity, like gmetad's gridname and authority",
       { serve: { grid: "Physics & co", authority: "https://monitor.example.org/ganglia/" } },
       { serve: { grid: "Physics & co", authority: "https://monitor.example.org/ganglia/" } },
     ],
@@ -58,13 +58,13 @@ describe("accepted", () => {
       { serve: { tls: { cert: "server.pem", key: "/etc/grate/server.key", ca: "/etc/grate/ca.pem" } } },
       { serve: { tls: { cert: "server.pem", key: "/etc/grate/server.key", ca: "/etc/grate/ca.pem" } } },
     ],
-  ])("%s", (_name, given, expected) => {
-    expect(collectorSchema.parse(given)).toMatchObject(expected);
+  ])("accepts %s", (_name, input, expected) => {
+    expect(collectorSchema.parse(input)).toMatchObject(expected);
   });
 });
 
-describe("rejected, with what was expected", () => {
-  it.each<[given: object, message: string]>([
+describe("invalid input", () => {
+  it.each<[input: object, message: string]>([
     [{ window: "10s" }, "10s is out of range"],
     [{ window: 3600 }, "expected a duration such as"],
     [{ "window-memory": "1M" }, "out of range, expected 16M to 1T"],
@@ -89,8 +89,8 @@ describe("rejected, with what was expected", () => {
     [{ serve: { tls: { cert: "a.pem", key: "a.key" } } }, "expected the path of a PEM file"],
     [{ serve: { tls: { cert: "", key: "a.key", ca: "b" } } }, "expected the path of a PEM file"],
     [{ windows: "1h" }, "Unrecognized key"],
-  ])("%j", (given, message) => {
-    const result = collectorSchema.safeParse(given);
+  ])("rejects %j and describes what was expected", (input, message) => {
+    const result = collectorSchema.safeParse(input);
     expect(result.success).toBe(false);
     expect(result.error?.message).toContain(message.replaceAll('"', '\\"'));
   });

@@ -1,4 +1,4 @@
-/** Forgetting hosts that are out of service, in a whole collector. */
+/** Tests forgetting decommissioned hosts, in a full collector. */
 import { beforeEach, expect, test } from "vitest";
 import { Collector } from "../../collector/collector.js";
 import { collectorSchema } from "../../collector/config.js";
@@ -7,7 +7,7 @@ import { silentLogger } from "../../core/base/log.js";
 import type { TextStore } from "../../core/base/text-store.js";
 import { MemoryLogFiles } from "../support/memory-log-files.js";
 import { VirtualClock } from "../support/virtual-clock.js";
-import { directoryOf, makeFrame } from "./support.js";
+import { getIndex, makeFrame } from "./support.js";
 
 const S = 1_000;
 
@@ -16,7 +16,7 @@ let files: MemoryLogFiles;
 let text: string;
 let isDiskFull: boolean;
 let collector: Collector;
-let gone: string[];
+let removed: string[];
 
 const forgotten: TextStore = {
   load: () => text,
@@ -26,26 +26,26 @@ const forgotten: TextStore = {
   },
 };
 
-/** Starts the next process on the same disk; the previous one was killed. */
-async function start(on: MemoryLogFiles): Promise<void> {
-  files = on;
-  gone = [];
+/** Starts a new collector on the same disk, as if the previous process had been killed. */
+async function start(disk: MemoryLogFiles): Promise<void> {
+  files = disk;
+  removed = [];
   const config = collectorSchema.parse({});
   collector = new Collector({ config, instance: "i", clock, logger: silentLogger, files, forgotten });
-  collector.onExpired((cluster, host) => gone.push(`${cluster}/${host}`));
+  collector.onExpired((cluster, host) => removed.push(`${cluster}/${host}`));
   await collector.start();
   collector.setSources([{ name: "a", reads: "a" }]);
 }
 
-/** A gmond with DMAX 0 lists each host forever, with the time at which it was last seen. */
-function lists(cluster: string, lastHeardMs: Readonly<Record<string, number>>): void {
-  const seen = Object.entries(lastHeardMs);
+/** Delivers a document from a gmond with DMAX 0, which lists each host forever with the time it was last seen. */
+function listHosts(cluster: string, lastSeenMs: Readonly<Record<string, number>>): void {
+  const seen = Object.entries(lastSeenMs);
   const cells = seen.map(([host, timeMs]) => [host, "load", 1, timeMs] as const);
-  collector.accept(makeFrame(directoryOf(collector, cluster), { timeMs: clock.nowMs(), source: "a", seen, cells }));
+  collector.accept(makeFrame(getIndex(collector, cluster), { timeMs: clock.nowMs(), source: "a", seen, cells }));
   collector.endDocument("a");
 }
 
-const hosts = () =>
+const getHostNames = () =>
   collector.views().flatMap(({ index, reportedMs, rowCount }) =>
     Array.from({ length: rowCount }, (_, row) => row)
       .filter((row) => (reportedMs[row] as number) > 0)
@@ -64,26 +64,26 @@ beforeEach(async () => {
   text = "";
   isDiskFull = false;
   await start(new MemoryLogFiles());
-  lists("x", { x1: startMs, x2: startMs });
-  lists("y", { y1: startMs, y2: startMs });
+  listHosts("x", { x1: startMs, x2: startMs });
+  listHosts("y", { y1: startMs, y2: startMs });
   await clock.advance(600 * S);
   listAll();
 });
 
 function listAll(): void {
-  lists("x", { x1: clock.nowMs(), x2: startMs });
-  lists("y", { y1: clock.nowMs(), y2: startMs });
+  listHosts("x", { x1: clock.nowMs(), x2: startMs });
+  listHosts("y", { y1: clock.nowMs(), y2: startMs });
 }
 
-test("a preview names the same hosts and changes nothing", () => {
+test("a preview lists the hosts that would be forgotten without removing them", () => {
   const isNamed = (_cluster: string, host: string) => host.startsWith("x");
   const preview = collector.forget(isNamed, true);
-  expect([hosts().length, gone, text]).toEqual([4, [], ""]);
+  expect([getHostNames().length, removed, text]).toEqual([4, [], ""]);
   expect(collector.forget(isNamed)).toEqual(preview);
   expect(preview.forgotten).toEqual([{ cluster: "x", host: "x2" }]);
 });
 
-test("silent hosts leave, which ends their alerts; those that are up stay", () => {
+test("removes silent hosts and resolves their alerts, but keeps live hosts", () => {
   expect(forget("x/x1", "x/x2", "y/y2")).toEqual({
     forgotten: [
       { cluster: "x", host: "x2" },
@@ -91,54 +91,54 @@ test("silent hosts leave, which ends their alerts; those that are up stay", () =
     ],
     up: [{ cluster: "x", host: "x1" }],
   });
-  expect([hosts(), gone]).toEqual([
+  expect([getHostNames(), removed]).toEqual([
     ["x/x1", "y/y1"],
     ["x/x2", "y/y2"],
   ]);
   expect(forget("x/x2")).toEqual({ forgotten: [], up: [] });
 });
 
-test("a gmond that still lists a forgotten host does not bring it back, not even after a restart", async () => {
+test("does not restore a forgotten host that a gmond still lists, even after a restart", async () => {
   forget("x/x2");
   for (let i = 0; i < 3; i++) {
     await clock.advance(15 * S);
-    // Ages are whole seconds.
-    lists("x", { x1: clock.nowMs(), x2: startMs + i * S });
-    expect(hosts()).toEqual(["x/x1", "y/y1", "y/y2"]);
+    // gmond reports ages in whole seconds.
+    listHosts("x", { x1: clock.nowMs(), x2: startMs + i * S });
+    expect(getHostNames()).toEqual(["x/x1", "y/y1", "y/y2"]);
   }
   await start(files.afterKill());
-  expect(hosts()).toEqual(["x/x1", "y/y1", "y/y2"]);
+  expect(getHostNames()).toEqual(["x/x1", "y/y1", "y/y2"]);
   listAll();
-  expect(hosts()).toEqual(["x/x1", "y/y1", "y/y2"]);
-  // The same if the frame log was lost.
+  expect(getHostNames()).toEqual(["x/x1", "y/y1", "y/y2"]);
+  // The host also stays forgotten if the frame log is lost.
   await start(new MemoryLogFiles());
   listAll();
-  expect(hosts()).toEqual(["x/x1", "y/y1", "y/y2"]);
+  expect(getHostNames()).toEqual(["x/x1", "y/y1", "y/y2"]);
 });
 
-test("a host that reports again returns, and stays while its gmond lists it", async () => {
+test("restores a host that reports again, and keeps it while its gmond lists it", async () => {
   forget("x/x2", "y/y2");
   await clock.advance(15 * S);
-  const backMs = clock.nowMs();
-  lists("x", { x1: backMs, x2: backMs });
-  expect(hosts()).toEqual(["x/x1", "x/x2", "y/y1"]);
+  const returnedMs = clock.nowMs();
+  listHosts("x", { x1: returnedMs, x2: returnedMs });
+  expect(getHostNames()).toEqual(["x/x1", "x/x2", "y/y1"]);
   await clock.advance(600 * S);
-  lists("x", { x1: clock.nowMs(), x2: backMs });
-  expect(hosts()).toEqual(["x/x1", "x/x2", "y/y1"]);
+  listHosts("x", { x1: clock.nowMs(), x2: returnedMs });
+  expect(getHostNames()).toEqual(["x/x1", "x/x2", "y/y1"]);
   await start(files.afterKill());
-  expect(hosts()).toEqual(["x/x1", "x/x2", "y/y1"]);
+  expect(getHostNames()).toEqual(["x/x1", "x/x2", "y/y1"]);
 });
 
-test("nothing changes if the list cannot be stored", () => {
+test("does not remove any hosts when the list of forgotten hosts cannot be saved", () => {
   isDiskFull = true;
   expect(() => forget("x/x2", "y/y2")).toThrow("disk full");
-  expect([hosts(), gone]).toEqual([["x/x1", "x/x2", "y/y1", "y/y2"], []]);
+  expect([getHostNames(), removed]).toEqual([["x/x1", "x/x2", "y/y1", "y/y2"], []]);
 });
 
-test("an invalid list forgets nobody", async () => {
+test("does not remove any hosts when the list is invalid", async () => {
   forget("x/x2");
   text = '{"x":["x2"]}';
   await start(new MemoryLogFiles());
   listAll();
-  expect(hosts()).toEqual(["x/x1", "x/x2", "y/y1", "y/y2"]);
+  expect(getHostNames()).toEqual(["x/x1", "x/x2", "y/y1", "y/y2"]);
 });

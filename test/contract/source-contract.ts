@@ -1,4 +1,7 @@
-/** The behavior that every source must have, whatever it reads. Each type runs this suite with its own rig. */
+/**
+ * The behavior required of every source, regardless of what it reads. Each source type runs this suite with its own
+ * rig.
+ */
 import { describe, expect, it } from "vitest";
 import { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import type { Frame, FrameSink } from "../../core/model/hosts/frame.js";
@@ -12,7 +15,10 @@ export interface SourceRig {
   feed(): Promise<void>;
 }
 
-/** @param makeRig creates a source that delivers its frames to the sink */
+/**
+ * Defines the contract tests for one type of source.
+ * @param makeRig creates a source that delivers its frames to the sink
+ */
 export function describeSource(type: string, makeRig: (sink: FrameSink) => Promise<SourceRig>): void {
   describe(`source contract: ${type}`, () => {
     async function setUp() {
@@ -32,7 +38,7 @@ export function describeSource(type: string, makeRig: (sink: FrameSink) => Promi
       await source.stop();
     });
 
-    it("delivers frames under its name, with times of our clock", async () => {
+    it("delivers frames under its own name with local timestamps", async () => {
       const { source, clock, frames, feed } = await setUp();
       await source.start();
       await feed();
@@ -48,7 +54,7 @@ export function describeSource(type: string, makeRig: (sink: FrameSink) => Promi
       await source.stop();
     });
 
-    it("counts its frames in its health", async () => {
+    it("reports its frame count in its health status", async () => {
       const { source, frames, feed } = await setUp();
       await source.start();
       await feed();
@@ -58,7 +64,7 @@ export function describeSource(type: string, makeRig: (sink: FrameSink) => Promi
       await source.stop();
     });
 
-    it("delivers nothing after a stop, and leaves nothing behind", async () => {
+    it("stops delivering frames and releases its resources after stop()", async () => {
       const { source, clock, frames, feed } = await setUp();
       await source.start();
       await feed();
@@ -71,27 +77,27 @@ export function describeSource(type: string, makeRig: (sink: FrameSink) => Promi
       expect(source.health()).toMatchObject({ state: "stopped", frames: before });
     });
 
-    it("can be stopped twice, right after its start, and without having started", async () => {
-      const twice = await setUp();
-      await twice.source.start();
-      await twice.source.stop();
-      await twice.source.stop();
-      expect(twice.clock.pendingTimers).toBe(0);
+    it("can be stopped twice, right after starting, or without having started", async () => {
+      const stoppedTwice = await setUp();
+      await stoppedTwice.source.start();
+      await stoppedTwice.source.stop();
+      await stoppedTwice.source.stop();
+      expect(stoppedTwice.clock.pendingTimers).toBe(0);
 
-      const together = await setUp();
-      await together.source.start();
-      await Promise.all([together.source.stop(), together.source.stop()]);
-      expect(together.source.health().state).toBe("stopped");
+      const stoppedEarly = await setUp();
+      await stoppedEarly.source.start();
+      await Promise.all([stoppedEarly.source.stop(), stoppedEarly.source.stop()]);
+      expect(stoppedEarly.source.health().state).toBe("stopped");
 
-      const never = await setUp();
-      await never.source.stop();
-      expect(never.source.health().state).toBe("stopped");
-      expect(never.frames).toEqual([]);
+      const neverStarted = await setUp();
+      await neverStarted.source.stop();
+      expect(neverStarted.source.health().state).toBe("stopped");
+      expect(neverStarted.frames).toEqual([]);
     });
 
     it("survives a sink that rejects a frame", async () => {
       const { source, frames, feed, sink } = await setUp();
-      const take = sink.onFrame;
+      const onFrame = sink.onFrame;
       sink.onFrame = () => {
         throw new Error("No space left on device");
       };
@@ -100,37 +106,37 @@ export function describeSource(type: string, makeRig: (sink: FrameSink) => Promi
       expect(source.health()).toMatchObject({ state: "failing", frames: 0 });
       expect(source.health().message).toContain("No space left on device");
       expect(source.health().failures).toBeGreaterThan(0);
-      sink.onFrame = take;
+      sink.onFrame = onFrame;
       await feed();
       expect(frames.length).toBeGreaterThan(0);
       expect(source.health()).toMatchObject({ state: "ok", message: "" });
       await source.stop();
     });
 
-    it("shares nothing with another source of its type", async () => {
-      const one = await setUp();
-      const two = await setUp();
-      await one.source.start();
-      await two.source.start();
-      await one.feed();
-      await one.source.stop();
-      await two.feed();
-      expect(two.frames.length).toBeGreaterThan(0);
-      expect(two.source.health().state).toBe("ok");
-      await two.source.stop();
+    it("does not share state with another source of the same type", async () => {
+      const first = await setUp();
+      const second = await setUp();
+      await first.source.start();
+      await second.source.start();
+      await first.feed();
+      await first.source.stop();
+      await second.feed();
+      expect(second.frames.length).toBeGreaterThan(0);
+      expect(second.source.health().state).toBe("ok");
+      await second.source.stop();
     });
   });
 }
 
-/** Creates indexes like a collector, and passes frames to `onFrame`. */
+/** A sink that creates indexes the way a collector does and passes frames to `onFrame`. */
 class CountingSink implements FrameSink {
   onFrame: (frame: Frame) => void = () => {};
   readonly #indexes = new Map<string, ClusterIndex>();
 
   index(clusterName: string): ClusterIndex {
-    const known = this.#indexes.get(clusterName) ?? new ClusterIndex(clusterName);
-    this.#indexes.set(clusterName, known);
-    return known;
+    const clusterIndex = this.#indexes.get(clusterName) ?? new ClusterIndex(clusterName);
+    this.#indexes.set(clusterName, clusterIndex);
+    return clusterIndex;
   }
 
   accept(frame: Frame): void {

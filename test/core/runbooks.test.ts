@@ -1,15 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { aboutHost } from "../../core/model/alerts/runbook.js";
-import { meaningOf, RUNBOOKS } from "../../core/runbooks/texts.js";
-import { ALWAYS_ON, OF_INFRA, OF_POOLS, PACKS } from "../../triggers/definition/built-in.js";
+import { substituteHost } from "../../core/model/alerts/runbook.js";
+import { getRunbookSummary, RUNBOOKS } from "../../core/runbooks/texts.js";
+import { DEFAULT_TRIGGERS, INFRA_TRIGGERS, PACKS, POOL_TRIGGERS } from "../../triggers/definition/built-in.js";
 
-const BUILT_IN = [...ALWAYS_ON, ...OF_INFRA, ...OF_POOLS, ...Object.values(PACKS).flat()].map(({ name }) => name);
+const BUILT_IN = [...DEFAULT_TRIGGERS, ...INFRA_TRIGGERS, ...POOL_TRIGGERS, ...Object.values(PACKS).flat()].map(
+  ({ name }) => name,
+);
 
 test("every built-in trigger has a runbook", () => {
   expect(BUILT_IN.filter((name) => !RUNBOOKS.has(name))).toEqual([]);
 });
 
-describe("a runbook is one short page: what it means, three commands, the usual cause", () => {
+describe("each runbook is a short page with an explanation, three commands and the usual cause", () => {
   test.each([...RUNBOOKS])("%s", (name, text) => {
     const blocks = text.split("\n\n");
     expect(blocks[0]).toBe(`# ${name}`);
@@ -21,8 +23,8 @@ describe("a runbook is one short page: what it means, three commands, the usual 
   });
 });
 
-test("its first sentence says what is wrong", () => {
-  expect(meaningOf(RUNBOOKS.get("host-down") ?? "")).toBe(
+test("the first sentence of a runbook states the problem", () => {
+  expect(getRunbookSummary(RUNBOOKS.get("host-down") ?? "")).toBe(
     "HOST has been silent for minutes, while other hosts of its cluster report.",
   );
 });
@@ -30,10 +32,10 @@ test("its first sentence says what is wrong", () => {
 test.each([
   ["cn042", "ping cn042"],
   ["cn042.example.org", "ping cn042.example.org"],
-  // A host name must not be able to contain commands.
+  // A crafted host name must not be able to inject commands.
   ["x; rm -rf ~", "ping HOST"],
   ["-f", "ping HOST"],
   ["", "ping HOST"],
-])("commands name the host %j only if its name is plain", (host, expected) => {
-  expect(aboutHost("ping HOST", host)).toBe(expected);
+])("commands include the host name %j only if it is shell-safe", (host, expected) => {
+  expect(substituteHost("ping HOST", host)).toBe(expected);
 });

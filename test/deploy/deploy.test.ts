@@ -4,11 +4,13 @@ import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../app/config/configuration.js";
 import { ALLOCATOR_ENVIRONMENT } from "../../app/process/allocator.js";
 import { RECEIVER_SCHEMAS } from "../../triggers/notify/list.js";
-import { wholeSample } from "./whole-sample.js";
+import { readFullSample } from "./full-sample.js";
 
 const UNITS = ["grate-collector.service", "grate-viewer.service"] as const;
 
-/** Section to key to values, a list because a key may repeat. */
+/**
+ * Parses a unit file into sections, keys and values. Each key maps to a list of values because keys can be repeated.
+ */
 function parseUnit(text: string): Map<string, Map<string, string[]>> {
   const sections = new Map<string, Map<string, string[]>>();
   let section: Map<string, string[]> | undefined;
@@ -31,7 +33,7 @@ function parseUnit(text: string): Map<string, Map<string, string[]>> {
 
 const read = (name: string) => readFileSync(join("deploy", name), "utf8");
 
-/** Required in both units; undefined accepts any value. */
+/** Settings that both units must have; undefined accepts any value. */
 const REQUIRED: readonly (readonly [key: string, value: string | undefined])[] = [
   ["Type", "exec"],
   ["ExecReload", "/bin/sh -c 'kill -HUP $MAINPID'"],
@@ -73,12 +75,12 @@ describe.each(UNITS)("%s", (name) => {
     expect(service?.get(key)).toEqual([value ?? expect.stringMatching(/./)]);
   });
 
-  test("does not forbid what V8 needs, and explains why", () => {
+  test("omits MemoryDenyWriteExecute with a comment explaining that it breaks V8", () => {
     expect(service?.has("MemoryDenyWriteExecute")).toBe(false);
     expect(read(name)).toContain("MemoryDenyWriteExecute");
   });
 
-  test("has all sections and starts a command that exists", () => {
+  test("has all required sections and starts an existing command", () => {
     expect([...unit.keys()]).toEqual(["Unit", "Service", "Install"]);
     const command = name.replace("grate-", "").replace(".service", "");
     expect(service?.get("ExecStart")).toEqual([`/usr/local/bin/grate ${command} -c /etc/grate/grate.yaml`]);
@@ -89,7 +91,7 @@ describe.each(UNITS)("%s", (name) => {
   });
 });
 
-test("only the collector can read its files; the viewer has its own user and a single token", () => {
+test("keeps the collector's files private and runs the viewer as a separate user with a single token", () => {
   const keys = ["User", "Group", "StateDirectory", "StateDirectoryMode", "LoadCredential"];
   const [collector, viewer] = UNITS.map((name) => {
     const service = parseUnit(read(name)).get("Service");
@@ -99,20 +101,20 @@ test("only the collector can read its files; the viewer has its own user and a s
   expect(viewer).toEqual(["grate-viewer", "grate", undefined, undefined, "viewer.token:/var/lib/grate/viewer.token"]);
 });
 
-test("the collector's unit sets the allocator as grate start does", () => {
+test("the collector unit configures the allocator the same way as grate start", () => {
   const [environment = ""] = parseUnit(read("grate-collector.service")).get("Service")?.get("Environment") ?? [];
-  const words = Object.entries(ALLOCATOR_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
-  expect(environment.split(" ")).toEqual(words);
+  const assignments = Object.entries(ALLOCATOR_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
+  expect(environment.split(" ")).toEqual(assignments);
 });
 
 describe("the package", () => {
-  test("has a name that is free in the registry, and the command grate", () => {
+  test("has a name that is available in the registry and provides the grate command", () => {
     const { name, bin } = JSON.parse(readFileSync("package.json", "utf8"));
     expect({ name, bin }).toEqual({ name: "grate-monitor", bin: { grate: "dist/cli/grate.js" } });
     expect(JSON.parse(readFileSync("package-lock.json", "utf8"))).toMatchObject({ name, packages: { "": { name } } });
   });
 
-  test("no text tells users to run or install the registry's package grate, which is not ours", () => {
+  test("run and install instructions never refer to the unrelated grate package in the registry", () => {
     const files = readdirSync(".")
       .filter((name) => ![".git", "node_modules", "dist"].includes(name))
       .flatMap((name) =>
@@ -122,8 +124,8 @@ describe("the package", () => {
       )
       .filter((file) => /\.(?:json|md|mjs|service|tsx?|yaml)$/.test(file));
     expect(files).toEqual(expect.arrayContaining(["README.md", "docs/admin/install.md", "cli/grate.ts"]));
-    const stranger = /(?:npx|npm\s+(?:exec|i|install))(?:\s+-\S+)*\s+grate(?![-\w./])/;
-    expect(files.filter((file) => stranger.test(readFileSync(file, "utf8")))).toEqual([]);
+    const foreignPackage = /(?:npx|npm\s+(?:exec|i|install))(?:\s+-\S+)*\s+grate(?![-\w./])/;
+    expect(files.filter((file) => foreignPackage.test(readFileSync(file, "utf8")))).toEqual([]);
   });
 });
 
@@ -138,17 +140,19 @@ describe("the sample configuration", () => {
     });
   });
 
-  test("a new installation only observes: it has no receivers and no commands", () => {
+  test("defines no receivers or commands, so a new installation only monitors", () => {
     const { receivers, commands } = loadConfiguration("deploy/grate.yaml").config;
     expect([receivers, commands]).toEqual([{}, {}]);
   });
 
-  test("the commented-out parts are valid, too", () => {
-    const encode = (written: string) => new TextEncoder().encode(written);
-    const none = () => {
+  test("is still valid with all commented-out settings enabled", () => {
+    const encode = (content: string) => new TextEncoder().encode(content);
+    const throwNotFound = () => {
       throw Object.assign(new Error("none"), { code: "ENOENT" });
     };
-    const { config } = loadConfiguration("grate.yaml", { files: { read: () => encode(wholeSample()), list: none } });
+    const { config } = loadConfiguration("grate.yaml", {
+      files: { read: () => encode(readFullSample()), list: throwNotFound },
+    });
     expect(config.sources.map((source) => source.type)).toEqual([
       "ganglia-xml",
       "ganglia-udp",

@@ -1,6 +1,6 @@
 /**
- * Compares scripts/reference/entry-points.ts, from which docs/reference/limits.md is generated, with the program. An entry point
- * without a row there fails here.
+ * Checks scripts/reference/entry-points.ts, the source of docs/reference/limits.md, against the code. The test fails if
+ * an entry point has no row in that table.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,11 +9,11 @@ import { afterEach, expect, test, vi } from "vitest";
 import { FairLimit } from "../../core/base/fair-limit.js";
 import * as request from "../../core/wire/query-port/request.js";
 import {
-  ANSWERS,
   CONTROL,
   FILES,
   PORTS,
   PROCESSES,
+  RESPONSES,
   type RequestRow,
   ROUTES,
   type Row,
@@ -23,15 +23,15 @@ import {
 import { SOURCE_TYPES } from "../../sensors/list.js";
 import { startGrate } from "../cli/entry-point.js";
 import { makeEvent } from "../support/alerts.js";
-import { EmulatedCollector, hostNames } from "../support/emulated-collector.js";
-import { makeExtension } from "../support/extension-server.js";
+import { EmulatedCollector, generateHostNames } from "../support/emulated-collector.js";
+import { createQueryPort } from "../support/query-port-server.js";
 import { FakeControl, makeJob, READER } from "../viewer/support/fake-control.js";
 import { makeViewerApp } from "../viewer/support/viewer-app.js";
 
 afterEach(() => vi.restoreAllMocks());
 
 const RANGE = "from=-1h&step=1m";
-/** What a request needs besides its path. */
+/** Required query parameters for each route. */
 const PARAMETERS: Readonly<Record<string, string>> = {
   "/api/v1/alerts": "before=1000",
   "/api/v1/chart": `query=load_one&${RANGE}`,
@@ -54,32 +54,32 @@ const PARAMETERS: Readonly<Record<string, string>> = {
   "/prometheus/api/v1/series": "match[]=up",
 };
 
-/** @returns routes of the viewer by the limits that apply to a request */
-async function routesByLimit(): Promise<Map<string, string[]>> {
+/** Returns the viewer's routes, grouped by the limits that apply to a request. */
+async function groupRoutesByLimit(): Promise<Map<string, string[]>> {
   const { app, routes, clock, collector, control, pull, close } = await makeViewerApp([
-    { name: "khab", hosts: hostNames(3) },
+    { name: "khab", hosts: generateHostNames(3) },
   ]);
-  const passed = vi.spyOn(FairLimit.prototype, "run");
-  const asked = [
+  const limiterSpy = vi.spyOn(FairLimit.prototype, "run");
+  const requestNames = [
     ...(["history", "query", "series", "difference", "alerts", "triggers"] as const).map((name) =>
       vi.spyOn(EmulatedCollector.prototype, name),
     ),
-    ...(["read", "pass"] as const).map((name) => vi.spyOn(FakeControl.prototype, name)),
+    ...(["read", "forward"] as const).map((name) => vi.spyOn(FakeControl.prototype, name)),
   ];
   const link = { secret: "s", name: "eva", role: "user", expiresMs: 1, pages: ["/"] };
-  control.answer = () => ({ text: JSON.stringify({ session: "s", me: READER, ...link }) });
-  // Strangers get no place for changes.
-  control.who = () => ({ ...READER, name: "eva" });
+  control.respond = () => ({ text: JSON.stringify({ session: "s", me: READER, ...link }) });
+  // Sign in, because anonymous requests never reach the limiter for write operations.
+  control.identify = () => ({ ...READER, name: "eva" });
   control.jobs = [makeJob({ id: "7", hosts: ["node001"], startMs: 1 })];
   const names = new Map<unknown, string>();
   const found = new Map<string, string[]>();
   let sequence = 0;
-  const ask = async (route: string) => {
-    // Events are requested once, and again if there is a gap.
+  const requestRoute = async (route: string) => {
+    // Create a gap in the sequence numbers, because the viewer otherwise requests events only once.
     sequence += 10;
     collector.eventList = [makeEvent({ sequence, timeMs: clock.nowMs() })];
     await pull();
-    for (const spy of [passed, ...asked]) spy.mockClear();
+    for (const spy of [limiterSpy, ...requestNames]) spy.mockClear();
     const path = route
       .replace(":cluster", "khab")
       .replace(":host", "node001")
@@ -91,28 +91,31 @@ async function routesByLimit(): Promise<Map<string, string[]>> {
       isPost ? { method: "POST", url, headers, payload: "{}" } : { url, headers: { host: "localhost" } },
     );
     if (!route.endsWith("*")) expect(statusCode, `${url}: ${body}`).toBeLessThan(400);
-    const limits = [...new Set(passed.mock.contexts)];
-    const isLimited = limits.length > 0 || asked.every((spy) => spy.mock.calls.length === 0);
-    expect(isLimited, `${route} asks the collector without a place, see viewer/http/request-limiter.ts`).toBe(true);
+    const limits = [...new Set(limiterSpy.mock.contexts)];
+    const isLimited = limits.length > 0 || requestNames.every((spy) => spy.mock.calls.length === 0);
+    expect(
+      isLimited,
+      `${route} queries the collector without acquiring a slot; see viewer/http/request-limiter.ts`,
+    ).toBe(true);
     return limits;
   };
-  // Limits are identified by requests to which they are known to apply.
+  // Identify each limiter by sending a request that is known to use it.
   for (const [name, route] of [
-    // Asks who is signed in, which is rare.
+    // This route looks up the signed-in user, which is only rarely necessary.
     ["", "/api/v1/me"],
     ["questions", "/api/v1/history"],
-    // Has a limit of the collector, not of the viewer.
+    // This route is limited by the collector, not by the viewer.
     ["", "/api/v1/chart"],
     ["alerts", "/api/v1/triggers"],
     ["drawing", "/api/v1/chart.png"],
     ["changes", "/api/v1/runs"],
     ["signing in", "/api/v1/sign-out"],
   ] as const) {
-    for (const limit of await ask(route)) if (!names.has(limit)) names.set(limit, name);
+    for (const limit of await requestRoute(route)) if (!names.has(limit)) names.set(limit, name);
   }
   for (const route of [...routes.keys()].sort()) {
     const isStream = route === "/api/v1/events";
-    const limits = isStream ? ["stream"] : (await ask(route)).map((limit) => names.get(limit) ?? "unknown");
+    const limits = isStream ? ["stream"] : (await requestRoute(route)).map((limit) => names.get(limit) ?? "unknown");
     const key = limits.filter((name) => name !== "").join(", ") || "none";
     found.set(key, [...(found.get(key) ?? []), route]);
   }
@@ -120,23 +123,23 @@ async function routesByLimit(): Promise<Map<string, string[]>> {
   return found;
 }
 
-/** @returns verbs of the query port by the limits that apply to a line */
-async function verbsByLimit(): Promise<Map<string, string[]>> {
-  const passed = vi.spyOn(FairLimit.prototype, "run");
+/** Returns the verbs of the query port, grouped by the limits that apply to a request. */
+async function groupVerbsByLimit(): Promise<Map<string, string[]>> {
+  const limiterSpy = vi.spyOn(FairLimit.prototype, "run");
   const page = readFileSync("core/wire/query-port/FORMAT.md", "utf8");
-  const { answer } = makeExtension();
+  const { sendLine } = createQueryPort();
   const found = new Map<string, string[]>();
   for (const verb of request.VERBS) {
-    passed.mockClear();
-    await answer(new RegExp(`^grate:2/${verb}\\b.*$`, "m").exec(page)?.[0] ?? "");
-    const key = passed.mock.calls.length > 0 ? "questions" : verb === "pick" ? verb : "none";
+    limiterSpy.mockClear();
+    await sendLine(new RegExp(`^grate:2/${verb}\\b.*$`, "m").exec(page)?.[0] ?? "");
+    const key = limiterSpy.mock.calls.length > 0 ? "questions" : verb === "pick" ? verb : "none";
     found.set(key, [...(found.get(key) ?? []), verb]);
   }
   return found;
 }
 
-/** @returns the paths of a collector's control port, as listed in its answer to an unknown path */
-async function controlPaths(): Promise<string[]> {
+/** Returns the paths of a collector's control port, as listed in its response to an unknown path. */
+async function listControlPaths(): Promise<string[]> {
   const directory = mkdtempSync(join(tmpdir(), "grate-limits-"));
   const file = join(directory, "grate.yaml");
   const anywhere = '"127.0.0.1:0"';
@@ -147,24 +150,24 @@ async function controlPaths(): Promise<string[]> {
     await collector.until(() => /"msg":"serving"/.test(collector.stderr()));
     const port = /"control":(\d+)/.exec(collector.stderr())?.[1];
     const headers = { authorization: `Bearer ${readFileSync(join(directory, "control.token"), "utf8").trim()}` };
-    const answers = ["GET", "POST"].map(async (method) => {
+    const responses = ["GET", "POST"].map(async (method) => {
       const response = await fetch(`http://127.0.0.1:${port}/nosuch`, { method, headers });
       return (await response.text()).match(/(?<= )\/[\w/-]+/g) ?? [];
     });
-    return (await Promise.all(answers)).flat();
+    return (await Promise.all(responses)).flat();
   } finally {
-    await collector.end();
+    await collector.kill();
     rmSync(directory, { recursive: true });
   }
 }
 
 /** Code that opens a port, a connection, a file, a process or a thread imports one of these modules. */
-const MODULES =
+const IO_MODULES =
   /^node:(?:net|tls|https?|dgram|child_process|worker_threads|fs|fs\/promises)$|^fastify$|\/(?:outgoing|tcp-server|control-server|process-runner|read-text-file|config-files)\.js$/;
-const OPENERS =
-  /\b(?:createServer|createSocket|connect|request|openRequest|TcpServer|ControlServer|spawn|execFile|fork|processRunner|Worker|open|openSync|readFile|readFileSync|createReadStream|readTextFile|nodeConfigFiles|Fastify)\b|\* as fs/;
+const IO_FUNCTIONS =
+  /\b(?:createServer|createSocket|connect|request|openRequest|TcpServer|ControlServer|spawn|execFile|fork|createProcessRunner|Worker|open|openSync|readFile|readFileSync|createReadStream|readTextFile|nodeConfigFiles|Fastify)\b|\* as fs/;
 
-function openingFiles(): string[] {
+function findFilesThatOpenResources(): string[] {
   return ["core", "sensors", "collector", "viewer", "triggers", "storage", "app", "cli"]
     .flatMap((tier) => readdirSync(tier, { encoding: "utf8", recursive: true }).map((file) => join(tier, file)))
     .filter(
@@ -174,20 +177,20 @@ function openingFiles(): string[] {
       const text = readFileSync(file, "utf8");
       const imports = [...text.matchAll(/^import (?!type\b)([^;]*?) from "([^"]+)";/gm)];
       const isOpener = ([, names = "", from = ""]: readonly string[]) =>
-        MODULES.test(from) && OPENERS.test(names.replaceAll(/\btype \w+/g, ""));
+        IO_MODULES.test(from) && IO_FUNCTIONS.test(names.replaceAll(/\btype \w+/g, ""));
       return imports.some(isOpener) || /\bimport\("(?:node:|nodemailer")/.test(text);
     })
     .sort();
 }
 
-function namesByLimit(rows: Readonly<Record<string, RequestRow>>): Map<string, readonly string[]> {
+function groupNamesByLimit(rows: Readonly<Record<string, RequestRow>>): Map<string, readonly string[]> {
   return new Map(Object.entries(rows).map(([limit, { names }]) => [limit, names]));
 }
 
-test("every entry point has a row with the limits that apply to it", async () => {
-  expect(await routesByLimit()).toEqual(namesByLimit(ROUTES));
-  expect(await verbsByLimit()).toEqual(namesByLimit(VERBS));
-  expect(await controlPaths()).toEqual(CONTROL.all.names);
+test("every entry point is documented with its limits", async () => {
+  expect(await groupRoutesByLimit()).toEqual(groupNamesByLimit(ROUTES));
+  expect(await groupVerbsByLimit()).toEqual(groupNamesByLimit(VERBS));
+  expect(await listControlPaths()).toEqual(CONTROL.all.names);
   expect(Object.keys(SOURCES).sort()).toEqual(Object.keys(SOURCE_TYPES).sort());
   const rows: readonly Row[] = [
     ...PORTS,
@@ -195,8 +198,8 @@ test("every entry point has a row with the limits that apply to it", async () =>
     ...Object.values(SOURCES),
     ...FILES,
     ...PROCESSES,
-    ...ANSWERS,
+    ...RESPONSES,
   ];
   const advice = "what opens a port, a connection, a file, a process or a thread is named by a row of entry-points.ts";
-  expect(openingFiles(), advice).toEqual(rows.flatMap(({ code = [] }) => code).sort());
+  expect(findFilesThatOpenResources(), advice).toEqual(rows.flatMap(({ code = [] }) => code).sort());
 });

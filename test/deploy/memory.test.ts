@@ -1,13 +1,13 @@
-/** The memory that all concurrent requests can take must fit into the limits of the units. */
+/** Checks that the worst-case memory use of concurrent requests fits within the memory limits of the systemd units. */
 import { expect, test } from "vitest";
-import { QUESTIONS_AT_ONCE } from "../../collector/serve/query-port/series-handlers.js";
-import { MEMORY, memoryMax, totalOf } from "../../scripts/reference/memory.js";
-import { REQUESTS_AT_ONCE } from "../../viewer/http/request-limiter.js";
+import { DATA_REQUESTS_MAX } from "../../collector/serve/query-port/series-handlers.js";
+import { MEMORY, readMemoryMax, sumBytes } from "../../scripts/reference/memory.js";
+import { CONCURRENT_REQUESTS_MAX } from "../../viewer/http/request-limiter.js";
 
-test.each(Object.entries(MEMORY))("of %s", (unit, parts) => {
-  expect(totalOf(parts)).toBeLessThanOrEqual(memoryMax(unit));
+test.each(Object.entries(MEMORY))("concurrent requests fit within the memory limit of %s", (unit, parts) => {
+  expect(sumBytes(parts)).toBeLessThanOrEqual(readMemoryMax(unit));
 });
 
-test("the viewer leaves capacity of the collector to others", () => {
-  expect(REQUESTS_AT_ONCE).toBeLessThan(QUESTIONS_AT_ONCE);
+test("the viewer leaves some collector capacity for other clients", () => {
+  expect(CONCURRENT_REQUESTS_MAX).toBeLessThan(DATA_REQUESTS_MAX);
 });

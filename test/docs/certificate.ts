@@ -1,4 +1,7 @@
-/** Creates a self-signed certificate without openssl, which `npm test` must not need. The structure is that of RFC 5280. */
+/**
+ * Creates a self-signed certificate without openssl, because `npm test` must not depend on it. The structure follows
+ * RFC 5280.
+ */
 import { generateKeyPairSync, sign, X509Certificate } from "node:crypto";
 
 const [INTEGER, BIT_STRING, OBJECT_ID, UTF8_STRING, UTC_TIME, GENERALIZED_TIME, SEQUENCE, SET] = [
@@ -12,7 +15,7 @@ function encode(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...length]), content]);
 }
 
-/** Returns a certificate that never expires, and its key, both in PEM form. */
+/** Returns a non-expiring certificate and its key, both in PEM format. */
 export function createCertificate(): { cert: string; key: string } {
   const { publicKey, privateKey } = generateKeyPairSync("ed25519");
   const ed25519 = encode(SEQUENCE, encode(OBJECT_ID, Buffer.from([43, 101, 112])));

@@ -1,4 +1,4 @@
-/** The npm scripts, commands and options that documents and messages mention must exist. */
+/** Checks that all npm scripts, commands and options mentioned in documents and messages exist. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { COMMANDS_BY_HEADING } from "../../cli/commands/list.js";
@@ -7,21 +7,24 @@ import { DOCUMENTS, type Excerpt, findAll, findInlineCode, formatExcerpt, SOURCE
 
 const CODE_IN_DOCUMENTS = DOCUMENTS.flatMap((document) => [...findInlineCode(document), ...document.blocks]);
 
-/** What precedes a command in a shell or a unit. Elsewhere, "grate" is the name of a user, a package or a directory. */
+/**
+ * Matches what precedes a command in a shell script or systemd unit. Elsewhere, "grate" is the name of a user, package
+ * or directory.
+ */
 const BEFORE_COMMAND = String.raw`(?:^|[$|&;(]|sudo(?: -u \S+)?|\w=\S+ |Exec\w+=) *(?:\S*\/)?`;
-/** A command ends at an operator, a comment, or a remark that is set off by several spaces. */
+/** Matches a command up to a shell operator, a comment, or a note that follows several spaces. */
 const COMMAND = String.raw`grate(?:\.js)? ([a-z-](?:'[^'\n]*'|"[^"\n]*"|(?!  )[^\n|&;#)'"])*)`;
 
-/** Finds calls of grate in shell code. Each result begins with the name of the command. */
+/** Finds grate invocations in shell code. Each result begins with the command name. */
 function findCalls(code: Excerpt): Excerpt[] {
   return findAll(code, new RegExp(BEFORE_COMMAND + COMMAND, "gm"));
 }
 
-/** Returns the command and the options of a call that do not exist. */
+/** Returns the words in an invocation that are neither a known command nor a known option. */
 async function findUnknownWords(call: string): Promise<string[]> {
-  // What follows "--" belongs to another program.
-  const [own = ""] = call.replaceAll(/'[^']*'|"[^"]*"/g, "value").split(" -- ");
-  const [name = "", ...words] = own.trim().split(" ");
+  // Arguments after "--" belong to another program.
+  const [ownArguments = ""] = call.replaceAll(/'[^']*'|"[^"]*"/g, "value").split(" -- ");
+  const [name = "", ...words] = ownArguments.trim().split(" ");
   if (["help", "--help", "--version"].includes(name)) return [];
   if (
     !Object.values(COMMANDS_BY_HEADING)
@@ -30,9 +33,9 @@ async function findUnknownWords(call: string): Promise<string[]> {
   )
     return [name];
   const { stdout } = await grate([name, "--help"]);
-  const known = stdout.split("Examples:")[0]?.match(/(?<![\w-])--?[a-z][\w-]*/g) ?? [];
+  const knownOptions = stdout.split("Examples:")[0]?.match(/(?<![\w-])--?[a-z][\w-]*/g) ?? [];
   const options = words.flatMap((word) => /^\[?(--?[a-z][\w-]*)/.exec(word)?.[1] ?? []);
-  return options.filter((option) => !(known as string[]).includes(option));
+  return options.filter((option) => !(knownOptions as string[]).includes(option));
 }
 
 async function describeInvalidCalls(calls: readonly Excerpt[]): Promise<string[]> {
@@ -53,14 +56,14 @@ test("reports unknown commands and options, but not values or the options of oth
   ]);
 });
 
-test("documents name only commands and options that exist", async () => {
+test("documents mention only existing commands and options", async () => {
   const calls = CODE_IN_DOCUMENTS.flatMap(findCalls);
   expect(calls.length).toBeGreaterThan(100);
   expect(await describeInvalidCalls(calls)).toEqual([]);
 });
 
-test("pages, messages, comments and units name only commands and options that exist", async () => {
-  // "grate itself" is the name of a source.
+test("pages, messages, comments and unit files mention only existing commands and options", async () => {
+  // Here, "grate itself" is the name of a data source, not a command.
   const calls = SOURCES.filter(({ file }) => !file.startsWith("test/")).flatMap((source) =>
     findAll(source, /(?:[`"]|<code>|\/bin\/)grate (?!itself\b)([a-z][^`"<\n|&;#]*)/g),
   );
@@ -68,11 +71,11 @@ test("pages, messages, comments and units name only commands and options that ex
   expect(await describeInvalidCalls(calls)).toEqual([]);
 });
 
-test("documents and code name only npm scripts that exist", () => {
+test("documents and code mention only existing npm scripts", () => {
   const { scripts } = JSON.parse(readFileSync("package.json", "utf8"));
-  const named = [...CODE_IN_DOCUMENTS, ...SOURCES].flatMap((code) =>
+  const mentionedScripts = [...CODE_IN_DOCUMENTS, ...SOURCES].flatMap((code) =>
     findAll(code, /\bnpm run (?:--silent |-s )?([a-z][\w:-]*\w)/g),
   );
-  expect(named.length).toBeGreaterThan(10);
-  expect(named.filter(({ text }) => !Object.hasOwn(scripts, text)).map(formatExcerpt)).toEqual([]);
+  expect(mentionedScripts.length).toBeGreaterThan(10);
+  expect(mentionedScripts.filter(({ text }) => !Object.hasOwn(scripts, text)).map(formatExcerpt)).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /**
- * Checks every YAML block of the documents with the code that would read it. A block that is not recognized as something else is
- * a configuration, or a part of one, so none is skipped.
+ * Validates every YAML block in the documentation with the code that would read it. Any unrecognized block is treated
+ * as a full or partial configuration, so no block is skipped.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,10 +18,10 @@ type Settings = Readonly<Record<string, unknown>>;
 const { cert, key } = createCertificate();
 const CALENDAR = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nEND:VCALENDAR\r\n";
 
-/** The contents of the files that a configuration names, by the key that names them. */
+/** Contents of the files that a configuration refers to, keyed by the referring setting. */
 const FILE_CONTENTS: Readonly<Record<string, string>> = { file: "secret\n", cert, key, ca: cert, calendar: CALENDAR };
 
-/** Warnings that are about this machine or the files above, not about the configuration. */
+/** Matches warnings that are caused by the test environment rather than by the configuration. */
 const UNRELATED_WARNINGS = /warning: (?:nsupdate is not installed|nobody is on duty)/;
 
 let directory: string;
@@ -37,7 +37,7 @@ function write(name: string, text: string): string {
   return path;
 }
 
-/** Finds the files that settings name. A calendar's URL counts as one, so that no request is sent. */
+/** Finds the files that the settings refer to. A calendar URL is treated as a file so that no request is sent. */
 function findFiles(value: unknown): (readonly [path: string, content: string])[] {
   return Object.entries(typeof value === "object" ? (value ?? {}) : {}).flatMap(([name, inner]) => {
     const content = FILE_CONTENTS[name];
@@ -45,7 +45,7 @@ function findFiles(value: unknown): (readonly [path: string, content: string])[]
   });
 }
 
-/** Writes the rule files of a page to a path that matches each pattern. */
+/** Writes the rule files from a documentation page to paths that match the given patterns. */
 function writeRuleFiles(patterns: unknown, page: readonly Settings[]): void {
   const groups = page.flatMap((block) => block["groups"] ?? []);
   for (const entry of (patterns ?? []) as (string | { path: string })[]) {
@@ -53,7 +53,10 @@ function writeRuleFiles(patterns: unknown, page: readonly Settings[]): void {
   }
 }
 
-/** Runs `grate check`, after adding what a part of a configuration lacks: a source, `infra`, and the commands of its page. */
+/**
+ * Runs `grate check` on a configuration snippet. A source, `infra`, and the commands defined elsewhere on the page are
+ * added if they are missing.
+ */
 async function checkConfiguration(text: string, page: readonly Settings[]): Promise<string[]> {
   const settings: Settings = parse(text);
   const base: Record<string, unknown> = {};
@@ -71,7 +74,7 @@ async function checkConfiguration(text: string, page: readonly Settings[]): Prom
   return run("check", write("grate.yaml", relocated));
 }
 
-/** Runs a command on a file. @returns its errors and warnings */
+/** Runs a command on a file, and returns its errors and warnings. */
 async function run(command: "check" | "test", file: string): Promise<string[]> {
   const { code, stdout, stderr } = await grate([command, file]);
   const messages = stderr.split("\n").filter((line) => line !== "" && !UNRELATED_WARNINGS.test(line));
@@ -79,8 +82,8 @@ async function run(command: "check" | "test", file: string): Promise<string[]> {
 }
 
 /**
- * Checks a block according to its kind.
- * @param page all YAML blocks of its document
+ * Validates a block according to its kind.
+ * @param page all YAML blocks in the same document
  * @returns errors and warnings
  */
 async function checkBlock(text: string, page: readonly Settings[]): Promise<string[]> {
@@ -93,13 +96,13 @@ async function checkBlock(text: string, page: readonly Settings[]): Promise<stri
   if (keys.join() === "groups") {
     return checkConfiguration("trigger-files: [rules.yml]\n", [settings]);
   }
-  // The file that a source with `scheduler: file` reads.
+  // This is the file read by a source with `scheduler: file`.
   if (keys.includes("nodes")) {
     const entries = new EntryReader();
     parseReport(text, entries);
     return entries.warning === "" ? [] : [entries.warning];
   }
-  // A cluster's file of Open OnDemand, of which only the syntax can be checked here.
+  // This is an Open OnDemand cluster file, so only its syntax can be checked here.
   if (keys.join() === "v2") return [];
   return checkConfiguration(text, page);
 }
@@ -109,7 +112,7 @@ const BLOCKS = DOCUMENTS.flatMap(({ blocks }) => {
   return page.map(({ file, line, text }) => [`${file}:${line}`, text, page] as const);
 });
 
-test("the documents have configurations", () => {
+test("finds configurations in the documentation", () => {
   expect(BLOCKS.length).toBeGreaterThan(30);
 });
 
@@ -126,6 +129,6 @@ test.each([
     "rule_files: [a.yml]\ntests: [{ promql_expr_test: [{ expr: vector(1), eval_time: 0s }] }]\n",
     "1 failed",
   ],
-])("an error in %s is reported", async (_, text, message) => {
+])("reports an error in %s", async (_, text, message) => {
   expect((await checkBlock(text, [])).join("\n")).toContain(message);
 });

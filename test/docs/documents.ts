@@ -1,22 +1,24 @@
-/** Finds the project's files, and the parts of its Markdown documents. It does not use git, so that it also works in a tarball. */
+/**
+ * Lists the project's files and parses its Markdown documents. Does not use git, so that it also works in a tarball.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** What npm, git, builds and tests create. */
-const CREATED = /^(?:\.git|dist\.new|coverage|release|test-results)$|(?:^|\/)(?:node_modules|dist)$/;
+/** Matches paths that npm, git, builds and tests create. */
+const GENERATED_PATHS = /^(?:\.git|dist\.new|coverage|release|test-results)$|(?:^|\/)(?:node_modules|dist)$/;
 
 function listFiles(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
-    if (CREATED.test(path)) return [];
+    if (GENERATED_PATHS.test(path)) return [];
     return entry.isDirectory() ? listFiles(path) : entry.isFile() ? [path] : [];
   });
 }
 
-/** Paths of all files, relative to the root of the project. */
+/** Paths of all files, relative to the project root. */
 export const FILES: readonly string[] = listFiles(".").sort();
 
-/** A piece of a file. */
+/** A section of a file. */
 export interface Excerpt {
   readonly file: string;
   readonly line: number;
@@ -24,13 +26,13 @@ export interface Excerpt {
 }
 
 export interface CodeBlock extends Excerpt {
-  /** The word after the opening fence. */
+  /** The language tag after the opening code fence. */
   readonly language: string;
 }
 
 export interface Document {
   readonly file: string;
-  /** The text outside code blocks, which are replaced by empty lines. */
+  /** The text with all code blocks replaced by empty lines. */
   readonly prose: string;
   readonly blocks: readonly CodeBlock[];
 }
@@ -54,13 +56,16 @@ export const DOCUMENTS: readonly Document[] = FILES.filter((file) => file.endsWi
   parseDocument(file, readFileSync(file, "utf8")),
 );
 
-/** Source code, units, scripts and samples, without recorded data and without these tests. */
+/** Source code, unit files, scripts and samples, excluding recorded data and these tests. */
 export const SOURCES: readonly Excerpt[] = FILES.filter(
   (file) =>
     !/\.(?:md|png|ttf|woff2?|gz|rrd|tsbuildinfo)$|^package-lock\.json$|(?:^|\/)fixtures\/|^test\/docs\//.test(file),
 ).map((file) => ({ file, line: 1, text: readFileSync(file, "utf8") }));
 
-/** Finds all matches of a global pattern in an excerpt. Each result is the first group, or else the whole match. */
+/**
+ * Finds all matches of a global pattern in an excerpt. Each result is the first capture group, or the whole match if
+ * there is no group.
+ */
 export function findAll({ file, line, text }: Excerpt, pattern: RegExp): Excerpt[] {
   return [...text.matchAll(pattern)].map((match) => ({
     file,
@@ -69,7 +74,7 @@ export function findAll({ file, line, text }: Excerpt, pattern: RegExp): Excerpt
   }));
 }
 
-/** Finds the inline code of a document. Code that was wrapped is joined to one line. */
+/** Finds the inline code in a document. Wrapped code is joined into one line. */
 export function findInlineCode({ file, prose }: Document): Excerpt[] {
   return findAll({ file, line: 1, text: prose }, /`((?:[^`\n]|\n(?!\n))+)`/g).map((code) => ({
     ...code,
@@ -77,7 +82,7 @@ export function findInlineCode({ file, prose }: Document): Excerpt[] {
   }));
 }
 
-/** Formats an excerpt for the message of a failed test. */
+/** Formats an excerpt for a test failure message. */
 export function formatExcerpt({ file, line, text }: Excerpt): string {
   return `${file}:${line}: ${text}`;
 }

@@ -1,4 +1,4 @@
-/** The generated pages of docs/reference must match the code. */
+/** Checks that the generated pages in docs/reference match the code. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { GENERATED_PAGES } from "../../scripts/reference/pages.js";

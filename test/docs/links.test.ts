@@ -1,4 +1,4 @@
-/** Everything that the documents point to must exist, and so must the documents that the code points to. */
+/** Checks that all link targets in the documentation exist, as well as all documents referenced from the code. */
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
@@ -14,7 +14,7 @@ import {
   SOURCES,
 } from "./documents.js";
 
-/** Finds the targets of relative links and images, in Markdown's syntax and in HTML. */
+/** Finds the targets of relative links and images, in both Markdown and HTML syntax. */
 function findLinks({ file, prose }: Document): Excerpt[] {
   const text = prose.replaceAll(/`[^`\n]*`/g, "code");
   return [/\]\(<?([^\s)>]+)/g, /^\[[^\]]+\]: +(\S+)/gm, /<(?:a|img|source)\b[^>]*\b(?:href|src|srcset)="([^"]+)"/g]
@@ -22,7 +22,7 @@ function findLinks({ file, prose }: Document): Excerpt[] {
     .filter((link) => !/^[a-z]+:/.test(link.text));
 }
 
-/** Returns the anchors that GitHub gives to the headings of a document. */
+/** Returns the anchors that GitHub generates for a document's headings. */
 function listAnchors({ prose }: Document): string[] {
   const counts = new Map<string, number>();
   return [...prose.matchAll(/^#+ +(.+)$/gm)].map(([, heading = ""]) => {
@@ -39,8 +39,11 @@ function listAnchors({ prose }: Document): string[] {
 
 const ANCHORS = new Map(DOCUMENTS.map((document) => [document.file, listAnchors(document)]));
 
-/** @param target a path from the root of the project, with or without an anchor */
-function exists(target: string): boolean {
+/**
+ * Checks whether a link target exists.
+ * @param target a path relative to the project root, with or without an anchor
+ */
+function targetExists(target: string): boolean {
   const [path = "", anchor] = target.split("#");
   return anchor === undefined ? existsSync(path) : ANCHORS.get(path)?.includes(anchor) === true;
 }
@@ -52,26 +55,26 @@ function resolveLink({ file, text }: Excerpt): string {
   return join(folder, decodeURI(text));
 }
 
-/** Whether a path exists relative to the file that mentions it, or to any folder above that file. */
+/** Checks whether a path exists relative to the file that mentions it, or to any of that file's parent directories. */
 function existsNearby({ file, text }: Excerpt): boolean {
   const folder = dirname(file);
-  return exists(join(folder, text)) || (folder !== "." && existsNearby({ file: folder, line: 0, text }));
+  return targetExists(join(folder, text)) || (folder !== "." && existsNearby({ file: folder, line: 0, text }));
 }
 
-/** Documents that exist only in the output of the build and the release. */
-const WRITTEN_BY_BUILDS = /(?:LICENSES|NOTES|package\/README|grate-sensor\/README)\.md$/;
+/** Matches documents that exist only in build and release output. */
+const BUILD_OUTPUTS = /(?:LICENSES|NOTES|package\/README|grate-sensor\/README)\.md$/;
 
-test("finds links and anchors, except in code", () => {
+test("finds links and anchors outside of code", () => {
   const markdown = "# A `b`, c\n[x](x.md#y) ![](i.png) [z](https://z) `[no](no)`\n```sh\n# [no](no)\n```\n## A b c\n";
   const document = parseDocument("a.md", markdown);
   expect(findLinks(document).map(formatExcerpt)).toEqual(["a.md:2: x.md#y", "a.md:2: i.png"]);
   expect(listAnchors(document)).toEqual(["a-b-c", "a-b-c-1"]);
 });
 
-test("every link and image in a document leads to an existing file and heading", () => {
+test("every link and image points to an existing file and heading", () => {
   const links = DOCUMENTS.flatMap(findLinks);
   expect(links.length).toBeGreaterThan(100);
-  expect(links.filter((link) => !exists(resolveLink(link))).map(formatExcerpt)).toEqual([]);
+  expect(links.filter((link) => !targetExists(resolveLink(link))).map(formatExcerpt)).toEqual([]);
 });
 
 test("docs/README.md links to every page in docs/", () => {
@@ -83,33 +86,33 @@ test("docs/README.md links to every page in docs/", () => {
   expect(pages.filter((page) => !linked.includes(page))).toEqual([]);
 });
 
-test("every document that code, units and samples mention exists", () => {
-  // Not a part of a URL, an absolute path, a pattern or a template.
+test("every document mentioned in code, unit files and samples exists", () => {
+  // A mention must not be part of a URL, an absolute path, a pattern or a template.
   const mention = /(?<![\w./*}-])(?:[\w.-]+\/)*[\w-]+\.md\b(?:#[\w-]+)?|(?<![\w./-])docs\/[\w./-]*\w(?:#[\w-]+)?/g;
   const mentions = SOURCES.flatMap((source) => findAll(source, mention)).filter(
-    ({ file, text }) => !(file.startsWith("scripts/") && WRITTEN_BY_BUILDS.test(text)) && !text.endsWith("/NAME.md"),
+    ({ file, text }) => !(file.startsWith("scripts/") && BUILD_OUTPUTS.test(text)) && !text.endsWith("/NAME.md"),
   );
   expect(mentions.length).toBeGreaterThan(20);
-  // The generators write links that are relative to their pages.
-  const isLinkOfPage = ({ file, text }: Excerpt) =>
-    file.startsWith("scripts/reference/") && exists(join("docs/reference", text));
-  expect(mentions.filter((found) => !existsNearby(found) && !isLinkOfPage(found)).map(formatExcerpt)).toEqual([]);
+  // Links in the generator scripts are relative to the generated pages.
+  const isPageLink = ({ file, text }: Excerpt) =>
+    file.startsWith("scripts/reference/") && targetExists(join("docs/reference", text));
+  expect(mentions.filter((found) => !existsNearby(found) && !isPageLink(found)).map(formatExcerpt)).toEqual([]);
 });
 
-test("every path of the repository in a document's inline code exists", () => {
+test("every repository path in a document's inline code exists", () => {
   const topFolders = new Set(FILES.filter((file) => file.includes("/")).map((file) => file.split("/")[0]));
   const paths = DOCUMENTS.flatMap(findInlineCode).filter(
     ({ text }) => /^[\w.-]+\/[\w./*-]*$/.test(text) && topFolders.has(text.split("/")[0]),
   );
   expect(paths.length).toBeGreaterThan(50);
   const matchesAnyFile = ({ text }: Excerpt) => {
-    // A star and NAME stand for any name.
+    // An asterisk or NAME stands for any name.
     const pattern = new RegExp(`^${text.replaceAll(".", "\\.").replaceAll(/\*+|\bNAME\b/g, "[^/]*")}(?:$|(?<=/)|/)`);
     return FILES.some((file) => pattern.test(file));
   };
   expect(paths.filter((path) => !existsNearby(path) && !matchesAnyFile(path)).map(formatExcerpt)).toEqual([]);
 });
 
-test("ARCHITECTURE.md has at most 8,000 bytes", () => {
+test("ARCHITECTURE.md is at most 8,000 bytes long", () => {
   expect(statSync("ARCHITECTURE.md").size).toBeLessThanOrEqual(8_000);
 });

@@ -1,6 +1,6 @@
 /**
- * A real collector with a good source among all kinds of bad ones: each fault is reported in a line, and the good one keeps
- * working.
+ * Runs a real collector with one healthy source and many kinds of bad sources. Each failure is reported in a single
+ * line, and the healthy source keeps working.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,15 +8,15 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
 import { eventually } from "../support/rig/eventually.js";
-import { hostsOf } from "../support/rig/ganglia-document.js";
+import { parseGangliaHosts } from "../support/rig/ganglia-document.js";
 import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
-import { type Running, runProcess, startProcess } from "../support/rig/process.js";
-import { ask } from "../support/rig/request.js";
+import { type RunningProcess, runProcess, startProcess } from "../support/rig/process.js";
+import { sendRequestIn } from "../support/rig/request.js";
 
 const SOURCES = ["unreachable", "hanging", "truncated", "endless", "not-xml", "hostile", "good"];
 
-/** 9001 to 9007, in that order; see test/support/rig/bad-sources.mjs. */
+/** The sources use ports 9001 to 9007, in that order; see test/support/rig/bad-sources.mjs. */
 const CONFIG = `
 sources:
 ${SOURCES.map((name, i) => `  - { name: ${name}, type: ganglia-xml, address: "127.0.0.1:${9001 + i}", every: 1s, timeout: 2s, size-limit: 5M }`).join("\n")}
@@ -32,12 +32,12 @@ interface Health {
 
 describeWithPeers("bad sources", ["ip", "xmllint"], () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-bad-"));
-  const running: Running[] = [];
+  const running: RunningProcess[] = [];
   let machine: ReturnType<typeof makeEmptyNamespace>;
-  let collector: Running;
+  let collector: RunningProcess;
 
-  const query = (line: string) => ask(machine.namespace, "127.0.0.1", 8662, line);
-  const health = async (): Promise<Map<string, Health>> => {
+  const query = (line: string) => sendRequestIn(machine.namespace, "127.0.0.1", 8662, line);
+  const fetchHealth = async (): Promise<Map<string, Health>> => {
     const args = ["status", "--json", "--state", join(folder, "state")];
     const status = await runGrate(args, { namespace: machine.namespace });
     const sources: Health[] = JSON.parse(status.stdout).sources;
@@ -57,15 +57,15 @@ describeWithPeers("bad sources", ["ip", "xmllint"], () => {
     await eventually("the sources listen", () => expect(servers.stdout()).toContain("ready"));
     collector = start();
     running.push(collector);
-    await eventually("every source has been asked", async () => {
-      const states = [...(await health()).values()].map((source) => source.state);
+    await eventually("every source has been polled", async () => {
+      const states = [...(await fetchHealth()).values()].map((source) => source.state);
       expect(states.length).toBe(SOURCES.length);
       expect(states).not.toContain("starting");
     });
   });
 
   afterAll(async () => {
-    for (const process of running.reverse()) await process.end();
+    for (const process of running.reverse()) await process.stop();
     machine?.remove();
     rmSync(folder, { recursive: true, force: true });
   });
@@ -75,49 +75,52 @@ describeWithPeers("bad sources", ["ip", "xmllint"], () => {
     ["hanging", /127\.0\.0\.1:9002.*(time|within|after)/i],
     ["endless", /127\.0\.0\.1:9004.*(limit|more than|over)/i],
     ["not-xml", /127\.0\.0\.1:9005.*Ganglia XML.*HTTP/i],
-  ])("%s: one clear line in the status and in the log", async (name, message) => {
-    const lines = () =>
+  ])("%s: reports one clear line in the status and in the log", async (name, message) => {
+    const getLogLines = () =>
       collector
         .stderr()
         .split("\n")
         .filter((line) => line.includes(`"${name}"`));
     await eventually("the complaint", async () => {
-      expect((await health()).get(name)).toMatchObject({ state: "failing", message: expect.stringMatching(message) });
-      expect(lines()).toContainEqual(expect.stringMatching(message));
+      expect((await fetchHealth()).get(name)).toMatchObject({
+        state: "failing",
+        message: expect.stringMatching(message),
+      });
+      expect(getLogLines()).toContainEqual(expect.stringMatching(message));
     });
-    expect(lines().length).toBeLessThan(5);
+    expect(getLogLines().length).toBeLessThan(5);
   });
 
-  test("truncated: the hosts before the cut are kept", async () => {
-    const hosts = [...hostsOf(await query("/truncated")).keys()];
+  test("keeps the hosts received before a document was truncated", async () => {
+    const hosts = [...parseGangliaHosts(await query("/truncated")).keys()];
     expect(hosts.length).toBeGreaterThan(0);
     expect(hosts.length).toBeLessThan(3);
   });
 
-  test("hostile names: valid ones are served in well-formed XML; the endless one is counted", async () => {
+  test("serves valid but hostile names as well-formed XML, and counts an overlong name as malformed", async () => {
     const document = await query("/hostile");
-    expect([...hostsOf(document).keys()].sort()).toEqual(
+    expect([...parseGangliaHosts(document).keys()].sort()).toEqual(
       ["../../x", "<b>", "a/b?c%25d e", "node[1-999]", "temp\u00e9rature"].sort(),
     );
-    expect((await health()).get("hostile")?.malformed).toBeGreaterThan(0);
+    expect((await fetchHealth()).get("hostile")?.malformed).toBeGreaterThan(0);
     const file = writeConfig(folder, document, "hostile.xml");
     expect((await runProcess("xmllint", ["--valid", "--noout", file])).stderr).toBe("");
   });
 
-  test("good: it keeps delivering frames", async () => {
-    const before = (await health()).get("good") as Health;
+  test("the healthy source keeps delivering frames", async () => {
+    const before = (await fetchHealth()).get("good") as Health;
     expect(before.state).toBe("ok");
     await eventually("more frames", async () => {
-      expect((await health()).get("good")?.frames).toBeGreaterThan(before.frames + 2);
+      expect((await fetchHealth()).get("good")?.frames).toBeGreaterThan(before.frames + 2);
     });
-    expect(hostsOf(await query("/good")).size).toBe(3);
+    expect(parseGangliaHosts(await query("/good")).size).toBe(3);
   });
 
-  test("no stored data is lost: after kill -9, the good cluster is there at once", async () => {
-    await collector.end("SIGKILL");
-    await running[0]?.end("SIGKILL");
+  test("restores the healthy cluster immediately after kill -9", async () => {
+    await collector.stop("SIGKILL");
+    await running[0]?.stop("SIGKILL");
     collector = start();
     running.push(collector);
-    await eventually("the stored hosts", async () => expect(hostsOf(await query("/good")).size).toBe(3));
+    await eventually("the stored hosts", async () => expect(parseGangliaHosts(await query("/good")).size).toBe(3));
   });
 });

@@ -1,21 +1,23 @@
-/** The built listener on the same machine as a real gmond: neither takes packets from the other. */
+/**
+ * Runs the built listener on the same machine as a real gmond, and checks that neither steals packets from the other.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { findProgram } from "../setup/peers.mjs";
 import { describeWithPeers } from "../support/peer-test.js";
-import { startListener, tell } from "../support/rig/channel-listener.js";
+import { readListenerReport, startListener } from "../support/rig/channel-listener.js";
 import { eventually } from "../support/rig/eventually.js";
-import { hostsOf } from "../support/rig/ganglia-document.js";
-import { gmetric, gmondConfig, startGmond, startGmondGroup } from "../support/rig/gmond.js";
+import { parseGangliaHosts } from "../support/rig/ganglia-document.js";
+import { runGmetric, startGmond, startGmondGroup, writeGmondConfig } from "../support/rig/gmond.js";
 import { makeEmptyNamespace, makeRig } from "../support/rig/namespaces.js";
 import { runProcess, startProcess } from "../support/rig/process.js";
-import { ask } from "../support/rig/request.js";
+import { sendRequestIn } from "../support/rig/request.js";
 
 const PORT = 8649;
-/** 239.2.11.71 in /proc/net/igmp. */
-const GROUP_AS_THE_KERNEL_SAYS = "470B02EF";
+/** 239.2.11.71 as it appears in /proc/net/igmp. */
+const GROUP_HEX = "470B02EF";
 const METRICS = Array.from({ length: 40 }, (_, i) => `metric${i}`);
 
 describeWithPeers("a listener next to gmond", ["gmond", "gmetric", "/etc/ganglia/conf.d/mod_io.conf", "ip"], () => {
@@ -30,153 +32,158 @@ describeWithPeers("a listener next to gmond", ["gmond", "gmetric", "/etc/ganglia
   test.each([
     ["the wildcard", "", "127.0.0.1"],
     ["the same address", "bind = 127.0.0.1", "127.0.0.1"],
-  ])(
-    "on the unicast port that gmond has on %s: gmond loses nothing, and we reject the port with advice",
-    async (_, bind, ours) => {
-      const { namespace, remove } = makeEmptyNamespace();
-      cleanUp.push(remove);
-      const config = unicastConfig(bind);
-      const gmond = startProcess(findProgram("gmond") ?? "gmond", ["-c", config, "-f"], { namespace });
-      cleanUp.push(() => gmond.end());
-      const metrics = async () =>
-        new Set(
-          [...hostsOf(await ask(namespace, "127.0.0.1", PORT)).values()].flatMap((host) => [...host.metrics.keys()]),
-        );
-      await eventually("gmond answers", metrics);
-      const rejections: string[] = [];
-      for (const [i, name] of METRICS.entries()) {
-        // Our listener keeps trying while packets arrive.
-        if (i % 10 === 5) {
-          const listener = startListener({ cluster: "rig", listen: `${ours}:${PORT}` }, namespace);
-          rejections.push(await listener.line("rejected"));
-          await listener.end();
-        }
-        await gmetric(namespace, config, { name, value: String(i), type: "uint32" });
+  ])("refuses to take over a unicast port that gmond has bound on %s, and suggests a fix", async (_, bind, ours) => {
+    const { namespace, remove } = makeEmptyNamespace();
+    cleanUp.push(remove);
+    const config = createUnicastConfig(bind);
+    const gmond = startProcess(findProgram("gmond") ?? "gmond", ["-c", config, "-f"], { namespace });
+    cleanUp.push(() => gmond.stop());
+    const fetchMetricNames = async () =>
+      new Set(
+        [...parseGangliaHosts(await sendRequestIn(namespace, "127.0.0.1", PORT)).values()].flatMap((host) => [
+          ...host.metrics.keys(),
+        ]),
+      );
+    await eventually("gmond responds", fetchMetricNames);
+    const rejections: string[] = [];
+    for (const [i, name] of METRICS.entries()) {
+      // The listener keeps retrying while packets arrive.
+      if (i % 10 === 5) {
+        const listener = startListener({ cluster: "rig", listen: `${ours}:${PORT}` }, namespace);
+        rejections.push(await listener.line("rejected"));
+        await listener.stop();
       }
-      await eventually("all metrics in gmond", async () => {
-        const seen = await metrics();
-        expect(METRICS.filter((name) => !seen.has(name))).toEqual([]);
-      });
-      expect(rejections).toHaveLength(4);
-      for (const rejection of rejections) {
-        expect(rejection).toContain(
-          `Cannot listen on ${ours}:${PORT}: another program receives there, most likely gmond`,
-        );
-        expect(rejection).toContain("Poll it instead (type: ganglia-xml, on its TCP port, 8649 by default)");
-        expect(rejection).toContain("a second udp_send_channel to another port");
-      }
-    },
-  );
+      await runGmetric(namespace, config, { name, value: String(i), type: "uint32" });
+    }
+    await eventually("all metrics in gmond", async () => {
+      const seen = await fetchMetricNames();
+      expect(METRICS.filter((name) => !seen.has(name))).toEqual([]);
+    });
+    expect(rejections).toHaveLength(4);
+    for (const rejection of rejections) {
+      expect(rejection).toContain(
+        `Cannot listen on ${ours}:${PORT}: the address is in use by another process, most likely gmond`,
+      );
+      expect(rejection).toContain("Poll it instead (type: ganglia-xml, on its TCP port, 8649 by default)");
+      expect(rejection).toContain("a second udp_send_channel to another port");
+    }
+  });
 
-  test("in the group of a local gmond: both receive everything, and no gmond sees an additional host", async () => {
+  test("shares a multicast group with a local gmond without losing packets or appearing as an extra host", async () => {
     const rig = makeRig(2);
     cleanUp.push(rig.remove);
-    // With a heartbeat every second, they soon know each other, and both receive what is sent only once.
-    const config = gmondConfig(folder, "rig", 20);
-    for (const gmond of await startGmondGroup(rig, rig.hosts, config)) cleanUp.push(() => gmond.end());
+    // With one heartbeat per second, the gmonds discover each other quickly, and both receivers get packets that are
+    // sent only once.
+    const config = writeGmondConfig(folder, "rig", 20);
+    for (const gmond of await startGmondGroup(rig, rig.hosts, config)) cleanUp.push(() => gmond.stop());
     const addresses = rig.hosts.map(({ address }) => address).sort();
     for (const address of addresses) {
       await eventually("both hosts in both gmonds", async () =>
-        expect([...hostsOf(await ask(rig.bridge, address, PORT)).keys()].sort()).toEqual(addresses),
+        expect([...parseGangliaHosts(await sendRequestIn(rig.bridge, address, PORT)).keys()].sort()).toEqual(addresses),
       );
     }
     const [one] = rig.hosts;
     if (one === undefined) throw new Error("there is no host");
     const listener = startListener({ cluster: "rig", listen: `239.2.11.71:${PORT}`, interface: "eth0" }, one.namespace);
-    cleanUp.push(() => listener.end());
+    cleanUp.push(() => listener.stop());
     await listener.line("ready");
-    for (const name of METRICS) await gmetric(one.namespace, config, { name, value: "1", type: "uint32" });
+    for (const name of METRICS) await runGmetric(one.namespace, config, { name, value: "1", type: "uint32" });
     await eventually("all metrics in ours", async () => {
-      const { metrics } = await tell(listener);
+      const { metrics } = await readListenerReport(listener);
       expect(METRICS.filter((name) => !metrics.includes(name))).toEqual([]);
     });
     for (const address of addresses) {
       await eventually("all metrics in gmond", async () => {
-        const hosts = hostsOf(await ask(rig.bridge, address, PORT));
+        const hosts = parseGangliaHosts(await sendRequestIn(rig.bridge, address, PORT));
         expect([...hosts.keys()].sort()).toEqual(addresses);
         const seen = hosts.get(one.address)?.metrics;
         expect(METRICS.filter((name) => seen?.has(name) !== true)).toEqual([]);
       });
     }
-    expect(await tell(listener)).toMatchObject({ malformed: 0, dropped: 0, asked: 0 });
+    expect(await readListenerReport(listener)).toMatchObject({ malformed: 0, dropped: 0, requested: 0 });
   });
 
-  test("next to a gmond with unicast on all addresses: we do not join, because it would receive the whole group", async () => {
+  test("does not join the multicast group if its packets would also reach a unicast gmond bound to all addresses", async () => {
     const rig = makeRig(3);
     cleanUp.push(rig.remove);
     const [sender, beside, late] = rig.hosts;
     if (sender === undefined || beside === undefined || late === undefined) throw new Error("there are no hosts");
-    const config = gmondConfig(folder, "rig");
+    const config = writeGmondConfig(folder, "rig");
     const onGroup = startGmond(sender.namespace, config);
-    cleanUp.push(() => onGroup.end());
-    const unicast = unicastConfig("");
+    cleanUp.push(() => onGroup.stop());
+    const unicast = createUnicastConfig("");
     const startUnicast = (namespace: string) => {
       const gmond = startProcess(findProgram("gmond") ?? "gmond", ["-c", unicast, "-f"], { namespace });
-      cleanUp.push(() => gmond.end());
+      cleanUp.push(() => gmond.stop());
     };
     const source = { cluster: "rig", listen: `239.2.11.71:${PORT}`, interface: "eth0" };
     startUnicast(beside.namespace);
-    await eventually("gmond answers", () => ask(beside.namespace, "127.0.0.1", PORT));
+    await eventually("gmond responds", () => sendRequestIn(beside.namespace, "127.0.0.1", PORT));
     const rejected = startListener(source, beside.namespace);
-    expect(await rejected.line("rejected")).toContain("would get all packets of the group too");
-    await rejected.end();
+    expect(await rejected.line("rejected")).toContain("would get all of the group's packets too");
+    await rejected.stop();
 
-    // If such a gmond starts later, we leave the group as soon as we notice it.
+    // If the unicast gmond starts later, the listener leaves the group as soon as it detects that gmond.
     const listener = startListener(source, late.namespace);
-    cleanUp.push(() => listener.end());
+    cleanUp.push(() => listener.stop());
     await listener.line("ready");
-    const groups = async () => (await runProcess("cat", ["/proc/net/igmp"], { namespace: late.namespace })).stdout;
-    expect(await groups()).toContain(GROUP_AS_THE_KERNEL_SAYS);
+    const readJoinedGroups = async () =>
+      (await runProcess("cat", ["/proc/net/igmp"], { namespace: late.namespace })).stdout;
+    expect(await readJoinedGroups()).toContain(GROUP_HEX);
     startUnicast(late.namespace);
-    await eventually("the group is left", async () => expect(await groups()).not.toContain(GROUP_AS_THE_KERNEL_SAYS));
+    await eventually("the group is left", async () => expect(await readJoinedGroups()).not.toContain(GROUP_HEX));
 
-    await gmetric(sender.namespace, config, { name: "loud", value: "1", type: "uint32" });
+    await runGmetric(sender.namespace, config, { name: "loud", value: "1", type: "uint32" });
     await eventually("the group keeps reporting", async () => {
-      const metrics = hostsOf(await ask(rig.bridge, sender.address, PORT)).get(sender.address)?.metrics;
+      const metrics = parseGangliaHosts(await sendRequestIn(rig.bridge, sender.address, PORT)).get(
+        sender.address,
+      )?.metrics;
       expect(metrics?.has("loud")).toBe(true);
     });
-    expect([...hostsOf(await ask(beside.namespace, "127.0.0.1", PORT)).keys()]).not.toContain(sender.address);
+    expect([...parseGangliaHosts(await sendRequestIn(beside.namespace, "127.0.0.1", PORT)).keys()]).not.toContain(
+      sender.address,
+    );
   });
 
-  test("with request-metadata, a late listener gets what gmond would not repeat; without it, it never asks", async () => {
+  test("a late-starting listener requests missed metadata only when request-metadata is enabled", async () => {
     const rig = makeRig(2);
     cleanUp.push(rig.remove);
     const [one] = rig.hosts;
     if (one === undefined) throw new Error("there is no host");
-    const config = gmondConfig(folder, "rig");
+    const config = writeGmondConfig(folder, "rig");
     writeFileSync(
       config,
       readFileSync(config, "utf8").replace("send_metadata_interval = 15", "send_metadata_interval = 0"),
     );
     const gmond = startGmond(one.namespace, config);
-    cleanUp.push(() => gmond.end());
-    const io = async () => {
-      const metrics = hostsOf(await ask(rig.bridge, one.address, PORT)).get(one.address)?.metrics;
+    cleanUp.push(() => gmond.stop());
+    const checkIoMetrics = async () => {
+      const metrics = parseGangliaHosts(await sendRequestIn(rig.bridge, one.address, PORT)).get(one.address)?.metrics;
       expect([...(metrics?.keys() ?? [])].filter((name) => name.startsWith("io_")).length).toBeGreaterThan(3);
     };
-    // gmond has sent the metadata of its own metrics to the channel; a listener that starts now has missed it.
-    await eventually("gmond measures disks", io);
+    // gmond has already sent its metric metadata to the channel, so a listener that starts now has missed it.
+    await eventually("gmond measures disks", checkIoMetrics);
     const source = { cluster: "rig", listen: `239.2.11.71:${PORT}`, interface: "br0" };
     const silent = startListener(source, rig.bridge);
-    const asking = startListener({ ...source, "request-metadata": true }, rig.bridge);
+    const requesting = startListener({ ...source, "request-metadata": true }, rig.bridge);
     cleanUp.push(
-      () => silent.end(),
-      () => asking.end(),
+      () => silent.stop(),
+      () => requesting.stop(),
     );
     await silent.line("ready");
-    await asking.line("ready");
+    await requesting.line("ready");
     await eventually("metadata of disks", async () => {
-      const { asked, metrics } = await tell(asking);
-      expect(asked).toBeGreaterThan(0);
+      const { requested, metrics } = await readListenerReport(requesting);
+      expect(requested).toBeGreaterThan(0);
       expect(metrics.filter((name) => name.startsWith("io_")).length).toBeGreaterThan(3);
     });
-    expect(await tell(silent)).toMatchObject({ asked: 0 });
-    // This is why it is off by default.
-    const hosts = hostsOf(await ask(rig.bridge, one.address, PORT));
+    expect(await readListenerReport(silent)).toMatchObject({ requested: 0 });
+    // request-metadata is disabled by default because of the side effect checked here.
+    const hosts = parseGangliaHosts(await sendRequestIn(rig.bridge, one.address, PORT));
     expect(hosts.size).toBe(2);
   });
 
-  function unicastConfig(bind: string): string {
+  function createUnicastConfig(bind: string): string {
     const file = join(folder, "unicast.conf");
     const lines = [
       "globals { daemonize = no setuid = no host_dmax = 0 }",

@@ -1,4 +1,7 @@
-/** The collector with a full state directory: it keeps running, reports it, and loses nothing once there is space. */
+/**
+ * Tests that the collector keeps running and reports the problem when its state directory is full, and that all data is
+ * stored once space is available.
+ */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,10 +10,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
 import { eventually } from "../support/rig/eventually.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
-import { samples } from "../support/rig/history.js";
+import { parseHistorySamples } from "../support/rig/history.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
-import type { Running } from "../support/rig/process.js";
-import { ask, get } from "../support/rig/request.js";
+import type { RunningProcess } from "../support/rig/process.js";
+import { get, sendRequestIn } from "../support/rig/request.js";
 
 const CONFIG = `
 sources:
@@ -24,14 +27,14 @@ describeWithPeers("a full disk", ["ip"], () => {
   const disk = join(folder, "disk");
   const filler = join(disk, "filler");
   let machine: ReturnType<typeof makeEmptyNamespace>;
-  let collector: Running;
+  let collector: RunningProcess;
 
-  const query = (line: string) => ask(machine.namespace, "127.0.0.1", 8662, line);
+  const query = (line: string) => sendRequestIn(machine.namespace, "127.0.0.1", 8662, line);
   const start = () =>
     startGrate(["collector", "-c", join(folder, "grate.yaml"), "--state", join(disk, "state")], {
       namespace: machine.namespace,
     });
-  const ready = async () => (await get(machine.namespace, "http://127.0.0.1:8663/readyz")).status;
+  const fetchReadyStatus = async () => (await get(machine.namespace, "http://127.0.0.1:8663/readyz")).status;
 
   beforeAll(() => {
     mkdirSync(disk);
@@ -45,32 +48,37 @@ describeWithPeers("a full disk", ["ip"], () => {
   });
 
   afterAll(async () => {
-    await collector?.end();
+    await collector?.stop();
     machine?.remove();
     spawnSync("umount", [disk]);
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test("is reported in /readyz while data keeps flowing, and every sample is stored once there is space", async () => {
-    await eventually("ready", async () => expect(await ready()).toBe(200));
-    // More than the whole disk, because the collector writes at the same time and the free space changes.
+  test("reports a full disk in /readyz, keeps collecting, and stores every sample once space is available", async () => {
+    await eventually("ready", async () => expect(await fetchReadyStatus()).toBe(200));
+    // Write more than the disk's capacity, because the collector is writing concurrently and the free space keeps
+    // changing.
     expect(() => writeFileSync(filler, Buffer.alloc(DISK_BYTES))).toThrow("ENOSPC");
-    await eventually("not ready any more", async () => expect(await ready()).toBe(503));
+    await eventually("not ready any more", async () => expect(await fetchReadyStatus()).toBe(503));
     const firing = /"trigger":"collector-log".*"severity":"critical","state":"firing"/;
     await eventually("an alert of its own", async () => expect(await query("grate:2/alerts")).toMatch(firing));
     const during = await eventually("samples while the disk is full", async () => {
-      const taken = samples(await query("grate:2/history?cluster=disk&host=probe&metric=proc_total&from=-60s"));
-      expect(taken.length).toBeGreaterThan(3);
-      return taken;
+      const recentSamples = parseHistorySamples(
+        await query("grate:2/history?cluster=disk&host=probe&metric=proc_total&from=-60s"),
+      );
+      expect(recentSamples.length).toBeGreaterThan(3);
+      return recentSamples;
     });
     rmSync(filler);
-    await eventually("ready again", async () => expect(await ready()).toBe(200));
+    await eventually("ready again", async () => expect(await fetchReadyStatus()).toBe(200));
     await eventually("no alert any more", async () => expect(await query("grate:2/alerts")).not.toMatch(firing));
 
-    await collector.end("SIGKILL");
+    await collector.stop("SIGKILL");
     collector = start();
     await eventually("the same samples after a restart", async () => {
-      const after = samples(await query("grate:2/history?cluster=disk&host=probe&metric=proc_total&from=-120s"));
+      const after = parseHistorySamples(
+        await query("grate:2/history?cluster=disk&host=probe&metric=proc_total&from=-120s"),
+      );
       expect(after).toEqual(expect.arrayContaining(during));
     });
   });

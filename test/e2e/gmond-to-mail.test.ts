@@ -1,7 +1,7 @@
 /**
- * The whole path with real programs: three gmonds use multicast; the collector joins their group and polls them as well; an
- * alert sends a mail and runs a command; the collector is killed and restarted; a browser shows all this; and the gmonds are
- * not affected.
+ * Tests the whole pipeline with real programs. Three gmonds use multicast, and the collector both joins their group and
+ * polls them. An alert sends an email and runs a command, the collector is killed and restarted, and the results are
+ * checked in a browser. The gmonds must not be affected.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,14 +11,14 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
 import { launchBrowser } from "../support/rig/browser.js";
 import { eventually } from "../support/rig/eventually.js";
-import { hostsOf, type SeenHost, type SeenMetric } from "../support/rig/ganglia-document.js";
-import { gmetric, gmondConfig, startGmondGroup } from "../support/rig/gmond.js";
+import { type ParsedHost, type ParsedMetric, parseGangliaHosts } from "../support/rig/ganglia-document.js";
+import { runGmetric, startGmondGroup, writeGmondConfig } from "../support/rig/gmond.js";
 import { startGrate, writeConfig } from "../support/rig/grate.js";
-import { samples } from "../support/rig/history.js";
+import { parseHistorySamples } from "../support/rig/history.js";
 import { type Mail, type MailSink, startMailSink } from "../support/rig/mail-sink.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
-import { type Running, runProcess } from "../support/rig/process.js";
-import { ask, get } from "../support/rig/request.js";
+import { type RunningProcess, runProcess } from "../support/rig/process.js";
+import { get, sendRequestIn } from "../support/rig/request.js";
 
 const SMTP_PORT = 2525;
 
@@ -54,36 +54,36 @@ describeWithPeers(
   () => {
     const folder = mkdtempSync(join(tmpdir(), "grate-e2e-"));
     const screenshots = join(import.meta.dirname, "../../test-results/screenshots");
-    const running: Running[] = [];
+    const running: RunningProcess[] = [];
     let rig: Rig;
     let gmondFile: string;
-    let collector: Running;
+    let collector: RunningProcess;
     let sink: MailSink;
     let browser: Browser;
     let page: Page;
 
-    const start = (process: Running) => {
+    const start = (process: RunningProcess) => {
       running.push(process);
       return process;
     };
-    const first = () => rig.hosts[0] as Rig["hosts"][number];
-    const gmondDocument = (address: string) => ask(rig.bridge, address, 8649);
-    const ourDocument = () => ask(rig.bridge, "127.0.0.1", 8661);
-    const query = (line: string) => ask(rig.bridge, "127.0.0.1", 8662, line);
-    const mails = () => sink.mails();
+    const getFirstHost = () => rig.hosts[0] as Rig["hosts"][number];
+    const fetchGmondDocument = (address: string) => sendRequestIn(rig.bridge, address, 8649);
+    const fetchGrateDocument = () => sendRequestIn(rig.bridge, "127.0.0.1", 8661);
+    const query = (line: string) => sendRequestIn(rig.bridge, "127.0.0.1", 8662, line);
+    const listMails = () => sink.mails();
     const startCollector = () =>
       start(
         startGrate(["collector", "-c", join(folder, "grate.yaml"), "--state", join(folder, "state")], {
           namespace: rig.bridge,
         }),
       );
-    const heat = (value: string) =>
-      gmetric(first().namespace, gmondFile, { name: "cpu_temp", value, type: "float", units: "Celsius" });
+    const sendTemperature = (value: string) =>
+      runGmetric(getFirstHost().namespace, gmondFile, { name: "cpu_temp", value, type: "float", units: "Celsius" });
 
     beforeAll(async () => {
       mkdirSync(screenshots, { recursive: true });
       rig = makeRig(3);
-      gmondFile = gmondConfig(folder, "rig");
+      gmondFile = writeGmondConfig(folder, "rig");
       running.push(...(await startGmondGroup(rig, rig.hosts, gmondFile)));
       sink = startMailSink(rig.bridge, SMTP_PORT);
       running.push(sink);
@@ -95,7 +95,7 @@ describeWithPeers(
         }),
       );
       await eventually("three hosts in every gmond", async () => {
-        for (const host of rig.hosts) expect(hostsOf(await gmondDocument(host.address)).size).toBe(3);
+        for (const host of rig.hosts) expect(parseGangliaHosts(await fetchGmondDocument(host.address)).size).toBe(3);
       });
       browser = await launchBrowser(rig.bridge, folder);
       page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
@@ -103,29 +103,29 @@ describeWithPeers(
 
     afterAll(async () => {
       await browser?.close();
-      for (const process of running.reverse()) await process.end();
+      for (const process of running.reverse()) await process.stop();
       rig?.remove();
       rmSync(folder, { recursive: true, force: true });
     });
 
-    test("all metrics of all hosts agree with those of gmond itself", async () => {
+    test("every metric of every host matches gmond's own value", async () => {
       await eventually("39 equal metrics on 3 hosts", async () => {
-        const before = hostsOf(await gmondDocument("10.77.0.11"));
-        const ours = hostsOf(await ourDocument());
-        const after = hostsOf(await gmondDocument("10.77.0.11"));
+        const before = parseGangliaHosts(await fetchGmondDocument("10.77.0.11"));
+        const ours = parseGangliaHosts(await fetchGrateDocument());
+        const after = parseGangliaHosts(await fetchGmondDocument("10.77.0.11"));
         expect([...ours.keys()].sort()).toEqual(["10.77.0.11", "10.77.0.12", "10.77.0.13"]);
         for (const [name, host] of ours) {
-          // Debian's gmond with its module for disk traffic, before we send anything with gmetric.
+          // Debian's gmond with its disk I/O module reports 39 metrics before the test adds any with gmetric.
           expect(host.metrics.size).toBe(39);
-          expect(differences(host, before.get(name), after.get(name))).toEqual([]);
+          expect(listDifferences(host, before.get(name), after.get(name))).toEqual([]);
         }
       });
     });
 
-    test("the query port answers by path", async () => {
-      const one = hostsOf(await query("/rig/10.77.0.12/load_one"));
-      expect([...(one.get("10.77.0.12") as SeenHost).metrics.keys()]).toEqual(["load_one"]);
-      expect(hostsOf(await query("/rig")).size).toBe(3);
+    test("the query port responds to path queries", async () => {
+      const selected = parseGangliaHosts(await query("/rig/10.77.0.12/load_one"));
+      expect([...(selected.get("10.77.0.12") as ParsedHost).metrics.keys()]).toEqual(["load_one"]);
+      expect(parseGangliaHosts(await query("/rig")).size).toBe(3);
       const summary = await query("/rig?filter=summary");
       expect(summary).toContain('<HOSTS UP="3" DOWN="0" SOURCE="gmetad"/>');
       expect(summary).toMatch(/<METRICS NAME="cpu_num" SUM="\d+" NUM="3"/);
@@ -146,15 +146,15 @@ describeWithPeers(
       await page.screenshot({ path: join(screenshots, "overview-wide.png") });
     });
 
-    test("a hot CPU causes one mail with its host, temperature, limit and start time", async () => {
+    test("a hot CPU produces one email with the host, temperature, threshold and start time", async () => {
       const alertsPage = await browser.newPage({ viewport: { width: 1440, height: 900 } });
       await alertsPage.goto("http://127.0.0.1:8660/alerts");
-      await heat("85");
-      await eventually("one mail", () => expect(mails().length).toBe(1));
-      const mail = mails()[0] as Mail;
+      await sendTemperature("85");
+      await eventually("one mail", () => expect(listMails().length).toBe(1));
+      const mail = listMails()[0] as Mail;
       expect(mail.to).toEqual(["root@rig.example"]);
       expect(mail.text).toMatch(/^Subject: .*cpu-too-hot.*10\.77\.0\.11/m);
-      for (const said of ["10.77.0.11", "85 =C2=B0C", "cpu_temp over 70"]) expect(mail.text).toContain(said);
+      for (const fragment of ["10.77.0.11", "85 =C2=B0C", "cpu_temp over 70"]) expect(mail.text).toContain(fragment);
       expect(mail.text).toMatch(/since.*\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d/i);
       await eventually("the alert on the open page, without a reload", async () => {
         expect(await alertsPage.locator("[data-testid=incident]").allInnerTexts()).toContainEqual(
@@ -165,73 +165,76 @@ describeWithPeers(
       await alertsPage.close();
     });
 
-    test("the command ran once, and the history has its exit code, but not its arguments and output", async () => {
+    test("the command runs once, and the history records its exit code but not its arguments or output", async () => {
       await eventually("the command in the history", async () => {
-        const answer = await query("grate:2/alerts?events=50");
-        const finished = answer.match(/.*"kind":"command-finished".*/g) ?? [];
+        const response = await query("grate:2/alerts?events=50");
+        const finished = response.match(/.*"kind":"command-finished".*/g) ?? [];
         expect(finished.length).toBe(1);
         expect(finished[0]).toContain('"exitCode":"0"');
         expect(finished[0]).not.toContain("by cpu-note");
       });
     });
 
-    test("after a kill during an alert, it still fires, nothing is sent again, and no shown value is lost", async () => {
+    test("killing the collector does not clear the alert, resend notifications or lose displayed values", async () => {
       let wave = 0;
       const send = async () => {
-        await gmetric(first().namespace, gmondFile, { name: "wave", value: String(++wave), type: "uint32" });
+        await runGmetric(getFirstHost().namespace, gmondFile, { name: "wave", value: String(++wave), type: "uint32" });
         return wave;
       };
-      /** Values that the collector shows are in its log, so a kill must not lose them. */
-      const sendAndSee = async () => {
+      /** The collector logs each value before serving it, so any value it has served must survive a crash. */
+      const sendAndAwait = async () => {
         const value = await send();
         await eventually(`the collector shows wave ${value}`, async () => {
-          const host = hostsOf(await query("/rig/10.77.0.11/wave")).get("10.77.0.11");
+          const host = parseGangliaHosts(await query("/rig/10.77.0.11/wave")).get("10.77.0.11");
           expect(host?.metrics.get("wave")?.VAL).toBe(String(value));
         });
         return value;
       };
-      const spills = async () => {
+      const countSpills = async () => {
         const token = readFileSync(join(folder, "state/control.token"), "utf8").trim();
         const { body } = await get(rig.bridge, "http://127.0.0.1:8663/metrics", token);
         return Number(/^grate_spills_total (\d+)/m.exec(body)?.[1]);
       };
-      const seen = [await sendAndSee()];
-      // Some of them are in the archive, the rest only in the log.
-      const spillsBefore = await spills();
-      while ((await spills()) === spillsBefore) seen.push(await sendAndSee());
-      for (let i = 0; i < 3; i++) seen.push(await sendAndSee());
+      const seen = [await sendAndAwait()];
+      // Some of the values are in the archive; the rest are only in the log.
+      const spillsBefore = await countSpills();
+      while ((await countSpills()) === spillsBefore) seen.push(await sendAndAwait());
+      for (let i = 0; i < 3; i++) seen.push(await sendAndAwait());
 
-      await collector.end("SIGKILL");
+      await collector.stop("SIGKILL");
       for (let i = 0; i < 3; i++) await send();
       const newestMissed = wave;
       collector = startCollector();
       await eventually("collector reachable again", () => query("grate:2/status"));
-      for (let i = 0; i < 8; i++) seen.push(await sendAndSee());
+      for (let i = 0; i < 8; i++) seen.push(await sendAndAwait());
 
       const alerts = await query("grate:2/alerts?events=50");
       expect(alerts).toMatch(/"trigger":"cpu-too-hot".*"state":"firing"/);
-      expect(mails().length).toBe(1);
+      expect(listMails().length).toBe(1);
       expect(alerts.match(/"kind":"command-started"/g)?.length).toBe(1);
 
-      const history = samples(await query("grate:2/history?cluster=rig&host=10.77.0.11&metric=wave&from=-1h"));
-      // Each value comes from two sources, and gmond still has the newest of those sent in the meantime.
+      const history = parseHistorySamples(
+        await query("grate:2/history?cluster=rig&host=10.77.0.11&metric=wave&from=-1h"),
+      );
+      // Each value comes from two sources, and gmond still has the newest value that was sent while the collector was
+      // down.
       const values = new Set(history.map(([, value]) => value));
       values.delete(newestMissed);
       expect([...values]).toEqual(seen);
     });
 
-    test("after cooling down, one recovery mail is sent", async () => {
-      await heat("60");
-      await eventually("the recovery mail", () => expect(mails().length).toBe(2));
-      expect(mails()[1]?.text).toMatch(/^Subject: .*(RESOLVED|recovered).*cpu-too-hot/im);
+    test("one recovery email is sent after the CPU cools down", async () => {
+      await sendTemperature("60");
+      await eventually("the recovery mail", () => expect(listMails().length).toBe(2));
+      expect(listMails()[1]?.text).toMatch(/^Subject: .*(RESOLVED|recovered).*cpu-too-hot/im);
       await eventually("no alert is left", async () => expect(await query("grate:2/alerts")).toContain('"alerts":[]'));
     });
 
-    test("the pages get exactly the points that the collector serves, and show the newest", async () => {
+    test("the web UI receives exactly the points that the collector serves and shows the latest value", async () => {
       await page.goto("http://127.0.0.1:8660/host/rig/10.77.0.11?range=15m&metric=wave");
       const series = "cluster=rig&host=10.77.0.11&metric=wave&from=-1h";
       await eventually("the same points on both sides", async () => {
-        const served = samples(await query(`grate:2/history?${series}`));
+        const served = parseHistorySamples(await query(`grate:2/history?${series}`));
         expect(served.length).toBeGreaterThan(10);
         const shown = await page.evaluate(async (url) => {
           const { timesMs, values } = (await (await fetch(url)).json()) as { timesMs: number[]; values: number[] };
@@ -248,7 +251,7 @@ describeWithPeers(
       ["overview", "/"],
       ["host", "/host/rig/10.77.0.11?range=15m"],
       ["alerts", "/alerts"],
-    ])("the %s page fits a phone", async (name, path) => {
+    ])("the %s page fits on a phone screen", async (name, path) => {
       const phone = await browser.newPage({ viewport: { width: 390, height: 844 }, colorScheme: "dark" });
       await phone.goto(`http://127.0.0.1:8660${path}`);
       await phone.waitForLoadState("load");
@@ -261,36 +264,36 @@ describeWithPeers(
       await phone.close();
     });
 
-    test("harmless: the gmonds list exactly three hosts and have lost no packet", async () => {
+    test("the gmonds list exactly three hosts and have not dropped any packets", async () => {
       for (const host of rig.hosts) {
-        expect([...hostsOf(await gmondDocument(host.address)).keys()].sort()).toEqual([
+        expect([...parseGangliaHosts(await fetchGmondDocument(host.address)).keys()].sort()).toEqual([
           "10.77.0.11",
           "10.77.0.12",
           "10.77.0.13",
         ]);
-        expect(await droppedPackets(host.namespace)).toEqual({ sockets: expect.any(Number), drops: 0 });
+        expect(await countDroppedPackets(host.namespace)).toEqual({ sockets: expect.any(Number), drops: 0 });
       }
-      expect((await droppedPackets(first().namespace)).sockets).toBeGreaterThan(0);
+      expect((await countDroppedPackets(getFirstHost().namespace)).sockets).toBeGreaterThan(0);
     });
   },
 );
 
-/** Values of our host that gmond reported neither just before nor just after. */
-function differences(ours: SeenHost, before: SeenHost | undefined, after: SeenHost | undefined): string[] {
+/** Lists the host's values in Grate that do not match either the preceding or the following gmond report. */
+function listDifferences(ours: ParsedHost, before: ParsedHost | undefined, after: ParsedHost | undefined): string[] {
   const reported = (["VAL", "TYPE", "UNITS", "TMAX", "DMAX", "SLOPE"] as const).map((key) => [key] as const);
-  const faults: string[] = [];
+  const problems: string[] = [];
   for (const [name, metric] of ours.metrics) {
     for (const [key] of reported) {
-      const accepted = [before, after].map((host) => (host?.metrics.get(name) as SeenMetric | undefined)?.[key]);
+      const accepted = [before, after].map((host) => (host?.metrics.get(name) as ParsedMetric | undefined)?.[key]);
       if (!accepted.includes(metric[key]))
-        faults.push(`${ours.NAME} ${name} ${key}: ours ${metric[key]}, gmond ${accepted.join(" / ")}`);
+        problems.push(`${ours.NAME} ${name} ${key}: ours ${metric[key]}, gmond ${accepted.join(" / ")}`);
     }
   }
-  return faults;
+  return problems;
 }
 
-/** Number of UDP sockets in a namespace, and of packets that they dropped: the last column of /proc/net/udp. */
-async function droppedPackets(namespace: string): Promise<{ sockets: number; drops: number }> {
+/** Counts the UDP sockets in a namespace and the packets that they dropped, from the last column of /proc/net/udp. */
+async function countDroppedPackets(namespace: string): Promise<{ sockets: number; drops: number }> {
   const table = await runProcess("cat", ["/proc/net/udp"], { namespace });
   const rows = table.stdout.trim().split("\n").slice(1);
   const drops = rows.reduce((sum, row) => sum + Number(row.trim().split(/\s+/).at(-1)), 0);

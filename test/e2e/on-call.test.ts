@@ -1,4 +1,7 @@
-/** The person on duty does not react, so the next one is notified: with real programs, real mails, and a crash in between. */
+/**
+ * Tests escalation to the next person when the person on call does not respond. Uses real programs and real emails,
+ * with a collector crash in between.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,11 +11,11 @@ import { eventually } from "../support/rig/eventually.js";
 import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
 import { type MailSink, startMailSink } from "../support/rig/mail-sink.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
-import type { Running } from "../support/rig/process.js";
-import { calendarOf } from "../triggers/duty/calendars.js";
+import type { RunningProcess } from "../support/rig/process.js";
+import { buildCalendar } from "../triggers/duty/calendars.js";
 
 const SMTP_PORT = 2525;
-const mailTo = (name: string) =>
+const formatEmailReceiver = (name: string) =>
   `{ type: email, smtp: "smtp://127.0.0.1:${SMTP_PORT}", from: grate@khab.example, to: [${name}@khab.example] }`;
 
 describeWithPeers("on call", ["ip"], () => {
@@ -21,24 +24,24 @@ describeWithPeers("on call", ["ip"], () => {
   const options = ["-c", join(folder, "grate.yaml"), "--state", join(folder, "state")];
   let machine: ReturnType<typeof makeEmptyNamespace>;
   let sink: MailSink;
-  let collector: Running;
+  let collector: RunningProcess;
   const start = () => startGrate(["collector", ...options], { namespace: machine.namespace });
-  /** "eva ESCALATED" */
-  const mails = () =>
+  /** Summarizes each email in the form "eva ESCALATED". */
+  const listMails = () =>
     sink.mails().map(({ to, text }) => `${to[0]?.split("@")[0]} ${/^Subject: \[grate\] (\w+)/m.exec(text)?.[1]}`);
 
   beforeAll(() => {
     machine = makeEmptyNamespace();
     sink = startMailSink(machine.namespace, SMTP_PORT);
-    writeFileSync(calendar, calendarOf("eva 20200101T000000Z 20990101T000000Z"));
+    writeFileSync(calendar, buildCalendar("eva 20200101T000000Z 20990101T000000Z"));
     writeConfig(
       folder,
       `
 sources: [{ name: self, type: sensor, cluster: khab }]
 receivers:
-  eva: ${mailTo("eva")}
-  tom: ${mailTo("tom")}
-  second: ${mailTo("second")}
+  eva: ${formatEmailReceiver("eva")}
+  tom: ${formatEmailReceiver("tom")}
+  second: ${formatEmailReceiver("second")}
   night: { type: duty, calendar: ${calendar} }
 notifications: { group-wait: 1s }
 routes: [{ notify: [night], escalate: [{ after: 1m, notify: [second] }] }]
@@ -49,22 +52,22 @@ triggers: [{ name: always, when: load_one >= 0, severity: critical }]
   });
 
   afterAll(async () => {
-    await collector?.end();
-    await sink?.end();
+    await collector?.stop();
+    await sink?.stop();
     machine?.remove();
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test("the person on duty gets the mail", async () => {
-    await eventually("the first mail", () => expect(mails()).toEqual(["eva FIRING"]));
+  test("the person on call gets the email", async () => {
+    await eventually("the first mail", () => expect(listMails()).toEqual(["eva FIRING"]));
     const { stdout } = await runGrate(["duty", ...options], { namespace: machine.namespace });
     expect(stdout).toMatch(/^night +eva +now/m);
   });
 
-  test("after a minute and a crash, the next person gets a mail, and the first one is notified of that", async () => {
-    await collector.end("SIGKILL");
+  test("escalates to the next person after a minute despite a crash, and notifies the first person", async () => {
+    await collector.stop("SIGKILL");
     collector = start();
-    await eventually("two more mails", () => expect(mails()).toHaveLength(3));
-    expect(mails().sort()).toEqual(["eva ESCALATED", "eva FIRING", "second ESCALATED"]);
+    await eventually("two more mails", () => expect(listMails()).toHaveLength(3));
+    expect(listMails().sort()).toEqual(["eva ESCALATED", "eva FIRING", "second ESCALATED"]);
   });
 });

@@ -1,9 +1,10 @@
 /**
- * gmetad writes a directory of RRD files while we read it, then we write it, and then gmetad again. Our history includes
- * gmetad's data from the first minute, and reading changes none of its files. Neither hosts nor summaries have a gap at the
- * transitions, no program finds an invalid file, and rrdtool can read what we wrote.
+ * Tests handing a directory of RRD files from gmetad to Grate and back. First gmetad writes while Grate reads, then
+ * Grate writes, and then gmetad writes again. Grate's history must include gmetad's data from the first minute, and
+ * reading must not modify any files. Hosts and summaries must have no gaps at the handovers, and all files must remain
+ * valid and readable by rrdtool.
  *
- * TAKEOVER_S=300   how long each of the three writes, with gmetad's own step and archives
+ * TAKEOVER_S=300 sets the length of each phase in seconds, and uses gmetad's default step and archives.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -24,19 +25,22 @@ import { systemClock } from "../../core/base/clock.js";
 import { findProgram } from "../setup/peers.mjs";
 import { describeWithPeers } from "../support/peer-test.js";
 import { eventually } from "../support/rig/eventually.js";
-import { gmetric, gmondConfig, startGmond } from "../support/rig/gmond.js";
+import { runGmetric, startGmond, writeGmondConfig } from "../support/rig/gmond.js";
 import { runGrate, startGrate, writeConfig } from "../support/rig/grate.js";
-import { samples } from "../support/rig/history.js";
+import { parseHistorySamples } from "../support/rig/history.js";
 import { makeRig, type Rig } from "../support/rig/namespaces.js";
-import { type Running, runProcess, startProcess } from "../support/rig/process.js";
-import { ask } from "../support/rig/request.js";
+import { type RunningProcess, runProcess, startProcess } from "../support/rig/process.js";
+import { sendRequestIn } from "../support/rig/request.js";
 
 const PHASE_S = Number(process.env["TAKEOVER_S"] ?? 10);
 const isLong = PHASE_S >= 60;
-/** A transition between writers that takes longer than eight steps leaves a gap; on a busy machine it takes half a minute. */
+/**
+ * RRD step. A handover between writers leaves a gap if it takes more than eight steps, and on a busy machine it takes
+ * half a minute.
+ */
 const STEP_S = isLong ? 15 : 6;
-/** What the graphs of ganglia-web need for every host, cluster and grid. */
-const NEEDED_BY_WEB = [
+/** The metrics that ganglia-web's graphs need for every host, cluster and grid. */
+const GANGLIA_WEB_METRICS = [
   "load_one",
   "load_five",
   "load_fifteen",
@@ -62,11 +66,14 @@ const NEEDED_BY_WEB = [
 const RRAS = isLong
   ? ["RRA:AVERAGE:0.5:1:5856", "RRA:AVERAGE:0.5:4:20160", "RRA:AVERAGE:0.5:40:52704"]
   : ["RRA:AVERAGE:0.5:1:400", "RRA:AVERAGE:0.5:10:100"];
-/** How much of gmetad's history is compared. */
-const BESIDE_S = 30 * STEP_S;
-/** Sent every second, because gmond's own metrics are too rare to have an earlier sample within the first minute. */
-const BEAT = "beat";
-/** Minimum number of rows in a file that was written from beginning to end. */
+/** Length of the gmetad history that is compared. */
+const COMPARISON_PERIOD_S = 30 * STEP_S;
+/**
+ * A metric that is sent every second. gmond's own metrics are too infrequent to have an earlier sample within the first
+ * minute.
+ */
+const PER_SECOND_METRIC = "beat";
+/** Minimum number of rows in a file that was updated throughout the test. */
 const ROWS_MIN = Math.floor((isLong ? 3 * PHASE_S : 45) / STEP_S);
 
 describeWithPeers(
@@ -76,12 +83,14 @@ describeWithPeers(
     const folder = mkdtempSync(join(tmpdir(), "grate-takeover-"));
     const rrds = join(folder, "rrds");
     let rig: Rig;
-    let gmond: Running;
-    let beating: NodeJS.Timeout | undefined;
+    let gmond: RunningProcess;
+    let beatTimer: NodeJS.Timeout | undefined;
     let host: string;
 
-    const file = (metric: string) => join(rrds, "khab", host, `${metric}.rrd`);
-    /** Reads a copy: rrdtool locks the file that it reads, and a gmetad then fails to update it. */
+    const getRrdPath = (metric: string) => join(rrds, "khab", host, `${metric}.rrd`);
+    /**
+     * Runs rrdtool on a copy of the file. rrdtool locks files while reading, which would make gmetad's updates fail.
+     */
     const rrdtool = async (command: string, path: string, ...options: string[]) => {
       const copy = join(folder, "copy.rrd");
       copyFileSync(path, copy);
@@ -89,35 +98,35 @@ describeWithPeers(
       if (run.code !== 0) throw new Error(`rrdtool ${command} ${path}: ${run.stderr}`);
       return run.stdout;
     };
-    const lastUpdateS = async (metric: string) => Number(await rrdtool("last", file(metric)));
-    const passes = (metric: string, timeS: number) =>
+    const readLastUpdateS = async (metric: string) => Number(await rrdtool("last", getRrdPath(metric)));
+    const waitForUpdate = (metric: string, timeS: number) =>
       eventually(`an update of ${metric} after ${timeS}`, async () =>
-        expect(await lastUpdateS(metric)).toBeGreaterThan(timeS),
+        expect(await readLastUpdateS(metric)).toBeGreaterThan(timeS),
       );
 
-    /** One process for all commands, of which none may fail; the answers in their order. */
-    function rrdtoolEach(commands: readonly string[]): string[] {
+    /** Runs all commands in one rrdtool process, and returns their outputs in order. Every command must succeed. */
+    function runRrdtoolCommands(commands: readonly string[]): string[] {
       const input = commands.map((command) => `${command}\n`).join("");
       const { stdout } = spawnSync("rrdtool", ["-"], { input, encoding: "utf8", maxBuffer: 2 ** 26 });
       expect(stdout).not.toMatch(/^ERROR/m);
-      const answers = stdout.split(/^OK .*\n/m).slice(0, -1);
-      expect(answers.length).toBe(commands.length);
-      return answers;
+      const outputs = stdout.split(/^OK .*\n/m).slice(0, -1);
+      expect(outputs.length).toBe(commands.length);
+      return outputs;
     }
 
     const fetchOptions = (stepS: number, fromS: number, endS: number) =>
       ["AVERAGE", "-r", stepS, "-s", fromS + stepS, "-e", endS - 1].map(String);
-    const rowsOf = (fetched: string, endS: number) =>
+    const parseRows = (fetched: string, endS: number) =>
       fetched.split("\n").filter((line) => /^\d+: /.test(line) && Number.parseInt(line, 10) <= endS);
 
-    /** The rows of the finest archive since then. */
-    async function rowsSince(path: string, stepS: number, fromS: number): Promise<string[]> {
+    /** Returns the rows of the finest archive since `fromS`. */
+    async function fetchRowsSince(path: string, stepS: number, fromS: number): Promise<string[]> {
       const endS = Number(await rrdtool("last", path));
-      return rowsOf(await rrdtool("fetch", path, ...fetchOptions(stepS, fromS, endS)), endS);
+      return parseRows(await rrdtool("fetch", path, ...fetchOptions(stepS, fromS, endS)), endS);
     }
 
-    async function expectNoHole(path: string, stepS: number, fromS: number, rowsMin: number): Promise<void> {
-      const rows = await rowsSince(path, stepS, fromS);
+    async function expectNoGap(path: string, stepS: number, fromS: number, rowsMin: number): Promise<void> {
+      const rows = await fetchRowsSince(path, stepS, fromS);
       expect(rows.length, path).toBeGreaterThanOrEqual(rowsMin);
       expect(
         rows.filter((row) => row.includes("nan")),
@@ -125,15 +134,18 @@ describeWithPeers(
       ).toEqual([]);
     }
 
-    /** gmond sends some metrics only minutes after its start, so their files begin later. */
-    function expectNoHoleSinceTheyBegan(paths: readonly string[], stepS: number, fromS: number): void {
-      rrdtoolEach(paths.map((path) => `info ${path}`));
-      const endsS = rrdtoolEach(paths.map((path) => `last ${path}`)).map(Number);
-      const fetched = rrdtoolEach(
+    /**
+     * Checks each file for gaps since it was created, because gmond does not send some metrics until minutes after it
+     * starts.
+     */
+    function expectNoGapSinceCreation(paths: readonly string[], stepS: number, fromS: number): void {
+      runRrdtoolCommands(paths.map((path) => `info ${path}`));
+      const endsS = runRrdtoolCommands(paths.map((path) => `last ${path}`)).map(Number);
+      const fetched = runRrdtoolCommands(
         paths.map((path, i) => `fetch ${path} ${fetchOptions(stepS, fromS, endsS[i] ?? 0).join(" ")}`),
       );
       for (const [i, path] of paths.entries()) {
-        const rows = rowsOf(fetched[i] ?? "", endsS[i] ?? 0);
+        const rows = parseRows(fetched[i] ?? "", endsS[i] ?? 0);
         const first = rows.findIndex((row) => !row.includes("nan"));
         expect(
           rows.slice(Math.max(0, first)).filter((row) => row.includes("nan")),
@@ -142,7 +154,7 @@ describeWithPeers(
       }
     }
 
-    function startGmetad(): Running {
+    function startGmetad(): RunningProcess {
       const lines = [
         `data_source "khab" ${STEP_S} 10.77.0.11:8649`,
         'gridname "rig"',
@@ -157,7 +169,7 @@ describeWithPeers(
       });
     }
 
-    function startCollector(name: string, rrd: string, spillEvery: string): Running {
+    function startCollector(name: string, rrd: string, spillEvery: string): RunningProcess {
       const config = `
 sources:
   - { name: khab, type: ganglia-xml, address: ["10.77.0.11:8649"], every: ${STEP_S}s }
@@ -169,43 +181,46 @@ storage:
       return startGrate(args, { namespace: rig.bridge });
     }
 
-    /** Before its own start, a collector in read mode must have the same values of a constantly changing metric as rrdtool. */
-    async function expectReadBeside(metric = BEAT): Promise<void> {
+    /**
+     * Checks that a collector in read mode returns the same values as rrdtool for a constantly changing metric,
+     * including values from before the collector started.
+     */
+    async function expectReadModeMatches(metric = PER_SECOND_METRIC): Promise<void> {
       const startedS = Math.floor(systemClock.nowMs() / 1_000);
       const collector = startCollector(`beside-${startedS}`, "mode: read", "10s");
-      const line = `grate:2/history?cluster=khab&host=${encodeURIComponent(host)}&metric=${metric}&from=-${BESIDE_S}s`;
+      const line = `grate:2/history?cluster=khab&host=${encodeURIComponent(host)}&metric=${metric}&from=-${COMPARISON_PERIOD_S}s`;
       await eventually(`gmetad's history of ${metric}`, async () => {
-        const answered = samples(await ask(rig.bridge, "127.0.0.1", 8662, line));
-        const before = answered.filter(([timeMs]) => timeMs < startedS * 1_000 - 2 * STEP_S * 1_000);
+        const served = parseHistorySamples(await sendRequestIn(rig.bridge, "127.0.0.1", 8662, line));
+        const before = served.filter(([timeMs]) => timeMs < startedS * 1_000 - 2 * STEP_S * 1_000);
         expect(before.length).toBeGreaterThan(2);
-        expect(answered.at(-1)?.[0]).toBeGreaterThanOrEqual(startedS * 1_000);
-        const rows = await rowsSince(file(metric), STEP_S, startedS - BESIDE_S);
+        expect(served.at(-1)?.[0]).toBeGreaterThanOrEqual(startedS * 1_000);
+        const rows = await fetchRowsSince(getRrdPath(metric), STEP_S, startedS - COMPARISON_PERIOD_S);
         const values = new Map(rows.map((row) => row.split(/:? +/).map(Number) as [number, number]));
         for (const [timeMs, value] of before)
           expect(value, `at ${timeMs}`).toBeCloseTo(values.get(timeMs / 1_000) ?? Number.NaN, 6);
       });
-      await collector.end();
-      expect(collector.stderr()).not.toMatch(/cannot|is not kept|another program/);
+      await collector.stop();
+      expect(collector.stderr()).not.toMatch(/cannot|is not accepting|is not kept|another program/);
     }
 
-    /** A collector in write mode must report that gmetad is writing, and leave the files alone. */
-    async function expectRejectedBeside(): Promise<void> {
+    /** Checks that a collector in write mode reports that gmetad is writing and does not modify the files. */
+    async function expectWriteModeRejected(): Promise<void> {
       const writing = `step: ${STEP_S}s, rras: ${JSON.stringify(RRAS)}`;
       const collector = startCollector("rejected", writing, "10s");
       await eventually("the reason", () =>
         expect(collector.stderr()).toMatch(
-          /process \d+ also writes there, it is the gmetad whose rrd_rootdir this is; stop it/,
+          /process \d+ is also writing to that directory \(it is the gmetad that uses this directory as its rrd_rootdir\); stop it/,
         ),
       );
       await eventually("a spill that waits", () =>
-        expect(collector.stderr()).toMatch(/rrd cannot accept samples, and will receive them later/),
+        expect(collector.stderr()).toMatch(/rrd is not accepting samples, will retry/),
       );
-      await collector.end();
+      await collector.stop();
       expect(readdirSync(rrds)).not.toContain(".grate-coverage.json");
     }
 
-    /** Contents of all files in the directory, by path. */
-    function contents(): Map<string, string> {
+    /** Returns the contents of all files in the directory, by path. */
+    function readContents(): Map<string, string> {
       const names = readdirSync(rrds, { recursive: true, encoding: "utf8" }).filter((name) => name.includes("."));
       return new Map(
         names
@@ -223,78 +238,85 @@ storage:
       rig = makeRig(1);
       const [place] = rig.hosts;
       if (place === undefined) throw new Error("no host");
-      gmond = startGmond(place.namespace, gmondConfig(folder, "khab"));
+      gmond = startGmond(place.namespace, writeGmondConfig(folder, "khab"));
       mkdirSync(rrds);
-      let beat = 0;
+      let counter = 0;
       const send = () =>
-        gmetric(place.namespace, join(folder, "gmond.conf"), { name: BEAT, value: String(++beat % 50), type: "float" });
-      await eventually("gmond hears of the beat", send);
-      beating = setInterval(() => void send().catch(() => {}), 1_000);
+        runGmetric(place.namespace, join(folder, "gmond.conf"), {
+          name: PER_SECOND_METRIC,
+          value: String(++counter % 50),
+          type: "float",
+        });
+      await eventually("gmond receives the beat", send);
+      beatTimer = setInterval(() => void send().catch(() => {}), 1_000);
       await eventually("gmond's metrics", async () =>
-        expect(await ask(rig.bridge, place.address, 8649)).toContain('NAME="load_one"'),
+        expect(await sendRequestIn(rig.bridge, place.address, 8649)).toContain('NAME="load_one"'),
       );
-      host = /<HOST NAME="([^"]+)"/.exec(await ask(rig.bridge, place.address, 8649))?.[1] ?? "";
+      host = /<HOST NAME="([^"]+)"/.exec(await sendRequestIn(rig.bridge, place.address, 8649))?.[1] ?? "";
     });
 
     afterAll(async () => {
-      clearInterval(beating);
-      await gmond?.end();
+      clearInterval(beatTimer);
+      await gmond?.stop();
       rig?.remove();
       rmSync(folder, { recursive: true, force: true });
     });
 
-    test("no gap and no fault", { timeout: (300 + 4 * PHASE_S) * 1_000 }, async () => {
+    test("takes over the RRD files from gmetad and hands them back without gaps or errors", {
+      timeout: (300 + 4 * PHASE_S) * 1_000,
+    }, async () => {
       const first = startGmetad();
-      await eventually("gmetad's files", async () => expect(await lastUpdateS("load_one")).toBeGreaterThan(0));
-      const startS = await lastUpdateS("load_one");
-      await passes("load_one", startS + PHASE_S);
+      await eventually("gmetad's files", async () => expect(await readLastUpdateS("load_one")).toBeGreaterThan(0));
+      const startS = await readLastUpdateS("load_one");
+      await waitForUpdate("load_one", startS + PHASE_S);
       const rejected = await runGrate(["rrd", "takeover", rrds]);
       expect([rejected.code, rejected.stderr]).toEqual([
         1,
-        expect.stringContaining("it is the gmetad whose rrd_rootdir"),
+        expect.stringContaining("it is the gmetad that uses this directory as its rrd_rootdir"),
       ]);
-      await expectRejectedBeside();
+      await expectWriteModeRejected();
       // The comparison needs three rows that are two steps old.
-      await passes(BEAT, startS + 7 * STEP_S);
-      await expectReadBeside();
-      await first.end();
+      await waitForUpdate(PER_SECOND_METRIC, startS + 7 * STEP_S);
+      await expectReadModeMatches();
+      await first.stop();
       const accepted = await runGrate(["rrd", "takeover", rrds, "--wait", isLong ? "30" : "3"]);
       expect([accepted.code, accepted.stdout]).toEqual([0, expect.stringContaining("the directory can be taken over")]);
-      const takenOverS = await lastUpdateS("load_one");
+      const takenOverS = await readLastUpdateS("load_one");
 
       const writing = `step: ${STEP_S}s, rras: ${JSON.stringify(RRAS)}`;
       const collector = startCollector("writing", writing, isLong ? "60s" : "10s");
-      await passes("load_one", takenOverS + 1.4 * PHASE_S);
-      await collector.end();
-      const givenBackS = await lastUpdateS("load_one");
+      await waitForUpdate("load_one", takenOverS + 1.4 * PHASE_S);
+      await collector.stop();
+      const handedBackS = await readLastUpdateS("load_one");
       const newestSumS = Number(await rrdtool("last", join(rrds, "khab/__SummaryInfo__/load_one.rrd")));
-      // The stop has written values for the current second, and gmetad complains about a second value for the same time.
+      // Wait for the next second. The collector wrote values for the current second on shutdown, and gmetad rejects a
+      // duplicate timestamp.
       await eventually("the next second", async () =>
         expect(Number((await runProcess("date", ["+%s"])).stdout)).toBeGreaterThan(newestSumS + 1),
       );
 
       const second = startGmetad();
-      await passes("load_one", givenBackS + PHASE_S);
-      await second.end();
-      // Only at the end, because every second between two writers adds to the gap.
-      const left = contents();
-      expect(left.size).toBeGreaterThan(25);
-      await expectReadBeside();
-      expect(contents()).toEqual(left);
+      await waitForUpdate("load_one", handedBackS + PHASE_S);
+      await second.stop();
+      // Check this only at the end, because every second of delay between two writers widens the gap.
+      const finalContents = readContents();
+      expect(finalContents.size).toBeGreaterThan(25);
+      await expectReadModeMatches();
+      expect(readContents()).toEqual(finalContents);
 
       for (const metric of ["load_one", "cpu_num", "mem_free"]) {
-        await expectNoHole(file(metric), STEP_S, startS, ROWS_MIN);
-        await expectNoHole(join(rrds, "khab/__SummaryInfo__", `${metric}.rrd`), STEP_S, startS, ROWS_MIN);
+        await expectNoGap(getRrdPath(metric), STEP_S, startS, ROWS_MIN);
+        await expectNoGap(join(rrds, "khab/__SummaryInfo__", `${metric}.rrd`), STEP_S, startS, ROWS_MIN);
       }
-      // Summaries of the whole grid have gmetad's own step.
-      await expectNoHole(join(rrds, "__SummaryInfo__/load_one.rrd"), 15, startS, isLong ? ROWS_MIN : 1);
+      // Grid-wide summaries use gmetad's own step.
+      await expectNoGap(join(rrds, "__SummaryInfo__/load_one.rrd"), 15, startS, isLong ? ROWS_MIN : 1);
       const used = await rrdtool("lastupdate", join(rrds, "khab/__SummaryInfo__/cpu_num.rrd"));
       expect(used).toMatch(/sum\s+num/);
       for (const folder of [join("khab", host), "khab/__SummaryInfo__", "__SummaryInfo__"]) {
         const names = readdirSync(join(rrds, folder));
-        for (const metric of NEEDED_BY_WEB) expect(names, folder).toContain(`${metric}.rrd`);
+        for (const metric of GANGLIA_WEB_METRICS) expect(names, folder).toContain(`${metric}.rrd`);
         const paths = names.map((name) => join(rrds, folder, name));
-        expectNoHoleSinceTheyBegan(paths, folder === "__SummaryInfo__" ? 15 : STEP_S, startS);
+        expectNoGapSinceCreation(paths, folder === "__SummaryInfo__" ? 15 : STEP_S, startS);
       }
       for (const output of [first, second].map((gmetad) => gmetad.stdout() + gmetad.stderr())) {
         expect(output).not.toMatch(/illegal attempt|RRD_update|ERROR|not an RRD file|could not lock/);

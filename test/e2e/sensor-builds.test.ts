@@ -1,11 +1,11 @@
-/** The node sensor as it is released: for both architectures, the foreign one emulated. */
+/** Tests the release builds of the node sensor for both architectures. The non-native build runs under emulation. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
-import { startListener, tell } from "../support/rig/channel-listener.js";
+import { readListenerReport, startListener } from "../support/rig/channel-listener.js";
 import { eventually } from "../support/rig/eventually.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import { runProcess, startProcess } from "../support/rig/process.js";
@@ -26,7 +26,10 @@ describeWithPeers("builds of the node sensor", ["musl-gcc", "aarch64-linux-gnu-g
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  /** Starts a sensor and a collector for it. @returns a function for the sorted names of all metrics received so far */
+  /**
+   * Starts a sensor and a collector for it.
+   * @returns a function that lists the sorted names of all metrics received so far
+   */
   async function listenTo(command: readonly string[]): Promise<() => Promise<string[]>> {
     const { namespace, remove } = makeEmptyNamespace();
     onTestFinished(remove);
@@ -34,10 +37,10 @@ describeWithPeers("builds of the node sensor", ["musl-gcc", "aarch64-linux-gnu-g
     await listener.line("ready");
     const [program = "", ...args] = [...command, "--send", "127.0.0.1", "--every", "1s"];
     startProcess(program, args, { namespace });
-    return async () => [...(await tell(listener)).metrics].sort();
+    return async () => [...(await readListenerReport(listener)).metrics].sort();
   }
 
-  test.each(["x86-64", "aarch64"] as const)("%s is small and explains itself", async (architecture) => {
+  test.each(["x86-64", "aarch64"] as const)("the %s build is small and prints its help", async (architecture) => {
     const [program = "", ...args] = commands[architecture]();
     expect(statSync([program, ...args].at(-1) ?? "").size).toBeLessThan(FILE_BYTES_MAX);
     expect(await runProcess(program, [...args, "--help"])).toMatchObject({
@@ -46,9 +49,9 @@ describeWithPeers("builds of the node sensor", ["musl-gcc", "aarch64-linux-gnu-g
     });
   });
 
-  test("both send the same metrics", async () => {
+  test("both builds send the same metrics", async () => {
     const [native, emulated] = [await listenTo(commands["x86-64"]()), await listenTo(commands.aarch64())];
-    // Rates need a second round, and either sensor may be in the middle of one.
+    // Rate metrics appear only after the second collection round, and either sensor may be partway through a round.
     await eventually("the same metrics", async () => {
       const metrics = await native();
       expect(metrics).toEqual(expect.arrayContaining(["grate_sensor", "bytes_in", "cpu_idle", "io_nread", "proc_run"]));

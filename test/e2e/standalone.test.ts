@@ -1,4 +1,4 @@
-/** A machine with no Ganglia at all: `npm start` shows the machine's own metrics in the browser. */
+/** Tests that `npm start` shows the machine's own metrics in the browser when Ganglia is not installed. */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -7,10 +7,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithPeers } from "../support/peer-test.js";
 import { launchBrowser } from "../support/rig/browser.js";
 import { eventually } from "../support/rig/eventually.js";
-import { hostsOf } from "../support/rig/ganglia-document.js";
+import { parseGangliaHosts } from "../support/rig/ganglia-document.js";
 import { makeEmptyNamespace } from "../support/rig/namespaces.js";
-import { type Running, runProcess, startProcess } from "../support/rig/process.js";
-import { ask, stopAsking } from "../support/rig/request.js";
+import { type RunningProcess, runProcess, startProcess } from "../support/rig/process.js";
+import { sendRequestIn, stopRequester } from "../support/rig/request.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 
@@ -19,7 +19,7 @@ describeWithPeers("npm start on a bare machine", ["ip", "chromium-headless-shell
   const screenshots = join(ROOT, "test-results/screenshots");
   const env = { XDG_STATE_HOME: folder, STATE_DIRECTORY: "" };
   let machine: ReturnType<typeof makeEmptyNamespace>;
-  let grate: Running;
+  let grate: RunningProcess;
   let browser: Browser;
 
   beforeAll(async () => {
@@ -31,12 +31,12 @@ describeWithPeers("npm start on a bare machine", ["ip", "chromium-headless-shell
 
   afterAll(async () => {
     await browser?.close();
-    await grate?.end();
+    await grate?.stop();
     machine?.remove();
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test("it prints the address of the pages", async () => {
+  test("prints the viewer URL", async () => {
     await eventually("the address on stdout", () => expect(grate.stdout()).toContain("http://127.0.0.1:8660"));
   });
 
@@ -50,8 +50,8 @@ describeWithPeers("npm start on a bare machine", ["ip", "chromium-headless-shell
     await page.close();
   });
 
-  test("it serves metrics with gmond's names and the machine's own values", async () => {
-    const hosts = hostsOf(await ask(machine.namespace, "127.0.0.1", 8661));
+  test("serves the machine's own metrics under gmond's metric names", async () => {
+    const hosts = parseGangliaHosts(await sendRequestIn(machine.namespace, "127.0.0.1", 8661));
     const [host] = [...hosts.values()];
     const cpus = (await runProcess("nproc", ["--all"])).stdout.trim();
     expect(host?.metrics.get("cpu_num")).toMatchObject({ VAL: cpus, TYPE: "uint16", UNITS: "CPUs" });
@@ -60,20 +60,20 @@ describeWithPeers("npm start on a bare machine", ["ip", "chromium-headless-shell
     }
   });
 
-  test("SIGTERM stops collector and viewer", async () => {
-    const pids = async () => (await runProcess("ip", ["netns", "pids", machine.namespace])).stdout;
+  test("SIGTERM stops the collector and the viewer", async () => {
+    const listPids = async () => (await runProcess("ip", ["netns", "pids", machine.namespace])).stdout;
     await browser.close();
-    await stopAsking(machine.namespace);
-    await grate.end("SIGTERM");
-    await eventually("no process of ours is left", async () => expect(await pids()).toBe(""));
+    await stopRequester(machine.namespace);
+    await grate.stop("SIGTERM");
+    await eventually("no process of ours is left", async () => expect(await listPids()).toBe(""));
   });
 
-  test("in a terminal, the address is a link that signs in", async () => {
+  test("prints a sign-in link when run in a terminal", async () => {
     const args = ["--quiet", "--command", "npm start --silent", "/dev/null"];
     grate = startProcess("script", args, { namespace: machine.namespace, env, cwd: ROOT });
     await eventually("the link", () =>
       expect(grate.stdout()).toMatch(/http:\/\/grate\.localhost:8660\/sign-in#\S{43}/),
     );
-    expect(grate.stdout()).toContain("No gmond runs here, so Grate monitors only this machine.");
+    expect(grate.stdout()).toContain("No local gmond is running, so Grate is monitoring only this machine.");
   });
 });

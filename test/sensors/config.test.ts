@@ -1,17 +1,20 @@
-/** A corpus of `sources:` lists, each named good or bad; a bad one begins with the expected message. */
+/**
+ * Tests a corpus of `sources:` lists, each marked as good or bad by its file name. Each bad file begins with the
+ * expected error message.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
-import { sourcesSchema, withFilesIn } from "../../sensors/config.js";
+import { resolveSourcePaths, sourcesSchema } from "../../sensors/config.js";
 import { loadConfig } from "../support/load-config.js";
 
-const FOLDER = join(import.meta.dirname, "../fixtures/sources");
-const files = readdirSync(FOLDER);
+const DIRECTORY = join(import.meta.dirname, "../fixtures/sources");
+const files = readdirSync(DIRECTORY);
 
 function load(file: string) {
-  const text = readFileSync(join(FOLDER, file), "utf8");
+  const text = readFileSync(join(DIRECTORY, file), "utf8");
   return { text, result: sourcesSchema.safeParse(parse(text)) };
 }
 
@@ -46,7 +49,7 @@ describe("sourcesSchema", () => {
     ]);
   });
 
-  it("reads every key", () => {
+  it("parses every key", () => {
     expect(load("all-types.good.yaml").result.data).toEqual([
       {
         name: "khab",
@@ -105,8 +108,8 @@ describe("sourcesSchema", () => {
     ]);
   });
 
-  it("looks for certificates beside the configuration file, unless their paths are absolute", () => {
-    const sources = withFilesIn(load("all-types.good.yaml").result.data ?? [], "/etc/grate");
+  it("resolves relative certificate paths against the directory of the configuration file", () => {
+    const sources = resolveSourcePaths(load("all-types.good.yaml").result.data ?? [], "/etc/grate");
     expect(sources[0]).toMatchObject({
       tls: { cert: "/etc/grate/tls/grate.pem", key: "/etc/grate/key.pem", ca: "/etc/grate/tls/ca.pem" },
     });
@@ -114,18 +117,18 @@ describe("sourcesSchema", () => {
   });
 
   it.each([
-    ["rename: { a: gpu, b: gpu }", '4:26: "a" is already renamed to "gpu", and names must differ'],
-    ["rename:\n      unspecified: ''", "5:20: not usable as a name: it is empty"],
+    ["rename: { a: gpu, b: gpu }", '4:26: "a" is already renamed to "gpu", and names must be unique'],
+    ["rename:\n      unspecified: ''", "5:20: not a valid name: it is empty"],
     ["tls: { cert: a.pem, key: b.pem }", '4:5: "ca" is missing, expected the path of a PEM file'],
     ["take: all", '4:11: expected detail or summary, found "all"'],
-  ])("shows where the fault is in %j", (line, fault) => {
+  ])("reports the position of the error in %j", (line, expectedError) => {
     const text = `sources:\n  - name: khab\n    type: ganglia-xml\n    ${line}\n    address: "10.0.0.1:8649"\n`;
     const files = { read: () => Buffer.from(text), list: () => [] };
     const schema = z.strictObject({ sources: sourcesSchema });
-    expect(() => loadConfig("grate.yaml", schema, { files })).toThrow(`grate.yaml:${fault}`);
+    expect(() => loadConfig("grate.yaml", schema, { files })).toThrow(`grate.yaml:${expectedError}`);
   });
 
-  it("can be written as a JSON schema", () => {
+  it("can be exported as a JSON schema", () => {
     const schema = z.toJSONSchema(sourcesSchema, { io: "input" });
     expect(JSON.stringify(schema)).toContain('"const":"ganglia-udp"');
   });

@@ -1,4 +1,4 @@
-/** Compares the registry with the folders, the list of all metrics and gmond's own metrics. */
+/** Compares the registry with the probe directories, the list of all metrics, and gmond's own metrics. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -11,7 +11,7 @@ import { NODE_ONLY_SPECS } from "../../sensors/probes/node-only-specs.js";
 import type { MetricSpec, ProbeFactory, Reading } from "../../sensors/probes/probe.js";
 import { PROBE_SPECS } from "../../sensors/probes/specs.js";
 import { VirtualClock } from "../support/virtual-clock.js";
-import { instant, switchableProbe } from "./probes/support.js";
+import { createInstant, createSwitchableProbe } from "./probes/support.js";
 import { RecordingSink } from "./support/recording-sink.js";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -22,7 +22,9 @@ const folders = readdirSync(FOLDER, { withFileTypes: true })
   .filter((entry) => existsSync(join(FOLDER, entry.name, "index.ts")))
   .map((entry) => entry.name);
 
-/** Fixtures with which a probe measures everything that it can, if that is not "normal": rates need two. */
+/**
+ * Fixtures needed to produce all of a probe's metrics when the "normal" fixture is not enough. Rates need two fixtures.
+ */
 const TREES: Readonly<Record<string, readonly string[]>> = {
   cpu: ["first", "second"],
   io: ["first", "second"],
@@ -30,48 +32,48 @@ const TREES: Readonly<Record<string, readonly string[]>> = {
   temperature: ["two-sockets"],
 };
 
-/** Metrics that exist once for each part of a machine. */
-const OF_PARTS = /^(temp|part_used|inodes_used)_/;
+/** Matches per-component metrics (one per temperature sensor or partition). */
+const PER_COMPONENT_PATTERN = /^(temp|part_used|inodes_used)_/;
 
-/** Metrics of the probe, without those for parts. */
-async function specsOf(folder: string): Promise<MetricSpec[]> {
+/** Collects the specs of a probe's metrics, except for per-component metrics. */
+async function collectSpecs(folder: string): Promise<MetricSpec[]> {
   const create = PROBES.find((make) => make(ROOTS, new VirtualClock()).name === folder) as ProbeFactory;
   const onAnyDisk: ProbeFactory = (roots, clock) => createDiskProbe(roots, clock, async () => SPACE);
   const trees = TREES[folder] ?? ["normal"];
-  const { probe, use } = switchableProbe(folder === "disk" ? onAnyDisk : create, `${folder}/${trees[0]}`);
+  const { probe, use } = createSwitchableProbe(folder === "disk" ? onAnyDisk : create, `${folder}/${trees[0]}`);
   let readings: readonly Reading[] = [];
   for (const [i, tree] of trees.entries()) {
     use(`${folder}/${tree}`);
-    readings = await probe.measure(instant(1_000 * i));
+    readings = await probe.measure(createInstant(1_000 * i));
   }
-  return readings.map(({ spec }) => spec).filter(({ name }) => !OF_PARTS.test(name));
+  return readings.map(({ spec }) => spec).filter(({ name }) => !PER_COMPONENT_PATTERN.test(name));
 }
 
 describe("PROBES", () => {
-  it("contains each folder, under the folder's name", () => {
+  it("registers every probe directory under the directory's name", () => {
     const names = PROBES.map((create) => create(ROOTS, new VirtualClock()).name);
     expect(names.toSorted()).toEqual(folders.toSorted());
   });
 
-  it.each(folders)("%s measures only metrics of the list from which the reference is generated", async (folder) => {
-    const specs = await specsOf(folder);
+  it.each(folders)("%s measures only metrics that are listed in the reference", async (folder) => {
+    const specs = await collectSpecs(folder);
     expect(specs.length).toBeGreaterThan(0);
     expect(PROBE_SPECS).toEqual(expect.arrayContaining(specs));
   });
 
-  it("never uses one metric name in two probes", async () => {
-    const measured = (await Promise.all(folders.map(specsOf))).flat();
+  it("never uses the same metric name in two probes", async () => {
+    const measured = (await Promise.all(folders.map(collectSpecs))).flat();
     const names = [...measured, ...NODE_ONLY_SPECS].map((spec) => spec.name);
     expect(names.length).toBeGreaterThan(35);
     expect(names.toSorted()).toEqual([...new Set(names)].toSorted());
   });
 
-  it("describes metrics as gmond does", async () => {
+  it("uses the same metric metadata as gmond", async () => {
     const sink = new RecordingSink();
     const document = readFileSync(join(ROOT, "test/fixtures/ganglia-3.7.2/gmond-8649.xml"));
     new GangliaXmlReader({ source: "gmond", sink }).read(document, 1_795_289_045_000);
     const index = sink.index("probe");
-    const specs = (await Promise.all(folders.map(specsOf))).flat();
+    const specs = (await Promise.all(folders.map(collectSpecs))).flat();
     let compared = 0;
     for (let column = 0; column < index.columnCount; column++) {
       const { name } = index.columnFacts(column);
@@ -91,7 +93,7 @@ describe("PROBES", () => {
         title: extra["TITLE"],
       });
     }
-    // All of the document except gexec, which nothing provides any more.
+    // Every metric in the document is compared except gexec, which is obsolete.
     expect(compared).toBe(39 - 1);
   });
 });

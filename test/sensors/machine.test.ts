@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { chooseAddress, thisMachine } from "../../sensors/runner.js";
+import { chooseAddress, getLocalMachine } from "../../sensors/runner.js";
 
-const entry = (address: string, internal = false) => ({
+const createInterfaceEntry = (address: string, internal = false) => ({
   address,
   internal,
   netmask: "",
@@ -13,17 +13,23 @@ const entry = (address: string, internal = false) => ({
 describe("chooseAddress", () => {
   it.each([
     [{}, "127.0.0.1"],
-    [{ lo: [entry("127.0.0.1", true)] }, "127.0.0.1"],
-    [{ lo: [entry("127.0.0.1", true)], eth0: [entry("fd00::2"), entry("10.0.0.2")] }, "10.0.0.2"],
-    [{ eth0: [entry("fe80::1"), entry("fd00::2")] }, "fd00::2"],
-    [{ eth0: [entry("fe80::1")] }, "127.0.0.1"],
-    [{ eth0: [entry("10.0.0.2")], eth1: [entry("192.168.0.2")] }, "10.0.0.2"],
-  ])("%j", (interfaces, expected) => {
+    [{ lo: [createInterfaceEntry("127.0.0.1", true)] }, "127.0.0.1"],
+    [
+      {
+        lo: [createInterfaceEntry("127.0.0.1", true)],
+        eth0: [createInterfaceEntry("fd00::2"), createInterfaceEntry("10.0.0.2")],
+      },
+      "10.0.0.2",
+    ],
+    [{ eth0: [createInterfaceEntry("fe80::1"), createInterfaceEntry("fd00::2")] }, "fd00::2"],
+    [{ eth0: [createInterfaceEntry("fe80::1")] }, "127.0.0.1"],
+    [{ eth0: [createInterfaceEntry("10.0.0.2")], eth1: [createInterfaceEntry("192.168.0.2")] }, "10.0.0.2"],
+  ])("chooses an address from %j", (interfaces, expected) => {
     expect(chooseAddress(interfaces)).toBe(expected);
   });
 
   it("finds an address on this machine", () => {
-    expect(thisMachine().hostName).not.toBe("");
-    expect(thisMachine().ip).not.toBe("");
+    expect(getLocalMachine().hostName).not.toBe("");
+    expect(getLocalMachine().ip).not.toBe("");
   });
 });

@@ -1,4 +1,4 @@
-/** The sensor with probes made for the test, on a clock that the test controls. */
+/** Tests the sensor with fake probes and a virtual clock. */
 import { describe, expect, it } from "vitest";
 import { silentLogger } from "../../core/base/log.js";
 import type { SensorConfig } from "../../sensors/config.js";
@@ -9,7 +9,7 @@ import { RecordingSink } from "./support/recording-sink.js";
 
 const START_MS = 1_700_000_000_000;
 
-function spec(name: string, changes: Partial<MetricSpec> = {}): MetricSpec {
+function createSpec(name: string, changes: Partial<MetricSpec> = {}): MetricSpec {
   return {
     name,
     type: "float",
@@ -24,16 +24,16 @@ function spec(name: string, changes: Partial<MetricSpec> = {}): MetricSpec {
   };
 }
 
-const APPLES = spec("apples");
-const SORT = spec("sort", { type: "string", decimals: 0 });
+const FLOAT_SPEC = createSpec("apples");
+const STRING_SPEC = createSpec("sort", { type: "string", decimals: 0 });
 
-function probe(name: string, measure: Probe["measure"]): Probe {
+function createProbe(name: string, measure: Probe["measure"]): Probe {
   return { name, measure };
 }
 
-const good = probe("good", async () => [
-  { spec: APPLES, value: 1 / 3 },
-  { spec: SORT, value: "Boskoop" },
+const good = createProbe("good", async () => [
+  { spec: FLOAT_SPEC, value: 1 / 3 },
+  { spec: STRING_SPEC, value: "Boskoop" },
 ]);
 
 function setUp(probes: readonly Probe[], changes: Partial<SensorConfig> = {}) {
@@ -54,7 +54,7 @@ function setUp(probes: readonly Probe[], changes: Partial<SensorConfig> = {}) {
 }
 
 describe("sensor", () => {
-  it("makes one frame for each round", async () => {
+  it("emits one frame per round", async () => {
     const { clock, sink, sensor } = setUp([good]);
     await sensor.start();
     await clock.advance(0);
@@ -75,19 +75,19 @@ describe("sensor", () => {
     await sensor.stop();
   });
 
-  it("causes no warning of Node's with many probes", async () => {
+  it("does not cause a Node.js warning when there are many probes", async () => {
     const warnings: Error[] = [];
-    const listen = (warning: Error) => warnings.push(warning);
-    process.on("warning", listen);
-    const { clock, sensor } = setUp(Array.from({ length: 30 }, (_, i) => probe(`p${i}`, good.measure)));
+    const onWarning = (warning: Error) => warnings.push(warning);
+    process.on("warning", onWarning);
+    const { clock, sensor } = setUp(Array.from({ length: 30 }, (_, i) => createProbe(`p${i}`, good.measure)));
     await sensor.start();
     await clock.advance(0);
     await sensor.stop();
-    process.off("warning", listen);
+    process.off("warning", onWarning);
     expect(warnings).toEqual([]);
   });
 
-  it("describes its host and metrics", async () => {
+  it("emits metadata for its host and metrics", async () => {
     const { clock, sink, sensor } = setUp([good]);
     await sensor.start();
     await clock.advance(0);
@@ -117,7 +117,7 @@ describe("sensor", () => {
     await sensor.stop();
   });
 
-  it("uses the configured name, and expects nothing more often than it measures", async () => {
+  it("uses the configured name, and never declares a TMAX shorter than its interval", async () => {
     const { clock, sink, sensor } = setUp([good], { host: "head", every: 3_600_000 });
     await sensor.start();
     await clock.advance(0);
@@ -129,10 +129,10 @@ describe("sensor", () => {
 
   it("continues with the other probes if one fails", async () => {
     let rounds = 0;
-    const flaky = probe("flaky", async () => {
+    const flaky = createProbe("flaky", async () => {
       rounds++;
       if (rounds === 2) throw new Error("no apples");
-      return [{ spec: spec("pears"), value: rounds }];
+      return [{ spec: createSpec("pears"), value: rounds }];
     });
     const { clock, sink, sensor } = setUp([flaky, good]);
     await sensor.start();
@@ -149,8 +149,8 @@ describe("sensor", () => {
     await sensor.stop();
   });
 
-  it("is failing when no probe works", async () => {
-    const { clock, sink, sensor } = setUp([probe("a", () => Promise.reject(new Error("why")))]);
+  it("reports itself as failing when all probes fail", async () => {
+    const { clock, sink, sensor } = setUp([createProbe("a", () => Promise.reject(new Error("why")))]);
     await sensor.start();
     await clock.advance(0);
     expect(sensor.health()).toMatchObject({ state: "failing", message: "a: why", failures: 1 });
@@ -160,7 +160,7 @@ describe("sensor", () => {
 
   it("survives a probe that throws before it returns a promise", async () => {
     const { clock, sensor } = setUp([
-      probe("a", () => {
+      createProbe("a", () => {
         throw new Error("at once");
       }),
       good,
@@ -173,13 +173,13 @@ describe("sensor", () => {
     await sensor.stop();
   });
 
-  it("gives up on a probe that hangs, and does not call it again until it has returned", async () => {
+  it("times out on a hanging probe and does not call it again until it returns", async () => {
     let calls = 0;
-    let comeBack: (readings: readonly Reading[]) => void = () => {};
-    const slow = probe("slow", () => {
+    let finishMeasuring: (readings: readonly Reading[]) => void = () => {};
+    const slow = createProbe("slow", () => {
       calls++;
       return new Promise((resolve) => {
-        comeBack = resolve;
+        finishMeasuring = resolve;
       });
     });
     const { clock, sink, sensor } = setUp([slow, good]);
@@ -187,24 +187,24 @@ describe("sensor", () => {
     await clock.advance(4_999);
     expect(sink.frames).toEqual([]);
     await clock.advance(1);
-    expect(sensor.health().message).toBe("slow: The probe has not returned within 5s");
+    expect(sensor.health().message).toBe("slow: The probe did not return within 5s");
     expect(sink.values("master")).toMatchObject({ apples: 0.33, grate_probe_ok_slow: 0, grate_probe_seconds_slow: 5 });
     while (sink.frames.length < 3) await clock.advance(1_000);
     expect(sensor.health().message).toMatch(/^slow: The probe has not returned for \d+s$/);
     expect(calls).toBe(1);
 
-    comeBack([{ spec: APPLES, value: 99 }]);
+    finishMeasuring([{ spec: FLOAT_SPEC, value: 99 }]);
     while (calls < 2) await clock.advance(1_000);
-    comeBack([{ spec: APPLES, value: 7 }]);
+    finishMeasuring([{ spec: FLOAT_SPEC, value: 7 }]);
     await clock.advance(0);
-    // Late values are missing, and the others are there.
+    // The value from the timed-out call is discarded.
     expect(sink.frames.flatMap((frame) => frame.cells).map((cell) => cell.value)).not.toContain(99);
     expect(sensor.health()).toMatchObject({ state: "ok", message: "" });
     await sensor.stop();
   });
 
-  it("stops at once although a probe hangs, and reports nothing afterwards", async () => {
-    const { clock, sink, sensor } = setUp([probe("slow", () => new Promise(() => {})), good]);
+  it("stops immediately even if a probe hangs, and does not report anything afterwards", async () => {
+    const { clock, sink, sensor } = setUp([createProbe("slow", () => new Promise(() => {})), good]);
     await sensor.start();
     await clock.advance(1_000);
     await sensor.stop();
@@ -214,7 +214,7 @@ describe("sensor", () => {
     expect(sensor.health().state).toBe("stopped");
   });
 
-  it("describes everything again when the cluster has forgotten its host", async () => {
+  it("resends all metadata after the cluster has forgotten its host", async () => {
     const { clock, sink, sensor } = setUp([good]);
     await sensor.start();
     await clock.advance(0);
@@ -229,7 +229,7 @@ describe("sensor", () => {
     await sensor.stop();
   });
 
-  it("fails while there is no room for its cluster, and continues when there is", async () => {
+  it("fails while the cluster limit is reached, and recovers once a slot is free", async () => {
     const { clock, sink, sensor } = setUp([good]);
     const index = sink.index.bind(sink);
     let room = false;
@@ -238,7 +238,7 @@ describe("sensor", () => {
     await clock.advance(0);
     expect(sensor.health()).toMatchObject({
       state: "failing",
-      message: "There is no room for a cluster named servers",
+      message: "Cannot add cluster servers: the cluster limit has been reached",
       frames: 0,
     });
     room = true;

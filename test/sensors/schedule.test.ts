@@ -1,18 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { PeriodicSource, spread, Ticks } from "../../sensors/periodic-source.js";
+import { hashToFraction, PeriodicSource, Ticks } from "../../sensors/periodic-source.js";
 import { VirtualClock } from "../support/virtual-clock.js";
-import { recordingLogger } from "./support/logger.js";
+import { createRecordingLogger } from "./support/logger.js";
 import { RecordingSink } from "./support/recording-sink.js";
 
 describe("spread", () => {
-  it("is the same for the same text and spreads texts that hardly differ", () => {
-    const fractions = Array.from({ length: 1_000 }, (_, i) => spread(`node${i}`));
-    expect(fractions).toEqual(Array.from({ length: 1_000 }, (_, i) => spread(`node${i}`)));
+  it("returns the same value for the same string and spreads similar strings evenly", () => {
+    const fractions = Array.from({ length: 1_000 }, (_, i) => hashToFraction(`node${i}`));
+    expect(fractions).toEqual(Array.from({ length: 1_000 }, (_, i) => hashToFraction(`node${i}`)));
     expect(Math.min(...fractions)).toBeGreaterThanOrEqual(0);
     expect(Math.max(...fractions)).toBeLessThan(1);
-    // Evenly spread, each tenth would have 100; the chance of one outside 60..140 is below one in a thousand.
-    for (let tenth = 0; tenth < 10; tenth++) {
-      const inside = fractions.filter((fraction) => Math.floor(fraction * 10) === tenth).length;
+    // With an even spread, each decile has 100 values. The probability that any decile falls outside 60..140 is below
+    // 0.1%.
+    for (let decile = 0; decile < 10; decile++) {
+      const inside = fractions.filter((fraction) => Math.floor(fraction * 10) === decile).length;
       expect(inside).toBeGreaterThan(60);
       expect(inside).toBeLessThan(140);
     }
@@ -21,7 +22,7 @@ describe("spread", () => {
 
 describe("Ticks", () => {
   it.each(["a", "b", "khab", "khab-live", ""])(
-    "of %j: the second run is half to one and a half intervals away",
+    "schedules the second run for %j between 0.5 and 1.5 intervals after the first",
     (name) => {
       const next = new Ticks(1_000, 10_000, name).next(1_000);
       expect(next).toBeGreaterThanOrEqual(1_000 + 5_000);
@@ -29,7 +30,7 @@ describe("Ticks", () => {
     },
   );
 
-  it("does not drift, whenever it is called", () => {
+  it("does not drift, regardless of when it is called", () => {
     const ticks = new Ticks(0, 10_000, "khab");
     const first = ticks.next(0);
     expect(ticks.next(first + 3)).toBe(first + 10_000);
@@ -37,14 +38,14 @@ describe("Ticks", () => {
     expect(ticks.missed).toBe(0);
   });
 
-  it("counts missed ticks and continues at the next one", () => {
+  it("counts missed ticks and resumes at the next tick", () => {
     const ticks = new Ticks(0, 10_000, "khab");
     const first = ticks.next(0);
     expect(ticks.next(first + 35_000)).toBe(first + 40_000);
     expect(ticks.missed).toBe(3);
   });
 
-  it("counts a tick as missed if a round ends exactly then", () => {
+  it("counts a tick as missed when a round ends exactly on it", () => {
     const ticks = new Ticks(0, 10_000, "khab");
     const first = ticks.next(0);
     expect(ticks.next(first + 10_000)).toBe(first + 20_000);
@@ -55,15 +56,15 @@ describe("Ticks", () => {
 class TestSource extends PeriodicSource<{ readonly name: string; readonly type: string; readonly every: number }> {
   run: (signal: AbortSignal) => Promise<void> = async () => {};
 
-  protected override round(signal: AbortSignal): Promise<void> {
+  protected override runRound(signal: AbortSignal): Promise<void> {
     return this.run(signal);
   }
 }
 
-describe("a source that works in rounds", () => {
+describe("PeriodicSource", () => {
   function setUp(run: TestSource["run"]) {
     const clock = new VirtualClock();
-    const { logger, lines } = recordingLogger();
+    const { logger, lines } = createRecordingLogger();
     const source = new TestSource(
       { name: "khab", type: "test", every: 10_000 },
       { clock, logger, sink: new RecordingSink() },
@@ -72,7 +73,7 @@ describe("a source that works in rounds", () => {
     return { clock, source, lines };
   }
 
-  it("begins a round at once, then on every tick", async () => {
+  it("starts a round immediately, then on every tick", async () => {
     const times: number[] = [];
     const { clock, source } = setUp(async () => void times.push(clock.monotonicMs()));
     await source.start();
@@ -98,7 +99,7 @@ describe("a source that works in rounds", () => {
     await source.stop();
   });
 
-  it("skips the ticks that a slow round overruns, and logs how many", async () => {
+  it("skips ticks missed because of a slow round and logs their count", async () => {
     let runs = 0;
     const { clock, source, lines } = setUp(() => {
       runs++;
@@ -117,7 +118,7 @@ describe("a source that works in rounds", () => {
     await stopped;
   });
 
-  it("aborts the current round when it is stopped, and ignores its errors", async () => {
+  it("aborts the current round and ignores its errors when stopped", async () => {
     const { clock, source } = setUp(
       (signal) => new Promise((_, reject) => signal.addEventListener("abort", () => reject(new Error("aborted")))),
     );

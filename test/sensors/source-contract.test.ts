@@ -1,4 +1,4 @@
-/** Checks every source type of sensors/list.ts against the contract of sources. */
+/** Checks every source type in sensors/list.ts against the source contract. */
 import { silentLogger } from "../../core/base/log.js";
 import type { FrameSink } from "../../core/model/hosts/frame.js";
 import { sourcesSchema } from "../../sensors/config.js";
@@ -12,19 +12,19 @@ import { SensorSource } from "../../sensors/runner.js";
 import { describeSource } from "../contract/source-contract.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { floatPacket } from "./support/ganglia-packets.js";
-import { gmondDocument } from "./support/ganglia-xml.js";
+import { buildGmondDocument } from "./support/ganglia-xml.js";
 
 const EVERY_MS = 15_000;
-/** After its first run a source may wait for one interval and a half. */
+/** Maximum delay before a source's next run. After its first run, a source may wait up to 1.5 intervals. */
 const NEXT_TICK_MS = 1.5 * EVERY_MS;
 
-function depsOf(sink: FrameSink) {
+function createDeps(sink: FrameSink) {
   const clock = new VirtualClock();
   return { clock, deps: { sink, clock, logger: silentLogger } };
 }
 
 describeSource("ganglia-xml", async (sink) => {
-  const { clock, deps } = depsOf(sink);
+  const { clock, deps } = createDeps(sink);
   let value = 0;
   const source = new GangliaXmlPoller(
     {
@@ -40,7 +40,7 @@ describeSource("ganglia-xml", async (sink) => {
     deps,
     async () => {
       const hosts = [{ name: "node1", metrics: { load_one: ++value } }];
-      const document = gmondDocument("khab", Math.floor(clock.nowMs() / 1_000), hosts);
+      const document = buildGmondDocument("khab", Math.floor(clock.nowMs() / 1_000), hosts);
       return { bytes: Buffer.from(document), receivedBytes: document.length, receivedMs: clock.nowMs() };
     },
   );
@@ -48,7 +48,7 @@ describeSource("ganglia-xml", async (sink) => {
 });
 
 describeSource("ganglia-udp", async (sink) => {
-  const { clock, deps } = depsOf(sink);
+  const { clock, deps } = createDeps(sink);
   let handlers: ListenerHandlers | undefined;
   let value = 0;
   const source = new GangliaMulticastListener(
@@ -66,8 +66,8 @@ describeSource("ganglia-udp", async (sink) => {
     },
     deps,
     {
-      open: async ({ listen }, given) => {
-        handlers = given;
+      open: async ({ listen }, providedHandlers) => {
+        handlers = providedHandlers;
         return {
           receiveBufferBytes: 2 ** 30,
           local: listen,
@@ -91,7 +91,7 @@ describeSource("ganglia-udp", async (sink) => {
 });
 
 describeSource("openmetrics", async (sink) => {
-  const { clock, deps } = depsOf(sink);
+  const { clock, deps } = createDeps(sink);
   let value = 0;
   const [config] = sourcesSchema.parse([
     { name: "nodes", type: "openmetrics", cluster: "khab", targets: "n[1-2]:9100" },
@@ -103,7 +103,7 @@ describeSource("openmetrics", async (sink) => {
   return { source, clock, feed: () => clock.advance(NEXT_TICK_MS) };
 });
 
-const APPLES: MetricSpec = {
+const TEST_METRIC_SPEC: MetricSpec = {
   name: "apples",
   type: "float",
   units: "",
@@ -116,12 +116,12 @@ const APPLES: MetricSpec = {
 };
 
 describeSource("sensor", async (sink) => {
-  const { clock, deps } = depsOf(sink);
+  const { clock, deps } = createDeps(sink);
   let value = 0;
   const source = new SensorSource(
     { name: "self", type: "sensor", cluster: "servers", every: EVERY_MS, procfs: "/proc", sysfs: "/sys" },
     deps,
-    [{ name: "fruit", measure: async () => [{ spec: APPLES, value: ++value }] }],
+    [{ name: "fruit", measure: async () => [{ spec: TEST_METRIC_SPEC, value: ++value }] }],
     { hostName: "master", ip: "10.0.0.254" },
   );
   return { source, clock, feed: () => clock.advance(NEXT_TICK_MS) };

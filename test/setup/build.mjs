@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 
-const BUILT = "dist/cli/grate.js";
+const BUILT_CLI_PATH = "dist/cli/grate.js";
 const SOURCES = [
   "cli",
   "app",
@@ -19,15 +19,15 @@ const SOURCES = [
 ];
 
 function isStale() {
-  if (!existsSync(BUILT)) return true;
-  // Folders count too, because removing a file changes the time of its folder.
-  const { stdout } = spawnSync("find", [...SOURCES, "-newer", BUILT, "-print", "-quit"], { encoding: "utf8" });
+  if (!existsSync(BUILT_CLI_PATH)) return true;
+  // Directories are checked too, because removing a file changes its directory's modification time.
+  const { stdout } = spawnSync("find", [...SOURCES, "-newer", BUILT_CLI_PATH, "-print", "-quit"], { encoding: "utf8" });
   return stdout !== "";
 }
 
 /**
  * Builds dist/ if it is missing or older than the sources.
- * @returns {boolean} false if the build failed, in which case it has printed the reason
+ * @returns {boolean} false if the build failed, in which case the reason has already been printed
  */
 export function buildIfStale() {
   if (!isStale()) return true;

@@ -1,17 +1,17 @@
 /**
- * The real programs that tests run against, and how to get them on Debian.
- * Plain JavaScript because it runs before anything is built.
+ * The real programs that tests run against, and how to install them on Debian. This file is plain JavaScript because it
+ * runs before anything is built.
  */
 import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
-/** Program (or file) a test names -> Debian package that brings it. */
+/** Maps each program or file that tests need to the Debian package that provides it. */
 export const PEERS = Object.freeze({
   gmond: "ganglia-monitor",
   gmetric: "ganglia-monitor",
   gstat: "ganglia-monitor",
-  // Seven metrics of disk traffic, which make 39 of gmond's 32.
+  // Adds seven disk I/O metrics to gmond's 32 default metrics, for a total of 39.
   "/etc/ganglia/conf.d/mod_io.conf": "ganglia-modules-linux",
   gmetad: "gmetad",
   rrdtool: "rrdtool",
@@ -26,42 +26,43 @@ export const PEERS = Object.freeze({
   munged: "munge",
   saslauthd: "sasl2-bin",
   nginx: "nginx-light",
-  // Credentials that are ten minutes old.
+  // Used to create credentials that are ten minutes old.
   faketime: "faketime",
   curl: "curl",
   rsyslogd: "rsyslog",
   msmtp: "msmtp",
-  // The whole browser loads its own user interface for each page, which costs more than most tests.
+  // Tests use the headless shell. The full browser loads its user interface for every page, which takes longer than
+  // most tests.
   "chromium-headless-shell": "chromium-headless-shell",
   ip: "iproute2",
   xmllint: "libxml2-utils",
   openssl: "openssl",
   ps: "procps",
-  // What runbooks ask an administrator to run.
+  // Programs that the runbooks tell an administrator to run.
   ping: "iputils-ping",
   lsof: "lsof",
-  // Where grate pick and pools send people.
+  // The SSH client and server. `grate pick` and pools direct users to SSH servers.
   ssh: "openssh-client",
   sshd: "openssh-server",
   named: "bind9",
   nsupdate: "bind9-dnsutils",
-  // The node sensor, and its tests under the address sanitizer.
+  // Used to build the node sensor and to build its tests with AddressSanitizer.
   "musl-gcc": "musl-tools",
   gcc: "gcc",
   "/usr/include/stdio.h": "libc6-dev",
-  // Its build for aarch64.
+  // Used to build the sensor for aarch64.
   "aarch64-linux-gnu-gcc": "gcc-aarch64-linux-gnu",
   "qemu-aarch64-static": "qemu-user-static",
-  // How long a poll holds gmond's lock, in `npm run bench -- harmless`.
+  // Measures how long a poll holds gmond's lock in `npm run bench -- harmless`.
   strace: "strace",
-  // Measures nodes beside our sensor in `npm run bench -- sensor`.
+  // The baseline that our sensor is compared with in `npm run bench -- sensor`.
   collectd: "collectd-core",
 });
 
-/** Debian keeps daemons where an ordinary PATH does not look. */
-const EXTRA_FOLDERS = ["/usr/sbin", "/sbin", "/usr/local/sbin"];
+/** Directories to search in addition to PATH. Debian installs daemons outside an ordinary user's PATH. */
+const EXTRA_DIRECTORIES = ["/usr/sbin", "/sbin", "/usr/local/sbin"];
 
-/** Without these Chromium looks for hosts of its maker all the time. */
+/** Flags that stop Chromium from repeatedly trying to contact its vendor's servers. */
 export const CHROMIUM_FLAGS = [
   "--no-sandbox",
   "--disable-gpu",
@@ -72,14 +73,21 @@ export const CHROMIUM_FLAGS = [
   "--disable-sync",
 ];
 
-/** @param {string} program @returns {string | undefined} its full path */
+/**
+ * Finds a program on the PATH or in the sbin directories.
+ * @param {string} program
+ * @returns {string | undefined} its full path
+ */
 export function findProgram(program) {
   if (program.startsWith("/")) return existsSync(program) ? program : undefined;
-  const folders = [...(process.env.PATH ?? "").split(delimiter), ...EXTRA_FOLDERS];
+  const folders = [...(process.env.PATH ?? "").split(delimiter), ...EXTRA_DIRECTORIES];
   return folders.map((folder) => join(folder, program)).find(isExecutable);
 }
 
-/** @param {string} path */
+/**
+ * Whether the current user may execute the file.
+ * @param {string} path
+ */
 function isExecutable(path) {
   try {
     accessSync(path, constants.X_OK);
@@ -89,25 +97,29 @@ function isExecutable(path) {
   }
 }
 
-/** @returns {string[]} Debian packages of the programs that are not there, each once */
-export function missingPackages() {
+/**
+ * Lists the Debian packages that provide the missing programs, without duplicates.
+ * @returns {string[]}
+ */
+export function listMissingPackages() {
   const missing = Object.entries(PEERS).filter(([program]) => findProgram(program) === undefined);
   return [...new Set(missing.map(([, debianPackage]) => debianPackage))];
 }
 
+/** Whether this process can install packages, which requires running as root on Debian with apt-get available. */
 export function canInstall() {
   return process.getuid?.() === 0 && existsSync("/etc/debian_version") && findProgram("apt-get") !== undefined;
 }
 
 const POLICY = "/usr/sbin/policy-rc.d";
-const POLICY_KEPT = "/usr/sbin/policy-rc.d.kept-by-grate-tests";
+const POLICY_BACKUP = "/usr/sbin/policy-rc.d.kept-by-grate-tests";
 const POLICY_MARK = "# Made by Grate's tests for the time of an installation.";
 
 /**
- * Installs packages; while that runs, policy-rc.d answers 101 ("not allowed"),
- * so that no daemon is started, stopped or restarted.
+ * Installs Debian packages. During the installation, policy-rc.d exits with 101 ("not allowed"), so that no daemon is
+ * started, stopped or restarted.
  * @param {string[]} packages
- * @returns {boolean} all of them are there
+ * @returns {boolean} whether all of them were installed
  */
 export function installPackages(packages) {
   forbidDaemons();
@@ -126,11 +138,11 @@ export function installPackages(packages) {
 }
 
 function forbidDaemons() {
-  if (existsSync(POLICY) && !readFileSync(POLICY, "utf8").includes(POLICY_MARK)) renameSync(POLICY, POLICY_KEPT);
+  if (existsSync(POLICY) && !readFileSync(POLICY, "utf8").includes(POLICY_MARK)) renameSync(POLICY, POLICY_BACKUP);
   writeFileSync(POLICY, `#!/bin/sh\n${POLICY_MARK}\nexit 101\n`, { mode: 0o755 });
 }
 
 function allowDaemons() {
   rmSync(POLICY, { force: true });
-  if (existsSync(POLICY_KEPT)) renameSync(POLICY_KEPT, POLICY);
+  if (existsSync(POLICY_BACKUP)) renameSync(POLICY_BACKUP, POLICY);
 }

@@ -2,10 +2,13 @@
 
 /** @typedef {import("./reporter.mjs").Report} Report */
 
-/** A log file gets a new line after each tenth of the files; a terminal has one line that is rewritten. */
+/**
+ * Number of progress lines written to a log file, one per 10% of the test files. On a terminal, a single line is
+ * updated in place.
+ */
 const LOG_STEPS = 10;
 
-/** The totals of all reports so far, which it prints as a line of progress. */
+/** Accumulates the totals of all reports, and prints them as a progress line. */
 export class Progress {
   files = 0;
   passed = 0;
@@ -23,7 +26,10 @@ export class Progress {
     else process.stdout.write(`Running ${formatFiles(totalFiles)}.\n`);
   }
 
-  /** Adds a report, and names its failures at once. @param {Report} report */
+  /**
+   * Adds a report, and prints the names of its failures immediately.
+   * @param {Report} report
+   */
   add({ files, passed, skipped, failures }) {
     this.files += files;
     this.passed += passed;
@@ -37,12 +43,15 @@ export class Progress {
     this.#loggedStep = step;
   }
 
-  /** Removes the line of progress from a terminal. */
+  /** Removes the progress line from a terminal. */
   clear() {
     if (process.stdout.isTTY) process.stdout.write("\r\u001b[K");
   }
 
-  /** The words differ from the summary's, so that a search for "N passed" finds only the final result. */
+  /**
+   * Formats the progress line. The wording deliberately differs from the summary, so that searching for "N passed"
+   * finds only the final result.
+   */
   #format() {
     return `files: ${this.files}/${this.#totalFiles}, passing: ${this.passed}, failing: ${this.failures.length}`;
   }

@@ -1,4 +1,3 @@
-/** A Vitest reporter that sends results to test/run.mjs, as one line of JSON per test file on file descriptor 3. */
 import { writeFileSync } from "node:fs";
 import { relative } from "node:path";
 
@@ -11,21 +10,31 @@ const REPORT_FD = 3;
  * @typedef {import("vitest/node").SerializedError} SerializedError
  */
 
-/** @param {SerializedError} error @returns {string} its message, difference, stack and causes */
+/**
+ * Formats an error with its message, diff, stack and causes.
+ * @param {SerializedError} error
+ * @returns {string}
+ */
 function formatError({ name = "Error", message, diff, stacks = [], cause }) {
   const frames = stacks.map(({ file, line, column }) => `  at ${relative(".", file)}:${line}:${column}`);
   const causes = cause?.message === undefined ? [] : [`Caused by ${formatError(cause)}`];
   return [`${name}: ${message}`, ...(diff ? [diff] : []), ...frames, ...causes].join("\n");
 }
 
-/** @param {Report} report */
+/**
+ * Writes a report as one line of JSON.
+ * @param {Report} report
+ */
 function send(report) {
   writeFileSync(REPORT_FD, `${JSON.stringify(report)}\n`);
 }
 
-/** @implements {import("vitest/node").Reporter} */
+/**
+ * A Vitest reporter that sends results to test/run.mjs, as one line of JSON per test file on file descriptor 3.
+ * @implements {import("vitest/node").Reporter}
+ */
 export default class {
-  /** Console output by the ID of the test, suite or file that wrote it. It is shown only with a failure. */
+  /** Console output, keyed by the ID of the test, suite or file that wrote it. It is shown only on failure. */
   #output = new Map();
 
   /** @param {import("vitest").UserConsoleLog} log */
@@ -38,7 +47,8 @@ export default class {
     const file = module.relativeModuleId;
     const tests = [...module.children.allTests()];
     const findTests = (/** @type {string} */ state) => tests.filter((test) => test.result().state === state);
-    // A hook that fails, or a file that cannot be loaded, fails no test: its tests are skipped.
+    // When a hook fails or a file cannot be loaded, the affected tests are skipped rather than failed, so check the
+    // suites too.
     const failedGroups = [module, ...module.children.allSuites()].filter((group) => group.errors().length > 0);
     const failures = [...findTests("failed"), ...failedGroups].map((task) => {
       const errors = task.type === "test" ? (task.result().errors ?? []) : task.errors();

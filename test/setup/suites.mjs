@@ -1,4 +1,6 @@
-/** The kinds of test files. The name of a file says what it needs, and decides which Vitest project runs it. */
+/**
+ * Defines the test suites. A test file's name indicates what it requires and determines which Vitest project runs it.
+ */
 import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 
@@ -7,7 +9,7 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const TEST_FOLDERS = ["test", "storage/rrd-ts/test"];
 
 /**
- * The suites of `npm test -- --all`. Plain `npm test` runs only `unit`.
+ * The suites run by `npm test -- --all`. Plain `npm test` runs only `unit`.
  * @type {Readonly<Record<Suite, { pattern: string, needs: string }>>}
  */
 export const SUITES = Object.freeze({
@@ -21,7 +23,7 @@ export const SUITES = Object.freeze({
 
 /**
  * Finds the suite that a file belongs to.
- * @param {string} file path from the root of the project
+ * @param {string} file path relative to the project root
  * @returns {Suite | undefined} undefined for helpers, fixtures, benchmarks and torture tests
  */
 export function findSuite(file) {
@@ -32,9 +34,9 @@ export function findSuite(file) {
 }
 
 /**
- * Lists the files below some folders, without following symbolic links or entering build output.
- * @param {readonly string[]} folders paths from the root of the project
- * @returns {string[]} paths from the root of the project
+ * Recursively lists the files in the given directories, without following symbolic links or entering build output.
+ * @param {readonly string[]} folders paths relative to the project root
+ * @returns {string[]} paths relative to the project root
  */
 export function listFiles(folders) {
   return folders.flatMap((folder) =>
@@ -46,7 +48,7 @@ export function listFiles(folders) {
   );
 }
 
-/** Lists all files in the test folders, including helpers and fixtures. */
+/** Lists all files in the test directories, including helpers and fixtures. */
 export function listTestFiles() {
   return listFiles(TEST_FOLDERS);
 }
@@ -62,7 +64,7 @@ export function listSuite(suite) {
 /**
  * Selects the test files that `npm test` runs. Without `all`, a filter selects only unit tests, unless it matches none of them.
  * @param {readonly string[]} files all test files
- * @param {readonly string[]} filters parts of paths; without any, every file matches
+ * @param {readonly string[]} filters path substrings; if empty, every file matches
  * @param {boolean} all
  * @returns {{ selected: string[], leftOut: string[], unmatched: string[] }} `leftOut` are files that match but need `all`;
  *   `unmatched` are filters that match no file

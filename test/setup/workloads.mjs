@@ -1,8 +1,8 @@
-/** What `npm run bench -- NAME` and `npm run torture -- NAME` offer. */
+/** The workloads that `npm run bench -- NAME` and `npm run torture -- NAME` can run. */
 
 /**
- * @typedef {object} Step One process. Steps run in order, until one fails.
- * @property {string[]} [files] parts of the paths of the files that Vitest runs
+ * @typedef {object} Step A single process. Steps run in order until one fails.
+ * @property {string[]} [files] path substrings that select the files for Vitest to run
  * @property {string} [testName] runs only the tests whose name matches
  * @property {string} [script] a script that Node.js runs instead of Vitest
  * @property {Record<string, string>} [env] defaults for environment variables
@@ -10,17 +10,27 @@
  * @typedef {{ description: string, steps: Step[] }} Workload
  */
 
-/** @param {string} description @param {string[]} names of files in test/bench @returns {Workload} */
+/**
+ * Defines a workload that runs benchmark files.
+ * @param {string} description
+ * @param {string[]} names the names of files in test/bench
+ * @returns {Workload}
+ */
 function defineBenchmark(description, ...names) {
   return { description, steps: [{ files: names.map((name) => `test/bench/${name}.bench.ts`) }] };
 }
 
-/** @param {string} description @param {string} name of a file in test/torture @returns {Workload} */
+/**
+ * Defines a workload that runs one torture test.
+ * @param {string} description
+ * @param {string} name the name of a file in test/torture
+ * @returns {Workload}
+ */
 function defineTortureTest(description, name) {
   return { description, steps: [{ files: [`test/torture/${name}.torture.ts`] }] };
 }
 
-/** Makes ordinary tests run their random series in full. */
+/** Environment that makes ordinary tests run all of their random cases. */
 const THOROUGH = { THOROUGH: "1" };
 
 /** @type {Readonly<Record<string, Workload>>} */
@@ -55,7 +65,10 @@ const BENCHMARKS = {
 
 /** @type {Readonly<Record<string, Workload>>} */
 const TORTURE_TESTS = {
-  "ganglia-web": defineTortureTest("ganglia-web shows the same from our RRD files as from gmetad's", "ganglia-web"),
+  "ganglia-web": defineTortureTest(
+    "ganglia-web shows the same data from our RRD files as from gmetad's",
+    "ganglia-web",
+  ),
   hostile: defineTortureTest("100,000 hostile inputs to all entry points", "hostile"),
   "late-answers": {
     description: "the browser tests, with every response delayed by 300 ms",
@@ -108,5 +121,5 @@ const TORTURE_TESTS = {
   },
 };
 
-/** The workloads of each npm script, by name. */
+/** The workloads of each npm script, keyed by name. */
 export const WORKLOADS = Object.freeze({ bench: BENCHMARKS, torture: TORTURE_TESTS });

@@ -1,7 +1,7 @@
 /**
- * kill -9: a child process appends batches 0, 1, 2 ... and reports each one that is saved. It is killed while it writes,
- * several times with the same file. All reported batches must be there, the next one completely or not at all, and the file
- * must be valid.
+ * Tests durability under kill -9. A child process appends batches 0, 1, 2 ... and acknowledges each saved batch. It is
+ * killed mid-write several times, always using the same file. Every acknowledged batch must be present, the next batch
+ * must be either complete or absent, and the file must be valid.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,14 +11,14 @@ import { closeDatabase } from "../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../storage/sqlite/sqlite-archive.js";
 import { appendAndKill } from "./support/append-and-kill.js";
 import { compile } from "./support/compiled.js";
-import { keyOf, numberedBatch, SAMPLES, SERIES } from "./support/numbered-batch.js";
+import { createKey, createNumberedBatch, SAMPLES, SERIES } from "./support/numbered-batch.js";
 import { openTestDatabase } from "./support/sqlite.js";
-import { temporaryDirectory } from "./support/temporary.js";
+import { createTemporaryDirectory } from "./support/temporary.js";
 
-/** `npm run torture -- storage` kills the whole collector a thousand times. */
+/** Number of times the child is killed. `npm run torture -- storage` kills the whole collector a thousand times. */
 const ROUNDS = 4;
 
-const directory = temporaryDirectory();
+const directory = createTemporaryDirectory();
 const SOURCES = [
   "storage/open.ts",
   "storage/config.ts",
@@ -32,60 +32,63 @@ afterAll(() => {
   directory.remove();
 });
 
-/** Uses the worker thread, like the collector. */
+/** The child program. It uses the worker thread, like the collector. */
 const CHILD = join(directory.path, "child.mjs");
 writeFileSync(
   CHILD,
   `
-  const [{ openStorage }, { storageSchema }, { systemClock }, { silentLogger }, { numberedBatch }] = await Promise.all(
+  const [{ openStorage }, { storageSchema }, { systemClock }, { silentLogger }, { createNumberedBatch }] = await Promise.all(
     ${JSON.stringify(SOURCES.map((source) => compiled.url(source).href))}.map((url) => import(url)),
   );
   const storage = await openStorage({
     stateDir: ${JSON.stringify(directory.path)}, config: storageSchema.parse({}), clock: systemClock, logger: silentLogger,
   });
   for (let number = Number(process.env.FIRST); ; number++) {
-    await storage.archive.append(numberedBatch(number));
+    await storage.archive.append(createNumberedBatch(number));
     process.stdout.write(number + "\\n");
   }
 `,
 );
 
-test("killed four times", async () => {
+test("keeps every acknowledged batch when the process is killed four times", async () => {
   const seed = Number(process.env["GRATE_SEED"] ?? process.hrtime.bigint() % 1_000_000n);
   process.stderr.write(`kill test: GRATE_SEED=${seed}\n`);
-  const random = generator(seed);
-  let kept = 0;
+  const random = createRandom(seed);
+  let savedCount = 0;
   for (let round = 0; round < ROUNDS; round++) {
     const acknowledged = await appendAndKill({
       child: CHILD,
-      first: kept,
+      first: savedCount,
       acknowledgements: 1 + Math.floor(random() * 40),
       delayMs: Math.floor(random() * 8),
     });
-    expect(acknowledged, `round ${round}`).toBeGreaterThan(kept);
-    kept = await checkFile(acknowledged);
+    expect(acknowledged, `round ${round}`).toBeGreaterThan(savedCount);
+    savedCount = await checkFile(acknowledged);
   }
 });
 
-/** @returns the number of batches in the file: those acknowledged, and possibly the one in progress */
+/**
+ * Verifies the file and returns its batch count. The count includes all acknowledged batches and possibly the one that
+ * was in progress.
+ */
 async function checkFile(acknowledged: number): Promise<number> {
   const file = join(directory.path, "history.db");
   const db = openTestDatabase(file);
   expect(db.pragma("integrity_check", { simple: true })).toBe("ok");
   const archive = new SqliteArchive(db, file);
-  const read = (series: number) => archive.read({ key: keyOf(series), fromMs: 0, toMs: 9e12 });
+  const read = (series: number) => archive.read({ key: createKey(series), fromMs: 0, toMs: 9e12 });
   const batches = ((await read(0))?.timesMs.length ?? 0) / SAMPLES;
   expect([acknowledged, acknowledged + 1]).toContain(batches);
   for (let series = 0; series < SERIES; series++) {
-    const parts = Array.from({ length: batches }, (_, number) => numberedBatch(number)[series]?.series);
+    const parts = Array.from({ length: batches }, (_, number) => createNumberedBatch(number)[series]?.series);
     expect(await read(series)).toEqual(joinSeries(parts.filter((part) => part !== undefined)));
   }
   closeDatabase(db);
   return batches;
 }
 
-/** Returns pseudo-random numbers 0 <= n < 1 (mulberry32). */
-function generator(seed: number): () => number {
+/** Creates a pseudo-random number generator (mulberry32) that returns values in [0, 1). */
+function createRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;

@@ -1,7 +1,7 @@
-import { archiveContract } from "../contract/archive-contract.js";
+import { describeArchive } from "../contract/archive-contract.js";
 import { MemoryArchive, type MemoryData } from "../support/memory-archive.js";
 
-archiveContract("memory", async () => {
+describeArchive("memory", async () => {
   const data: MemoryData = new Map();
   return {
     archive: new MemoryArchive(data),

@@ -1,21 +1,21 @@
-/** The file of sessions and tokens. */
+/** Tests the session and token database. */
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SqliteCredentialStore } from "../../storage/people/sqlite-credential-store.js";
 import { VirtualClock } from "../support/virtual-clock.js";
-import { KeptLog } from "./support/sqlite.js";
-import { type TemporaryDirectory, temporaryDirectory } from "./support/temporary.js";
+import { RecordingLog } from "./support/sqlite.js";
+import { createTemporaryDirectory, type TemporaryDirectory } from "./support/temporary.js";
 
 let directory: TemporaryDirectory;
-let log: KeptLog;
+let log: RecordingLog;
 let store: SqliteCredentialStore<{ hash: string; n: number }>;
-const file = () => join(directory.path, "people.sqlite");
+const getDatabasePath = () => join(directory.path, "people.sqlite");
 const open = () =>
-  new SqliteCredentialStore<{ hash: string; n: number }>({ file: file(), clock: new VirtualClock(), log });
+  new SqliteCredentialStore<{ hash: string; n: number }>({ file: getDatabasePath(), clock: new VirtualClock(), log });
 beforeEach(() => {
-  directory = temporaryDirectory();
-  log = new KeptLog();
+  directory = createTemporaryDirectory();
+  log = new RecordingLog();
   store = open();
 });
 afterEach(() => {
@@ -23,7 +23,7 @@ afterEach(() => {
   directory.remove();
 });
 
-test("there is no file until somebody signs in, and only its owner can access it", () => {
+test("creates the file only when a user first signs in, with owner-only permissions", () => {
   expect([store.load(), readdirSync(directory.path)]).toEqual([[], []]);
   const umask = process.umask(0);
   store.save([{ hash: "a", n: 1 }]);
@@ -33,7 +33,7 @@ test("there is no file until somebody signs in, and only its owner can access it
   ]);
 });
 
-test("records are loaded in order, with updates and without deleted ones", () => {
+test("loads records in order, applying updates and omitting deleted records", () => {
   store.save([
     { hash: "b", n: 1 },
     { hash: "'; DROP TABLE credential", n: 2 },
@@ -49,11 +49,11 @@ test("records are loaded in order, with updates and without deleted ones", () =>
   ]);
 });
 
-test("a damaged file is moved aside, and everybody must sign in again", () => {
-  writeFileSync(file(), "not a database".repeat(1_000));
+test("quarantines a corrupt file, which signs out all users", () => {
+  writeFileSync(getDatabasePath(), "not a database".repeat(1_000));
   expect(store.load()).toEqual([]);
   expect(readdirSync(directory.path).some((name) => name.startsWith("people.sqlite.damaged-"))).toBe(true);
-  expect(log.lines.join()).toContain("everybody must sign in again");
+  expect(log.lines.join()).toContain("all users must sign in again");
   store.save([{ hash: "a", n: 1 }]);
   expect(store.load()).toHaveLength(1);
 });

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { joinSeries } from "../../core/model/history/join-series.js";
 import type { Series } from "../../core/model/history/series.js";
-import { cutSeries, firstAfter, firstAtOrAfter, sliceSeries } from "../../storage/series.js";
+import { findFirstAfter, findFirstAtOrAfter, sliceByTime, sliceSeries } from "../../storage/series.js";
 
-const numbers = (...timesMs: number[]): Series => ({
+const createNumberSeries = (...timesMs: number[]): Series => ({
   kind: "number",
   timesMs: Float64Array.from(timesMs),
   values: Float64Array.from(timesMs),
 });
-const texts = (...timesMs: number[]): Series => ({
+const createTextSeries = (...timesMs: number[]): Series => ({
   kind: "text",
   timesMs: Float64Array.from(timesMs),
   texts: timesMs.map(String),
@@ -25,34 +25,40 @@ const searches: [timesMs: number[], instantMs: number, atOrAfter: number, after:
   [[1, 3, 5], Number.NEGATIVE_INFINITY, 0, 0],
   [[1, 3, 5], Number.POSITIVE_INFINITY, 3, 3],
 ];
-test.each(searches)("in %j, the first at or after %d is %d, after it %d", (timesMs, instantMs, atOrAfter, after) => {
-  expect(firstAtOrAfter(Float64Array.from(timesMs), instantMs)).toBe(atOrAfter);
-  expect(firstAfter(Float64Array.from(timesMs), instantMs)).toBe(after);
-});
+test.each(searches)(
+  "searching %j for %d gives lower bound %d and upper bound %d",
+  (timesMs, instantMs, atOrAfter, after) => {
+    expect(findFirstAtOrAfter(Float64Array.from(timesMs), instantMs)).toBe(atOrAfter);
+    expect(findFirstAfter(Float64Array.from(timesMs), instantMs)).toBe(after);
+  },
+);
 
 describe.each([
-  ["numbers", numbers],
-  ["texts", texts],
-])("%s", (_, make) => {
-  test("slice", () => {
-    expect(sliceSeries(make(1, 2, 3, 4), 1, 3)).toEqual(make(2, 3));
-    expect(sliceSeries(make(1, 2), 2)).toEqual(make());
+  ["numeric series", createNumberSeries],
+  ["text series", createTextSeries],
+])("%s", (_, create) => {
+  test("slices by index", () => {
+    expect(sliceSeries(create(1, 2, 3, 4), 1, 3)).toEqual(create(2, 3));
+    expect(sliceSeries(create(1, 2), 2)).toEqual(create());
   });
-  test("cut", () => {
-    expect(cutSeries(make(1, 2, 3, 4), 2, 4)).toEqual(make(2, 3));
-    expect(cutSeries(make(1, 2), 3, 1)).toEqual(make());
+  test("slices by time", () => {
+    expect(sliceByTime(create(1, 2, 3, 4), 2, 4)).toEqual(create(2, 3));
+    expect(sliceByTime(create(1, 2), 3, 1)).toEqual(create());
   });
-  test("join", () => expect(joinSeries([make(1), make(), make(2, 3)])).toEqual(make(1, 2, 3)));
-  test("join of one is a copy", () => {
-    const one = make(1, 2);
-    const joined = joinSeries([one]);
-    expect(joined).toEqual(one);
-    expect(joined?.timesMs.buffer).not.toBe(one.timesMs.buffer);
+  test("joins several series", () => expect(joinSeries([create(1), create(), create(2, 3)])).toEqual(create(1, 2, 3)));
+  test("returns a copy when joining a single series", () => {
+    const original = create(1, 2);
+    const joined = joinSeries([original]);
+    expect(joined).toEqual(original);
+    expect(joined?.timesMs.buffer).not.toBe(original.timesMs.buffer);
   });
-  test("join of nothing", () => expect(joinSeries([make(), make()])).toBeUndefined());
+  test("returns undefined when joining only empty series", () =>
+    expect(joinSeries([create(), create()])).toBeUndefined());
 });
 
-test("join of both kinds keeps the newest one", () => {
-  expect(joinSeries([numbers(1), texts(2), numbers(3)])).toEqual(numbers(1, 3));
-  expect(joinSeries([texts(1), numbers(2), texts()])).toEqual(numbers(2));
+test("uses the newest series' kind when joining numeric and text series", () => {
+  expect(joinSeries([createNumberSeries(1), createTextSeries(2), createNumberSeries(3)])).toEqual(
+    createNumberSeries(1, 3),
+  );
+  expect(joinSeries([createTextSeries(1), createNumberSeries(2), createTextSeries()])).toEqual(createNumberSeries(2));
 });

@@ -1,9 +1,9 @@
 /**
- * For tests that must not depend on the hour: pages write times of other days with their date, and the demo has its slow hour in
- * the morning.
- * @returns "Etc/GMT-14" at midnight UTC: the sign is the reverse of the usual one
+ * Returns a time zone in which it is currently afternoon, for tests that must not depend on the time of day. (Pages add
+ * the date to times that fall on other days, and the demo's slow hour is in the morning.)
+ * @returns a zone name, such as "Etc/GMT-14" at midnight UTC; the sign is inverted from the usual convention
  */
-export function zoneWhereItIsAfternoon(nowMs: number): string {
+export function findAfternoonZone(nowMs: number): string {
   const hours = new Date(nowMs).getUTCHours() - 14;
   return `Etc/GMT${hours < 0 ? "" : "+"}${hours}`;
 }

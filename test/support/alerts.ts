@@ -1,10 +1,11 @@
-/** Alerts, incidents and events with default fields that can be overridden. */
+/** Factories for alerts, incidents and events. Callers can override any default field. */
 import type { AlertsPort } from "../../collector/serve/ports.js";
 import type { Alert, AlertEvent } from "../../core/model/alerts/alert.js";
 import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
 import type { Alerts } from "../../core/wire/query-port/json-responses.js";
 import type { FiredAlert } from "../../triggers/state/incident.js";
 
+/** Creates a critical, firing alert for node001. */
 export function makeAlert(fields: Partial<Alert> = {}): Alert {
   return {
     trigger: "cpu-too-hot",
@@ -20,6 +21,7 @@ export function makeAlert(fields: Partial<Alert> = {}): Alert {
   };
 }
 
+/** Creates a "fired" event for the default alert. */
 export function makeEvent(fields: Partial<AlertEvent> = {}): AlertEvent {
   return {
     sequence: 1,
@@ -35,7 +37,7 @@ export function makeEvent(fields: Partial<AlertEvent> = {}): AlertEvent {
   };
 }
 
-/** The alerts of a collector without triggers, for its servers. */
+/** The alerts port of a collector that has no triggers, for use by its servers. */
 export const NO_ALERTS: AlertsPort = Object.freeze({
   alerts: () => [],
   incidents: () => [],
@@ -45,9 +47,10 @@ export const NO_ALERTS: AlertsPort = Object.freeze({
   events: () => [],
 });
 
-/** The same, as an answer over the wire. */
-export const NOTHING: Alerts = Object.freeze({ alerts: [], incidents: [], silences: [], notes: [], events: [] });
+/** The alerts response of a collector that has no triggers. */
+export const EMPTY_ALERTS: Alerts = Object.freeze({ alerts: [], incidents: [], silences: [], notes: [], events: [] });
 
+/** Creates a critical incident with one firing alert. */
 export function makeIncident(fields: Partial<IncidentStatus> = {}): IncidentStatus {
   return {
     id: "i1-run",
@@ -70,6 +73,7 @@ export function makeIncident(fields: Partial<IncidentStatus> = {}): IncidentStat
   };
 }
 
+/** Creates a two-hour silence for 40 hosts. */
 export function makeSilence(fields: Partial<SilenceStatus> = {}): SilenceStatus {
   return {
     id: "s1-run",
@@ -84,8 +88,8 @@ export function makeSilence(fields: Partial<SilenceStatus> = {}): SilenceStatus 
   };
 }
 
-/** An alert as the engine keeps it. */
-export function makeFired(fields: Partial<FiredAlert> = {}): FiredAlert {
+/** Creates a fired alert in the form that the engine stores. */
+export function makeFiredAlert(fields: Partial<FiredAlert> = {}): FiredAlert {
   return {
     id: "i1-run-1",
     incident: "i1-run",

@@ -1,6 +1,6 @@
-/** People who use the control port, for tests. */
-import { type Caller, type JobScope, permissionsOf, type Role } from "../../core/model/people/people.js";
+import { type Caller, getRolePermissions, type JobScope, type Role } from "../../core/model/people/people.js";
 
-export function caller(name: string, role: Role = "admin", jobs: JobScope = "all"): Caller {
-  return { name, role, via: name === "" ? "anonymous" : "session", permissions: permissionsOf(role), jobs };
+/** Creates a control port caller. An empty name makes the caller anonymous. */
+export function createCaller(name: string, role: Role = "admin", jobs: JobScope = "all"): Caller {
+  return { name, role, via: name === "" ? "anonymous" : "session", permissions: getRolePermissions(role), jobs };
 }

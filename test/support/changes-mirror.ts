@@ -1,51 +1,51 @@
-/** What a reader of `changes` knows, in the simplest form, for comparison with the actual state. */
-import { type ClusterView, slotOf } from "../../core/model/hosts/columns.js";
+/** A minimal model of a client's state after reading `changes`, for comparison with the actual state. */
+import { type ClusterView, findSlot } from "../../core/model/hosts/columns.js";
 import type { HostFacts } from "../../core/model/hosts/host.js";
 import type { MetricMeta } from "../../core/model/hosts/metric.js";
 import { formatNumber } from "../../core/model/hosts/number-text.js";
 import type { ChangesDocument, ClusterDelta } from "../../core/wire/query-port/index.js";
 
-export interface KnownCell {
+export interface CellSnapshot {
   readonly value: number | string;
-  /** As displayed. */
+  /** The value as displayed. */
   readonly shown: string;
   readonly timeMs: number;
   readonly meta: MetricMeta | undefined;
 }
 
-export interface KnownHost {
+export interface HostSnapshot {
   readonly facts: HostFacts;
   readonly reportedMs: number;
-  /** By kind and name of the metric; only those with a value. */
-  readonly cells: ReadonlyMap<string, KnownCell>;
+  /** The cells that have a value, keyed by metric kind and name. */
+  readonly cells: ReadonlyMap<string, CellSnapshot>;
 }
 
-/** By name of the host. */
-export type KnownCluster = ReadonlyMap<string, KnownHost>;
+/** A cluster's hosts, keyed by name. */
+export type ClusterSnapshot = ReadonlyMap<string, HostSnapshot>;
 
-/** What a reader should know about a cluster. */
-export function knownOf(view: ClusterView): KnownCluster {
-  const hosts = new Map<string, KnownHost>();
+/** Returns the state that a client should have for a cluster. */
+export function snapshotCluster(view: ClusterView): ClusterSnapshot {
+  const hosts = new Map<string, HostSnapshot>();
   for (let row = 0; row < view.rowCount; row++) {
     const facts = view.index.host(row);
     const reportedMs = view.reportedMs[row] as number;
     if (facts === undefined || reportedMs === 0) continue;
-    const cells = new Map<string, KnownCell>();
+    const cells = new Map<string, CellSnapshot>();
     for (const column of view.columns()) {
-      const slot = slotOf(column, row);
+      const slot = findSlot(column, row);
       const value = column.kind === "number" ? column.values[slot] : column.texts[slot];
       if (value === undefined || Number.isNaN(value)) continue;
       const decimals = column.kind === "number" ? (column.decimals[slot] as number) : 0;
       const timeMs = column.timesMs[slot] as number;
       const meta = view.index.meta(row, column.column);
-      cells.set(`${column.kind} ${column.name}`, { value, shown: show(value, decimals), timeMs, meta });
+      cells.set(`${column.kind} ${column.name}`, { value, shown: formatValue(value, decimals), timeMs, meta });
     }
     hosts.set(facts.name, { facts, reportedMs, cells });
   }
   return hosts;
 }
 
-function show(value: number | string, decimals: number): string {
+function formatValue(value: number | string, decimals: number): string {
   return typeof value === "string" ? value : formatNumber(value, decimals);
 }
 
@@ -68,9 +68,9 @@ class MirrorCluster {
       this.#host(row).reportedMs = delta.seenMs[i] as number;
     });
     for (const { column, kind, name, meta, own } of delta.metrics) {
-      const owns = own.flatMap(({ rows, meta: of }) => Array.from(rows, (row) => [row, of] as const));
+      const overrides = own.flatMap(({ rows, meta: of }) => Array.from(rows, (row) => [row, of] as const));
       this.#cells.delete(column);
-      this.#metrics.set(column, { key: `${kind} ${name}`, meta, own: new Map(owns) });
+      this.#metrics.set(column, { key: `${kind} ${name}`, meta, own: new Map(overrides) });
     }
     for (const { column, rows, values, decimals, timesMs } of delta.numbers) {
       rows.forEach((row, i) => {
@@ -85,24 +85,24 @@ class MirrorCluster {
     }
   }
 
-  known(): KnownCluster {
-    const known = new Map<string, KnownHost>();
+  getSnapshot(): ClusterSnapshot {
+    const snapshot = new Map<string, HostSnapshot>();
     for (const [row, host] of this.#hosts) {
-      const cells = new Map<string, KnownCell>();
+      const cells = new Map<string, CellSnapshot>();
       for (const [column, { key, meta, own }] of this.#metrics) {
         const cell = this.#cells.get(column)?.get(row);
         if (cell?.value === undefined) continue;
         const { value, decimals, timeMs } = cell;
-        cells.set(key, { value, shown: show(value, decimals), timeMs, meta: own.get(row) ?? meta });
+        cells.set(key, { value, shown: formatValue(value, decimals), timeMs, meta: own.get(row) ?? meta });
       }
-      known.set(host.facts.name, { ...host, cells });
+      snapshot.set(host.facts.name, { ...host, cells });
     }
-    return known;
+    return snapshot;
   }
 
   #host(row: number): { facts: HostFacts; reportedMs: number } {
     const host = this.#hosts.get(row);
-    if (host === undefined) throw new Error(`row ${row} is seen and holds no host`);
+    if (host === undefined) throw new Error(`row ${row} was reported but has no host`);
     return host;
   }
 
@@ -114,26 +114,27 @@ class MirrorCluster {
   }
 }
 
+/** Rebuilds the state of all clusters from successive `changes` documents. */
 export class ChangesMirror {
-  /** For the next request. */
+  /** The frame number to send with the next request. */
   frame: number | undefined;
   #clusters = new Map<string, MirrorCluster>();
 
   apply(document: ChangesDocument): void {
-    const held = document.full ? new Map<string, MirrorCluster>() : this.#clusters;
+    const previous = document.full ? new Map<string, MirrorCluster>() : this.#clusters;
     this.#clusters = new Map();
     for (const delta of document.clusters) {
-      const known = held.get(delta.name);
-      if (known === undefined && !delta.full) throw new Error(`changes of ${delta.name}, of which nothing is known`);
-      const cluster = delta.full || known === undefined ? new MirrorCluster() : known;
+      const snapshot = previous.get(delta.name);
+      if (snapshot === undefined && !delta.full) throw new Error(`received changes for unknown cluster ${delta.name}`);
+      const cluster = delta.full || snapshot === undefined ? new MirrorCluster() : snapshot;
       cluster.apply(delta);
       this.#clusters.set(delta.name, cluster);
     }
     this.frame = document.frame;
   }
 
-  /** By name of the cluster. */
-  known(): ReadonlyMap<string, KnownCluster> {
-    return new Map([...this.#clusters].map(([name, cluster]) => [name, cluster.known()]));
+  /** Returns the mirrored state, keyed by cluster name. */
+  getSnapshot(): ReadonlyMap<string, ClusterSnapshot> {
+    return new Map([...this.#clusters].map(([name, cluster]) => [name, cluster.getSnapshot()]));
   }
 }

@@ -1,9 +1,9 @@
-/** Collects garbage, so that only memory in use remains in the heap. */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 let collect: (() => void) | undefined;
 
+/** Forces a garbage collection, so that only live objects remain on the heap. */
 export function collectGarbage(): void {
   if (collect === undefined) {
     setFlagsFromString("--expose-gc");

@@ -5,10 +5,10 @@ import { join } from "node:path";
 const DASHBOARDS = "deploy/grafana/dashboards";
 
 export interface DashboardQuery {
-  /** Names the dashboard and its panel or variable, for titles of tests. */
+  /** Identifies the dashboard and its panel or variable, for use in test titles. */
   readonly title: string;
   readonly expression: string;
-  /** Evaluated at one time, not over a range. */
+  /** Whether the query is evaluated at a single time rather than over a range. */
   readonly isInstant: boolean;
 }
 
@@ -26,16 +26,17 @@ export interface Dashboard {
   readonly templating: { readonly list: readonly { readonly name: string; readonly definition: string }[] };
 }
 
+/** Reads and parses every dashboard in deploy/grafana. */
 export function readDashboards(): Dashboard[] {
   return readdirSync(DASHBOARDS).map((file) => JSON.parse(readFileSync(join(DASHBOARDS, file), "utf8")));
 }
 
 /**
- * Every query of every panel, and the selector of every variable.
- * @param variables by name, without the dollar
+ * Lists the queries of all panels and the selectors of all variables.
+ * @param variables values by name, without the dollar sign
  */
-export function dashboardQueries(variables: Readonly<Record<string, string>>): DashboardQuery[] {
-  const filled = (text: string) =>
+export function listDashboardQueries(variables: Readonly<Record<string, string>>): DashboardQuery[] {
+  const substitute = (text: string) =>
     text.replaceAll(/\$(\w+)/g, (_all, name: string) => {
       const value = variables[name];
       if (value === undefined) throw new Error(`no value for the variable ${name}, expected one`);
@@ -44,13 +45,13 @@ export function dashboardQueries(variables: Readonly<Record<string, string>>): D
   return readDashboards().flatMap((dashboard) => [
     ...dashboard.templating.list.map(({ name, definition }) => ({
       title: `${dashboard.title}: variable ${name}`,
-      expression: filled(/^label_values\((.*), \w+\)$/.exec(definition)?.[1] ?? definition),
+      expression: substitute(/^label_values\((.*), \w+\)$/.exec(definition)?.[1] ?? definition),
       isInstant: true,
     })),
     ...dashboard.panels.flatMap(({ title, targets = [] }) =>
       targets.map(({ expr, instant }) => ({
         title: `${dashboard.title}: ${title}`,
-        expression: filled(expr),
+        expression: substitute(expr),
         isInstant: instant === true,
       })),
     ),

@@ -1,22 +1,28 @@
-/** A FrameSink that computes digests of everything it receives, cheaply enough for a million documents. */
 import { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import type { Frame, FrameSink } from "../../core/model/hosts/frame.js";
-import { nameFault } from "../../core/model/hosts/names.js";
+import { findNameProblem } from "../../core/model/hosts/names.js";
 import type { ReportedSummary } from "../../core/model/hosts/summary.js";
 
-/** Mutated documents keep adding clusters; beyond this number, all of them are forgotten. */
+/**
+ * Maximum number of clusters. Mutated documents keep adding clusters, so the sink discards all clusters when it reaches
+ * this limit.
+ */
 const CLUSTERS_MAX = 100;
 
+/** A FrameSink that computes digests of everything it receives, cheaply enough for a million documents. */
 export class DigestSink implements FrameSink {
-  /** Covers everything since the last begin(), by name, independent of rows and columns. */
+  /**
+   * Digest of everything received since the last begin(). The digest uses names, so it does not depend on row and
+   * column numbers.
+   */
   digest = 0;
-  /** Covers only hosts, metrics and their values, not times. */
+  /** Digest of the hosts, metrics and values, excluding timestamps. */
   values = 0;
   cells = 0;
   seen = 0;
   readonly summaries: ReportedSummary[] = [];
-  /** Results that no reader may produce. */
-  readonly faults: string[] = [];
+  /** Invalid results that a reader must never produce. */
+  readonly violations: string[] = [];
   readonly #indexes = new Map<string, ClusterIndex>();
   readonly #double = new Float64Array(1);
   readonly #words = new Uint32Array(this.#double.buffer);
@@ -31,12 +37,12 @@ export class DigestSink implements FrameSink {
   }
 
   index(clusterName: string): ClusterIndex | undefined {
-    const known = this.#indexes.get(clusterName);
-    if (known !== undefined) return known;
-    if (nameFault(clusterName) !== undefined) return undefined;
-    const made = new ClusterIndex(clusterName);
-    this.#indexes.set(clusterName, made);
-    return made;
+    const existing = this.#indexes.get(clusterName);
+    if (existing !== undefined) return existing;
+    if (findNameProblem(clusterName) !== undefined) return undefined;
+    const created = new ClusterIndex(clusterName);
+    this.#indexes.set(clusterName, created);
+    return created;
   }
 
   accept(frame: Frame): void {
@@ -44,21 +50,21 @@ export class DigestSink implements FrameSink {
     for (let i = 0; i < frame.count; i++) {
       const host = index.host(frame.rows[i] as number);
       const { name, kind } = index.columnFacts(frame.columns[i] as number);
-      if (host === undefined) this.faults.push("a cell of a row that is free");
+      if (host === undefined) this.violations.push("a cell of a row that is free");
       const value = frame.values[i] as number;
       const timeMs = frame.timesMs[i] as number;
-      this.#text(index.name, host?.name ?? "", name);
-      if (kind === "text") this.#text(frame.texts[value] ?? "missing");
-      else this.#numbers(value);
-      this.#numbers(frame.decimals[i] as number);
-      this.#times(timeMs);
-      if (value === Number.POSITIVE_INFINITY || value === Number.NEGATIVE_INFINITY) this.faults.push("infinity");
-      if (!(timeMs > 0 && timeMs <= frame.timeMs + 2_000)) this.faults.push(`a value of time ${timeMs}`);
+      this.#digestText(index.name, host?.name ?? "", name);
+      if (kind === "text") this.#digestText(frame.texts[value] ?? "missing");
+      else this.#digestNumbers(value);
+      this.#digestNumbers(frame.decimals[i] as number);
+      this.#digestTimes(timeMs);
+      if (value === Number.POSITIVE_INFINITY || value === Number.NEGATIVE_INFINITY) this.violations.push("infinity");
+      if (!(timeMs > 0 && timeMs <= frame.timeMs + 2_000)) this.violations.push(`a value of time ${timeMs}`);
     }
     for (let i = 0; i < frame.seenCount; i++) {
       const name = index.host(frame.seenRows[i] as number)?.name ?? "";
-      this.digest = textInto(this.digest, name);
-      this.#times(frame.seenTimesMs[i] as number);
+      this.digest = mixText(this.digest, name);
+      this.#digestTimes(frame.seenTimesMs[i] as number);
     }
     this.cells += frame.count;
     this.seen += frame.seenCount;
@@ -67,41 +73,41 @@ export class DigestSink implements FrameSink {
   acceptSummary(summaries: ReportedSummary): void {
     this.summaries.push(summaries);
     const { name, summary } = summaries;
-    this.#text(name);
-    this.#numbers(summary.hostsUp, summary.hostsDown);
+    this.#digestText(name);
+    this.#digestNumbers(summary.hostsUp, summary.hostsDown);
     for (const { meta, sum, num } of summary.metrics) {
-      this.#text(meta.name);
-      this.#numbers(sum, num);
-      if (!Number.isFinite(sum) || !(num >= 0)) this.faults.push(`sum ${sum} of ${num}`);
+      this.#digestText(meta.name);
+      this.#digestNumbers(sum, num);
+      if (!Number.isFinite(sum) || !(num >= 0)) this.violations.push(`sum ${sum} of ${num}`);
     }
   }
 
-  #numbers(...numbers: readonly number[]): void {
+  #digestNumbers(...numbers: readonly number[]): void {
     for (const number of numbers) {
       this.#double[0] = number;
-      this.digest = this.#doubleInto(this.digest);
-      this.values = this.#doubleInto(this.values);
+      this.digest = this.#mixDouble(this.digest);
+      this.values = this.#mixDouble(this.values);
     }
   }
 
-  #times(timeMs: number): void {
+  #digestTimes(timeMs: number): void {
     this.#double[0] = timeMs;
-    this.digest = this.#doubleInto(this.digest);
+    this.digest = this.#mixDouble(this.digest);
   }
 
-  #text(...texts: readonly string[]): void {
+  #digestText(...texts: readonly string[]): void {
     for (const text of texts) {
-      this.digest = textInto(this.digest, text);
-      this.values = textInto(this.values, text);
+      this.digest = mixText(this.digest, text);
+      this.values = mixText(this.values, text);
     }
   }
 
-  #doubleInto(digest: number): number {
+  #mixDouble(digest: number): number {
     return mix(mix(digest, this.#words[0] as number), this.#words[1] as number);
   }
 }
 
-function textInto(digest: number, text: string): number {
+function mixText(digest: number, text: string): number {
   let mixed = mix(digest, text.length);
   for (let i = 0; i < text.length; i++) mixed = mix(mixed, text.charCodeAt(i));
   return mixed;

@@ -1,8 +1,7 @@
-/** The polls of an emulated cluster as frames, without writing and parsing documents. */
 import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import type { Frame } from "../../core/model/hosts/frame.js";
-import { newHostFacts } from "../../core/model/hosts/host.js";
-import { isMetricType, isSlope, kindOf, type MetricMeta } from "../../core/model/hosts/metric.js";
+import { createHostFacts } from "../../core/model/hosts/host.js";
+import { getValueKind, isMetricType, isSlope, type MetricMeta } from "../../core/model/hosts/metric.js";
 import { EmulatedCluster } from "../bench/emulator/cluster.js";
 import { readTemplate, type TemplateMetric } from "../bench/emulator/template.js";
 import { SeededRandom } from "./seeded-random.js";
@@ -12,10 +11,14 @@ export const POLL_MS = 15_000;
 export interface EmulationOptions {
   readonly hosts: number;
   readonly seed: number;
-  /** groups: a host's metrics of one group share their age, as gmond sends them. each: every metric has its own. */
+  /**
+   * How metric ages are assigned. With "groups", a host's metrics in the same group share an age, as in gmond. With
+   * "each", every metric has its own age.
+   */
   readonly ages?: "groups" | "each";
 }
 
+/** Produces the polls of an emulated cluster directly as frames, without writing and parsing documents. */
 export class EmulatedHosts {
   readonly hosts: number;
   readonly #cluster: EmulatedCluster;
@@ -28,27 +31,27 @@ export class EmulatedHosts {
     const template = readTemplate("test/fixtures/ganglia-3.7.2/gmond-8649.xml");
     this.hosts = hosts;
     this.#cluster = new EmulatedCluster(template, { name: "emulated", hosts, seed, intervalS: 15, fresh: "all" });
-    this.#metas = template.metrics.map(metaOf);
+    this.#metas = template.metrics.map(toMeta);
     this.#random = ages === "each" ? new SeededRandom(seed) : undefined;
   }
 
-  /** Samples of one poll. */
+  /** Number of samples in one poll. */
   get cells(): number {
     return this.hosts * this.#metas.length;
   }
 
   hostName(host: number): string {
-    return this.#cluster.hostName(host);
+    return this.#cluster.getHostName(host);
   }
 
   /** Adds all hosts and metrics to the index. */
-  describe(index: ClusterIndex): void {
-    this.#columns = this.#metas.map((meta) => index.column(meta.name, kindOf(meta.type)));
+  registerHostsAndMetrics(index: ClusterIndex): void {
+    this.#columns = this.#metas.map((meta) => index.column(meta.name, getValueKind(meta.type)));
     for (let host = 0; host < this.hosts; host++) {
       const name = this.hostName(host);
       const row = index.row(name);
-      index.describeHost(row, { ...newHostFacts(name), ip: this.#cluster.hostIp(host) });
-      for (const [m, meta] of this.#metas.entries()) index.describeMetric(row, this.#columns[m] as number, meta);
+      index.setHostFacts(row, { ...createHostFacts(name), ip: this.#cluster.getHostIp(host) });
+      for (const [m, meta] of this.#metas.entries()) index.setMetricMeta(row, this.#columns[m] as number, meta);
     }
   }
 
@@ -60,7 +63,7 @@ export class EmulatedHosts {
     frame.timeMs = localtimeMs;
     for (let host = 0; host < this.hosts; host++) {
       const row = frame.index.findRow(this.hostName(host));
-      frame.seen(row, localtimeMs - cluster.hostTnAt(host, round) * 1_000);
+      frame.markSeen(row, localtimeMs - cluster.hostTnAt(host, round) * 1_000);
       for (const [m, { value, decimals }] of cluster.metrics.entries()) {
         const column = this.#columns[m] as number;
         const tnS = this.#random?.below(POLL_MS / 1_000) ?? cluster.tnAt(host, m, round);
@@ -75,7 +78,7 @@ export class EmulatedHosts {
   }
 }
 
-function metaOf({ name, type, units, slope, tmaxS, extra }: TemplateMetric): MetricMeta {
+function toMeta({ name, type, units, slope, tmaxS, extra }: TemplateMetric): MetricMeta {
   if (!isMetricType(type) || !isSlope(slope)) throw new Error(`the captured document has type ${type}, slope ${slope}`);
   return { name, type, units, slope, tmaxS, dmaxS: 0, extra };
 }

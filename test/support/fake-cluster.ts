@@ -1,17 +1,18 @@
-/** A cluster for tests of code that reads a ClusterView; cells are set one at a time. */
 import { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import type { ClusterView, Column } from "../../core/model/hosts/columns.js";
-import { type HostFacts, newHostFacts } from "../../core/model/hosts/host.js";
-import { kindOf, type MetricMeta } from "../../core/model/hosts/metric.js";
+import { createHostFacts, type HostFacts } from "../../core/model/hosts/host.js";
+import { getValueKind, type MetricMeta } from "../../core/model/hosts/metric.js";
 
-/** Number of rows; the cluster does not grow. */
+/** The fixed number of rows. The cluster does not grow. */
 const ROWS = 4_096;
 
-export function metaOf(name: string, more: Partial<MetricMeta> = {}): MetricMeta {
-  return { name, type: "float", units: "", slope: "both", tmaxS: 60, dmaxS: 0, extra: [], ...more };
+/** Creates a metric's metadata, by default for a float with a TMAX of 60 s. */
+export function createMeta(name: string, overrides: Partial<MetricMeta> = {}): MetricMeta {
+  return { name, type: "float", units: "", slope: "both", tmaxS: 60, dmaxS: 0, extra: [], ...overrides };
 }
 
-export class MadeCluster implements ClusterView {
+/** A cluster for testing code that reads a ClusterView. Cells are set one at a time. */
+export class FakeCluster implements ClusterView {
   readonly index: ClusterIndex;
   readonly reportedMs = new Float64Array(ROWS);
   frameTimeMs = 0;
@@ -43,13 +44,13 @@ export class MadeCluster implements ClusterView {
 
   host(name: string, facts: Partial<HostFacts> = {}, reportedMs = this.frameTimeMs): number {
     const row = this.index.row(name);
-    if (row < 0 || row >= ROWS) throw new Error(`the made cluster takes no host ${JSON.stringify(name)}`);
-    this.index.describeHost(row, { ...newHostFacts(name), ...facts });
+    if (row < 0 || row >= ROWS) throw new Error(`the fake cluster cannot add host ${JSON.stringify(name)}`);
+    this.index.setHostFacts(row, { ...createHostFacts(name), ...facts });
     this.reportedMs[row] = reportedMs;
     return row;
   }
 
-  /** The host is no longer reported, but keeps its row. */
+  /** Stops reporting the host but keeps its row. */
   leave(name: string): void {
     const row = this.index.findRow(name);
     this.reportedMs[row] = 0;
@@ -60,7 +61,10 @@ export class MadeCluster implements ClusterView {
     }
   }
 
-  /** @param value NaN or undefined means "no value" */
+  /**
+   * Sets a host's value for a metric.
+   * @param value NaN or undefined means "no value"
+   */
   set(
     host: string,
     meta: MetricMeta,
@@ -70,7 +74,7 @@ export class MadeCluster implements ClusterView {
   ): void {
     const row = this.index.findRow(host);
     const column = this.#column(meta);
-    this.index.describeMetric(row, column.column, meta);
+    this.index.setMetricMeta(row, column.column, meta);
     column.timesMs[row] = timeMs;
     column.changedFrames[row] = this.frameNumber;
     if (column.kind === "number") {
@@ -82,23 +86,23 @@ export class MadeCluster implements ClusterView {
   }
 
   #column(meta: MetricMeta): Column {
-    const kind = kindOf(meta.type);
+    const kind = getValueKind(meta.type);
     const number = this.index.column(meta.name, kind);
-    const known = this.#columns[number];
-    if (known !== undefined) return known;
+    const existing = this.#columns[number];
+    if (existing !== undefined) return existing;
     const common = {
       column: number,
       name: meta.name,
       timesMs: new Float64Array(ROWS),
       changedFrames: new Float64Array(ROWS),
-      // Not maintained here, so every cell is checked.
+      // The fake does not track the newest frame. Infinity forces callers to check every cell.
       newestFrame: Number.POSITIVE_INFINITY,
     };
-    const made: Column =
+    const created: Column =
       kind === "number"
         ? { ...common, kind, values: new Float64Array(ROWS).fill(Number.NaN), decimals: new Uint8Array(ROWS) }
         : { ...common, kind, texts: new Array<string | undefined>(ROWS).fill(undefined) };
-    this.#columns[number] = made;
-    return made;
+    this.#columns[number] = created;
+    return created;
   }
 }

@@ -1,13 +1,13 @@
-/** A collector's current state with frames made by the test. */
+/** Fakes for a collector's current state and history. */
 import type { HistoryPort } from "../../collector/history/history.js";
 import type { StatePort } from "../../collector/serve/ports.js";
 import { BucketGrid } from "../../core/model/history/bucket-table.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
-import type { ClusterAnswer } from "../../core/model/hosts/liveness.js";
+import type { ClusterReachability } from "../../core/model/hosts/liveness.js";
 import type { ClusterSummary, ReportedSummary } from "../../core/model/hosts/summary.js";
 
-/** An empty history, except for the given functions. */
-export function madeHistory(given: Partial<HistoryPort> = {}): HistoryPort {
+/** Creates a history port that has no data, except where methods are overridden. */
+export function createFakeHistory(overrides: Partial<HistoryPort> = {}): HistoryPort {
   return {
     read: async () => undefined,
     readMany: async () => new Map(),
@@ -15,21 +15,22 @@ export function madeHistory(given: Partial<HistoryPort> = {}): HistoryPort {
       names: [],
       table: new BucketGrid(fromMs, toMs, stepMs).table(),
     }),
-    ...given,
+    ...overrides,
   };
 }
 
-export class MadeCurrentState implements StatePort {
+/** A fake of a collector's current state. The test supplies its clusters and frames. */
+export class FakeCurrentState implements StatePort {
   readonly instance = "i1";
   frameNumber = 0;
   readonly clusters: ClusterView[] = [];
-  readonly answers = new Map<string, ClusterAnswer>();
+  readonly reachability = new Map<string, ClusterReachability>();
   readonly reported: ReportedSummary[] = [];
   readonly summaries = new Map<string, ClusterSummary>();
   readonly #listeners: ((view: ClusterView) => void)[] = [];
 
-  answerOf(view: ClusterView): ClusterAnswer {
-    return this.answers.get(view.index.name) ?? {};
+  getReachability(view: ClusterView): ClusterReachability {
+    return this.reachability.get(view.index.name) ?? {};
   }
 
   views(): readonly ClusterView[] {
@@ -48,7 +49,7 @@ export class MadeCurrentState implements StatePort {
     this.#listeners.push(listener);
   }
 
-  taken(view: ClusterView): void {
+  emitFrame(view: ClusterView): void {
     this.frameNumber = Math.max(this.frameNumber, view.frameNumber);
     for (const listener of this.#listeners) listener(view);
   }

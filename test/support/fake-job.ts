@@ -1,12 +1,13 @@
-/** Jobs for tests; by default, one that runs on two nodes. */
+/** Fake jobs for tests. */
 import type { KnownJob } from "../../collector/jobs/scheduler-state.js";
-import type { KeptJob } from "../../core/model/jobs/kept-job.js";
 import type { JobState } from "../../core/model/jobs/scheduler.js";
+import type { StoredJob } from "../../core/model/jobs/stored-job.js";
 
 export const START_MS = 1_700_000_000_000;
 
-export function madeJob(more: Partial<KnownJob> = {}): KnownJob {
-  const { nodes = ["cn1", "cn2"] } = more;
+/** Creates a job, by default running on two nodes. */
+export function createFakeJob(overrides: Partial<KnownJob> = {}): KnownJob {
+  const { nodes = ["cn1", "cn2"] } = overrides;
   return {
     id: "7",
     name: "relax.py",
@@ -24,16 +25,22 @@ export function madeJob(more: Partial<KnownJob> = {}): KnownJob {
     source: "slurm",
     cluster: "khab",
     hosts: nodes,
-    ...more,
+    ...overrides,
   };
 }
 
-export function madeKeptJob(more: Partial<KeptJob> = {}): KeptJob {
-  const job = madeJob(more);
-  const none = job.nodes.map(() => null);
-  return { ...job, usedShares: none, usedCounts: none.map(() => 0), seenMs: job.startMs, ...more };
+/** Creates a stored job with no recorded usage. */
+export function createStoredJob(overrides: Partial<StoredJob> = {}): StoredJob {
+  const job = createFakeJob(overrides);
+  const nulls = job.nodes.map(() => null);
+  return { ...job, usedShares: nulls, usedCounts: nulls.map(() => 0), seenMs: job.startMs, ...overrides };
 }
 
-export function endedJob(endMs: number, state: JobState = "completed", more: Partial<KnownJob> = {}): KnownJob {
-  return madeJob({ state, endMs, exitCode: state === "completed" ? 0 : 1, ...more });
+/** Creates a job that ended at `endMs`. Its exit code is 0 if it completed, and 1 otherwise. */
+export function createEndedJob(
+  endMs: number,
+  state: JobState = "completed",
+  overrides: Partial<KnownJob> = {},
+): KnownJob {
+  return createFakeJob({ state, endMs, exitCode: state === "completed" ? 0 : 1, ...overrides });
 }

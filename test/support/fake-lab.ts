@@ -1,29 +1,32 @@
-/** Hosts for tests of `pick` and pools. */
+/** Fake hosts for the `pick` and pool tests. */
 
 import type { PickSite } from "../../collector/pick/survey.js";
 import type { StatePort } from "../../collector/serve/ports.js";
 import type { Clock } from "../../core/base/clock.js";
-import { MadeCluster, metaOf } from "./fake-cluster.js";
+import { createMeta, FakeCluster } from "./fake-cluster.js";
 
-/** Without servers, schedulers, absences or alerts, except those given. */
-export function madePickSite(current: Pick<StatePort, "views" | "answerOf">, more: Partial<PickSite> = {}): PickSite {
+/** Creates a site that has no servers, schedulers, absences or alerts unless they are overridden. */
+export function createFakePickSite(
+  current: Pick<StatePort, "views" | "getReachability">,
+  overrides: Partial<PickSite> = {},
+): PickSite {
   return {
     views: () => current.views(),
-    answerOf: (view) => current.answerOf(view),
+    getReachability: (view) => current.getReachability(view),
     infra: () => [],
     exclusions: () => [],
     alerts: () => [],
-    ...more,
+    ...overrides,
   };
 }
 
-/** Metrics by name; undefined removes one. */
+/** Metric values by name; undefined removes a metric. */
 export type LabValues = Readonly<Record<string, number | undefined>>;
 
 export const GB_IN_KB = 2 ** 20;
 
-/** Its hosts stay up and their values valid, however much time passes. */
-export class MadeLab extends MadeCluster {
+/** A cluster whose hosts stay up and keep valid values no matter how much time passes. */
+export class FakeLab extends FakeCluster {
   constructor(clock: Clock, hosts: Readonly<Record<string, LabValues>>, name = "lab") {
     super(name);
     this.frame(1, clock.nowMs());
@@ -34,10 +37,10 @@ export class MadeLab extends MadeCluster {
   }
 
   report(host: string, values: LabValues): void {
-    for (const [metric, value] of Object.entries(values)) this.set(host, metaOf(metric, { tmaxS: 0 }), value);
+    for (const [metric, value] of Object.entries(values)) this.set(host, createMeta(metric, { tmaxS: 0 }), value);
   }
 
-  /** The first host has the address 10.0.0.1. */
+  /** Marks the host as up. By default, the first host has the address 10.0.0.1. */
   revive(host: string, ip = `10.0.0.${this.index.row(host) + 1}`): void {
     this.host(host, { ip, tmaxS: 1e9 });
   }

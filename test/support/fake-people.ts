@@ -1,4 +1,4 @@
-/** People of a collector without configuration; sessions and tokens are kept in memory. */
+/** Fakes for a collector's users, sessions and tokens. */
 import { z } from "zod";
 import type { Callers } from "../../collector/people/callers.js";
 import { peopleShape } from "../../collector/people/config.js";
@@ -7,38 +7,44 @@ import { People, type PeoplePorts } from "../../collector/people/people.js";
 import { silentLogger } from "../../core/base/log.js";
 import { VirtualClock } from "./virtual-clock.js";
 
+/** A credential store that keeps sessions and tokens in memory. */
 export class MemoryCredentials implements CredentialStore {
-  readonly kept = new Map<string, Credential>();
-  /** If set, saving fails with it. */
-  fault: Error | undefined;
+  readonly stored = new Map<string, Credential>();
+  /** If set, save() and delete() throw this error. */
+  error: Error | undefined;
 
   load(): Credential[] {
-    return [...this.kept.values()];
+    return [...this.stored.values()];
   }
 
   save(credentials: readonly Credential[]): void {
-    if (this.fault !== undefined) throw this.fault;
-    for (const one of credentials) this.kept.set(one.hash, one);
+    if (this.error !== undefined) throw this.error;
+    for (const credential of credentials) this.stored.set(credential.hash, credential);
   }
 
   delete(hashes: readonly string[]): void {
-    if (this.fault !== undefined) throw this.fault;
-    for (const hash of hashes) this.kept.delete(hash);
+    if (this.error !== undefined) throw this.error;
+    for (const hash of hashes) this.stored.delete(hash);
   }
 
   close(): void {}
 }
 
-interface PeopleWords extends Partial<Omit<PeoplePorts, "config" | "groups">> {
-  /** As in the configuration file. */
+interface FakePeopleOptions extends Partial<Omit<PeoplePorts, "config" | "groups">> {
+  /** Returns the settings as written in the configuration file. */
   readonly config?: () => Readonly<Record<string, unknown>>;
-  /** By name. */
+  /** Groups by user name. */
   readonly groups?: Readonly<Record<string, readonly string[]>>;
 }
 
 const schema = z.strictObject(peopleShape);
 
-export function madePeople({ config = () => ({}), groups = {}, ...others }: PeopleWords = {}): PeoplePorts {
+/** Creates the dependencies of `People`, by default with an empty configuration and an in-memory store. */
+export function createFakePeople({
+  config = () => ({}),
+  groups = {},
+  ...overrides
+}: FakePeopleOptions = {}): PeoplePorts {
   return {
     config: () => schema.parse(config()),
     store: new MemoryCredentials(),
@@ -46,13 +52,13 @@ export function madePeople({ config = () => ({}), groups = {}, ...others }: Peop
     methods: () => ({}),
     schedulerJobs: () => "all",
     pages: () => ["http://grate.localhost:8660/"],
-    ...others,
+    ...overrides,
   };
 }
 
-/** For a collector with this control token. */
-export function madeCallers(controlToken: string): Callers {
+/** Creates the `Callers` of a collector that has the given control token. */
+export function createFakeCallers(controlToken: string): Callers {
   const audit = { path: "", write: () => {} };
-  const parts = { ...madePeople(), audit, clock: new VirtualClock(), logger: silentLogger };
+  const parts = { ...createFakePeople(), audit, clock: new VirtualClock(), logger: silentLogger };
   return new People({ ...parts, controlToken, viewerToken: "v".repeat(43) }).callers;
 }

@@ -1,13 +1,16 @@
-/** Summaries as a source reports them for a grid or cluster without its hosts. */
+/** Fake summaries for a grid or cluster whose source reports only totals and no individual hosts. */
 import { NO_CLUSTER_FACTS } from "../../core/model/hosts/host.js";
 import type { MetricSum, ReportedSummary } from "../../core/model/hosts/summary.js";
-import { metaOf } from "./fake-cluster.js";
+import { createMeta } from "./fake-cluster.js";
 
-/** By default, two hosts are up and one is down, read at 1,000 s, every 15 s. */
-export function madeSummaries(
+/**
+ * Creates a reported summary. By default, two hosts are up and one is down, and the source is polled every 15 s, most
+ * recently at Unix time 1,000.
+ */
+export function createFakeSummaries(
   kind: ReportedSummary["kind"],
   name: string,
-  more: Partial<ReportedSummary> = {},
+  overrides: Partial<ReportedSummary> = {},
 ): ReportedSummary {
   return {
     kind,
@@ -17,11 +20,12 @@ export function madeSummaries(
     facts: NO_CLUSTER_FACTS,
     timeMs: 1_000_000,
     tmaxS: 15,
-    summary: { hostsUp: 2, hostsDown: 1, metrics: [madeSum("load_one", 1.5, 2)] },
-    ...more,
+    summary: { hostsUp: 2, hostsDown: 1, metrics: [createMetricSum("load_one", 1.5, 2)] },
+    ...overrides,
   };
 }
 
-export function madeSum(name: string, sum: number, num: number, decimals = 2): MetricSum {
-  return { meta: metaOf(name, { type: "double", units: " " }), sum, num, decimals };
+/** Creates the sum of a metric over `num` hosts. */
+export function createMetricSum(name: string, sum: number, num: number, decimals = 2): MetricSum {
+  return { meta: createMeta(name, { type: "double", units: " " }), sum, num, decimals };
 }

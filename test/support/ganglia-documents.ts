@@ -1,4 +1,4 @@
-/** Ganglia documents for tests: captured ones, and small ones that may contain invalid text. */
+/** Ganglia documents for tests: real captures, and builders for small documents that may contain invalid text. */
 import { readFileSync } from "node:fs";
 
 export const FIXTURES = [
@@ -9,11 +9,12 @@ export const FIXTURES = [
 ] as const;
 export type FixtureName = (typeof FIXTURES)[number];
 
-export function fixture(name: FixtureName): Buffer {
+/** Reads a document captured from Ganglia 3.7.2. */
+export function readFixture(name: FixtureName): Buffer {
   return readFileSync(`test/fixtures/ganglia-3.7.2/${name}`);
 }
 
-/** Written by hand, one or two for each version of Ganglia; see the README there. */
+/** Handwritten documents, one or two per Ganglia version. See the README in their directory. */
 export const VERSION_FIXTURES = [
   "gmond-2.4.xml",
   "gmond-2.5.xml",
@@ -29,22 +30,24 @@ export const VERSION_FIXTURES = [
 ] as const;
 export type VersionFixtureName = (typeof VERSION_FIXTURES)[number];
 
-export function versionFixture(name: VersionFixtureName): Buffer {
+/** Reads the handwritten document for a Ganglia version. */
+export function readVersionFixture(name: VersionFixtureName): Buffer {
   return readFileSync(`test/fixtures/ganglia-versions/${name}`);
 }
 
-/** Time of the generated documents and of those for each version, epoch seconds. */
+/** The timestamp of the generated and version-specific documents, as Unix time in seconds. */
 export const LOCALTIME_S = 1_700_000_000;
 
 type Attributes = Readonly<Record<string, string | number>>;
 
-/** Values are not escaped. */
+/** Builds an opening tag without its closing bracket. Attribute values are not escaped. */
 export function tag(name: string, attributes: Attributes): string {
   const list = Object.entries(attributes).map(([key, value]) => ` ${key}="${value}"`);
   return `<${name}${list.join("")}`;
 }
 
-export function metric(name: string, val: string | number, more: Attributes = {}, extra = ""): string {
+/** Builds a METRIC element, by default a float that is 5 s old. `extra` is the content of its EXTRA_DATA. */
+export function metric(name: string, val: string | number, overrides: Attributes = {}, extra = ""): string {
   const attributes = {
     NAME: name,
     VAL: val,
@@ -54,12 +57,13 @@ export function metric(name: string, val: string | number, more: Attributes = {}
     TMAX: 60,
     DMAX: 0,
     SLOPE: "both",
-    ...more,
+    ...overrides,
   };
   return `${tag("METRIC", attributes)}>\n<EXTRA_DATA>\n${extra}</EXTRA_DATA>\n</METRIC>\n`;
 }
 
-export function host(name: string, content = "", more: Attributes = {}): string {
+/** Builds a HOST element that last reported 3 s ago. */
+export function host(name: string, content = "", overrides: Attributes = {}): string {
   const attributes = {
     NAME: name,
     IP: "10.0.0.1",
@@ -70,27 +74,35 @@ export function host(name: string, content = "", more: Attributes = {}): string 
     DMAX: 0,
     LOCATION: "unspecified",
     GMOND_STARTED: 1_699_999_000,
-    ...more,
+    ...overrides,
   };
   return `${tag("HOST", attributes)}>\n${content}</HOST>\n`;
 }
 
-export function cluster(name: string, content: string, more: Attributes = {}): string {
-  const attributes = { NAME: name, LOCALTIME: LOCALTIME_S, OWNER: "o", LATLONG: "l", URL: "u", ...more };
+/** Builds a CLUSTER element around `content`. */
+export function cluster(name: string, content: string, overrides: Attributes = {}): string {
+  const attributes = { NAME: name, LOCALTIME: LOCALTIME_S, OWNER: "o", LATLONG: "l", URL: "u", ...overrides };
   return `${tag("CLUSTER", attributes)}>\n${content}</CLUSTER>\n`;
 }
 
-export function grid(name: string, content: string, more: Attributes = {}): string {
-  const attributes = { NAME: name, AUTHORITY: "http://a/", LOCALTIME: LOCALTIME_S, ...more };
+/** Builds a GRID element around `content`. */
+export function grid(name: string, content: string, overrides: Attributes = {}): string {
+  const attributes = { NAME: name, AUTHORITY: "http://a/", LOCALTIME: LOCALTIME_S, ...overrides };
   return `${tag("GRID", attributes)}>\n${content}</GRID>\n`;
 }
 
-/** HOSTS as gmetad writes it. */
+/** Builds a HOSTS element as gmetad writes it. */
 export function hostCounts(up: number | string, down: number | string): string {
   return `${tag("HOSTS", { UP: up, DOWN: down, SOURCE: "gmetad" })}/>\n`;
 }
 
-export function metricSum(name: string, sum: number | string, num: number | string, more: Attributes = {}): string {
+/** Builds a METRICS element, which holds the sum of a metric over `num` hosts. */
+export function metricSum(
+  name: string,
+  sum: number | string,
+  num: number | string,
+  overrides: Attributes = {},
+): string {
   const attributes = {
     NAME: name,
     SUM: sum,
@@ -99,11 +111,12 @@ export function metricSum(name: string, sum: number | string, num: number | stri
     UNITS: "",
     SLOPE: "both",
     SOURCE: "gmond",
-    ...more,
+    ...overrides,
   };
   return `${tag("METRICS", attributes)}>\n<EXTRA_DATA>\n</EXTRA_DATA>\n</METRICS>\n`;
 }
 
+/** Wraps `content` in an XML declaration and a GANGLIA_XML element. */
 export function document(content: string, source = "gmond"): string {
   return `<?xml version="1.0" encoding="ISO-8859-1" standalone="yes"?>\n<GANGLIA_XML VERSION="3.7.2" SOURCE="${source}">\n${content}</GANGLIA_XML>\n`;
 }

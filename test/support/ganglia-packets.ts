@@ -11,74 +11,83 @@ import {
   PACKET_U_SHORT,
 } from "../../core/wire/ganglia/packets/packet-decoder.js";
 
-/** Which host and metric a message is about. */
+/** Identifies the host and metric that a message refers to. */
 export interface PacketIdentity {
-  /** "ip:name" if spoofed. */
+  /** The host name, or "ip:name" if spoofed. */
   readonly host: string;
   readonly metric: string;
   readonly spoof?: boolean;
 }
 
-/** The extra pairs of `meta` are in the order of documents, which is reversed in messages. */
+/**
+ * Builds a metadata packet. `meta` lists the extra key-value pairs in document order. They are encoded in reverse
+ * order.
+ */
 export function metadataPacket(identity: PacketIdentity, meta: Omit<MetricMeta, "name">): Buffer {
   const extra: ExtraPair[] = [...meta.extra].reverse();
   return Buffer.concat([
-    opening(PACKET_METADATA, identity),
-    text(meta.type),
-    text(identity.metric),
-    text(meta.units),
-    u32(SLOPES.indexOf(meta.slope)),
-    u32(meta.tmaxS),
-    u32(meta.dmaxS),
-    u32(extra.length),
-    ...extra.flatMap(([key, value]) => [text(key), text(value)]),
+    encodeHeader(PACKET_METADATA, identity),
+    encodeString(meta.type),
+    encodeString(identity.metric),
+    encodeString(meta.units),
+    encodeUint32(SLOPES.indexOf(meta.slope)),
+    encodeUint32(meta.tmaxS),
+    encodeUint32(meta.dmaxS),
+    encodeUint32(extra.length),
+    ...extra.flatMap(([key, value]) => [encodeString(key), encodeString(value)]),
   ]);
 }
 
-/** As gmetric sends every value. */
+/** Builds a packet with a string value. gmetric sends all values as strings. */
 export function stringPacket(identity: PacketIdentity, value: string, format = "%s"): Buffer {
-  return Buffer.concat([opening(PACKET_STRING, identity), text(format), text(value)]);
+  return Buffer.concat([encodeHeader(PACKET_STRING, identity), encodeString(format), encodeString(value)]);
 }
 
+/** Builds a packet with an unsigned 16-bit value. */
 export function uShortPacket(identity: PacketIdentity, value: number, format = "%hu"): Buffer {
-  return Buffer.concat([opening(PACKET_U_SHORT, identity), text(format), u32(value)]);
+  return Buffer.concat([encodeHeader(PACKET_U_SHORT, identity), encodeString(format), encodeUint32(value)]);
 }
 
+/** Builds a packet with a signed 16-bit value. */
 export function shortPacket(identity: PacketIdentity, value: number, format = "%hi"): Buffer {
-  return Buffer.concat([opening(PACKET_SHORT, identity), text(format), u32(value >>> 0)]);
+  return Buffer.concat([encodeHeader(PACKET_SHORT, identity), encodeString(format), encodeUint32(value >>> 0)]);
 }
 
+/** Builds a packet with a signed 32-bit value. */
 export function intPacket(identity: PacketIdentity, value: number, format = "%i"): Buffer {
-  return Buffer.concat([opening(PACKET_INT, identity), text(format), u32(value >>> 0)]);
+  return Buffer.concat([encodeHeader(PACKET_INT, identity), encodeString(format), encodeUint32(value >>> 0)]);
 }
 
+/** Builds a packet with an unsigned 32-bit value. */
 export function uIntPacket(identity: PacketIdentity, value: number, format = "%u"): Buffer {
-  return Buffer.concat([opening(PACKET_U_INT, identity), text(format), u32(value)]);
+  return Buffer.concat([encodeHeader(PACKET_U_INT, identity), encodeString(format), encodeUint32(value)]);
 }
 
+/** Builds a packet with a single-precision value. */
 export function floatPacket(identity: PacketIdentity, value: number, format = "%f"): Buffer {
   const bytes = Buffer.alloc(4);
   bytes.writeFloatBE(value);
-  return Buffer.concat([opening(PACKET_FLOAT, identity), text(format), bytes]);
+  return Buffer.concat([encodeHeader(PACKET_FLOAT, identity), encodeString(format), bytes]);
 }
 
+/** Builds a packet with a double-precision value. */
 export function doublePacket(identity: PacketIdentity, value: number, format = "%f"): Buffer {
   const bytes = Buffer.alloc(8);
   bytes.writeDoubleBE(value);
-  return Buffer.concat([opening(PACKET_DOUBLE, identity), text(format), bytes]);
+  return Buffer.concat([encodeHeader(PACKET_DOUBLE, identity), encodeString(format), bytes]);
 }
 
-function opening(id: number, { host, metric, spoof = false }: PacketIdentity): Buffer {
-  return Buffer.concat([u32(id), text(host), text(metric), u32(spoof ? 1 : 0)]);
+function encodeHeader(id: number, { host, metric, spoof = false }: PacketIdentity): Buffer {
+  return Buffer.concat([encodeUint32(id), encodeString(host), encodeString(metric), encodeUint32(spoof ? 1 : 0)]);
 }
 
-function u32(value: number): Buffer {
+function encodeUint32(value: number): Buffer {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32BE(value);
   return bytes;
 }
 
-function text(value: string): Buffer {
+function encodeString(value: string): Buffer {
   const bytes = Buffer.from(value, "utf8");
-  return Buffer.concat([u32(bytes.length), bytes, Buffer.alloc((4 - (bytes.length % 4)) % 4)]);
+  return Buffer.concat([encodeUint32(bytes.length), bytes, Buffer.alloc((4 - (bytes.length % 4)) % 4)]);
 }

@@ -1,6 +1,6 @@
-/** Ganglia documents as trees, to compare those of two servers element by element. */
+/** Parses Ganglia documents into trees, so that the output of two servers can be compared element by element. */
 import { XMLParser, XMLValidator } from "fast-xml-parser";
-import { CHARACTERS } from "../../core/wire/xml/escape.js";
+import { CHARACTER_BY_ENTITY } from "../../core/wire/xml/escape.js";
 
 export interface Element {
   readonly name: string;
@@ -14,30 +14,34 @@ const parser = new XMLParser({
   attributeNamePrefix: "",
   ignoreDeclaration: true,
   trimValues: false,
-  // It would replace no-break spaces by plain ones.
+  // Entity processing would replace non-breaking spaces with regular spaces.
   processEntities: false,
   attributeValueProcessor: (_name, value) =>
     value.replace(/&(?:#(\d+)|(\w+));/g, (whole, code, name) =>
-      code === undefined ? (CHARACTERS[name] ?? whole) : String.fromCodePoint(Number(code)),
+      code === undefined ? (CHARACTER_BY_ENTITY[name] ?? whole) : String.fromCodePoint(Number(code)),
     ),
 });
 
-export function tree(document: string): Element {
-  const valid = XMLValidator.validate(document);
-  if (valid !== true) throw new Error(valid.err.msg);
+/**
+ * Parses a document and returns its root element.
+ * @throws Error if the XML is malformed
+ */
+export function parseTree(document: string): Element {
+  const validation = XMLValidator.validate(document);
+  if (validation !== true) throw new Error(validation.err.msg);
   return toElements(parser.parse(document))[0] as Element;
 }
 
-/** What the parser returns for an element: its children by its name, and its attributes. */
-interface Parsed {
+/** The parser's output for an element: its children, keyed by the element's name, and its attributes. */
+interface ParsedElement {
   readonly [name: string]: unknown;
   readonly ":@"?: Readonly<Record<string, string>>;
 }
 
-function toElements(parts: readonly Parsed[]): Element[] {
+function toElements(parts: readonly ParsedElement[]): Element[] {
   return parts.flatMap(({ ":@": attributes = {}, ...content }) =>
     Object.entries(content).flatMap(([name, children]) =>
-      name === "#text" ? [] : [{ name, attributes, children: toElements(children as Parsed[]) }],
+      name === "#text" ? [] : [{ name, attributes, children: toElements(children as ParsedElement[]) }],
     ),
   );
 }
@@ -51,27 +55,27 @@ interface Comparable {
 }
 
 /**
- * Removes values in which two servers may differ: gmetad repeats the LOCALTIME that it read last, and rounds its ages to whole
- * seconds again.
- * @param without further attributes of which only the presence is compared
+ * Removes the values that may differ between two servers: gmetad repeats the last LOCALTIME it read, and re-rounds ages
+ * to whole seconds.
+ * @param ignored additional attributes that are only checked for presence
  */
-export function comparable(element: Element, without: readonly string[] = []): Comparable {
-  const vague = ["LOCALTIME", "REPORTED", ...without];
-  const attributes = Object.fromEntries(Object.entries(element.attributes).filter(([key]) => !vague.includes(key)));
-  const children = element.children.map((child) => comparable(child, without));
-  // The order matters only for extra data.
-  const order = (child: unknown) => JSON.stringify(child);
-  if (element.name !== "EXTRA_DATA") children.sort((a, b) => (order(a) < order(b) ? -1 : 1));
+export function toComparable(element: Element, ignored: readonly string[] = []): Comparable {
+  const masked = ["LOCALTIME", "REPORTED", ...ignored];
+  const attributes = Object.fromEntries(Object.entries(element.attributes).filter(([key]) => !masked.includes(key)));
+  const children = element.children.map((child) => toComparable(child, ignored));
+  // Child order matters only for extra data.
+  const toSortKey = (child: unknown) => JSON.stringify(child);
+  if (element.name !== "EXTRA_DATA") children.sort((a, b) => (toSortKey(a) < toSortKey(b) ? -1 : 1));
   const times = Object.keys(element.attributes)
-    .filter((name) => vague.includes(name))
+    .filter((name) => masked.includes(name))
     .sort();
   return { name: element.name, attributes, times, children };
 }
 
-/** All elements with this name below the given one, at any depth, in document order. */
-export function* elements(element: Element, name: string): Generator<Element> {
+/** Yields all descendants with the given name, in document order. */
+export function* findElements(element: Element, name: string): Generator<Element> {
   for (const child of element.children) {
     if (child.name === name) yield child;
-    yield* elements(child, name);
+    yield* findElements(child, name);
   }
 }

@@ -1,6 +1,6 @@
-/** An incident for the alerts page, with default fields that can be overridden. */
 import type { Incident } from "../../viewer/api/incidents.js";
 
+/** Creates an incident for the alerts page, with default fields that can be overridden. */
 export function makePageIncident(fields: Partial<Incident> = {}): Incident {
   return {
     id: "7-run",

@@ -1,4 +1,3 @@
-/** The Archive port in its simplest form: everything in memory, nothing on disk. The reference for other stores. */
 import type {
   Archive,
   ArchiveTraits,
@@ -16,11 +15,15 @@ import { joinSeries } from "../../core/model/history/join-series.js";
 import type { Series, SeriesKey } from "../../core/model/history/series.js";
 import { requireBatches } from "../../storage/batch.js";
 import { StorageError } from "../../storage/errors.js";
-import { cutSeries, endOf, firstAfter, sliceSeries } from "../../storage/series.js";
+import { findFirstAfter, getRangeEndMs, sliceByTime, sliceSeries } from "../../storage/series.js";
 
-/** Parts in chronological order, by key text. Can outlive the archive, like a file. */
+/**
+ * The parts of each series in chronological order, indexed by formatted key. Like a file, this data can outlive the
+ * archive.
+ */
 export type MemoryData = Map<string, Series[]>;
 
+/** A minimal in-memory implementation of the Archive port that serves as the reference for other stores. */
 export class MemoryArchive implements Archive {
   readonly traits: ArchiveTraits = Object.freeze({
     name: "memory",
@@ -40,27 +43,27 @@ export class MemoryArchive implements Archive {
     this.#requireOpen();
     requireBatches(batches);
     for (const { key, series } of batches) {
-      const parts = this.#data.get(keyText(key)) ?? [];
+      const parts = this.#data.get(formatKey(key)) ?? [];
       const newestMs = parts.at(-1)?.timesMs.at(-1) ?? Number.NEGATIVE_INFINITY;
-      // Always a copy, so that the caller can reuse the arrays.
-      const fresh = joinSeries([sliceSeries(series, firstAfter(series.timesMs, newestMs))]);
+      // The data is always copied, so that the caller can reuse the arrays.
+      const fresh = joinSeries([sliceSeries(series, findFirstAfter(series.timesMs, newestMs))]);
       if (fresh === undefined) continue;
       parts.push(fresh);
-      this.#data.set(keyText(key), parts);
+      this.#data.set(formatKey(key), parts);
     }
   }
 
   async read({ key, fromMs, toMs }: SeriesQuery): Promise<Series | undefined> {
     this.#requireOpen();
-    const parts = this.#data.get(keyText(key)) ?? [];
-    return joinSeries(parts.map((part) => cutSeries(part, fromMs, toMs)));
+    const parts = this.#data.get(formatKey(key)) ?? [];
+    return joinSeries(parts.map((part) => sliceByTime(part, fromMs, toMs)));
   }
 
   async readMany(query: ManySamplesQuery): Promise<readonly NamedSeries[]> {
     this.#requireOpen();
     const found: NamedSeries[] = [];
     let samples = 0;
-    for (const { name, parts } of this.#many(query)) {
+    for (const { name, parts } of this.#selectMany(query)) {
       const series = joinSeries(parts);
       if (series === undefined) continue;
       found.push({ name, series });
@@ -73,17 +76,17 @@ export class MemoryArchive implements Archive {
   async bucketMany(query: ManyBucketsQuery): Promise<NamedBuckets> {
     this.#requireOpen();
     const buckets = new NamedGrid(query, query.cellsMax);
-    for (const { name, parts } of this.#many(query)) for (const part of parts) buckets.addSeries(name, part);
+    for (const { name, parts } of this.#selectMany(query)) for (const part of parts) buckets.addSeries(name, part);
     return buckets.finish();
   }
 
-  /** The samples of each requested series. */
-  *#many(query: ManyQuery): Generator<{ name: string; parts: Series[] }> {
+  /** Yields the samples of each requested series. */
+  *#selectMany(query: ManyQuery): Generator<{ name: string; parts: Series[] }> {
     for (const [text, parts] of this.#data) {
       const [cluster, host, metric] = text.split("\0") as [string, string, string];
       if (cluster !== query.cluster || (query.host ?? host) !== host || (query.metric ?? metric) !== metric) continue;
       const name = query.host === undefined ? host : metric;
-      yield { name, parts: parts.map((part) => cutSeries(part, query.fromMs, endOf(query, name))) };
+      yield { name, parts: parts.map((part) => sliceByTime(part, query.fromMs, getRangeEndMs(query, name))) };
     }
   }
 
@@ -107,7 +110,7 @@ export class MemoryArchive implements Archive {
   }
 }
 
-/** Names have no control characters, so NUL separates the parts. */
-function keyText(key: SeriesKey): string {
+/** Joins the parts of a key with NUL, which is safe because names contain no control characters. */
+function formatKey(key: SeriesKey): string {
   return `${key.cluster}\0${key.host}\0${key.metric}`;
 }

@@ -1,4 +1,3 @@
-/** Log segments in memory, with simulated disk errors, kills and power failures. */
 import type { LogFile, LogFiles } from "../../core/record-log/record-log.js";
 
 export type LogOperation = "open" | "write" | "sync" | "flush" | "truncate" | "remove" | "read";
@@ -8,16 +7,17 @@ interface StoredFile {
   syncedBytes: number;
 }
 
+/** In-memory log segments with simulated disk errors, kills and power failures. */
 export class MemoryLogFiles implements LogFiles {
   readonly files = new Map<string, StoredFile>();
-  /** Free space; a longer write stores what fits, then fails with ENOSPC. */
+  /** Remaining free space in bytes. A larger write stores as much as fits and then fails with ENOSPC. */
   freeBytes = Number.POSITIVE_INFINITY;
-  /** Called before each operation, with the bytes of a write; may throw an error of the disk. */
+  /** Called before each operation, with the data if it is a write. May throw a disk error. */
   before: (operation: LogOperation, name: string, bytes?: Uint8Array) => void = () => {};
-  /** Limit of bytes per write, to simulate short writes. */
+  /** Maximum number of bytes per write, to simulate short writes. */
   writeBytesMax = Number.POSITIVE_INFINITY;
   openHandles = 0;
-  /** Functions that end pending flushes. If undefined, files opened from now on have no flush. */
+  /** Callbacks that complete pending flushes. If undefined, subsequently opened files have no flush method. */
   flushes: (() => void)[] | undefined;
 
   list(): string[] {
@@ -27,7 +27,7 @@ export class MemoryLogFiles implements LogFiles {
   read(name: string): Uint8Array {
     this.before("read", name);
     const file = this.files.get(name);
-    if (file === undefined) throw diskError("ENOENT");
+    if (file === undefined) throw createDiskError("ENOENT");
     return file.bytes.slice();
   }
 
@@ -39,7 +39,7 @@ export class MemoryLogFiles implements LogFiles {
       this.files.set(name, file);
     }
     this.openHandles++;
-    return this.#handle(name, file);
+    return this.#createHandle(name, file);
   }
 
   remove(name: string): void {
@@ -47,8 +47,8 @@ export class MemoryLogFiles implements LogFiles {
     this.files.delete(name);
   }
 
-  /** The content of a file, empty if it does not exist. */
-  bytesOf(name: string): Uint8Array {
+  /** Returns a file's content, which is empty if the file does not exist. */
+  getBytes(name: string): Uint8Array {
     return (this.files.get(name)?.bytes ?? new Uint8Array(0)).slice();
   }
 
@@ -56,24 +56,26 @@ export class MemoryLogFiles implements LogFiles {
     this.files.set(name, { bytes: bytes.slice(), syncedBytes: bytes.length });
   }
 
-  /** What the next process finds after a kill -9: everything that was written. */
+  /** Returns the files as the next process would see them after kill -9, including everything that was written. */
   afterKill(): MemoryLogFiles {
     return this.#copy((file) => file.bytes);
   }
 
-  /** What the next process finds after a power failure in the worst case: only what was synced. */
+  /**
+   * Returns the files as the next process would see them after a worst-case power failure, with only the synced data.
+   */
   afterPowerCut(): MemoryLogFiles {
     return this.#copy((file) => file.bytes.slice(0, file.syncedBytes));
   }
 
-  #copy(bytesOf: (file: StoredFile) => Uint8Array): MemoryLogFiles {
+  #copy(getBytes: (file: StoredFile) => Uint8Array): MemoryLogFiles {
     const copy = new MemoryLogFiles();
-    for (const [name, file] of this.files) copy.put(name, bytesOf(file));
+    for (const [name, file] of this.files) copy.put(name, getBytes(file));
     return copy;
   }
 
-  #handle(name: string, file: StoredFile): LogFile {
-    let fault: unknown;
+  #createHandle(name: string, file: StoredFile): LogFile {
+    let pendingError: unknown;
     const flush = (done: () => void) => {
       const { length } = file.bytes;
       this.flushes?.push(() => {
@@ -81,7 +83,7 @@ export class MemoryLogFiles implements LogFiles {
           this.before("flush", name);
           file.syncedBytes = Math.max(file.syncedBytes, Math.min(length, file.bytes.length));
         } catch (error) {
-          fault = error;
+          pendingError = error;
         }
         done();
       });
@@ -90,15 +92,15 @@ export class MemoryLogFiles implements LogFiles {
       ...(this.flushes === undefined ? {} : { flush }),
       write: (bytes) => {
         this.before("write", name, bytes);
-        const taken = Math.min(bytes.length, this.writeBytesMax, this.freeBytes);
-        if (taken === 0) throw diskError("ENOSPC");
-        file.bytes = appended(file.bytes, bytes.subarray(0, taken));
-        this.freeBytes -= taken;
-        return taken;
+        const writtenBytes = Math.min(bytes.length, this.writeBytesMax, this.freeBytes);
+        if (writtenBytes === 0) throw createDiskError("ENOSPC");
+        file.bytes = appendBytes(file.bytes, bytes.subarray(0, writtenBytes));
+        this.freeBytes -= writtenBytes;
+        return writtenBytes;
       },
       sync: () => {
-        const failure = fault;
-        fault = undefined;
+        const failure = pendingError;
+        pendingError = undefined;
         if (failure !== undefined) throw failure;
         this.before("sync", name);
         file.syncedBytes = file.bytes.length;
@@ -116,19 +118,19 @@ export class MemoryLogFiles implements LogFiles {
   }
 }
 
-/** Leaves spare room, so that a long log is not copied at each write. */
-function appended(bytes: Uint8Array, more: Uint8Array): Uint8Array {
-  const length = bytes.length + more.length;
+/** Appends bytes and reserves spare capacity, so that a long log is not copied on every write. */
+function appendBytes(bytes: Uint8Array, extra: Uint8Array): Uint8Array {
+  const length = bytes.length + extra.length;
   const hasRoom = bytes.byteOffset + length <= bytes.buffer.byteLength;
   const longer = hasRoom
     ? new Uint8Array(bytes.buffer, bytes.byteOffset, length)
     : new Uint8Array(2 * length).subarray(0, length);
   if (!hasRoom) longer.set(bytes);
-  longer.set(more, bytes.length);
+  longer.set(extra, bytes.length);
   return longer;
 }
 
-/** An error as node:fs throws it. */
-export function diskError(code: string): Error {
+/** Creates an error like those that node:fs throws. */
+export function createDiskError(code: string): Error {
   return Object.assign(new Error(`${code}: the test's disk says so`), { code });
 }

@@ -1,12 +1,12 @@
-/** Answers queries with the given series. */
 import type { Clock } from "../../core/base/clock.js";
 import type { SeriesData } from "../../core/promql/data.js";
 import type { QueryPort } from "../../core/promql/port.js";
 import { runQuery } from "../../core/promql/run.js";
-import { madeSeries, memoryQueryData } from "./memory-query-data.js";
+import { createFakeSeries, createMemoryQueryData } from "./memory-query-data.js";
 
-export function memoryQueryPort(series: readonly SeriesData[], clock: Clock): QueryPort {
-  const data = memoryQueryData(series);
+/** Creates a query port that evaluates queries against the given series. */
+export function createMemoryQueryPort(series: readonly SeriesData[], clock: Clock): QueryPort {
+  const data = createMemoryQueryData(series);
   return {
     query: (query, signal) => runQuery(query, { data, clock, signal }),
     async series(selectors, fromMs, toMs) {
@@ -17,14 +17,14 @@ export function memoryQueryPort(series: readonly SeriesData[], clock: Clock): Qu
   };
 }
 
-/** One sample per minute, up to `endMs`. */
-export function seriesUntil(
+/** Creates a series with one sample per minute, ending at `endMs`. */
+export function createSeriesUntil(
   endMs: number,
   name: string,
   labels: Readonly<Record<string, string>>,
   values: readonly (number | undefined)[],
 ): SeriesData {
-  const made = madeSeries(name, labels, values);
+  const template = createFakeSeries(name, labels, values);
   const startMs = endMs - (values.length - 1) * 60_000;
-  return { ...made, timesMs: made.timesMs.map((timeMs) => startMs + timeMs) };
+  return { ...template, timesMs: template.timesMs.map((timeMs) => startMs + timeMs) };
 }

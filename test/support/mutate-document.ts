@@ -1,19 +1,19 @@
 /**
- * Damages Ganglia documents: by random bytes, and in ways in which gmond, gmetad and networks are known to break them. The
- * latter work on lines, because both programs write one tag per line.
+ * Corrupts Ganglia documents, either with random bytes or by imitating known gmond, gmetad and network failures. The
+ * imitated failures operate on lines, because gmond and gmetad write one tag per line.
  */
 import type { SeededRandom } from "./seeded-random.js";
 
-/** Text with a meaning in XML. */
-const PALETTE = Buffer.from(
+/** Characters that have special meaning in XML. */
+const MUTATION_ALPHABET = Buffer.from(
   "<>/\"'&;#=!?-[] \n\0\u0001\u00ff<HOST </HOST></CLUSTER><METRIC <METRICS <GRID <EXTRA_DATA>NAMEVALTNSUM0123456789",
   "latin1",
 );
 
-/** Size of gmond's buffer for a line. */
+/** Size of gmond's line buffer. */
 const LINE_BYTES = 1_023;
 
-const RAW = [
+const RAW_FRAGMENTS = [
   "&",
   "<",
   ">",
@@ -33,51 +33,56 @@ const NUMBERS = ["", "-1", "nan", "inf", "1e400", "99999999999999999999", "42949
 
 type LineMutation = (random: SeededRandom, lines: string[], at: number) => void;
 
-/** Each gets the lines of the document as latin1 text, and the index of the line to damage. */
+/** Each mutation receives the document's lines as latin1 text, and the index of the line to corrupt. */
 const LINE_MUTATIONS: readonly LineMutation[] = [
-  // The line lacks its end, including the newline, as if it did not fit into the writer's buffer.
-  (random, lines, at) => join(lines, at, (line) => line.slice(0, random.below(line.length + 1))),
+  // The line is truncated and loses its newline, as if it had overflowed the writer's buffer.
+  (random, lines, at) => corruptAndJoinLines(lines, at, (line) => line.slice(0, random.below(line.length + 1))),
   (random, lines, at) =>
-    join(lines, at, (line) => line.replace(/VAL="/, `VAL="${"L".repeat(random.below(1_200))}`).slice(0, LINE_BYTES)),
-  // Lines lost, repeated or reordered.
+    corruptAndJoinLines(lines, at, (line) =>
+      line.replace(/VAL="/, `VAL="${"L".repeat(random.below(1_200))}`).slice(0, LINE_BYTES),
+    ),
+  // Lines are lost, repeated or reordered.
   (random, lines, at) => lines.splice(at, 1 + random.below(3)),
   (random, lines, at) => lines.splice(at, 0, ...lines.slice(at, at + 1 + random.below(20))),
   (random, lines, at) => lines.splice(random.below(lines.length), 0, ...lines.splice(at, 1 + random.below(5))),
-  // Raw bytes in a value.
+  // Raw bytes are inserted into a value.
   (random, lines, at) => {
-    lines[at] = (lines[at] ?? "").replace(anyValue(random), (_, key, value: string) => {
-      const place = random.below(value.length + 1);
-      return ` ${key}="${value.slice(0, place)}${random.pick(RAW)}${value.slice(place)}"`;
+    lines[at] = (lines[at] ?? "").replace(pickAttributePattern(random), (_, key, value: string) => {
+      const position = random.below(value.length + 1);
+      return ` ${key}="${value.slice(0, position)}${random.pick(RAW_FRAGMENTS)}${value.slice(position)}"`;
     });
   },
-  // Something else instead of a number.
+  // A number is replaced with a different value.
   (random, lines, at) => {
-    lines[at] = (lines[at] ?? "").replace(anyValue(random), (_, key) => ` ${key}="${random.pick(NUMBERS)}"`);
+    lines[at] = (lines[at] ?? "").replace(
+      pickAttributePattern(random),
+      (_, key) => ` ${key}="${random.pick(NUMBERS)}"`,
+    );
   },
-  // An attribute lost, repeated or with other quotes.
+  // An attribute is lost, repeated or quoted differently.
   (random, lines, at) => {
-    lines[at] = (lines[at] ?? "").replace(anyValue(random), "");
+    lines[at] = (lines[at] ?? "").replace(pickAttributePattern(random), "");
   },
   (random, lines, at) => {
-    lines[at] = (lines[at] ?? "").replace(anyValue(random), "$&$&");
+    lines[at] = (lines[at] ?? "").replace(pickAttributePattern(random), "$&$&");
   },
   (random, lines, at) => {
-    lines[at] = (lines[at] ?? "").replace(anyValue(random), " $1='$2'");
+    lines[at] = (lines[at] ?? "").replace(pickAttributePattern(random), " $1='$2'");
   },
 ];
 
-/** Matches one of the first few attributes of a line. */
-function anyValue(random: SeededRandom): RegExp {
+/** Returns a pattern that matches one of the first few attributes of a line. */
+function pickAttributePattern(random: SeededRandom): RegExp {
   return new RegExp(`(?<=^(?:[^"]*"[^"]*"){${random.below(4)}}) ([A-Z_]+)="([^"]*)"`);
 }
 
-function join(lines: string[], at: number, spoil: (line: string) => string): void {
-  lines.splice(at, 2, spoil(lines[at] ?? "") + (lines[at + 1] ?? ""));
+function corruptAndJoinLines(lines: string[], at: number, corrupt: (line: string) => string): void {
+  lines.splice(at, 2, corrupt(lines[at] ?? "") + (lines[at + 1] ?? ""));
 }
 
 /**
- * Damages the document in one to three ways, which depend only on the random numbers.
- * @returns new bytes, occasionally equal to the old ones, at most a few kilobytes longer
+ * Applies one to three mutations to the document. The result depends only on the random number generator.
+ * @returns the mutated bytes, which occasionally equal the original and are at most a few kilobytes longer
  */
 export function mutateDocument(random: SeededRandom, bytes: Uint8Array): Uint8Array {
   let mutated = bytes;
@@ -89,13 +94,15 @@ export function mutateDocument(random: SeededRandom, bytes: Uint8Array): Uint8Ar
   return mutated;
 }
 
-/** Changes a byte, or removes, inserts or repeats some. */
+/** Changes one byte, or removes, inserts or repeats a run of bytes. */
 function mutateBytes(random: SeededRandom, bytes: Uint8Array): Uint8Array {
   const at = random.below(bytes.length + 1);
-  const byte = random.chance(0.5) ? random.below(256) : (PALETTE[random.below(PALETTE.length)] as number);
+  const byte = random.chance(0.5)
+    ? random.below(256)
+    : (MUTATION_ALPHABET[random.below(MUTATION_ALPHABET.length)] as number);
   const length = random.below(12);
-  const replace = (removed: number, put: Uint8Array) =>
-    Buffer.concat([bytes.subarray(0, at), put, bytes.subarray(Math.min(bytes.length, at + removed))]);
+  const replace = (removed: number, inserted: Uint8Array) =>
+    Buffer.concat([bytes.subarray(0, at), inserted, bytes.subarray(Math.min(bytes.length, at + removed))]);
   switch (random.below(5)) {
     case 0:
       return replace(1, Uint8Array.of(byte));

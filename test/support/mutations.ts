@@ -1,31 +1,39 @@
-/** Damages datagrams. The same seed always damages them in the same way. */
+/** Corrupts datagrams. The same seed always produces the same result. */
 import type { SeededRandom } from "./seeded-random.js";
 
-/** Bytes with a meaning for decoders: ids of all families, false counts, formats, the ":" that separates names. */
-const PALETTE = Buffer.from("000000800000008500000086ffffffff7fffffff0000100000001001000000001a25732e666e3a", "hex");
+/**
+ * Bytes that have special meaning to decoders: message IDs from every protocol family, bogus counts, formats and the
+ * ":" name separator.
+ */
+const MUTATION_ALPHABET = Buffer.from(
+  "000000800000008500000086ffffffff7fffffff0000100000001001000000001a25732e666e3a",
+  "hex",
+);
 
-/** Counts and ids that announce more data than there is. */
-const LIES = [0, 1, 51, 127, 128, 133, 136, 137, 4_096, 4_097, 65_535, 0x7fffffff, 0x80000000, 0xfffffffc, 0xffffffff];
+/** Bogus counts and IDs that claim more data than the packet contains. */
+const BOGUS_WORDS = [
+  0, 1, 51, 127, 128, 133, 136, 137, 4_096, 4_097, 65_535, 0x7fffffff, 0x80000000, 0xfffffffc, 0xffffffff,
+];
 
-/** More than a datagram that arrives here may have. */
+/** An upper bound on the size of a received datagram. */
 const BYTES_MAX = 65_535;
 
-/** @returns a copy of the datagram with some bytes changed, removed, inserted or repeated */
+/** Returns a copy of the datagram with some bytes changed, removed, inserted or repeated. */
 export function mutatePacket(random: SeededRandom, base: Uint8Array): Uint8Array {
   switch (random.below(8)) {
     case 0:
       return base.slice(0, random.below(base.length + 1));
     case 1:
-      return withWord(base, random.below(base.length), random.pick(LIES));
+      return withWord(base, random.below(base.length), random.pick(BOGUS_WORDS));
     case 2:
-      // The id of a different family, followed by the rest of this message.
-      return withWord(base, 0, random.pick(LIES));
+      // Keep the message body but use an ID from a different protocol family.
+      return withWord(base, 0, random.pick(BOGUS_WORDS));
     case 3:
-      return repeated(random, base);
+      return repeatPart(random, base);
     case 4:
       return Uint8Array.from({ length: random.below(200) }, () => random.below(256));
     default:
-      return random.mutated(base, PALETTE);
+      return random.mutate(base, MUTATION_ALPHABET);
   }
 }
 
@@ -36,8 +44,8 @@ function withWord(base: Uint8Array, at: number, word: number): Uint8Array {
   return bytes;
 }
 
-/** Repeats a part of it many times, up to the limit of UDP. */
-function repeated(random: SeededRandom, base: Uint8Array): Uint8Array {
+/** Repeats part of the datagram many times, up to the UDP size limit. */
+function repeatPart(random: SeededRandom, base: Uint8Array): Uint8Array {
   const at = random.below(base.length + 1);
   const part = base.slice(at, at + 1 + random.below(40));
   const times = Math.min(random.below(2_000), Math.floor((BYTES_MAX - base.length) / Math.max(part.length, 1)));

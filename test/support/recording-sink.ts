@@ -1,10 +1,9 @@
-/** A FrameSink that keeps only the newest values, with a view like the collector's. */
 import { ClusterIndex, type IndexLimits } from "../../core/model/hosts/cluster-index.js";
 import type { ClusterView, Column } from "../../core/model/hosts/columns.js";
 import type { Frame, FrameSink } from "../../core/model/hosts/frame.js";
 import type { ClusterFacts, HostFacts } from "../../core/model/hosts/host.js";
 import type { MetricMeta } from "../../core/model/hosts/metric.js";
-import { nameFault } from "../../core/model/hosts/names.js";
+import { findNameProblem } from "../../core/model/hosts/names.js";
 import type { ReportedSummary } from "../../core/model/hosts/summary.js";
 
 export interface RecordedCell {
@@ -13,7 +12,7 @@ export interface RecordedCell {
   readonly decimals: number;
 }
 
-/** All data of a cluster by name, for comparison with deep equality. */
+/** All of a cluster's data, keyed by name, for deep equality checks. */
 export interface RecordedCluster {
   readonly facts: ClusterFacts;
   readonly hosts: Record<string, RecordedHost>;
@@ -33,6 +32,7 @@ interface Table {
   frameTimeMs: number;
 }
 
+/** A FrameSink that keeps only the newest values and exposes a view like the collector's. */
 export class RecordingSink implements FrameSink {
   readonly summaries: ReportedSummary[] = [];
   frames = 0;
@@ -46,20 +46,20 @@ export class RecordingSink implements FrameSink {
   }
 
   index(clusterName: string): ClusterIndex | undefined {
-    const known = this.#tables.get(clusterName);
-    if (known !== undefined) return known.index;
-    if (nameFault(clusterName) !== undefined || this.#tables.size >= this.#clustersMax) return undefined;
+    const existing = this.#tables.get(clusterName);
+    if (existing !== undefined) return existing.index;
+    if (findNameProblem(clusterName) !== undefined || this.#tables.size >= this.#clustersMax) return undefined;
     const index = new ClusterIndex(clusterName, this.#limits);
     this.#tables.set(clusterName, { index, cells: new Map(), reportedMs: new Map(), frameTimeMs: 0 });
     return index;
   }
 
-  /** Forgets the cluster. */
+  /** Removes the cluster and all its data. */
   drop(clusterName: string): void {
     this.#tables.delete(clusterName);
   }
 
-  /** Forgets values but not names, so that later cells can be told apart. */
+  /** Clears the values but keeps the names, so that cells received later can be identified. */
   clearCells(): void {
     for (const { cells, reportedMs } of this.#tables.values()) {
       cells.clear();
@@ -119,7 +119,7 @@ export class RecordingSink implements FrameSink {
     const { index } = table;
     const reportedMs = new Float64Array(index.rowCount);
     for (const [row, timeMs] of table.reportedMs) reportedMs[row] = timeMs;
-    const columns = Array.from({ length: index.columnCount }, (_, column) => columnOf(table, column));
+    const columns = Array.from({ length: index.columnCount }, (_, column) => getColumn(table, column));
     return {
       index,
       rowCount: index.rowCount,
@@ -138,7 +138,7 @@ export class RecordingSink implements FrameSink {
   }
 }
 
-function columnOf(table: Table, column: number): Column {
+function getColumn(table: Table, column: number): Column {
   const { index } = table;
   const { name, kind } = index.columnFacts(column);
   const timesMs = new Float64Array(index.rowCount);

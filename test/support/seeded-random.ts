@@ -1,4 +1,4 @@
-/** Reproducible random numbers; the seed is part of a test's title. */
+/** A reproducible random number generator. Tests include the seed in their titles. */
 export class SeededRandom {
   #state: number;
 
@@ -6,12 +6,12 @@ export class SeededRandom {
     this.#state = seed >>> 0;
   }
 
-  /** An integer from 0 to below `limit`. */
+  /** Returns an integer in [0, `limit`). */
   below(limit: number): number {
     return Math.floor(this.next() * limit);
   }
 
-  /** A number from 0 to below 1, by mulberry32: 32 bits of state are enough for tests. */
+  /** Returns a number in [0, 1). Uses mulberry32, whose 32 bits of state are enough for tests. */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let mixed = this.#state;
@@ -28,12 +28,15 @@ export class SeededRandom {
     return this.next() < probability;
   }
 
-  /** Changes, removes, inserts or repeats one to four bytes. */
-  mutated(bytes: Uint8Array, palette: Uint8Array): Uint8Array {
+  /**
+   * Returns a copy of the bytes with one to four random mutations, such as changed, removed, inserted or repeated
+   * bytes.
+   */
+  mutate(bytes: Uint8Array, alphabet: Uint8Array): Uint8Array {
     let list = Array.from(bytes);
     for (let i = 1 + this.below(4); i > 0; i--) {
       const at = this.below(list.length + 1);
-      const byte = this.chance(0.5) ? this.below(256) : (palette[this.below(palette.length)] as number);
+      const byte = this.chance(0.5) ? this.below(256) : (alphabet[this.below(alphabet.length)] as number);
       const length = this.below(12);
       switch (this.below(5)) {
         case 0:

@@ -1,6 +1,6 @@
 import { VirtualClock } from "./virtual-clock.js";
 
-/** Each reading takes `costMs`, so that work with a time limit stops after one or two readings. */
+/** A clock that advances by `costMs` on every read, so that time-limited work stops after one or two reads. */
 export class SlowClock extends VirtualClock {
   costMs = 0;
   #spentMs = 0;

@@ -1,7 +1,7 @@
-/** Long random series are shortened. The torture scripts set THOROUGH=1 and run them in full. */
+/** Whether long randomized tests run all their iterations. The torture scripts set THOROUGH=1. */
 export const IS_THOROUGH = process.env["THOROUGH"] === "1";
 
-/** @param count length of the whole series */
-export function shortened(count: number): number {
+/** Returns the number of iterations to run: `count` in a thorough run, and a fifth of it otherwise. */
+export function scaleIterations(count: number): number {
   return IS_THOROUGH ? count : Math.ceil(count / 5);
 }

@@ -1,19 +1,22 @@
-/** A clock that the test controls. Timers run in order of time, then of creation. */
 import type { Clock, Timer } from "../../core/base/clock.js";
 
-interface Pending {
+interface PendingTimer {
   readonly atMs: number;
   readonly order: number;
   readonly callback: () => void;
 }
 
+/** A clock controlled by the test. Timers fire in order of due time, with ties broken by creation order. */
 export class VirtualClock implements Clock {
   #elapsedMs = 0;
   #wallOffsetMs: number;
   #order = 0;
-  readonly #pending = new Set<Pending>();
+  readonly #pending = new Set<PendingTimer>();
 
-  /** @param startMs the first wall clock reading, epoch ms */
+  /**
+   * Creates a clock with no pending timers.
+   * @param startMs the initial wall clock time, as Unix time in milliseconds
+   */
   constructor(startMs = 1_700_000_000_000) {
     this.#wallOffsetMs = startMs;
   }
@@ -27,27 +30,27 @@ export class VirtualClock implements Clock {
   }
 
   setTimer(callback: () => void, delayMs: number): Timer {
-    const pending: Pending = { atMs: this.#elapsedMs + Math.max(0, delayMs), order: this.#order++, callback };
+    const pending: PendingTimer = { atMs: this.#elapsedMs + Math.max(0, delayMs), order: this.#order++, callback };
     this.#pending.add(pending);
     return { cancel: () => void this.#pending.delete(pending) };
   }
 
-  /** Changes the wall clock; timers are not affected. */
+  /** Shifts the wall clock without affecting timers. */
   jumpWall(byMs: number): void {
     this.#wallOffsetMs += byMs;
   }
 
-  /** Lets time pass without running timers; those that become due run late, with the next advance(). */
+  /** Advances time without firing timers. Timers that become due fire late, on the next advance(). */
   skip(byMs: number): void {
     this.#elapsedMs += byMs;
   }
 
-  /** Timers that have not run yet; a stopped component must leave none. */
+  /** Number of timers that have not fired yet. A stopped component must not leave any timers pending. */
   get pendingTimers(): number {
     return this.#pending.size;
   }
 
-  /** Lets time pass, runs timers that become due, and lets promises settle in between. */
+  /** Advances time, firing timers as they become due and letting promises settle in between. */
   async advance(byMs: number): Promise<void> {
     const untilMs = this.#elapsedMs + byMs;
     await settle();
@@ -60,8 +63,8 @@ export class VirtualClock implements Clock {
     this.#elapsedMs = untilMs;
   }
 
-  #next(untilMs: number): Pending | undefined {
-    let first: Pending | undefined;
+  #next(untilMs: number): PendingTimer | undefined {
+    let first: PendingTimer | undefined;
     for (const pending of this.#pending) {
       if (pending.atMs > untilMs) continue;
       const earlier =
@@ -74,7 +77,7 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** One turn of the event loop, in which promise chains of any length settle. */
+/** Waits for one event-loop turn, which lets promise chains of any length settle. */
 function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,19 +1,19 @@
 /**
- * Opens every page with few and many hosts, racks and alerts, and with long names, and reports text that cannot be read.
- * `-t "200 hosts.*wall"` runs a part; PICTURES=/tmp/pictures saves a screenshot of each page.
+ * Opens every page with varying numbers of hosts, racks and alerts, and with long names, and reports unreadable text.
+ * `-t "200 hosts.*wall"` runs a subset. PICTURES=/tmp/pictures saves a screenshot of each page.
  */
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { makeAlert, makeIncident } from "../support/alerts.js";
-import { hostNames } from "../support/emulated-collector.js";
+import { generateHostNames } from "../support/emulated-collector.js";
 import { type BrowserPages, DESKTOP, describeInChromium, openPages, PHONE } from "../viewer/support/browser-pages.js";
 import { makeJob } from "../viewer/support/fake-control.js";
-import { textFaultsOf } from "../viewer/support/text-problems.js";
+import { findTextProblems } from "../viewer/support/text-problems.js";
 
-/** Every number of racks and alerts occurs with short and with long names. */
-const SCENES = [
+/** The scenarios to test. Each rack count and alert count is combined with both short and long names. */
+const SCENARIOS = [
   [10, 5, 0, "short"],
   [10, 5, 9, "long"],
   [200, 5, 2, "short"],
@@ -22,23 +22,25 @@ const SCENES = [
   [5_000, 25, 0, "long"],
 ] as const;
 
-const WALLS = [
+const WALL_SIZES = [
   { width: 2_560, height: 1_440 },
   { width: 1_280, height: 1_024 },
 ];
 const FEW_METRICS = /^(load_one|cpu_(user|num|temp)|mem_(total|free))$/;
 const TRIGGERS = ["cpu-too-hot", "host-down", "memory-nearly-exhausted", "fan-stopped", "disk-filling-up"];
 
-/** 40 characters that differ only in the middle. */
-const longName = (kind: string, i: number) =>
+/** Returns a 40-character name that differs from the other names only in the middle. */
+const createLongName = (kind: string, i: number) =>
   `physics-${kind}-prod-${String(i + 1).padStart(4, "0")}-infiniband-island`;
 
-for (const [count, racks, alerts, length] of SCENES) {
+for (const [count, racks, alerts, length] of SCENARIOS) {
   const isLong = length === "long";
-  const hosts = isLong ? Array.from({ length: count }, (_, i) => longName("node", i)) : hostNames(count, "cn");
-  const rackNames = Array.from({ length: racks }, (_, i) => (isLong ? longName("hall", i) : String(i + 1)));
-  const cluster = isLong ? longName("grid", 0) : "khab";
-  const compared = hosts.slice(0, 40).join();
+  const hosts = isLong
+    ? Array.from({ length: count }, (_, i) => createLongName("node", i))
+    : generateHostNames(count, "cn");
+  const rackNames = Array.from({ length: racks }, (_, i) => (isLong ? createLongName("hall", i) : String(i + 1)));
+  const cluster = isLong ? createLongName("grid", 0) : "khab";
+  const comparedHosts = hosts.slice(0, 40).join();
   const paths = {
     wall: "/?wall=1",
     cluster: "/?",
@@ -47,7 +49,7 @@ for (const [count, racks, alerts, length] of SCENES) {
     jobs: "/jobs?",
     job: `/job/${cluster}/1001?`,
     alerts: "/alerts?",
-    compare: `/compare?metric=cpu_temp&hosts=${compared}`,
+    compare: `/compare?metric=cpu_temp&hosts=${comparedHosts}`,
     explore: "/explore?query=cpu_temp",
     status: "/status?",
   };
@@ -57,12 +59,12 @@ for (const [count, racks, alerts, length] of SCENES) {
       populate(started, cluster, hosts, alerts),
     );
 
-    test.each(Object.entries(paths))("%s", async (name, path) => {
+    test.each(Object.entries(paths))("all text is readable on the %s page", async (name, path) => {
       const { page } = pages;
       // Without new values, all hosts would be down after 80 s.
       pages.collector.frame();
-      const faults: string[] = [];
-      const sizes = name === "wall" ? WALLS : [DESKTOP, PHONE];
+      const problems: string[] = [];
+      const sizes = name === "wall" ? WALL_SIZES : [DESKTOP, PHONE];
       await page.setViewportSize(sizes[0] ?? DESKTOP);
       const [nowS, lengthS] = [Math.floor(pages.nowMs() / 1_000), count > 200 ? 900 : 7_200];
       await pages.goto(`${path}&${name === "why" ? `from=${nowS - 900}&to=${nowS}` : `range=${lengthS / 60}m`}`);
@@ -70,24 +72,28 @@ for (const [count, racks, alerts, length] of SCENES) {
         await page.setViewportSize(size);
         await page.emulateMedia({ colorScheme: i === 0 ? "dark" : "light" });
         await settle(pages);
-        const found = await textFaultsOf(page, [...hosts, ...rackNames]);
-        faults.push(...found.map((fault) => `${size.width} px: ${fault}`));
+        const found = await findTextProblems(page, [...hosts, ...rackNames]);
+        problems.push(...found.map((problem) => `${size.width} px: ${problem}`));
         const folder = process.env["PICTURES"];
         const file = `${name}-${count}-${length}-${size.width}.png`;
         const clip = { x: 0, y: 0, width: size.width, height: 1_800 };
         if (folder !== undefined) await page.screenshot({ path: join(folder, file), fullPage: true, clip });
       }
-      if (faults.length > 0) process.stdout.write(`${[`${count} hosts, ${name}:`, ...faults].join("\n  ")}\n`);
-      expect(faults).toEqual([]);
+      if (problems.length > 0) process.stdout.write(`${[`${count} hosts, ${name}:`, ...problems].join("\n  ")}\n`);
+      expect(problems).toEqual([]);
     });
   });
 }
 
-/** Jobs on all hosts. Of nine alerts, four are warnings for the weekly report, and most are on the second host. */
+/**
+ * Adds alerts, and jobs on all hosts. Four of the nine alerts are warnings for the weekly report, and most alerts are
+ * on the second host.
+ */
 function populate(pages: BrowserPages, cluster: string, hosts: readonly string[], alerts: number): void {
   const { collector, control } = pages;
   const nowMs = pages.nowMs();
-  // The emulated collector computes every sample, which takes minutes for thousands of hosts.
+  // Use long sample intervals, because the emulated collector computes every sample and would take minutes for
+  // thousands of hosts.
   collector.sampleEveryMs = hosts.length > 200 ? 300_000 : 120_000;
   if (hosts.length > 10) collector.metrics = collector.metrics.filter(({ meta }) => FEW_METRICS.test(meta.name));
   const size = Math.max(2, hosts.length / 10);
@@ -113,12 +119,14 @@ function populate(pages: BrowserPages, cluster: string, hosts: readonly string[]
   }
 }
 
-/** Waits until nothing in the window is loading and the text has stopped growing. */
+/** Waits until nothing in the viewport is loading and the text has stopped growing. */
 async function settle({ page }: BrowserPages): Promise<void> {
   const read = () =>
     page.evaluate(() => {
       const waiting = [...document.querySelectorAll("[data-waiting]")];
-      const isLoading = waiting.some((one) => one.checkVisibility() && one.getBoundingClientRect().top < innerHeight);
+      const isLoading = waiting.some(
+        (element) => element.checkVisibility() && element.getBoundingClientRect().top < innerHeight,
+      );
       return isLoading || document.querySelector("h1") === null ? Number.NaN : document.querySelectorAll("*").length;
     });
   let before = Number.NaN;

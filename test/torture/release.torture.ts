@@ -1,4 +1,7 @@
-/** `npm run torture -- release`: the files of `npm run release` in fresh Debian roots without a network. Needs root. */
+/**
+ * `npm run torture -- release`: installs the output of `npm run release` in fresh Debian roots without network access.
+ * Requires root.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,15 +16,15 @@ beforeAll(() => makeVariants(files));
 afterAll(() => rmSync(files, { recursive: true }));
 
 const VERSION = /^grate_(.+)_amd64\.deb$/m.exec(readdirSync("release").join("\n"))?.[1] ?? "";
-const THIS = `grate_${VERSION}_amd64.deb`;
+const CURRENT_DEB = `grate_${VERSION}_amd64.deb`;
 const SUITES = ["bullseye", "bookworm", "trixie"];
-const SLOW = { timeout: 150_000, interval: 1_000 };
+const POLL_OPTIONS = { timeout: 150_000, interval: 1_000 };
 
 const install = (file: string) => `apt-get install -qy --allow-downgrades --reinstall ./${file}`;
 
 const HISTORY = "history?cluster=local&host=head&metric=cpu_idle&from=-1h";
 
-/** The mail server of "late" starts only when a test wants it to. */
+/** The Grate configuration. The mail server for the "late" receiver is started only when a test needs it. */
 const CONFIG = `# Edited by hand.
 sources: [{ name: self, type: sensor, cluster: local, host: head, every: 1s }]
 receivers:
@@ -31,55 +34,56 @@ triggers: [{ name: always, when: proc_total > 0, severity: critical }]
 `;
 const CONFIGURE = `mkdir -p /etc/grate; cat > /etc/grate/grate.yaml << 'END'\n${CONFIG}END\n`;
 
-async function installed(suite: string, file = THIS, before = ""): Promise<Debian> {
+async function startAndInstall(suite: string, file = CURRENT_DEB, before = ""): Promise<Debian> {
   const debian = await Debian.start(suite, files);
   await debian.startMailServer(25);
   expect(await debian.run(`${before}\n${CONFIGURE}${install(file)}`)).toContain("grate: running");
   return debian;
 }
 
-const api = async (debian: Debian, path: string) =>
-  JSON.parse(await debian.outside(`curl -sS 'http://127.0.0.1:8660/api/v1/${path}'`));
+const fetchApi = async (debian: Debian, path: string) =>
+  JSON.parse(await debian.runFromHost(`curl -sS 'http://127.0.0.1:8660/api/v1/${path}'`));
 
-/** Versions of the command, the running collector and the running viewer. */
+/** Checks the versions of the command, the running collector and the running viewer. */
 async function expectVersion(debian: Debian, version: string): Promise<void> {
   await debian.run("grate status --wait; grate status --wait viewer");
   const collector = JSON.parse(await debian.run("grate status --json")).version;
-  const viewer = (await api(debian, "status")).viewer.version;
+  const viewer = (await fetchApi(debian, "status")).viewer.version;
   expect([await debian.run("grate --version"), collector, viewer]).toEqual([version, version, version]);
 }
 
-const pids = (debian: Debian) => debian.run("cat /run/grate-*.pid");
-const mails = (debian: Debian, word: string, port = 25) => debian.subjects(port).filter((text) => text.includes(word));
+const readPids = (debian: Debian) => debian.run("cat /run/grate-*.pid");
+const findEmails = (debian: Debian, word: string, port = 25) =>
+  debian.listSubjects(port).filter((text) => text.includes(word));
 
-test("checksums are correct, man pages are valid, and compiled code needs no more than glibc 2.31", () => {
+test("checksums match, man pages are valid, and binaries require at most glibc 2.31", () => {
   const script = `cd "$files"; sha256sum --quiet --check SHA256SUMS
     for page in unpacked/usr/share/man/man1/*; do man --warnings -l "$page" 2>&1 > /dev/null; done
     find unpacked -type f -name '*node' | xargs objdump -T | grep -o 'GLIBC_2[.][0-9]*' | sort -uV | tail -1`;
   expect(sh(script, { files })).toMatch(/^GLIBC_2\.(?:[12]\d|3[01])$/);
 });
 
-test.each(SUITES)("%s: install, upgrade while an alert fires, downgrade, remove", async (suite) => {
-  const debian = await installed(suite, "old.deb");
-  await expect.poll(() => mails(debian, "always"), SLOW).toHaveLength(1);
+test.each(SUITES)("%s: installs, upgrades while an alert is firing, downgrades and uninstalls", async (suite) => {
+  const debian = await startAndInstall(suite, "old.deb");
+  await expect.poll(() => findEmails(debian, "always"), POLL_OPTIONS).toHaveLength(1);
   const beforeUpgradeMs = systemClock.nowMs();
   await debian.run(
     "systemctl stop grate-collector; cp -a /var/lib/private/grate /root/yesterday; systemctl restart grate-collector; grate status --wait",
   );
 
   for (const [file, version] of [
-    [THIS, VERSION],
+    [CURRENT_DEB, VERSION],
     ["next.deb", "9.0.0"],
-    [THIS, VERSION],
+    [CURRENT_DEB, VERSION],
   ] as const) {
     expect(await debian.run(install(file))).toContain(`version ${version} is in use`);
     await expectVersion(debian, version);
   }
   await debian.startMailServer(26);
-  await expect.poll(() => mails(debian, "always", 26), SLOW).toHaveLength(1);
-  expect([debian.subjects(25).length, debian.subjects(26).length]).toEqual([1, 1]);
-  const { timesMs }: { timesMs: number[] } = await api(debian, HISTORY);
-  // The source measures every second, and each of the four restarts may interrupt it.
+  await expect.poll(() => findEmails(debian, "always", 26), POLL_OPTIONS).toHaveLength(1);
+  expect([debian.listSubjects(25).length, debian.listSubjects(26).length]).toEqual([1, 1]);
+  const { timesMs }: { timesMs: number[] } = await fetchApi(debian, HISTORY);
+  // The source produces a sample every second, and each of the four restarts may cause a gap.
   const gapsMs = timesMs.map((timeMs, i) => timeMs - (timesMs[i - 1] ?? timeMs)).filter((gapMs) => gapMs > 2_500);
   process.stdout.write(`${suite}: ${timesMs.length} samples, gaps of ${gapsMs.join(", ")} ms\n`);
   expect(timesMs[0]).toBeLessThan(beforeUpgradeMs);
@@ -90,7 +94,7 @@ test.each(SUITES)("%s: install, upgrade while an alert fires, downgrade, remove"
   const token =
     suite === "bullseye" ? "/run/grate-viewer/viewer.token" : "/run/credentials/grate-viewer.service/viewer.token";
   expect(await debian.run("find /run -name viewer.token -printf '%p %u %m'")).toBe(`${token} grate-viewer 400`);
-  const png = await debian.outside(
+  const png = await debian.runFromHost(
     "curl -sS 'http://127.0.0.1:8660/api/v1/chart.png?query=load_one' | head -c 4 | tail -c 3",
   );
   expect(png).toBe("PNG");
@@ -99,78 +103,78 @@ test.each(SUITES)("%s: install, upgrade while an alert fires, downgrade, remove"
     "systemctl stop grate-collector; rm -r /var/lib/private/grate; mv /root/yesterday /var/lib/private/grate",
   );
   await debian.run("systemctl restart grate-collector; grate status --wait");
-  await expect.poll(() => mails(debian, "always", 26), SLOW).toHaveLength(2);
-  expect([debian.subjects(25).length, await debian.run("ls /var/lib/grate/")]).toEqual([
+  await expect.poll(() => findEmails(debian, "always", 26), POLL_OPTIONS).toHaveLength(2);
+  expect([debian.listSubjects(25).length, await debian.run("ls /var/lib/grate/")]).toEqual([
     1,
     expect.not.stringContaining("unreadable"),
   ]);
 
-  const left = "find /etc /usr /var/lib -maxdepth 4 -name 'grate*' -not -path '/var/lib/dpkg/*' | sort";
+  const listLeftovers = "find /etc /usr /var/lib -maxdepth 4 -name 'grate*' -not -path '/var/lib/dpkg/*' | sort";
   await debian.run("apt-get remove -qy grate");
-  expect((await debian.run(left)).split("\n")).toEqual([
+  expect((await debian.run(listLeftovers)).split("\n")).toEqual([
     "/etc/grate",
     "/etc/grate/grate.yaml",
     "/var/lib/grate",
     "/var/lib/private/grate",
   ]);
-  expect(await debian.outside("ss -Hltn 'sport > :1024'")).toBe("");
+  expect(await debian.runFromHost("ss -Hltn 'sport > :1024'")).toBe("");
   await debian.run("apt-get purge -qy grate");
-  expect(await debian.run(left)).toBe("");
+  expect(await debian.run(listLeftovers)).toBe("");
 });
 
 test.each([
   [
-    "with a Ganglia",
+    "with Ganglia",
     "mkdir /etc/ganglia; echo 'data_source \"khab\" 10.0.0.1' > /etc/ganglia/gmetad.conf",
     "10.0.0.1:8649",
   ],
-  ["without one", "", "type: sensor"],
-])("a first installation %s writes a configuration and listens only on loopback", async (_, before, setting) => {
+  ["without Ganglia", "", "type: sensor"],
+])("a fresh install %s writes a configuration and listens only on loopback", async (_, before, setting) => {
   const debian = await Debian.start("trixie", files);
-  expect(await debian.run(`${before}\n${install(THIS)}`)).toContain("grate: running");
+  expect(await debian.run(`${before}\n${install(CURRENT_DEB)}`)).toContain("grate: running");
   expect(await debian.run("cat /etc/grate/grate.yaml")).toContain(setting);
-  const addresses = await debian.outside("ss -Hltun | awk '{ print $5 }' | sort");
+  const addresses = await debian.runFromHost("ss -Hltun | awk '{ print $5 }' | sort");
   expect(addresses.trim().split("\n")).toEqual([8660, 8661, 8662, 8663].map((port) => `127.0.0.1:${port}`));
   expect(await debian.run("grate sign-in")).toContain("http://127.0.0.1:8660/");
-  // That Ganglia cannot be reached, as during maintenance.
+  // The configured Ganglia is unreachable, as it might be during maintenance.
   expect(await debian.run(install("next.deb"))).toContain("version 9.0.0 is in use");
 });
 
-test("a version that is not ready in time is replaced by the previous one, which sends an email", async () => {
-  const debian = await installed("bookworm");
+test("rolls back to the previous version and sends an email when the new version is not ready in time", async () => {
+  const debian = await startAndInstall("bookworm");
   expect(await debian.try(install("broken.deb"))).toEqual({
     code: 100,
     output: expect.stringContaining("9.0.1 was not ready within 30 s"),
   });
   await expectVersion(debian, VERSION);
-  await expect.poll(() => mails(debian, "upgrade-failed"), SLOW).toHaveLength(1);
+  await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
   expect(await debian.run("grate status")).toContain("upgrade failed: version 9.0.1");
-  await debian.run(install(THIS));
-  await expect.poll(() => debian.run("grate query upgrade_failed --no-header"), SLOW).toMatch(/ 0$/);
-  expect(mails(debian, "always")).toHaveLength(1);
+  await debian.run(install(CURRENT_DEB));
+  await expect.poll(() => debian.run("grate query upgrade_failed --no-header"), POLL_OPTIONS).toMatch(/ 0$/);
+  expect(findEmails(debian, "always")).toHaveLength(1);
 });
 
 test.each([
-  ["a setting that it does not know", "echo 'removed-setting: 1' >> /etc/grate/grate.yaml", "removed-setting"],
+  ["an unrecognized setting", "echo 'removed-setting: 1' >> /etc/grate/grate.yaml", "removed-setting"],
   [
-    "a newer format",
+    "a newer file format",
     "printf 'GRATELOG\\11\\0\\0\\0' > /var/lib/grate/triggers/triggers-00000009.log",
     "format version 9",
   ],
-])("a version does not take over from %s, and the services keep running", async (_, change, reason) => {
-  const debian = await installed("bookworm", "next.deb");
-  const before = await pids(debian);
-  expect(await debian.try(`${change}; ${install(THIS)}`)).toEqual({
+])("keeps the old services running when the new version finds %s", async (_, change, reason) => {
+  const debian = await startAndInstall("bookworm", "next.deb");
+  const before = await readPids(debian);
+  expect(await debian.try(`${change}; ${install(CURRENT_DEB)}`)).toEqual({
     code: 100,
     output: expect.stringContaining(reason),
   });
   await expectVersion(debian, "9.0.0");
-  expect(await pids(debian)).toBe(before);
-  await expect.poll(() => mails(debian, "upgrade-failed"), SLOW).toHaveLength(1);
+  expect(await readPids(debian)).toBe(before);
+  await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
 });
 
-test("a downgrade to a build that cannot start is undone", async () => {
-  const debian = await installed("bookworm");
+test("rolls back a downgrade to a build that cannot start", async () => {
+  const debian = await startAndInstall("bookworm");
   expect(await debian.try(install("failing.deb"))).toEqual({
     code: 100,
     output: expect.stringContaining("0.0.2 was not ready"),
@@ -178,22 +182,22 @@ test("a downgrade to a build that cannot start is undone", async () => {
   await expectVersion(debian, VERSION);
 });
 
-test("state files of root, after a start by hand, are moved aside, and an email reports it", async () => {
-  const debian = await installed("bookworm");
+test("moves aside root-owned state files left by a manual start, and reports this by email", async () => {
+  const debian = await startAndInstall("bookworm");
   await debian.run(
     "systemctl stop grate-collector; cd /var/lib/grate/; chown -R root frames triggers history.db *.token state.json",
   );
   await debian.run("systemctl restart grate-collector; grate status --wait");
-  await expect.poll(() => mails(debian, "collector-history"), SLOW).toHaveLength(1);
+  await expect.poll(() => findEmails(debian, "collector-history"), POLL_OPTIONS).toHaveLength(1);
 });
 
-test("a full disk in the middle of an upgrade leaves the services running", async () => {
-  const debian = await installed(
+test("keeps the services running when the disk fills up during an upgrade", async () => {
+  const debian = await startAndInstall(
     "bookworm",
-    THIS,
+    CURRENT_DEB,
     "mkdir /usr/lib/grate; mount -t tmpfs -o size=200m,nr_inodes=9k,mode=755 none /usr/lib/grate",
   );
-  const before = await pids(debian);
+  const before = await readPids(debian);
   expect((await debian.try(install("next.deb"))).output).toContain("No space left on device");
   await expectVersion(debian, VERSION);
   await debian.run("mount -o remount,size=900m /usr/lib/grate; dpkg --unpack next.deb");
@@ -201,29 +205,34 @@ test("a full disk in the middle of an upgrade leaves the services running", asyn
   await debian.run("rm /usr/lib/grate/full/{1..20}");
   expect((await debian.try("dpkg --configure -a")).output).toContain("is the disk full?");
   await expectVersion(debian, VERSION);
-  expect(await pids(debian)).toBe(before);
-  await expect.poll(() => mails(debian, "upgrade-failed"), SLOW).toHaveLength(1);
+  expect(await readPids(debian)).toBe(before);
+  await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
   await debian.run("rm -r /usr/lib/grate/full; dpkg --configure -a");
   await expectVersion(debian, "9.0.0");
 });
 
-test("a collector whose disk is full is not restarted, because it has data only in memory", async () => {
-  const debian = await installed(
+test("does not restart a collector when the disk is full, because data held only in memory would be lost", async () => {
+  const debian = await startAndInstall(
     "bookworm",
-    THIS,
+    CURRENT_DEB,
     "mkdir -p /var/lib/private; mount -t tmpfs -o size=20m,mode=755 none /var/lib/private",
   );
-  const before = await pids(debian);
+  const before = await readPids(debian);
   await debian.try("cat /dev/zero > /var/lib/private/full");
-  await expect.poll(() => debian.run("grate status"), SLOW).toContain("FAULT");
-  expect(await debian.try(install("next.deb"))).toEqual({ code: 100, output: expect.stringContaining("has a fault") });
-  expect(await pids(debian)).toBe(before);
+  await expect.poll(() => debian.run("grate status"), POLL_OPTIONS).toContain("ERROR");
+  expect(await debian.try(install("next.deb"))).toEqual({
+    code: 100,
+    output: expect.stringContaining("has a problem"),
+  });
+  expect(await readPids(debian)).toBe(before);
   await debian.run("rm /var/lib/private/full; grate status --wait; dpkg --configure -a");
   await expectVersion(debian, "9.0.0");
 });
 
-/** Counts the commands that change something, and kills all processes of the machine before the one with the number $CUT_AT. */
-const CUTTER = `mkdir /cut; cat > /cut/cut << 'END'
+/**
+ * A script that counts state-changing commands and kills all processes on the machine before command number $CUT_AT.
+ */
+const POWER_CUT_SCRIPT = `mkdir /cut; cat > /cut/cut << 'END'
 #!/bin/sh
 export PATH=\${PATH#/cut:}
 case "\${0##*/} $1" in "systemctl is-active" | "systemctl reset-failed" | "systemctl --version" | "rm -rf") exec "\${0##*/}" "$@" ;; esac
@@ -233,9 +242,9 @@ exec "\${0##*/}" "$@"
 END
 chmod +x /cut/cut; for name in cp ln mv rm systemctl; do ln -s cut /cut/$name; done`;
 
-test("after a power cut at any step of an upgrade, a version that works starts, and the upgrade can be finished", async () => {
-  const debian = await installed("bookworm", THIS, CUTTER);
-  await expect.poll(() => mails(debian, "always"), SLOW).toHaveLength(1);
+test("boots a working version and can complete the upgrade after a power failure at any step", async () => {
+  const debian = await startAndInstall("bookworm", CURRENT_DEB, POWER_CUT_SCRIPT);
+  await expect.poll(() => findEmails(debian, "always"), POLL_OPTIONS).toHaveLength(1);
   const boot = async () => {
     await debian.powerOn();
     await debian.startMailServer(25);
@@ -259,31 +268,31 @@ test("after a power cut at any step of an upgrade, a version that works starts, 
   }
   expect([...new Set(versions)]).toEqual([VERSION, "9.0.0"]);
   await expectVersion(debian, "9.0.0");
-  expect(debian.subjects(25)).toHaveLength(1);
+  expect(debian.listSubjects(25)).toHaveLength(1);
   expect(await debian.run("ls /usr/lib/grate/releases | wc -l")).toBe("2");
 });
 
 const UNPACK =
   "mkdir /opt/grate; tar -xf grate-*.tar.gz -C /opt/grate --strip-components=1; ln -s /opt/grate/grate /usr/local/bin";
 
-test("services from another tree are not touched, not even by a purge, until the administrator replaces them", async () => {
+test("leaves another installation's services untouched, even on purge, until the administrator replaces them", async () => {
   const debian = await Debian.start("bookworm", files);
   await debian.run(`${UNPACK}; ${CONFIGURE} useradd -r grate; useradd -r -g grate grate-viewer
     cp /opt/grate/deploy/grate-*.service /etc/systemd/system; systemctl enable grate-collector grate-viewer
     systemctl restart grate-collector; grate status --wait; systemctl restart grate-viewer`);
-  const before = await pids(debian);
+  const before = await readPids(debian);
   expect(await debian.run(install("next.deb"))).toContain("belong to another installation");
   await debian.run(
     `apt-get purge -qy grate; ls /etc/grate/grate.yaml /var/lib/grate/history.db; ${install("next.deb")}`,
   );
   await expectVersion(debian, VERSION);
-  expect(await pids(debian)).toBe(before);
+  expect(await readPids(debian)).toBe(before);
   const manual = readFileSync("docs/admin/install.md", "utf8");
   await debian.run(/From a source tree to a package.*?```sh\n(.*?)```/s.exec(manual)?.[1] ?? "false");
   await expectVersion(debian, "9.0.0");
 });
 
-test("a Grate that somebody has started by hand keeps its ports", async () => {
+test("does not take over the ports of a manually started Grate", async () => {
   const debian = await Debian.start("bookworm", files);
   await debian.run(`${UNPACK}; grate start > /var/log/grate-start 2>&1 & grate status --wait`);
   expect(await debian.run(install("next.deb"))).toContain("installed, but not started");
@@ -291,7 +300,7 @@ test("a Grate that somebody has started by hand keeps its ports", async () => {
   expect((await debian.try("systemctl.real --root=/ is-enabled grate-collector")).output).toBe("disabled");
 });
 
-test("rpm: into an empty root; then install, upgrade, downgrade and erase with its scripts", async () => {
+test("the RPM installs into an empty root, and its scripts handle install, upgrade, downgrade and erase", async () => {
   const debian = await Debian.start("bookworm", files);
   const [rpm, file] = ["rpm --nodeps", `grate-${VERSION}-1.x86_64.rpm`];
   await debian.run(
@@ -310,27 +319,29 @@ test("rpm: into an empty root; then install, upgrade, downgrade and erase with i
   expect(await debian.run("find /usr -name 'grate*'")).toBe("");
 });
 
-test.each(SUITES)("%s: the sensor's package is installed, upgraded, removed and purged", async (suite) => {
+test.each(SUITES)("%s: installs, upgrades, removes and purges the sensor package", async (suite) => {
   const debian = await Debian.start(suite, files);
   const again = install("grate-sensor_*_amd64.deb");
   expect(await debian.run(again)).toContain("grate-sensor install head1 head2");
   await debian.try("grate-sensor install 127.0.0.1");
-  const before = await pids(debian);
+  const before = await readPids(debian);
   await debian.run(`${again}; systemctl is-active grate-sensor`);
-  expect(await pids(debian)).not.toBe(before);
+  expect(await readPids(debian)).not.toBe(before);
   expect(await debian.run("systemd-analyze verify --man=no /etc/systemd/system/grate-sensor*")).toBe("");
-  const left = "find /etc /usr /run -name 'grate-sensor*' -o -name sensor.conf";
-  expect(await debian.run(`apt-get remove -qy grate-sensor &> /dev/null; ${left}`)).toBe("/etc/grate/sensor.conf");
-  expect(await debian.run(`apt-get purge -qy grate-sensor &> /dev/null; ${left}`)).toBe("");
+  const listLeftovers = "find /etc /usr /run -name 'grate-sensor*' -o -name sensor.conf";
+  expect(await debian.run(`apt-get remove -qy grate-sensor &> /dev/null; ${listLeftovers}`)).toBe(
+    "/etc/grate/sensor.conf",
+  );
+  expect(await debian.run(`apt-get purge -qy grate-sensor &> /dev/null; ${listLeftovers}`)).toBe("");
 });
 
-test("the sensor's packages for ARM contain a program for ARM", () => {
+test("the sensor's ARM packages contain an ARM binary", () => {
   const script = `cd "$files"; dpkg-deb -x grate-sensor_*_arm64.deb arm; readelf -h arm/usr/sbin/grate-sensor | grep -o AArch64
     rpm -qp --dump grate-sensor-*.aarch64.rpm | grep -c "$(sha256sum < arm/usr/sbin/grate-sensor | cut -c-64)"`;
   expect(sh(script, { files })).toBe("AArch64\n1");
 });
 
-test.each(SUITES)("%s: a user follows the README of the tarball to the pages and a test email", async (suite) => {
+test.each(SUITES)("%s: following the tarball's README results in a working web UI and a test email", async (suite) => {
   const debian = await Debian.start(suite, files);
   await debian.startMailServer(25);
   const startMs = systemClock.monotonicMs();
@@ -340,8 +351,8 @@ test.each(SUITES)("%s: a user follows the README of the tarball to the pages and
   const asEva = (commands = "false") => `su - eva << 'EVA'\nset -e; cd grate-*\n${commands}\nEVA`;
   const showsPages = async (commands = "false") => {
     await debian.run(asEva(`${commands.trim()} > ~/printed 2>&1 < /dev/null & echo $! > ~/pid`));
-    await expect.poll(() => debian.run("cat /home/eva/printed"), SLOW).toBe("http://127.0.0.1:8660/");
-    expect(await debian.outside("curl -sS http://127.0.0.1:8660/")).toMatch(/<title>Grate/);
+    await expect.poll(() => debian.run("cat /home/eva/printed"), POLL_OPTIONS).toBe("http://127.0.0.1:8660/");
+    expect(await debian.runFromHost("curl -sS http://127.0.0.1:8660/")).toMatch(/<title>Grate/);
     await debian.run(
       "kill $(cat /home/eva/pid); while grep -qs '^State:.[^Z]' /proc/$(cat /home/eva/pid)/status; do sleep 0.1; done",
     );
@@ -349,7 +360,7 @@ test.each(SUITES)("%s: a user follows the README of the tarball to the pages and
   await showsPages(start);
   expect(await debian.run(asEva(email))).toContain("root@example.org: accepted");
   await showsPages(startAgain);
-  expect(debian.subjects(25)).toEqual(["[grate] Test of the receiver ops"]);
+  expect(debian.listSubjects(25)).toEqual(["[grate] Test notification for receiver ops"]);
   process.stdout.write(
     `${suite}: pages and a test email after ${Math.round((systemClock.monotonicMs() - startMs) / 1_000)} s\n`,
   );

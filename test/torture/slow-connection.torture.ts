@@ -1,7 +1,8 @@
 /**
- * Takes every page and the main flows of `grate demo` through a connection with 400 ms of latency and 50 kB/s: wide and on a
- * phone, dark and light. Each must finish loading without a false "none", an error or horizontal overflow. PICTURES=directory keeps
- * screenshots; HOSTS=40 takes fewer than 200; ADDRESS=http://127.0.0.1:8660/ uses a running demo, without signing in.
+ * Loads every page and runs the main flows of `grate demo` over a 50 kB/s connection with 400 ms of latency, on a
+ * desktop and a phone, in dark and light mode. Each page must finish loading without a spurious empty state, an error
+ * or horizontal overflow. PICTURES=directory saves screenshots. HOSTS=40 overrides the default of 200 hosts.
+ * ADDRESS=http://127.0.0.1:8660/ uses a running demo without signing in.
  */
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -9,16 +10,19 @@ import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { eventually } from "../support/rig/eventually.js";
 import { startGrate } from "../support/rig/grate.js";
-import type { Running } from "../support/rig/process.js";
+import type { RunningProcess } from "../support/rig/process.js";
 import { DESKTOP, openBrowser, PHONE } from "../viewer/support/browser-pages.js";
-import { isBusy, recordNones, takeNones } from "../viewer/support/page-states.js";
+import { isBusy, recordEmptyStates, takeEmptyStates } from "../viewer/support/page-states.js";
 
-const SLOW = { offline: false, latency: 400, downloadThroughput: 50_000, uploadThroughput: 50_000 };
+const SLOW_NETWORK = { offline: false, latency: 400, downloadThroughput: 50_000, uploadThroughput: 50_000 };
 const WAIT_MS = 180_000;
-/** Looks in a row, 250 ms apart: longer than the pause between two requests of which one waits for the other. */
-const QUIET_LOOKS = 6;
+/**
+ * Number of consecutive idle checks, 250 ms apart, after which a page counts as loaded. The checks must span more time
+ * than the pause between two dependent requests.
+ */
+const QUIET_CHECKS = 6;
 
-let demo: Running | undefined;
+let demo: RunningProcess | undefined;
 let browser: Browser;
 let address = process.env["ADDRESS"] ?? "";
 let storageState: Awaited<ReturnType<BrowserContext["storageState"]>> = { cookies: [], origins: [] };
@@ -39,7 +43,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await browser?.close();
-  await demo?.end();
+  await demo?.stop();
 });
 
 type Step = (page: Page) => Promise<unknown>;
@@ -57,7 +61,7 @@ const press =
   (page) =>
     page.keyboard.press(key);
 
-/** Selects the part of the first chart between these shares of its width. */
+/** Drags across the first chart between the given fractions of its width. */
 const drag =
   (from: number, to: number): Step =>
   async (page) => {
@@ -67,8 +71,8 @@ const drag =
     await page.mouse.move(x + from * width, y + 20);
     await page.mouse.down();
     await page.mouse.move(x + to * width, y + 20, { steps: 3 });
-    // "No alerts" at the cursor was true.
-    await takeNones(page);
+    // Discard the empty states seen so far, because "No alerts" was correct for the time under the cursor.
+    await takeEmptyStates(page);
     await page.mouse.up();
   };
 
@@ -78,7 +82,7 @@ const hasReadings: Step = async (page) => {
   expect(readings.filter((text) => text.startsWith("–"))).toEqual([]);
 };
 
-/** Name, address, and what is done there: a step, or a selector that must be found. */
+/** The pages to visit: a name, a URL and a list of actions, each of which is a step or a selector that must match. */
 const VISITS: readonly (readonly [string, string, ...(Step | string)[]])[] = [
   ["cluster", "", "canvas[data-painted]", click("[data-testid=range-7d]"), "canvas[data-painted]"],
   ["why", "", drag(0.5, 0.65), "[data-testid=why-summary]", press("Enter"), hasReadings],
@@ -103,15 +107,15 @@ const VISITS: readonly (readonly [string, string, ...(Step | string)[]])[] = [
   ["sign-in", "sign-in", "[data-testid=sign-in]"],
 ];
 
-const LOOKS = (["wide", "phone"] as const).flatMap((size) =>
+const DISPLAYS = (["wide", "phone"] as const).flatMap((size) =>
   (["dark", "light"] as const).map((colorScheme) => [size, colorScheme] as const),
 );
 
-/** @returns when the page finished loading, by performance.now() */
-async function settled(page: Page): Promise<number> {
+/** Waits until the page has finished loading and returns the performance.now() time at which it finished. */
+async function waitUntilSettled(page: Page): Promise<number> {
   const startMs = performance.now();
   let busyMs = startMs;
-  for (let quiet = 0; quiet < QUIET_LOOKS; quiet++) {
+  for (let quiet = 0; quiet < QUIET_CHECKS; quiet++) {
     if (await isBusy(page)) [quiet, busyMs] = [-1, performance.now()];
     if (busyMs - startMs > WAIT_MS) throw new Error(`${page.url()} is still loading`);
     await setTimeout(250);
@@ -120,23 +124,24 @@ async function settled(page: Page): Promise<number> {
 }
 
 describe.each(VISITS)("%s", (name, path, ...steps) => {
-  test.concurrent.each(LOOKS)("%s, %s", async (size, colorScheme) => {
+  test.concurrent.each(DISPLAYS)("loads correctly: %s, %s", async (size, colorScheme) => {
     const viewport = size === "wide" ? DESKTOP : PHONE;
     const page = await browser.newPage({ viewport, colorScheme, storageState, locale: "en-GB" });
     page.setDefaultTimeout(WAIT_MS);
-    const faults: string[] = [];
-    page.on("pageerror", (error) => faults.push(error.message));
-    page.on("console", (message) => message.type() === "error" && faults.push(message.text()));
-    await recordNones(page);
+    const problems: string[] = [];
+    page.on("pageerror", (error) => problems.push(error.message));
+    page.on("console", (message) => message.type() === "error" && problems.push(message.text()));
+    await recordEmptyStates(page);
     const session = await page.context().newCDPSession(page);
     await session.send("Network.enable");
-    await session.send("Network.emulateNetworkConditions", SLOW);
-    const pictures = process.env["PICTURES"];
+    await session.send("Network.emulateNetworkConditions", SLOW_NETWORK);
+    const screenshotDir = process.env["PICTURES"];
     const timesS: string[] = [];
-    const shoot = async (moment: string) => {
-      if (pictures) await page.screenshot({ path: join(pictures, `${name}-${moment}-${size}-${colorScheme}.png`) });
+    const takeScreenshot = async (label: string) => {
+      if (screenshotDir)
+        await page.screenshot({ path: join(screenshotDir, `${name}-${label}-${size}-${colorScheme}.png`) });
     };
-    const open: Step = () => page.goto(address + path).then(() => shoot("loading"));
+    const open: Step = () => page.goto(address + path).then(() => takeScreenshot("loading"));
     try {
       for (const step of [open, ...steps]) {
         if (typeof step === "string") {
@@ -145,11 +150,11 @@ describe.each(VISITS)("%s", (name, path, ...steps) => {
         }
         const startMs = performance.now();
         await step(page);
-        timesS.push((((await settled(page)) - startMs) / 1_000).toFixed(1));
-        await shoot(String(timesS.length));
-        const { before, now } = await takeNones(page);
+        timesS.push((((await waitUntilSettled(page)) - startMs) / 1_000).toFixed(1));
+        await takeScreenshot(String(timesS.length));
+        const { before, now } = await takeEmptyStates(page);
         expect({
-          faults,
+          faults: problems,
           falseNones: before.filter((text) => !now.includes(text)),
           failed: await page.locator("[data-failed], [data-testid=load-fault]").allInnerTexts(),
           overflowPx: await page.evaluate(() => document.documentElement.scrollWidth - innerWidth),

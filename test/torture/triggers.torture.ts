@@ -1,23 +1,24 @@
 /**
- * Kills a collector many times on the same state, while people silence and acknowledge alerts. Needs a build.
+ * Repeatedly kills a collector, reusing the same state directory, while users silence and acknowledge alerts. Requires
+ * a build.
  *
- * COUNT=500         kills
- * GRATE_SEED=N      repeats a run, except for timing
+ * - COUNT=500: number of kills
+ * - GRATE_SEED=N: replays a run, except for timing
  */
 import { expect, test } from "vitest";
-import { killRounds } from "../triggers/kill/rounds.js";
+import { runKillRounds } from "../triggers/kill/rounds.js";
 
 const COUNT = Number(process.env["COUNT"] ?? 500);
 const REPORT_EVERY = 25;
 
-test(`${COUNT} kills of a collector while people change things`, async () => {
+test(`a collector survives ${COUNT} kills while users silence and acknowledge alerts`, async () => {
   const seed = Number(process.env["GRATE_SEED"] ?? process.hrtime.bigint() % 1_000_000n);
   process.stdout.write(`triggers torture: GRATE_SEED=${seed}\n`);
   let reported = 0;
-  const report = await killRounds(COUNT, seed, (line) => {
+  const report = await runKillRounds(COUNT, seed, (line) => {
     if (reported++ % REPORT_EVERY === 0) process.stdout.write(`${line}\n`);
   });
-  const { kills, answers, notifications, repeated, commands } = report;
+  const { kills, confirmedChanges: answers, notifications, repeated, commands } = report;
   process.stdout.write(
     `${kills} kills, ${answers} changes by people all there, ${notifications} notifications, ${repeated} of them copies, ` +
       `${commands} commands\n`,

@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { commandsSchema, resourcesSchema } from "../../triggers/actions/config.js";
 import {
+  findReferenceProblems,
+  listEnabledTriggers,
   receiversSchema,
-  relationFaults,
   triggerFilesSchema,
-  triggersInForce,
   triggersSchema,
 } from "../../triggers/config.js";
 import { policySchema } from "../../triggers/policy/config.js";
@@ -21,11 +21,11 @@ describe("receivers", () => {
     ["smtps://mail:2465/", { host: "mail", port: 2465, secure: true }],
     ["smtp://[::1]:2525", { host: "::1", port: 2525, secure: false }],
     ["smtp://10.0.0.1:2525", { host: "10.0.0.1", port: 2525, secure: false }],
-  ])("%s", (smtp, server) => {
+  ])("parses %s", (smtp, server) => {
     expect(receiversSchema.parse({ ops: { ...email, smtp } })["ops"]).toEqual({ ...email, smtp: server });
   });
 
-  test("a user with a password in a file, over verified TLS", () => {
+  test("accepts a user name with a password file over verified TLS", () => {
     const ops = { ...email, user: "grate", password: { file: "/etc/grate/smtp" }, tls: "verified" };
     expect(receiversSchema.parse({ ops })["ops"]).toMatchObject({
       user: "grate",
@@ -40,30 +40,40 @@ describe("receivers", () => {
     ["no server", { ...email, smtp: "mail:25" }, ["ops", "smtp"], "expected an SMTP server such as"],
     ["http", { ...email, smtp: "http://mail" }, ["ops", "smtp"], "expected an SMTP server such as"],
     ["port 0", { ...email, smtp: "smtp://mail:0" }, ["ops", "smtp"], "expected an SMTP server"],
-    ["port too high", { ...email, smtp: "smtp://mail:65536" }, ["ops", "smtp"], "expected an SMTP server"],
-    ["password in the URL", { ...email, smtp: "smtp://u:p@mail" }, ["ops", "smtp"], 'given as "user" and "password"'],
-    ["password as text", { ...email, user: "u", password: "p" }, ["ops", "password"], "expected a secret"],
-    ["user alone", { ...email, user: "u" }, ["ops", "password"], "expected user and password together"],
-    ["password alone", { ...email, password: { file: "p" } }, ["ops", "user"], "expected user and password together"],
+    ["an out-of-range port", { ...email, smtp: "smtp://mail:65536" }, ["ops", "smtp"], "expected an SMTP server"],
+    [
+      "a password in the URL",
+      { ...email, smtp: "smtp://u:p@mail" },
+      ["ops", "smtp"],
+      'put credentials in "user" and "password"',
+    ],
+    ["a plaintext password", { ...email, user: "u", password: "p" }, ["ops", "password"], "expected a secret"],
+    ["user alone", { ...email, user: "u" }, ["ops", "password"], "user and password must be set together"],
+    [
+      "password alone",
+      { ...email, password: { file: "p" } },
+      ["ops", "user"],
+      "user and password must be set together",
+    ],
     ["nobody", { ...email, to: [] }, ["ops", "to"], ""],
-    ["to as text", { ...email, to: "root@khab" }, ["ops", "to"], ""],
+    ["a string as `to`", { ...email, to: "root@khab" }, ["ops", "to"], ""],
     ["no address", { ...email, to: ["root"] }, ["ops", "to", "0"], "expected an email address"],
-    ["two in one", { ...email, to: ["a@b,c@d"] }, ["ops", "to", "0"], "expected an email address"],
-    ["a header in it", { ...email, from: "a@b\r\nBcc: c@d" }, ["ops", "from"], "expected an email address"],
+    ["two addresses in one string", { ...email, to: ["a@b,c@d"] }, ["ops", "to", "0"], "expected an email address"],
+    ["a header in an address", { ...email, from: "a@b\r\nBcc: c@d" }, ["ops", "from"], "expected an email address"],
     ["a display name", { ...email, from: "Grate <a@b>" }, ["ops", "from"], "expected an email address"],
     ["smtps without TLS", { ...email, smtp: "smtps://m", tls: "never" }, ["ops", "tls"], '"never" cannot be used'],
     ["bad tls", { ...email, tls: "maybe" }, ["ops", "tls"], "verified"],
-  ])("rejected: %s", (_what, ops, path, message) => {
-    expect(issueOf(receiversSchema, { ops })).toEqual({ path, message: expect.stringContaining(message) });
+  ])("rejects %s", (_what, ops, path, message) => {
+    expect(getIssue(receiversSchema, { ops })).toEqual({ path, message: expect.stringContaining(message) });
   });
 
-  test("an invalid name is rejected", () => {
+  test("rejects an invalid name", () => {
     expect(receiversSchema.safeParse({ "../x": email }).success).toBe(false);
   });
 });
 
 describe("commands", () => {
-  test("defaults", () => {
+  test("applies the defaults", () => {
     expect(commandsSchema.parse({ drain: { run: ["/bin/true"] } })["drain"]).toEqual({
       run: ["/bin/true"],
       description: "",
@@ -76,7 +86,7 @@ describe("commands", () => {
     });
   });
 
-  test("all keys", () => {
+  test("accepts all keys", () => {
     const drain = {
       run: ["scontrol", "update", "NodeName={{host}}", "Reason={{ trigger }}", "{{cluster}}{{severity}}{{incident}}"],
       timeout: "1m30s",
@@ -97,9 +107,9 @@ describe("commands", () => {
   test.each<[string, object, string[], string]>([
     ["empty argv", { run: [] }, ["drain", "run"], "expected a program and its arguments"],
     ["empty program", { run: [""] }, ["drain", "run", "0"], "expected a program with its full path"],
-    ["a shell line", { run: "/bin/true" }, ["drain", "run"], ""],
+    ["a shell command line", { run: "/bin/true" }, ["drain", "run"], ""],
     ["relative path", { run: ["./a"] }, ["drain", "run", "0"], "expected a program with its full path"],
-    ["placeholder as program", { run: ["{{host}}"] }, ["drain", "run", "0"], "expected a program"],
+    ["a placeholder as the program", { run: ["{{host}}"] }, ["drain", "run", "0"], "expected a program"],
     [
       "unknown placeholder",
       { run: ["/a", "{{metric}}"] },
@@ -108,24 +118,34 @@ describe("commands", () => {
     ],
     ["open braces", { run: ["/a", "x{{host"] }, ["drain", "run", "1"], "braces do not match"],
     ["closing braces", { run: ["/a", "host}}"] }, ["drain", "run", "1"], "braces do not match"],
-    ["NUL", { run: ["/a", "b\0"] }, ["drain", "run", "1"], "expected no NUL"],
+    ["NUL", { run: ["/a", "b\0"] }, ["drain", "run", "1"], "must not contain NUL"],
     ["timeout", { run, timeout: "0s" }, ["drain", "timeout"], "out of range"],
-    ["timeout as number", { run, timeout: 30 }, ["drain", "timeout"], "expected a duration"],
+    ["a number as the timeout", { run, timeout: 30 }, ["drain", "timeout"], "expected a duration"],
     ["no hosts", { run, hosts: [] }, ["drain", "hosts"], ""],
     ["variable name", { run, env: { "A=B": "" } }, ["drain", "env", "A=B"], ""],
     ["Grate's own variables", { run, env: { GRATE_HOST: "" } }, ["drain", "env", "GRATE_HOST"], ""],
     ["unknown key", { run, shell: true }, ["drain"], "shell"],
-    ["an undo without only-if", { run, undo: run }, ["drain", "undo"], '"undo" needs "only-if"'],
-    ["a verify that is not a condition", { run, verify: "up ==" }, ["drain", "verify"], "found the end of the query"],
-    ["a verify about racks", { run, verify: "avg by (rack) (x) > 1" }, ["drain", "verify"], 'has no label "host"'],
-    ["needs without a name", { run, needs: ["@khab"] }, ["drain", "needs", "0"], "expected a name such as"],
-  ])("rejected: %s", (_what, drain, path, message) => {
-    expect(issueOf(commandsSchema, { drain })).toEqual({ path, message: expect.stringContaining(message) });
+    ["an undo without only-if", { run, undo: run }, ["drain", "undo"], '"undo" requires "only-if"'],
+    [
+      "a verify expression that is not a condition",
+      { run, verify: "up ==" },
+      ["drain", "verify"],
+      "found the end of the query",
+    ],
+    [
+      "a rack-level verify condition",
+      { run, verify: "avg by (rack) (x) > 1" },
+      ["drain", "verify"],
+      'has no label "host"',
+    ],
+    ["a needs entry without a name", { run, needs: ["@khab"] }, ["drain", "needs", "0"], "expected a name such as"],
+  ])("rejects %s", (_what, drain, path, message) => {
+    expect(getIssue(commandsSchema, { drain })).toEqual({ path, message: expect.stringContaining(message) });
   });
 });
 
 describe("triggers", () => {
-  test("defaults", () => {
+  test("applies the defaults", () => {
     expect(triggersSchema.parse([trigger])).toEqual([
       {
         name: "hot",
@@ -137,15 +157,15 @@ describe("triggers", () => {
         "group-by": ["cluster"],
         run: [],
         overdue: "unknown",
-        isOfInfra: false,
+        isInfraOnly: false,
       },
     ]);
     expect(triggersSchema.parse(undefined)).toEqual([]);
     expect(triggerFilesSchema.parse(undefined)).toEqual([]);
   });
 
-  test("all keys", () => {
-    const whole = {
+  test("accepts all keys", () => {
+    const complete = {
       ...trigger,
       for: "1m",
       recover: "cpu_temp < 65",
@@ -154,7 +174,7 @@ describe("triggers", () => {
       notify: ["ops"],
       run: ["drain"],
     };
-    expect(triggersSchema.parse([whole])[0]).toMatchObject({
+    expect(triggersSchema.parse([complete])[0]).toMatchObject({
       forMs: 60_000,
       recover: { text: "cpu_temp < 65" },
       severity: "critical",
@@ -167,18 +187,18 @@ describe("triggers", () => {
   test.each<[string, object, string[], string]>([
     ["no name", { when: "x > 1" }, ["0", "name"], ""],
     ["no condition", { name: "hot" }, ["0", "when"], "expected a condition such as"],
-    ["a number as condition", { ...trigger, when: 5 }, ["0", "when"], "expected a condition such as"],
+    ["a number as the condition", { ...trigger, when: 5 }, ["0", "when"], "expected a condition such as"],
     ["severity", { ...trigger, severity: "bad" }, ["0", "severity"], ""],
     ["for", { ...trigger, for: "soon" }, ["0", "for"], '"soon" is not a duration'],
     ["on", { ...trigger, on: { hosts: "a" } }, ["0", "on"], "hosts"],
-    ["the same receiver twice", { ...trigger, notify: ["a", "a"] }, ["0", "notify"], "expected each name once"],
-    ["the same command twice", { ...trigger, run: ["a", "a"] }, ["0", "run"], "expected each name once"],
+    ["a duplicate receiver", { ...trigger, notify: ["a", "a"] }, ["0", "notify"], "names must be unique"],
+    ["a duplicate command", { ...trigger, run: ["a", "a"] }, ["0", "run"], "names must be unique"],
     ["an empty pattern", { ...trigger, on: { host: "" } }, ["0", "on", "host"], ""],
-  ])("rejected: %s", (_what, one, path, message) => {
-    expect(issueOf(triggersSchema, [one])).toEqual({ path, message: expect.stringContaining(message) });
+  ])("rejects %s", (_what, entry, path, message) => {
+    expect(getIssue(triggersSchema, [entry])).toEqual({ path, message: expect.stringContaining(message) });
   });
 
-  test.each(["when", "recover"])("an error in %s includes its position", (key) => {
+  test.each(["when", "recover"])("reports the position of an error in %s", (key) => {
     const result = triggersSchema.safeParse([{ ...trigger, [key]: "cpu_temp = 70" }]);
     expect(result.error?.issues).toEqual([
       {
@@ -192,11 +212,11 @@ describe("triggers", () => {
 });
 
 describe("built-in triggers", () => {
-  const inForce = (triggers: object[], name: string) =>
-    triggersInForce({ triggers: triggersSchema.parse(triggers) }).filter((known) => known.name === name);
+  const findActive = (triggers: object[], name: string) =>
+    listEnabledTriggers({ triggers: triggersSchema.parse(triggers) }).filter((candidate) => candidate.name === name);
 
-  test("are on without configuration, for every receiver", () => {
-    expect(triggersInForce({ triggers: [] }).map(({ name, forMs, notify }) => [name, forMs, notify])).toEqual([
+  test("enables the built-in triggers for every receiver by default", () => {
+    expect(listEnabledTriggers({ triggers: [] }).map(({ name, forMs, notify }) => [name, forMs, notify])).toEqual([
       ["host-down", 900_000, undefined],
       ["not-measuring", 900_000, undefined],
       ["place-silent", 0, undefined],
@@ -228,27 +248,29 @@ describe("built-in triggers", () => {
     ["host-down", { on: { host: "login*" } }, { on: { host: ["login*"] }, when: { text: "up == 0" }, forMs: 900_000 }],
     ["many-hosts-down", { notify: [] }, { notify: [], recover: { text: expect.stringContaining("< 0.02") } }],
     ["cluster-down", { when: "up == 0" }, { when: { text: "up == 0" }, forMs: 0, severity: "warning" }],
-  ])("%s in the configuration changes only the given fields: %j", (name, changes, expected) => {
-    const [trigger] = inForce([{ name, ...changes }], name);
+  ])("overrides only the configured fields of %s: %j", (name, changes, expected) => {
+    const [trigger] = findActive([{ name, ...changes }], name);
     expect(trigger).toMatchObject(expected);
   });
 
-  test("have one of Grate's runbooks, unless the configuration names another", () => {
-    const runbookOf = (changes: object) => inForce([{ name: "host-down", ...changes }], "host-down")[0]?.runbook;
-    expect(runbookOf({})).toBe("/runbooks/host-down");
-    expect(runbookOf({ runbook: "https://wiki/down" })).toBe("https://wiki/down");
-    expect(runbookOf({ runbook: "/runbooks/infra-down" })).toBe("/runbooks/infra-down");
-    expect(runbookOf({ when: "up == 0" })).toBeUndefined();
-    expect(() => runbookOf({ runbook: "/runbooks/host-dwn" })).toThrow("expected the address of a page");
+  test("uses Grate's own runbooks unless the configuration specifies another runbook", () => {
+    const getRunbook = (changes: object) => findActive([{ name: "host-down", ...changes }], "host-down")[0]?.runbook;
+    expect(getRunbook({})).toBe("/runbooks/host-down");
+    expect(getRunbook({ runbook: "https://wiki/down" })).toBe("https://wiki/down");
+    expect(getRunbook({ runbook: "/runbooks/infra-down" })).toBe("/runbooks/infra-down");
+    expect(getRunbook({ when: "up == 0" })).toBeUndefined();
+    expect(() => getRunbook({ runbook: "/runbooks/host-dwn" })).toThrow(
+      "expected a URL, or the path of a built-in page",
+    );
   });
 
-  test.each(["host-down", "cluster-down", "collector-log"])("%s can be switched off by name", (name) => {
-    expect(inForce([{ name, enabled: false }], name)).toEqual([]);
+  test.each(["host-down", "cluster-down", "collector-log"])("allows disabling %s by name", (name) => {
+    expect(findActive([{ name, enabled: false }], name)).toEqual([]);
   });
 });
 
-describe("relations", () => {
-  const config = (triggers: object[], routes: object[] = []) => ({
+describe("cross-references", () => {
+  const createConfig = (triggers: object[], routes: object[] = []) => ({
     ...policySchema.parse({ routes }),
     receivers: receiversSchema.parse({ ops: email }),
     commands: commandsSchema.parse({ drain: { run: ["/bin/true"] } }),
@@ -256,21 +278,21 @@ describe("relations", () => {
     triggers: triggersSchema.parse(triggers),
   });
 
-  test("no faults", () => {
-    expect(relationFaults(config([{ ...trigger, notify: ["ops"], run: ["drain"] }]))).toEqual([]);
+  test("finds no problems in a valid configuration", () => {
+    expect(findReferenceProblems(createConfig([{ ...trigger, notify: ["ops"], run: ["drain"] }]))).toEqual([]);
   });
 
-  test("names that do not exist, and a duplicate", () => {
+  test("reports unknown and duplicate names", () => {
     const triggers = [
       { ...trigger, notify: ["ops", "opps"] },
       { ...trigger, run: ["toString"] },
     ];
-    expect(relationFaults(config(triggers, [{ notify: ["day"] }]))).toEqual([
+    expect(findReferenceProblems(createConfig(triggers, [{ notify: ["day"] }]))).toEqual([
       {
         path: ["triggers", 0, "notify", 1],
         message: "there is no receiver called opps, did you mean ops?",
       },
-      { path: ["triggers", 1, "name"], message: "there is another trigger called hot, expected a unique name" },
+      { path: ["triggers", 1, "name"], message: "duplicate trigger name hot; names must be unique" },
       {
         path: ["triggers", 1, "run", 0],
         message: "there is no command called toString, expected one of those configured: drain",
@@ -282,9 +304,9 @@ describe("relations", () => {
     ]);
   });
 
-  test("the message says so if nothing is configured", () => {
-    const faults = relationFaults({ ...config([{ ...trigger, notify: ["ops"] }]), receivers: {} });
-    expect(faults[0]?.message).toContain("expected one of those configured: none");
+  test("says that no receivers are configured when there are none to suggest", () => {
+    const problems = findReferenceProblems({ ...createConfig([{ ...trigger, notify: ["ops"] }]), receivers: {} });
+    expect(problems[0]?.message).toContain("expected one of those configured: none");
   });
 });
 
@@ -297,10 +319,10 @@ test("the schema can be converted to JSON Schema", () => {
     "trigger-files": triggerFilesSchema,
   });
   const json = JSON.stringify(z.toJSONSchema(schema, { io: "input" }));
-  for (const said of ['"for"', '"smtp"', "opportunistic"]) expect(json).toContain(said);
+  for (const fragment of ['"for"', '"smtp"', "opportunistic"]) expect(json).toContain(fragment);
 });
 
-function issueOf(schema: z.ZodType, value: unknown): { path: string[]; message: string } {
+function getIssue(schema: z.ZodType, value: unknown): { path: string[]; message: string } {
   const issue = schema.safeParse(value).error?.issues[0];
   if (issue === undefined) throw new Error(`taken: ${JSON.stringify(value)}`);
   const keys = issue.code === "unrecognized_keys" ? ` ${issue.keys.join(" ")}` : "";

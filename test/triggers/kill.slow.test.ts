@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { killRounds } from "./kill/rounds.js";
+import { runKillRounds } from "./kill/rounds.js";
 
-/** `npm run torture -- triggers` does this 500 times. */
+/** How many times the collector is killed. `npm run torture -- triggers` kills it 500 times. */
 const KILLS = 5;
 
-test("five kills of a collector: no change by people is lost, and nothing happens twice", {
+test("user changes are not lost and actions are not repeated when the collector is killed five times", {
   timeout: 600_000,
 }, async () => {
   const seed = Number(process.env["GRATE_SEED"] ?? process.hrtime.bigint() % 1_000_000n);
   process.stderr.write(`kill test of the triggers: GRATE_SEED=${seed}\n`);
-  const { kills, answers, notifications, commands, visits } = await killRounds(KILLS, seed);
+  const { kills, confirmedChanges, notifications, commands, visits } = await runKillRounds(KILLS, seed);
   expect(kills).toBe(KILLS);
-  expect(answers).toBeGreaterThan(0);
+  expect(confirmedChanges).toBeGreaterThan(0);
   expect(notifications).toBeGreaterThan(0);
   expect(commands).toBeGreaterThan(0);
   expect(visits).toBeGreaterThan(0);

@@ -1,21 +1,29 @@
-/** Administrators decide from the manual whether an alert will wake them, so its tables and samples must match the code. */
+/**
+ * Checks that the manual's tables and examples match the code. Administrators rely on the manual to know whether an
+ * alert will wake them.
+ */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { configurationSchema } from "../../app/config/configuration.js";
-import { type TriggerConfig, triggersInForce, type Weight } from "../../triggers/config.js";
-import { routing } from "../../triggers/policy/routes.js";
+import { listEnabledTriggers, type TriggerConfig, type Urgency } from "../../triggers/config.js";
+import { createRouter } from "../../triggers/policy/routes.js";
 
 /** Returns how soon each receiver is notified of an alert on the host. */
-function route(yaml: string, trigger: TriggerConfig, host: string, { severity }: Weight = trigger) {
+function routeAlert(yaml: string, trigger: TriggerConfig, host: string, { severity }: Urgency = trigger) {
   const { routes, receivers } = configurationSchema.parse(parse(yaml));
   const { name, notify, send: sending } = trigger;
   const settings = { condition: "", notify, sending, run: [], runbook: "", despiteAbsence: false };
   const alert = { trigger: name, labels: { cluster: "hpc", host } };
-  return Object.fromEntries(routing(routes, Object.keys(receivers))(alert, severity, settings).sending);
+  return Object.fromEntries(createRouter(routes, Object.keys(receivers))(alert, severity, settings).sending);
 }
 
-const BUILT_IN = triggersInForce({ triggers: [], "trigger-packs": ["cluster", "machine"], infra: ["*"], pools: [{}] });
+const BUILT_IN = listEnabledTriggers({
+  triggers: [],
+  "trigger-packs": ["cluster", "machine"],
+  infra: ["*"],
+  pools: [{}],
+});
 
 describe("the tables of built-in triggers", () => {
   const UNITS_MS: Readonly<Record<string, number>> = { min: 60_000, h: 3_600_000, days: 86_400_000 };
@@ -28,11 +36,11 @@ describe("the tables of built-in triggers", () => {
     sent: sent.replace(" ", "-"),
   }));
 
-  test("give the duration, severity and delivery of every trigger", () => {
+  test("list the duration, severity and delivery of every trigger", () => {
     const actual = BUILT_IN.flatMap((trigger) => {
-      const createRow = (name: string, weight: Weight) => {
-        const { log: sent } = route("receivers: { log: { type: syslog } }", trigger, "node01", weight);
-        return { name, forMs: weight.forMs, severity: weight.severity, sent };
+      const createRow = (name: string, urgency: Urgency) => {
+        const { log: sent } = routeAlert("receivers: { log: { type: syslog } }", trigger, "node01", urgency);
+        return { name, forMs: urgency.forMs, severity: urgency.severity, sent };
       };
       const { name, inSmallClusters } = trigger;
       return [createRow(name, trigger), ...(inSmallClusters ? [createRow("small clusters", inSmallClusters)] : [])];
@@ -64,7 +72,7 @@ describe("routing GPU alerts to another team", () => {
     ["by host", "node-disk-full", "gpu01", { "gpu-team": "weekly" }],
     ["by host", "cpu-too-hot", "node01", { default: "at-once" }],
   ])("%s, %s on %s goes to %j", (sample, name, host, expected) => {
-    const trigger = BUILT_IN.find((one) => one.name === name) as TriggerConfig;
-    expect(route(samples[sample], trigger, host)).toEqual(expected);
+    const trigger = BUILT_IN.find((entry) => entry.name === name) as TriggerConfig;
+    expect(routeAlert(samples[sample], trigger, host)).toEqual(expected);
   });
 });

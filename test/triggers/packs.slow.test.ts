@@ -1,16 +1,16 @@
-/** When the triggers of the packs fire, with data as sent by a stock gmond. */
+/** Tests when the triggers in each pack fire, using data as sent by a stock gmond. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { triggersInForce, triggersSchema } from "../../triggers/config.js";
+import { listEnabledTriggers, triggersSchema } from "../../triggers/config.js";
 import { Harness } from "./support/harness.js";
 
-const GMOND = readFileSync(join(import.meta.dirname, "../fixtures/ganglia-3.7.2/gmond-8649.xml"), "latin1");
-const METRIC = /<METRIC NAME="([^"]+)" VAL="([^"]*)" TYPE="([^"]*)" UNITS="([^"]*)" TN="\d+" TMAX="(\d+)"/g;
+const GMOND_XML = readFileSync(join(import.meta.dirname, "../fixtures/ganglia-3.7.2/gmond-8649.xml"), "latin1");
+const METRIC_PATTERN = /<METRIC NAME="([^"]+)" VAL="([^"]*)" TYPE="([^"]*)" UNITS="([^"]*)" TN="\d+" TMAX="(\d+)"/g;
 
-/** By name. */
-const STOCK = new Map(
-  [...GMOND.matchAll(METRIC)].map(([, name = "", value = "", type, units = "", tmaxS]) => [
+/** The metrics of a stock gmond, by name. */
+const STOCK_METRICS = new Map(
+  [...GMOND_XML.matchAll(METRIC_PATTERN)].map(([, name = "", value = "", type, units = "", tmaxS]) => [
     name,
     { value: type === "string" ? value : Number(value), units, tmaxS: Number(tmaxS) },
   ]),
@@ -45,7 +45,7 @@ const BUSY = {
 };
 const HOSTS = ["node1", "node2", "node3", "head1"];
 
-/** undefined if it is no longer sent. */
+/** Values by metric; undefined for a metric that is no longer sent. */
 type Values = Readonly<Record<string, number | string | undefined>>;
 
 class Cluster {
@@ -58,8 +58,11 @@ class Cluster {
     this.#harness = harness;
   }
 
-  /** @param hosts those that have these values from now on; silent ones send nothing at all */
-  async minutes(count: number, hosts: readonly string[], values: Values | "silent"): Promise<void> {
+  /**
+   * Runs for `count` minutes.
+   * @param hosts the hosts that report these values from now on; silent hosts send nothing at all
+   */
+  async runMinutes(count: number, hosts: readonly string[], values: Values | "silent"): Promise<void> {
     if (values !== "silent") for (const host of hosts) this.#values.set(host, { ...this.#values.get(host), ...values });
     for (const end = this.#minute + count; this.#minute < end; this.#minute++) {
       for (const host of HOSTS) if (values !== "silent" || !hosts.includes(host)) this.#send(host);
@@ -67,18 +70,18 @@ class Cluster {
     }
   }
 
-  /** gmond sends changed values, and all others within TMAX. */
+  /** Sends a host's values as gmond does: changed values at once, and all others within TMAX. */
   #send(host: string): void {
     const { table } = this.#harness;
     const nowMs = this.#harness.clock.nowMs() + 60_000;
-    table.seen(host, nowMs);
+    table.markSeen(host, nowMs);
     const values = {
-      ...Object.fromEntries([...STOCK].map(([name, { value }]) => [name, value])),
+      ...Object.fromEntries([...STOCK_METRICS].map(([name, { value }]) => [name, value])),
       ...this.#values.get(host),
     };
     for (const [name, value] of Object.entries(values)) {
       const sent = this.#sent.get(`${host} ${name}`);
-      const { units = "", tmaxS = 60 } = STOCK.get(name) ?? {};
+      const { units = "", tmaxS = 60 } = STOCK_METRICS.get(name) ?? {};
       if (value === undefined || (value === sent?.value && (this.#minute - sent.minute) * 60 < tmaxS - 60)) continue;
       table.set(host, name, value, nowMs, { units, tmaxS });
       this.#sent.set(`${host} ${name}`, { value, minute: this.#minute });
@@ -90,15 +93,18 @@ const HOUR = 60;
 const DAY = 24 * HOUR;
 const [node, head] = [["node1"], ["head1"]];
 
-/** Minutes, what happens, and whether the trigger fires then. */
-type Story = readonly (readonly [
+/**
+ * A list of steps. Each step specifies a duration in minutes, what happens, and whether the trigger is firing
+ * afterwards.
+ */
+type Scenario = readonly (readonly [
   minutes: number,
   hosts: readonly string[],
   values: Values | "silent",
   fires: boolean,
 ])[];
 
-test.each<[string, Story]>([
+test.each<[string, Scenario]>([
   [
     "cpu-too-hot",
     [
@@ -138,7 +144,7 @@ test.each<[string, Story]>([
     "gpu-missing",
     [
       [HOUR, node, {}, false],
-      // It is restarted.
+      // The host is restarted.
       [5, node, "silent", false],
       [9, node, { gpu_num: 7 }, false],
       [2, node, {}, true],
@@ -157,10 +163,10 @@ test.each<[string, Story]>([
   [
     "cpu-slow",
     [
-      // Idle, or another model.
+      // The host is idle, or has a different CPU model.
       [HOUR, node, { cpu_clock: 1200, cpu_idle: 40 }, false],
       [HOUR, node, { cpu_idle: 2, cpu_model: "AMD EPYC 7763 64-Core Processor" }, false],
-      // Vector instructions.
+      // Vector instructions lower the clock speed.
       [HOUR, node, { cpu_model: BUSY.cpu_model, cpu_clock: 2200 }, false],
       [HOUR, node, { cpu_clock: 1200, cpu_model: undefined }, false],
       [29, node, { cpu_model: BUSY.cpu_model }, false],
@@ -195,7 +201,7 @@ test.each<[string, Story]>([
   [
     "link-slow",
     [
-      // Without InfiniBand, or with nothing to compare.
+      // This host has no InfiniBand, or there are no similar hosts to compare it with.
       [2 * HOUR, head, { net_speed: 1, net_ports: "eno1" }, false],
       [2 * HOUR, node, { net_speed: 125, net_ports: undefined }, false],
       [HOUR, node, { net_ports: BUSY.net_ports }, false],
@@ -207,7 +213,7 @@ test.each<[string, Story]>([
     "link-unstable",
     [
       [HOUR, node, { net_lost: 11 }, false],
-      // A restart.
+      // The host restarts.
       [HOUR, node, { net_lost: 2 }, false],
       [HOUR, node, { net_lost: 4 }, false],
       [1, node, { net_lost: 5 }, true],
@@ -232,7 +238,7 @@ test.each<[string, Story]>([
     "memory-failing",
     [
       [HOUR, node, { ecc_corrected: 90 }, false],
-      // A restart.
+      // The host restarts.
       [HOUR, node, { ecc_corrected: 10 }, false],
       [HOUR, node, { ecc_corrected: 120 }, true],
     ],
@@ -374,42 +380,45 @@ test.each<[string, Story]>([
       [10, node, { part_max_used: 99 }, false],
     ],
   ],
-])("%s", async (name, story) => {
-  const isOfInfra = name.startsWith("infra");
-  const h = await Harness.started({ triggers: [{ name }], ...(isOfInfra && { builtIn: { infra: ["head*,nfs1"] } }) });
+])("%s", async (name, scenario) => {
+  const isInfraTrigger = name.startsWith("infra");
+  const h = await Harness.started({
+    triggers: [{ name }],
+    ...(isInfraTrigger && { builtIn: { infra: ["head*,nfs1"] } }),
+  });
   const cluster = new Cluster(h);
-  await cluster.minutes(30, [], {});
+  await cluster.runMinutes(30, [], {});
   const seen: boolean[] = [];
-  for (const [minutes, hosts, values] of story) {
-    await cluster.minutes(minutes, hosts, values);
+  for (const [minutes, hosts, values] of scenario) {
+    await cluster.runMinutes(minutes, hosts, values);
     seen.push(h.alerts.some((alert) => alert.startsWith(`firing ${name} `)));
   }
-  expect(seen).toEqual(story.map(([, , , fires]) => fires));
+  expect(seen).toEqual(scenario.map(([, , , fires]) => fires));
 });
 
-test("none of them fires on a busy cluster whose head node is a virtual machine with few metrics", async () => {
+test("no trigger fires on a busy cluster whose head node is a virtual machine with few metrics", async () => {
   const h = await Harness.started({ triggers: [], builtIn: { "trigger-packs": ["cluster"], infra: ["head1"] } });
   const none = { cpu_clock: undefined, cpu_throttled: undefined, net_ports: undefined, net_speed: undefined };
-  await new Cluster(h).minutes(3 * HOUR, head, { ...none, ecc_corrected: undefined, ecc_uncorrected: undefined });
+  await new Cluster(h).runMinutes(3 * HOUR, head, { ...none, ecc_corrected: undefined, ecc_uncorrected: undefined });
   expect(h.alerts).toEqual([]);
 });
 
-test("a dead head node is reported once", async () => {
+test("a dead head node is reported only once", async () => {
   const h = await Harness.started({ triggers: [], builtIn: { "trigger-packs": ["cluster"], infra: ["head1"] } });
   const cluster = new Cluster(h);
-  await cluster.minutes(10, [], {});
-  await cluster.minutes(HOUR, head, "silent");
+  await cluster.runMinutes(10, [], {});
+  await cluster.runMinutes(HOUR, head, "silent");
   expect(h.alerts).toEqual(["firing host-down head1", "firing infra-down head1"]);
-  await cluster.minutes(1, [], {});
+  await cluster.runMinutes(1, [], {});
   expect(h.ops.notified).toEqual(["firing infra-down head1", "ended infra-down head1"]);
 });
 
-test("a head node that hangs is as urgent as a dead one, though its kernel answers", async () => {
+test("a hung head node is as urgent as a dead one, even though its kernel still responds", async () => {
   const h = await Harness.started({ triggers: [], builtIn: { "trigger-packs": ["cluster"], infra: ["head1"] } });
   const cluster = new Cluster(h);
-  await cluster.minutes(10, [], {});
+  await cluster.runMinutes(10, [], {});
   h.own.runningRows = new Set([h.table.index.findRow("head1")]);
-  await cluster.minutes(HOUR, head, "silent");
+  await cluster.runMinutes(HOUR, head, "silent");
   expect(h.ops.notified).toEqual(["firing infra-down head1"]);
   expect(h.event("fired").message).toContain("up = 1, silent for");
 });
@@ -456,13 +465,13 @@ test.each<[string, object, object[], string[]]>([
   ["one trigger of a pack by name", {}, [{ name: "thrashing", for: "1h" }], ["thrashing"]],
   ["one infra trigger for other hosts", {}, [{ name: "infra-down", on: { host: "nfs1" } }], ["infra-down"]],
   ["one infra trigger for no hosts", {}, [{ name: "infra-down", for: "1m" }], []],
-])("in force with %s", (_what, config, triggers, expected) => {
-  const usual = triggersInForce({ triggers: [] }).map(({ name }) => name);
-  const names = triggersInForce({ triggers: triggersSchema.parse(triggers), ...config }).map(({ name }) => name);
+])("determines the active triggers with %s", (_what, config, triggers, expected) => {
+  const usual = listEnabledTriggers({ triggers: [] }).map(({ name }) => name);
+  const names = listEnabledTriggers({ triggers: triggersSchema.parse(triggers), ...config }).map(({ name }) => name);
   expect(names.filter((name) => !usual.includes(name))).toEqual(expected);
 });
 
-test("limits are added to those of the pack", () => {
+test("merges configured limits with the pack's limits", () => {
   const [trigger] = triggersSchema.parse([{ name: "cpu-too-hot", limits: { "gpu*": 80 } }]);
   expect(trigger?.limits).toEqual({ "gpu*": 80, default: 90 });
 });

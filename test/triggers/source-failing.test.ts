@@ -1,6 +1,9 @@
-/** From a failed poll to the notification. With a single source, there are no frames in the meantime. */
+/**
+ * Tests the path from a failed poll to the notification. There is only one source, so no frames arrive while it is
+ * failing.
+ */
 import { expect, test } from "vitest";
-import { sourceSamples } from "../../app/collector/health/own-samples.js";
+import { createSourceSamples } from "../../app/collector/health/own-samples.js";
 import { OwnSeries } from "../../collector/ingest/own-series.js";
 import { GrateError } from "../../core/base/errors.js";
 import { silentLogger } from "../../core/base/log.js";
@@ -8,14 +11,14 @@ import { sourcesSchema } from "../../sensors/config.js";
 import type { Fetch } from "../../sensors/connections/tcp.js";
 import { GangliaXmlPoller } from "../../sensors/ganglia/xml-poller.js";
 import { Alerting } from "../../triggers/alerting.js";
-import { triggersInForce } from "../../triggers/config.js";
+import { listEnabledTriggers } from "../../triggers/config.js";
 import { policySchema } from "../../triggers/policy/config.js";
-import { recordLogJournal } from "../../triggers/state/journal.js";
+import { createRecordLogJournal } from "../../triggers/state/journal.js";
 import { makeCollector } from "../collector/support.js";
-import { gmondDocument } from "../sensors/support/ganglia-xml.js";
+import { buildGmondDocument } from "../sensors/support/ganglia-xml.js";
 import { MemoryLogFiles } from "../support/memory-log-files.js";
 import { VirtualClock } from "../support/virtual-clock.js";
-import { AT_ONCE, TestReceiver } from "./support/harness.js";
+import { NO_DELAYS, TestReceiver } from "./support/harness.js";
 
 const S = 1_000;
 
@@ -24,40 +27,40 @@ test("a failing source is reported after 5 minutes, and its recovery 5 s after t
   const collector = makeCollector({ clock });
   const ops = new TestReceiver();
   const notifiedMs: number[] = [];
-  ops.answer = (_notification, recipients) => {
+  ops.respond = (_notification, recipients) => {
     notifiedMs.push(clock.monotonicMs());
     return { delivered: recipients, rejected: [], deferred: [] };
   };
   const alerting = new Alerting({
     config: {
-      ...policySchema.parse({ notifications: AT_ONCE }),
+      ...policySchema.parse({ notifications: NO_DELAYS }),
       receivers: {},
       commands: {},
       resources: {},
-      triggers: triggersInForce({ triggers: [] }),
+      triggers: listEnabledTriggers({ triggers: [] }),
     },
     clock,
     logger: silentLogger,
     views: () => collector.allViews(),
-    openJournal: recordLogJournal(new MemoryLogFiles()),
+    openJournal: createRecordLogJournal(new MemoryLogFiles()),
     receivers: new Map([["ops", ops]]),
   });
   const own = new OwnSeries({
     sink: collector,
     views: () => collector.allViews(),
-    answerOf: (view) => collector.answerOf(view),
-    others: () => sourceSamples([poller.health()]),
-    end: (names) => collector.endOwn(names),
+    getReachability: (view) => collector.getReachability(view),
+    others: () => createSourceSamples([poller.health()]),
+    end: (names) => collector.endOwnSeries(names),
     onTimer: () => alerting.engine.evaluateSoon(),
     clock,
   });
   let isDown = false;
-  /** Times of the first failed poll, and of the first successful one after it. */
-  const turnsMs: number[] = [];
+  /** The times of the first failed poll and of the first successful poll after it. */
+  const transitionsMs: number[] = [];
   const fetch: Fetch = async () => {
-    if (isDown !== (turnsMs.length === 1)) turnsMs.push(clock.monotonicMs());
+    if (isDown !== (transitionsMs.length === 1)) transitionsMs.push(clock.monotonicMs());
     if (isDown) throw new GrateError("Cannot connect: connection refused");
-    const bytes = Buffer.from(gmondDocument("khab", Math.floor(clock.nowMs() / S), [{ name: "n1" }]));
+    const bytes = Buffer.from(buildGmondDocument("khab", Math.floor(clock.nowMs() / S), [{ name: "n1" }]));
     return { bytes, receivedBytes: bytes.length, receivedMs: clock.nowMs() };
   };
   const [config] = sourcesSchema.parse([{ name: "khab", type: "ganglia-xml", address: "a:8649" }]);
@@ -66,10 +69,10 @@ test("a failing source is reported after 5 minutes, and its recovery 5 s after t
   const poller = new GangliaXmlPoller(config, deps, fetch);
   collector.onFrame((view) => {
     own.updateIfDue();
-    alerting.engine.frame(view.index.name);
+    alerting.engine.onFrame(view.index.name);
   });
   for (const part of [collector, own, alerting, poller]) await part.start();
-  // Not a multiple of any waiting time.
+  // This duration is deliberately not a multiple of any delay.
   await clock.advance(67 * S);
   isDown = true;
   await clock.advance(400 * S);
@@ -77,6 +80,6 @@ test("a failing source is reported after 5 minutes, and its recovery 5 s after t
   isDown = false;
   await clock.advance(30 * S);
   expect(ops.notified).toEqual(["firing source-failing source khab", "ended source-failing source khab"]);
-  const lateMs = notifiedMs.map((timeMs, i) => timeMs - (turnsMs[i] as number));
+  const lateMs = notifiedMs.map((timeMs, i) => timeMs - (transitionsMs[i] as number));
   expect(lateMs).toEqual([300 * S, 5 * S]);
 });

@@ -5,7 +5,7 @@ import { systemClock } from "../../core/base/clock.js";
 import { silentLogger } from "../../core/base/log.js";
 import { viewerSchema } from "../../viewer/config.js";
 import { Viewer } from "../../viewer/viewer.js";
-import { EmulatedCollector, hostNames } from "../support/emulated-collector.js";
+import { EmulatedCollector, generateHostNames } from "../support/emulated-collector.js";
 import { makeFakePublic } from "./support/fake-public.js";
 
 let pages: ReturnType<typeof makeFakePublic>;
@@ -14,8 +14,8 @@ beforeEach(() => {
 });
 afterEach(() => pages.remove());
 
-function makeViewer(listen = "127.0.0.1:0", collector?: EmulatedCollector, more: object = {}): Viewer {
-  return new Viewer(viewerSchema.parse({ listen, collector: "127.0.0.1:1", ...more }), {
+function makeViewer(listen = "127.0.0.1:0", collector?: EmulatedCollector, overrides: object = {}): Viewer {
+  return new Viewer(viewerSchema.parse({ listen, collector: "127.0.0.1:1", ...overrides }), {
     clock: systemClock,
     logger: silentLogger,
     publicDir: pages.dir,
@@ -23,8 +23,8 @@ function makeViewer(listen = "127.0.0.1:0", collector?: EmulatedCollector, more:
   });
 }
 
-test("it polls, serves and stops, even with an open event stream", async () => {
-  const collector = new EmulatedCollector(systemClock, [{ name: "khab", hosts: hostNames(2) }]);
+test("polls, serves requests, and shuts down even with an open event stream", async () => {
+  const collector = new EmulatedCollector(systemClock, [{ name: "khab", hosts: generateHostNames(2) }]);
   const viewer = makeViewer(undefined, collector);
   await viewer.start();
   const base = `http://127.0.0.1:${viewer.address.port}`;
@@ -38,7 +38,7 @@ test("it polls, serves and stops, even with an open event stream", async () => {
   await expect(fetch(base)).rejects.toThrow();
 });
 
-test("without a collector it still runs, and reports the outage", async () => {
+test("still runs without a collector, and reports the outage", async () => {
   const viewer = makeViewer();
   await viewer.start();
   while (viewer.current.link.error === "not connected yet") await new Promise((resolve) => setImmediate(resolve));
@@ -50,7 +50,7 @@ test("without a collector it still runs, and reports the outage", async () => {
 test.each([
   [true, 503],
   [false, 404],
-])("with processes: %s, a viewer without a token answers requests for them with %d", async (processes, status) => {
+])("with processes: %s, a viewer without a token responds to process requests with %d", async (processes, status) => {
   const viewer = makeViewer(undefined, undefined, { processes });
   await viewer.start();
   const url = `http://127.0.0.1:${viewer.address.port}/api/v1/processes?cluster=khab&host=cn1`;
@@ -58,7 +58,7 @@ test.each([
   await viewer.stop();
 });
 
-test("a port in use is named", async () => {
+test("reports the port number if the port is already in use", async () => {
   const first = makeViewer();
   await first.start();
   const second = makeViewer(`127.0.0.1:${first.address.port}`);

@@ -1,37 +1,38 @@
-/** Runs commands, a few at a time. Each start and each undo is on disk, in the journal, before the program starts. */
 import type { Clock, Timer } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
-import { alertKey, hostKey } from "../../core/model/alerts/alert-place.js";
+import { alertKey, hostKey } from "../../core/model/alerts/alert-location.js";
 import type { ProcessJob, ProcessResult, RunningProcess, RunProcess } from "../../core/process/process-runner.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { AlertStore } from "../state/alert-store.js";
 import type { CommandJob } from "../state/command-states.js";
 import {
   recordDryRun,
-  recordEffectsEnded,
+  recordEffectsCanceled,
   recordEnd,
-  recordNotUndone,
   recordProblem,
   recordRejection,
+  recordSkippedUndo,
   recordStart,
   type Task,
 } from "./command-records.js";
 import type { CommandConfig, PrepareCommand } from "./config.js";
-import { failureOf, withLastLine } from "./outcome.js";
+import { describeFailure, withLastLine } from "./outcome.js";
 import { taskKey } from "./resources.js";
 
-/** More at once would load the machine that monitors the others. */
+/** Maximum number of concurrent commands. More would overload the monitoring server. */
 export const RUNNING_MAX = 4;
 
-/** Attempts of `only-if` to check a host: enough for a scheduler's controller to restart. */
-const CHECKS_MAX = 3;
-const CHECK_AGAIN_MS = 30_000;
+/**
+ * Maximum number of `only-if` attempts per host. The retries allow enough time for a scheduler's controller to restart.
+ */
+const CHECK_ATTEMPTS_MAX = 3;
+const CHECK_RETRY_MS = 30_000;
 
 export interface CommandQueueOptions {
   readonly store: AlertStore;
   readonly commands: Readonly<Record<string, CommandConfig>>;
-  /** Whether the command is wanted on the host, because of a pending or firing alert. */
+  /** Whether a pending or firing alert requires the command on the host. */
   readonly isWanted: (job: CommandJob) => boolean;
   readonly prepare: PrepareCommand;
   readonly run: RunProcess;
@@ -39,24 +40,28 @@ export interface CommandQueueOptions {
   readonly logger: Logger;
 }
 
-interface Waiting extends Task {
-  /** How often `only-if` failed to give an answer. */
+interface WaitingTask extends Task {
+  /** Number of times `only-if` failed to produce a result. */
   readonly failedChecks: number;
-  /** Monotonic time. */
+  /** Earliest start time on the monotonic clock. */
   readonly notBeforeMs: number;
 }
 
-interface Running extends Waiting {
-  /** undefined between two programs. */
+interface RunningTask extends WaitingTask {
+  /** The running process, or undefined if no program is currently running for the task. */
   process: RunningProcess | undefined;
 }
 
+/**
+ * Runs commands with limited concurrency. Each run and each undo is written to the on-disk journal before the program
+ * starts.
+ */
 export class CommandQueue {
   readonly #options: CommandQueueOptions;
-  readonly #waiting: Waiting[] = [];
-  #wake: Timer | undefined;
-  /** By taskKey: a command and its undo must never run on a host at the same time. */
-  readonly #running = new Map<string, { readonly task: Running; readonly done: Promise<void> }>();
+  readonly #waiting: WaitingTask[] = [];
+  #wakeTimer: Timer | undefined;
+  /** Running tasks by taskKey. A command and its undo must never run on a host at the same time. */
+  readonly #running = new Map<string, { readonly task: RunningTask; readonly done: Promise<void> }>();
   #isStopped = false;
 
   constructor(options: CommandQueueOptions) {
@@ -71,74 +76,83 @@ export class CommandQueue {
     return this.#waiting.length;
   }
 
-  /** Tasks that are already queued or running are ignored. */
+  /** Queues the tasks, ignoring those that are already queued or running. */
   add(tasks: readonly Task[]): void {
-    const idOf = ({ job, step }: Task) => `${step} ${job.id}`;
-    const known = new Set([...this.#waiting, ...[...this.#running.values()].map(({ task }) => task)].map(idOf));
-    const added = tasks.filter((task) => !known.has(idOf(task)));
+    const getId = ({ job, step }: Task) => `${step} ${job.id}`;
+    const known = new Set([...this.#waiting, ...[...this.#running.values()].map(({ task }) => task)].map(getId));
+    const added = tasks.filter((task) => !known.has(getId(task)));
     this.#waiting.push(...added.map((task) => ({ ...task, failedChecks: 0, notBeforeMs: 0 })));
-    this.#pump();
+    this.#startWaitingTasks();
   }
 
-  /** Running commands have half of the time to finish, then they are terminated. Waiting ones stay in the journal. */
+  /**
+   * Stops the queue. Running commands are terminated if they have not finished after half of `limitMs`. Queued commands
+   * remain in the journal.
+   */
   async stop(limitMs: number): Promise<void> {
     this.#isStopped = true;
-    this.#wake?.cancel();
+    this.#wakeTimer?.cancel();
     if (this.#running.size === 0) return;
-    const half = limitMs / 2;
+    const halfMs = limitMs / 2;
     const timer = this.#options.clock.setTimer(() => {
-      for (const { task } of this.#running.values()) task.process?.terminate(half);
-    }, half);
+      for (const { task } of this.#running.values()) task.process?.terminate(halfMs);
+    }, halfMs);
     await Promise.all([...this.#running.values()].map(({ done }) => done));
     timer.cancel();
   }
 
-  #pump(): void {
+  #startWaitingTasks(): void {
     while (!this.#isStopped && this.#running.size < RUNNING_MAX) {
       const nowMs = this.#options.clock.monotonicMs();
-      const next = this.#next(nowMs);
+      const next = this.#pickNext(nowMs);
       if (next === undefined) {
-        this.#wakeLater(nowMs);
+        this.#scheduleWakeup(nowMs);
         return;
       }
       this.#waiting.splice(this.#waiting.indexOf(next), 1);
-      const task: Running = { ...next, process: undefined };
-      const done = this.#perform(task)
+      const task: RunningTask = { ...next, process: undefined };
+      const done = this.#runTask(task)
         .catch((error) => {
-          const details = { error: messageOf(error), command: task.job.id };
-          this.#options.logger.error(details, "BUG: the end of a command was not recorded");
+          const details = { error: getErrorMessage(error), command: task.job.id };
+          this.#options.logger.error(details, "BUG: the result of a command was not recorded");
         })
         .then(() => {
           this.#running.delete(taskKey(task.job));
-          this.#pump();
+          this.#startWaitingTasks();
         });
       this.#running.set(taskKey(task.job), { task, done });
     }
   }
 
-  /** The oldest task of the command with the fewest running, so that a slow command for many hosts does not block others. */
-  #next(nowMs: number): Waiting | undefined {
+  /**
+   * Picks the oldest task of the command with the fewest running tasks, so that a slow command on many hosts does not
+   * block others.
+   */
+  #pickNext(nowMs: number): WaitingTask | undefined {
     const running = [...this.#running.values()].map(({ task }) => task.job);
-    const countOf = ({ job }: Waiting) => running.filter(({ command }) => command === job.command).length;
-    const hasTurn = turnsOf(running);
+    const countRunning = ({ job }: WaitingTask) => running.filter(({ command }) => command === job.command).length;
+    const canStart = createStartCheck(running);
     return this.#waiting
-      .filter(({ job, notBeforeMs }) => hasTurn(job) && notBeforeMs <= nowMs && !this.#running.has(taskKey(job)))
-      .reduce<Waiting | undefined>((least, one) => (least && countOf(least) <= countOf(one) ? least : one), undefined);
+      .filter(({ job, notBeforeMs }) => canStart(job) && notBeforeMs <= nowMs && !this.#running.has(taskKey(job)))
+      .reduce<WaitingTask | undefined>(
+        (minRunning, task) => (minRunning && countRunning(minRunning) <= countRunning(task) ? minRunning : task),
+        undefined,
+      );
   }
 
-  #wakeLater(nowMs: number): void {
-    this.#wake?.cancel();
+  #scheduleWakeup(nowMs: number): void {
+    this.#wakeTimer?.cancel();
     const laterMs = this.#waiting.map(({ notBeforeMs }) => notBeforeMs).filter((timeMs) => timeMs > nowMs);
     if (laterMs.length === 0) return;
-    this.#wake = this.#options.clock.setTimer(() => this.#pump(), Math.min(...laterMs) - nowMs);
+    this.#wakeTimer = this.#options.clock.setTimer(() => this.#startWaitingTasks(), Math.min(...laterMs) - nowMs);
   }
 
-  async #perform(task: Running): Promise<void> {
+  async #runTask(task: RunningTask): Promise<void> {
     const { store, commands } = this.#options;
     const { job, step } = task;
     const prepared = this.#options.prepare(job, step);
-    if (!this.#isDue(task)) return;
-    if ("rejection" in prepared) return this.#leaveOut(task, prepared.rejection);
+    if (!this.#isStillNeeded(task)) return;
+    if ("rejection" in prepared) return this.#skip(task, prepared.rejection);
     const { process } = prepared;
     if (commands[job.command]?.["dry-run"] === true) {
       store.transact((transaction) => recordDryRun(transaction, task, process.argv));
@@ -146,40 +160,40 @@ export class CommandQueue {
     }
     if (commands[job.command]?.["only-if"] !== undefined && !(await this.#isAllowed(task))) return;
     if (!store.transactDurably((transaction) => recordStart(transaction, task, process.argv))) {
-      // Retried once the journal can be written.
-      if (step === "run") this.#leaveOut(task, `the journal cannot be written: ${store.health().message}`);
+      // An undo is retried once the journal is writable again.
+      if (step === "run") this.#skip(task, `the journal cannot be written: ${store.health().message}`);
       return;
     }
     const result = await this.#runProgram(task, process);
     store.transact((transaction) => {
       recordEnd(transaction, task, process.argv, result);
-      const hasWorked = step === "run" && failureOf(result) === undefined;
-      if (hasWorked) recordEffectsEnded(transaction, job, commands[job.command]?.ends ?? []);
+      const succeeded = step === "run" && describeFailure(result) === undefined;
+      if (succeeded) recordEffectsCanceled(transaction, job, commands[job.command]?.ends ?? []);
     });
   }
 
-  /** Runs `only-if`: exit code 0 means yes, 1 means no, and anything else is a failed check. */
-  async #isAllowed(task: Running): Promise<boolean> {
+  /** Runs `only-if`. Exit code 0 allows the command, 1 denies it, and anything else means that the check failed. */
+  async #isAllowed(task: RunningTask): Promise<boolean> {
     const prepared = this.#options.prepare(task.job, task.step, "only-if");
     if ("rejection" in prepared) {
-      this.#leaveOut(task, prepared.rejection);
+      this.#skip(task, prepared.rejection);
       return false;
     }
     const result = await this.#runProgram(task, prepared.process);
-    // It runs again after the next start.
+    // The check runs again after the next startup.
     if (this.#isStopped) return false;
-    const failure = failureOf(result);
-    if (failure === undefined) return this.#isDue(task);
+    const failure = describeFailure(result);
+    if (failure === undefined) return this.#isStillNeeded(task);
     if (result.exitCode === 1 && !result.timedOut) {
-      this.#leaveOut(task, "only-if said no", result);
-    } else if (task.failedChecks + 1 < CHECKS_MAX) {
-      const notBeforeMs = this.#options.clock.monotonicMs() + CHECK_AGAIN_MS;
+      this.#skip(task, "the only-if condition was not met", result);
+    } else if (task.failedChecks + 1 < CHECK_ATTEMPTS_MAX) {
+      const notBeforeMs = this.#options.clock.monotonicMs() + CHECK_RETRY_MS;
       this.#waiting.push({ job: task.job, step: task.step, failedChecks: task.failedChecks + 1, notBeforeMs });
     } else {
-      const reason = `only-if could not check the host, it ${failure}`;
+      const reason = `only-if could not check the host: it ${failure}`;
       const explanation = withLastLine(reason, result);
       this.#options.store.transact((transaction) => {
-        if (task.step === "undo") return recordNotUndone(transaction, task.job, reason, result);
+        if (task.step === "undo") return recordSkippedUndo(transaction, task.job, reason, result);
         recordRejection(transaction, task, reason, result);
         recordProblem(transaction, task, `was not run: ${explanation}`);
       });
@@ -187,64 +201,66 @@ export class CommandQueue {
     return false;
   }
 
-  async #runProgram(task: Running, process: ProcessJob): Promise<ProcessResult> {
+  async #runProgram(task: RunningTask, process: ProcessJob): Promise<ProcessResult> {
     task.process = this.#options.run(process);
     const result = await task.process.result;
     task.process = undefined;
     return result;
   }
 
-  /** Whether the task still has to be done. If a command is no longer needed, the history says so. */
-  #isDue(task: Task): boolean {
+  /** Whether the task still needs to run. If a command is no longer needed, this is recorded in the history. */
+  #isStillNeeded(task: Task): boolean {
     const { store, isWanted } = this.#options;
     const { job, step } = task;
-    // Another command may have ended its effect in the meantime.
+    // Another command may have canceled this job's effect in the meantime.
     if (!store.states.commands.runs.has(job.id)) return false;
     if (step === "undo") return job.hand !== undefined || !isWanted(job);
-    const reason = cancelReason(job, store.states, this.#options.clock.nowMs());
-    if (reason !== undefined) this.#leaveOut(task, reason);
+    const reason = findCancelReason(job, store.states, this.#options.clock.nowMs());
+    if (reason !== undefined) this.#skip(task, reason);
     return reason === undefined;
   }
 
-  #leaveOut(task: Task, reason: string, output?: ProcessResult): void {
+  #skip(task: Task, reason: string, output?: ProcessResult): void {
     this.#options.store.transact((transaction) => recordRejection(transaction, task, reason, output));
   }
 }
 
 /**
- * A command run by a person has its host to itself. Such commands run in the order in which they were requested, and leave room
- * for those of triggers.
- * @returns whether a job may run now; call it for all waiting jobs, oldest first
+ * Creates a predicate that determines whether a job may start now. Call the predicate for every waiting job, oldest
+ * first.
+ *
+ * A manual command has exclusive use of its host. Manual commands run in request order, and always leave one slot free
+ * for triggered commands.
  */
-function turnsOf(running: readonly CommandJob[]): (job: CommandJob) => boolean {
-  const byHand = running.filter(({ hand }) => hand !== undefined);
-  const busy = new Set(running.map(({ labels }) => hostKey(labels)));
-  const ofPeople = new Set(byHand.map(({ labels }) => hostKey(labels)));
+function createStartCheck(running: readonly CommandJob[]): (job: CommandJob) => boolean {
+  const manualJobs = running.filter(({ hand }) => hand !== undefined);
+  const busyHosts = new Set(running.map(({ labels }) => hostKey(labels)));
+  const manualHosts = new Set(manualJobs.map(({ labels }) => hostKey(labels)));
   return ({ hand, labels }) => {
     const host = hostKey(labels);
-    if (hand === undefined) return !ofPeople.has(host);
-    const isFree = !busy.has(host) && byHand.length < RUNNING_MAX - 1;
-    busy.add(host);
+    if (hand === undefined) return !manualHosts.has(host);
+    const isFree = !busyHosts.has(host) && manualJobs.length < RUNNING_MAX - 1;
+    busyHosts.add(host);
     return isFree;
   };
 }
 
-/** After this many failures, a command run by hand is not started on its remaining hosts. */
+/** Number of failures after which a manual run is canceled on its remaining hosts. */
 const FAILURES_MAX = 3;
 
-/** @returns why the command should no longer run, or undefined if it should */
-function cancelReason(job: CommandJob, states: AlertStates, nowMs: number): string | undefined {
+/** Returns the reason why the command should no longer run, or undefined if it should still run. */
+function findCancelReason(job: CommandJob, states: AlertStates, nowMs: number): string | undefined {
   const { hand } = job;
   if (hand === undefined)
     return isStillFiring(states, job) ? undefined : "the alert cleared before the command could run";
-  const { byHand } = states.commands;
-  if (byHand.isOver(hand.run, nowMs)) return "it was ended before it could run here";
-  const failures = byHand.get(hand.run)?.hosts.filter(({ state }) => state === "failed").length ?? 0;
+  const { manualRuns } = states.commands;
+  if (manualRuns.isOver(hand.run, nowMs)) return "it was cancelled before it could run on this host";
+  const failures = manualRuns.get(hand.run)?.hosts.filter(({ state }) => state === "failed").length ?? 0;
   return failures >= FAILURES_MAX ? `it failed on ${failures} other hosts` : undefined;
 }
 
-/** Whether the alert of the job still fires. */
+/** Whether the job's alert is still firing. */
 export function isStillFiring(states: AlertStates, { trigger, labels, alert }: CommandJob): boolean {
-  const active = states.activeOf(trigger).get(alertKey(labels));
+  const active = states.getActive(trigger).get(alertKey(labels));
   return active?.state === "firing" && active.alert.id === alert;
 }

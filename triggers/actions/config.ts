@@ -1,21 +1,21 @@
 /**
- * Programs that triggers and people start, and how many hosts they may use at the same time. Keys are as in the YAML; durations
- * are converted to ms.
+ * Configuration of the programs that triggers and users can run, and of the limits on how many hosts they may affect at
+ * once. Keys match the YAML; durations are converted to ms.
  */
 import { z } from "zod";
 import { printable, printableName } from "../../core/base/printable.js";
-import { checkedBy, duration, hostPatterns, name } from "../../core/config/fields.js";
-import { hostTest } from "../../core/config/host-pattern.js";
+import { createRefinement, duration, hostPatterns, name } from "../../core/config/fields.js";
+import { compileHostPatterns } from "../../core/config/host-pattern.js";
 import { DAY_MS } from "../../core/model/util/duration.js";
-import { fillPlaceholders, placeholderFault } from "../../core/model/util/placeholders.js";
+import { fillPlaceholders, findPlaceholderProblem } from "../../core/model/util/placeholders.js";
 import type { ProcessJob } from "../../core/process/process-runner.js";
 import { condition, hasHost } from "../definition/condition-text.js";
 import type { CommandJob } from "../state/command-states.js";
 
 const CLUSTER_LENGTH_MAX = 512;
 
-/** "drain", or "drain@khab" for the hosts of one cluster. */
-const resourceName = () =>
+/** Creates the schema for a resource name: "drain", or "drain@khab" for the hosts of one cluster. */
+const createResourceNameSchema = () =>
   z
     .string()
     .max(64 + 1 + CLUSTER_LENGTH_MAX)
@@ -23,7 +23,7 @@ const resourceName = () =>
 
 const CAPACITY_EXPECTED = 'expected a number of hosts, or a percentage such as "2%"';
 
-const capacity = () =>
+const createCapacitySchema = () =>
   z
     .union(
       [
@@ -38,93 +38,102 @@ const capacity = () =>
     .meta({ title: "number or percentage" });
 
 export const resourcesSchema = z
-  .record(resourceName(), capacity())
+  .record(createResourceNameSchema(), createCapacitySchema())
   .default({})
-  .describe("How many hosts commands may have in use at the same time, by name of the resource: { drain: 2% }");
+  .describe("Maximum number of hosts that commands may affect at the same time, per resource name: { drain: 2% }");
 
-const argument = () =>
+const createArgumentSchema = () =>
   z
     .string()
     .max(4_096)
-    .refine((text) => !text.includes("\0"), "expected no NUL character")
-    .superRefine(checkedBy(argumentFault));
+    .refine((text) => !text.includes("\0"), "must not contain NUL characters")
+    .superRefine(createRefinement(findArgumentProblem));
 
-/** A program and its arguments, started without a shell; or unix:PATH and arguments for a program behind a socket. */
-const program = () =>
+/**
+ * Creates the schema for a program and its arguments. Programs are run without a shell. A program of the form unix:PATH
+ * is invoked through a socket.
+ */
+const createProgramSchema = () =>
   z
-    .array(argument())
+    .array(createArgumentSchema())
     .min(1, "expected a program and its arguments")
     .max(1_000)
     .superRefine((argv, context) => {
       const first = argv[0] ?? "";
-      const isPlaceable = /^(?:unix:)?\/|^[^/]+$/.test(first);
-      if (!isPlaceable || first.includes("{{")) {
-        const message = `expected a program with its full path, a name to be found in PATH, or unix: with the path of a socket; found ${JSON.stringify(first)}`;
+      const isResolvable = /^(?:unix:)?\/|^[^/]+$/.test(first);
+      if (!isResolvable || first.includes("{{")) {
+        const message = `expected a program with its full path, a name to look up in PATH, or unix: with a socket path; found ${JSON.stringify(first)}`;
         context.addIssue({ code: "custom", path: [0], message });
       }
     });
 
 const commandSchema = z
   .strictObject({
-    run: program().meta({ description: "The program and its arguments, started without a shell" }),
-    undo: program().optional().describe("Runs after the alert has cleared, if `run` succeeded"),
-    "by-hand": z.enum(["operators", "admins"]).optional().describe("Who may run it on hosts of their choice"),
+    run: createProgramSchema().meta({ description: "The program and its arguments, started without a shell" }),
+    undo: createProgramSchema().optional().describe("Runs after the alert has cleared, if `run` succeeded"),
+    "by-hand": z.enum(["operators", "admins"]).optional().describe("The role that may run the command manually"),
     description: z
       .string()
       .max(500)
       .default("")
-      .describe("Shown before somebody runs it by hand: in particular what happens to running jobs"),
+      .describe("Shown before a user runs the command manually; should explain what happens to running jobs"),
     ends: z
       .array(name())
       .max(20)
       .optional()
-      .describe("Commands whose effect it ends, such as drain for resume: their `undo` no longer runs"),
-    "only-if": program()
+      .describe(
+        "Commands that this command reverses (for example, resume reverses drain). The `undo` of a reversed command is skipped",
+      ),
+    "only-if": createProgramSchema()
       .optional()
       .describe(
-        "Runs right before `run` and `undo`: exit code 0 allows them, 1 does not, anything else is a failed check and is reported",
+        "Runs right before `run` and `undo`: exit code 0 allows the step, 1 skips it, and any other code is reported as a failed check",
       ),
-    verify: condition().optional().describe("PromQL that has to become true for the host"),
+    verify: condition()
+      .optional()
+      .describe("PromQL condition that must become true for the host after the command runs"),
     "verify-within": duration({ minMs: 1_000, maxMs: 7 * DAY_MS })
       .prefault("10m")
-      .describe("How long `verify` may take to become true"),
+      .describe("Time limit for the `verify` condition to become true"),
     "dry-run": z
       .boolean("expected true or false")
       .default(false)
-      .describe("Runs nothing; the history shows what would run"),
+      .describe("Records the command in the history without running it"),
     timeout: duration({ minMs: 100, maxMs: DAY_MS })
       .prefault("30s")
-      .describe("After this time the program gets SIGTERM, and five seconds later SIGKILL"),
-    hosts: hostPatterns().prefault("*").describe("The only hosts for which it may run"),
+      .describe("Timeout after which the process receives SIGTERM, followed by SIGKILL five seconds later"),
+    hosts: hostPatterns().prefault("*").describe("Restricts the command to these hosts"),
     needs: z
-      .array(resourceName())
+      .array(createResourceNameSchema())
       .min(1)
       .max(20)
       .optional()
-      .describe("Names in `resources`; without it, a resource of its own for 5 hosts"),
+      .describe(
+        "Names of the `resources` that limit this command; by default, the command has its own limit of 5 hosts",
+      ),
     "in-use-for": duration({ minMs: 1_000, maxMs: 366 * DAY_MS })
       .prefault("1d")
-      .describe("How long a host counts as in use if nothing is undone"),
+      .describe("How long a host counts toward the resource limit if the command is not undone"),
     env: z
       .record(
         z
           .string()
-          .regex(/^(?!GRATE_)[A-Za-z_][A-Za-z0-9_]*$/, "expected a variable's name that does not begin with GRATE_"),
+          .regex(/^(?!GRATE_)[A-Za-z_][A-Za-z0-9_]*$/, "must be a valid variable name and must not begin with GRATE_"),
         z
           .string()
           .max(32_768)
-          .refine((text) => !text.includes("\0"), "expected no NUL character"),
+          .refine((text) => !text.includes("\0"), "must not contain NUL characters"),
       )
       .default({})
       .describe("Additional environment variables"),
   })
   .superRefine((command, context) => {
     if (command.undo !== undefined && command["only-if"] === undefined) {
-      const message = '"undo" needs "only-if", a program that says whether somebody else has changed the host';
+      const message = '"undo" requires "only-if", a program that checks whether someone else has changed the host';
       context.addIssue({ code: "custom", path: ["undo"], message });
     }
     if (command.verify !== undefined && !hasHost(command.verify.expression)) {
-      const message = 'it is evaluated for one host, but its result has no label "host"';
+      const message = 'the condition is evaluated per host, but its result has no label "host"';
       context.addIssue({ code: "custom", path: ["verify"], message });
     }
   });
@@ -132,7 +141,7 @@ const commandSchema = z
 export const commandsSchema = z
   .record(name(), commandSchema)
   .default({})
-  .describe("Programs that triggers and people can run for a host, by a name of your choice");
+  .describe("Named commands that triggers and users can run for a host");
 
 export type CommandConfig = z.output<typeof commandSchema>;
 
@@ -141,31 +150,37 @@ export interface CommandsConfig {
   readonly resources: z.output<typeof resourcesSchema>;
 }
 
-/** Placeholders, in {{...}}, that the arguments of a command may contain. */
+/** The {{...}} placeholders allowed in command arguments. */
 const PLACEHOLDERS = ["host", "node", "cluster", "trigger", "severity", "incident"] as const;
 type Placeholder = (typeof PLACEHOLDERS)[number];
 type ArgvValues = Readonly<Record<Placeholder, string>>;
 
-/** Whether the value is safe in an argument: no program can mistake it for an option, a path or shell syntax. */
+/**
+ * Whether the value is safe to use in an argument, meaning that no program can mistake it for an option, a path or
+ * shell syntax.
+ */
 export function isSafeValue(value: string): boolean {
   return /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(value);
 }
 
-/** @returns what is wrong with an argument in the configuration, or undefined */
-export function argumentFault(argument: string): string | undefined {
-  return placeholderFault(argument, PLACEHOLDERS);
+/** Returns the problem with a configured argument, or undefined if it is valid. */
+export function findArgumentProblem(argument: string): string | undefined {
+  return findPlaceholderProblem(argument, PLACEHOLDERS);
 }
 
 type FilledArgv = { readonly argv: readonly string[] } | { readonly rejection: string };
 
-/** @param template checked with argumentFault */
+/**
+ * Fills in the placeholders of a command line. Returns a rejection instead if a value is unsafe.
+ * @param template already checked with findArgumentProblem
+ */
 export function fillArgv(template: readonly string[], values: ArgvValues): FilledArgv {
   let rejection: string | undefined;
   const argv = template.map((argument) =>
     fillPlaceholders(argument, (placeholder) => {
       const value = values[placeholder as Placeholder];
       if (!isSafeValue(value)) {
-        rejection ??= `${placeholder} ${JSON.stringify(value)} cannot be used in an argument, expected letters, digits, dots, dashes and underscores`;
+        rejection ??= `${placeholder} ${JSON.stringify(value)} cannot be used in an argument: only letters, digits, dots, dashes and underscores are allowed`;
       }
       return value;
     }),
@@ -176,8 +191,8 @@ export function fillArgv(template: readonly string[], values: ArgvValues): Fille
 type Step = "run" | "undo";
 
 /**
- * @param program defaults to that of the step; only-if runs before it
- * @returns what to run for one host, or why the command may not run there
+ * Returns the process to run for one host, or the reason why the command may not run there.
+ * @param program defaults to the step's own program; only-if runs before it
  */
 export type PrepareCommand = (
   job: CommandJob,
@@ -185,11 +200,15 @@ export type PrepareCommand = (
   program?: Step | "only-if",
 ) => { readonly process: ProcessJob } | { readonly rejection: string };
 
-/** The scheduler's name for a host, or the host's own name if no scheduler knows it. */
+/** Returns the scheduler's node name for a host, or the host name if no scheduler manages the host. */
 export type NodeName = (cluster: string, host: string) => string;
 
-export function commandPreparer(commands: Readonly<Record<string, CommandConfig>>, nodeName: NodeName): PrepareCommand {
-  const hostTests = new Map(Object.entries(commands).map(([name, { hosts }]) => [name, hostTest(hosts)]));
+/** Creates a function that checks whether a job may run on its host, and builds its arguments and environment. */
+export function createCommandPreparer(
+  commands: Readonly<Record<string, CommandConfig>>,
+  nodeName: NodeName,
+): PrepareCommand {
+  const hostTests = new Map(Object.entries(commands).map(([name, { hosts }]) => [name, compileHostPatterns(hosts)]));
   return (job, step, program = step) => {
     const command = commands[job.command];
     if (command === undefined) return { rejection: "the command is no longer in the configuration" };
@@ -198,27 +217,29 @@ export function commandPreparer(commands: Readonly<Record<string, CommandConfig>
     const node = nodeName(cluster, host);
     const unsafe = [host, node].find((name) => !isSafeValue(name));
     if (unsafe !== undefined) {
-      const shown = JSON.stringify(printableName(unsafe));
-      return { rejection: `host ${shown} has characters other than letters, digits, dots, dashes and underscores` };
+      const quoted = JSON.stringify(printableName(unsafe));
+      return {
+        rejection: `host ${quoted} contains characters other than letters, digits, dots, dashes and underscores`,
+      };
     }
-    // Anybody who can send a metric can make up a host with this name.
-    if (node.toUpperCase() === "ALL") return { rejection: `for Slurm, the name ${node} means every node` };
+    // Anyone who can send a metric can create a fake host with this name.
+    if (node.toUpperCase() === "ALL") return { rejection: `Slurm interprets the name ${node} as all nodes` };
     if (hostTests.get(job.command)?.(host) !== true) {
-      return { rejection: `it may run only for hosts ${command.hosts.join(", ")}` };
+      return { rejection: `it may only run on hosts ${command.hosts.join(", ")}` };
     }
-    const trigger = job.hand === undefined ? job.trigger : byName(job.hand.by);
+    const trigger = job.hand === undefined ? job.trigger : formatManualTrigger(job.hand.by);
     const filled = fillArgv(command[program] ?? [], { ...job, trigger, host, node, cluster });
     if ("rejection" in filled) return filled;
     return {
-      process: { argv: filled.argv, env: environment(job, step, node, command.env), timeoutMs: command.timeout },
+      process: { argv: filled.argv, env: buildEnvironment(job, step, node, command.env), timeoutMs: command.timeout },
     };
   };
 }
 
-/** Replaces the trigger's name when a person runs the command. */
-const byName = (name: string) => `by-${name.replace(/[^A-Za-z0-9._-]/g, "_")}`;
+/** Formats the name used in place of a trigger name for a manual run. */
+const formatManualTrigger = (name: string) => `by-${name.replace(/[^A-Za-z0-9._-]/g, "_")}`;
 
-function environment(
+function buildEnvironment(
   job: CommandJob,
   step: Step,
   node: string,
@@ -233,7 +254,12 @@ function environment(
     GRATE_STEP: step,
   };
   if (hand !== undefined) {
-    return { ...common, GRATE_TRIGGER: byName(hand.by), GRATE_USER: printableName(hand.by), GRATE_REASON: hand.why };
+    return {
+      ...common,
+      GRATE_TRIGGER: formatManualTrigger(hand.by),
+      GRATE_USER: printableName(hand.by),
+      GRATE_REASON: hand.why,
+    };
   }
   return {
     ...common,

@@ -1,24 +1,27 @@
-/** What happens after commands have ended: whether they helped, and which are undone. */
+/** Follows up on finished commands: verifies that they were effective, and decides which ones to undo. */
 import { getOrInsert } from "../../core/base/maps.js";
-import { alertKey } from "../../core/model/alerts/alert-place.js";
-import type { IsTrue } from "../definition/condition-text.js";
+import { alertKey } from "../../core/model/alerts/alert-location.js";
+import type { ConditionTest } from "../definition/condition-text.js";
 import type { Transaction } from "../state/alert-store.js";
 import type { CommandJob, CommandRun, CommandStates } from "../state/command-states.js";
-import { recordHelp, recordNoHelp, recordNotUndone } from "./command-records.js";
+import { recordSkippedUndo, recordUnverified, recordVerified } from "./command-records.js";
 import type { CommandConfig } from "./config.js";
 import { isInUse, taskKey } from "./resources.js";
 
 export interface FollowUpContext {
   readonly commands: Readonly<Record<string, CommandConfig>>;
-  /** By taskKey: commands of pending and firing alerts. */
+  /** Task keys of the commands that pending and firing alerts require. */
   readonly wanted: ReadonlySet<string>;
-  readonly isTrue: IsTrue;
-  /** Time before the last start when nothing was evaluated; it does not count against a command. Epoch ms. */
+  readonly isTrue: ConditionTest;
+  /**
+   * The downtime before the last startup, in epoch ms. Nothing was evaluated during this period, so it does not count
+   * toward `verify-within`.
+   */
   readonly unwatched: { readonly fromMs: number; readonly toMs: number };
 }
 
 /** Verifies finished commands and releases their hosts. @returns jobs to undo now */
-export function followUps(transaction: Transaction, context: FollowUpContext): CommandJob[] {
+export function runFollowUps(transaction: Transaction, context: FollowUpContext): CommandJob[] {
   const { states, nowMs } = transaction;
   /** Jobs that can be undone, by taskKey, newest last. */
   const undoable = new Map<string, CommandJob[]>();
@@ -32,27 +35,30 @@ export function followUps(transaction: Transaction, context: FollowUpContext): C
     } else if (!isVerifying && !isInUse(run, command, nowMs)) transaction.add({ k: "command-done", id: job.id });
   }
   return [...undoable].flatMap(([key, jobs]) => {
-    if (jobs.at(-1)?.hand === undefined) return context.wanted.has(key) ? [] : undoOf(transaction, jobs);
-    // A person has taken over the host and decides when to undo the command.
+    if (jobs.at(-1)?.hand === undefined) return context.wanted.has(key) ? [] : selectJobsToUndo(transaction, jobs);
+    // A user has taken over the host and decides when to undo the command.
     for (const { id } of jobs.slice(0, -1)) transaction.add({ k: "command-done", id });
     return [];
   });
 }
 
-/** @returns jobs run by people that have to be undone now */
-export function overByHand(
-  { runs, byHand }: CommandStates,
+/** Returns the manual jobs that have to be undone now. */
+export function findManualJobsToUndo(
+  { runs, manualRuns }: CommandStates,
   commands: FollowUpContext["commands"],
   nowMs: number,
 ): CommandJob[] {
   return [...runs.values()].flatMap(({ job, phase }) => {
-    const isOver = job.hand !== undefined && byHand.isOver(job.hand.run, nowMs);
+    const isOver = job.hand !== undefined && manualRuns.isOver(job.hand.run, nowMs);
     return isOver && phase === "worked" && commands[job.command]?.undo !== undefined ? [job] : [];
   });
 }
 
-/** Called when no alert needs the command any more. It is undone only if the last alert resolved. */
-function undoOf(transaction: Transaction, jobs: readonly CommandJob[]): CommandJob[] {
+/**
+ * Selects the job to undo once no alert requires the command. The undo is skipped unless the last alert ended by
+ * resolving.
+ */
+function selectJobsToUndo(transaction: Transaction, jobs: readonly CommandJob[]): CommandJob[] {
   for (const { id } of jobs.slice(0, -1)) transaction.add({ k: "command-done", id });
   return jobs.slice(-1).filter((job) => {
     const incident = transaction.states.incidents.get(job.incident);
@@ -60,12 +66,14 @@ function undoOf(transaction: Transaction, jobs: readonly CommandJob[]): CommandJ
     if (ending === "resolved") return true;
     const reason =
       ending === "closed" ? "its trigger was removed or changed" : "it is unknown whether the host has recovered";
-    recordNotUndone(transaction, job, reason);
+    recordSkippedUndo(transaction, job, reason);
     return false;
   });
 }
 
-/** @returns whether it is still open if the command has helped */
+/**
+ * Evaluates a command's `verify` condition and records the result. Returns whether the verification is still pending.
+ */
 function verify(
   transaction: Transaction,
   { job, phase, hasHelped, endedMs }: CommandRun,
@@ -76,10 +84,10 @@ function verify(
   const { nowMs } = transaction;
   const withinMs = command["verify-within"];
   const unwatchedMs = Math.max(0, unwatched.toMs - Math.max(unwatched.fromMs, endedMs));
-  const isNow = isTrue(command.verify, job.labels);
-  if (isNow === true) recordHelp(transaction, job, command.verify.text, nowMs - endedMs);
-  else if (isNow === false && nowMs - endedMs - unwatchedMs >= withinMs) {
-    recordNoHelp(transaction, job, command.verify.text, withinMs);
+  const isMet = isTrue(command.verify, job.labels);
+  if (isMet === true) recordVerified(transaction, job, command.verify.text, nowMs - endedMs);
+  else if (isMet === false && nowMs - endedMs - unwatchedMs >= withinMs) {
+    recordUnverified(transaction, job, command.verify.text, withinMs);
   } else return nowMs - endedMs < withinMs + command["in-use-for"];
   return false;
 }

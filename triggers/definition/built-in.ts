@@ -1,21 +1,24 @@
-/** The built-in triggers, written as in the configuration. */
+/** The built-in triggers, in the same format as the configuration. */
 
-import { ALLOCATED_BUT_IDLE, LITTLE_USED, LITTLE_USED_PERCENT } from "../../core/jobs/conditions.js";
+import { ALLOCATED_BUT_IDLE, UNDERUSED, UNDERUSED_PERCENT } from "../../core/jobs/conditions.js";
 import { DISK_FULL, DISK_USED } from "../../core/model/alerts/disk-full.js";
 import { SERIES_DISCARDED } from "../../core/model/hosts/cluster-index.js";
-import { ESTIMATED_ABOVE_PERCENT } from "../disk/until-full.js";
+import { ESTIMATE_THRESHOLD_PERCENT } from "../disk/until-full.js";
 
-/** As in the configuration; the same schema checks it at startup. */
+/** A trigger in the configuration format. The same schema validates it at startup. */
 export interface BuiltInTrigger {
   readonly name: string;
   readonly [field: string]: unknown;
 }
 
-/** The share of a cluster's hosts that are silent, not counting planned absences and hosts that place-silent reports. */
-const SHARE_DOWN = "1 - avg by (cluster) (up unless planned_absence == 1 unless silent_together == 1)";
+/**
+ * The fraction of a cluster's hosts that are silent, excluding planned absences and hosts already covered by the
+ * place-silent trigger.
+ */
+const FRACTION_DOWN = "1 - avg by (cluster) (up unless planned_absence == 1 unless silent_together == 1)";
 
-/** On without any configuration. */
-export const ALWAYS_ON: readonly BuiltInTrigger[] = [
+/** Triggers that are enabled by default. */
+export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
   {
     name: "host-down",
     when: "up == 0",
@@ -23,104 +26,106 @@ export const ALWAYS_ON: readonly BuiltInTrigger[] = [
     severity: "warning",
     "small-clusters": { for: "5m", severity: "critical" },
     description:
-      "The host sends no data. Does it answer to ping, and what does its console show? If it is running, check its gmond",
+      "The host is not sending data. Does it respond to ping, and what does its console show? If it is running, check its gmond",
   },
   {
-    // The collector has asked them: collector/ingest/silent-hosts.ts.
+    // The collector has probed these hosts; see collector/ingest/silent-hosts.ts.
     name: "not-measuring",
     when: "up == 1 and host_silence_seconds > 0",
     for: "15m",
     severity: "warning",
-    // A bad update may affect many hosts, whose temperatures are then unknown.
+    // Notify immediately: a bad software update can leave the temperatures of many hosts unmonitored.
     send: "at-once",
     description:
-      "The host is running, but sends no data: has its gmond or grate-sensor stopped, or has the memory run out?",
+      "The host is running but is not sending data: has its gmond or grate-sensor stopped, or has it run out of memory?",
   },
   {
-    // Hosts of one place that fell silent within a minute, 45 s ago: engine/silent-together.ts.
+    // Matches hosts in one location that went silent within a minute of each other, at least 45 s ago; see
+    // engine/silent-together.ts.
     name: "place-silent",
     when: "silent_together == 1",
     recover: "up == 1",
     severity: "critical",
-    // One power cut may hit racks of several clusters.
+    // A single power outage may affect racks in several clusters.
     "group-by": [],
-    description: "They fell silent at the same time: check what they share, such as power, a switch or cooling",
+    description:
+      "These hosts stopped reporting at the same time: check shared infrastructure such as power, a switch or cooling",
   },
   {
-    // In smaller clusters, host-down has already reported it.
+    // In smaller clusters, host-down already covers this case.
     name: "many-hosts-down",
-    when: `up == 0 unless planned_absence == 1 unless silent_together == 1 unless on (cluster) (${SHARE_DOWN} <= 0.03 or count by (cluster) (up) <= 64)`,
+    when: `up == 0 unless planned_absence == 1 unless silent_together == 1 unless on (cluster) (${FRACTION_DOWN} <= 0.03 or count by (cluster) (up) <= 64)`,
     for: "10m",
-    recover: `up == 1 or up == 0 and on (cluster) ${SHARE_DOWN} < 0.02`,
+    recover: `up == 1 or up == 0 and on (cluster) ${FRACTION_DOWN} < 0.02`,
     severity: "critical",
-    description: "More than 3 % of the hosts of this cluster are silent",
+    description: "More than 3 % of the hosts in this cluster are silent",
   },
   {
     name: "cluster-down",
-    // Also if all hosts are running: without data, the whole cluster is unmonitored.
+    // This fires even if all hosts are running: without data, the whole cluster is unmonitored.
     when: "(up == 0 or host_silence_seconds > 0) unless planned_absence == 1 unless on (cluster) (up == 1 unless host_silence_seconds > 0 unless planned_absence == 1)",
     for: "3m",
     severity: "critical",
-    description: "None of its hosts is reporting: check its network, and the gmond that Grate polls",
+    description: "No host in this cluster is reporting: check the network and the gmond that Grate polls",
   },
   {
     name: "source-failing",
     when: "source_up == 0",
     for: "5m",
     severity: "critical",
-    description: "Until it answers, the hosts that it reports are not monitored",
+    description: "This source is not responding, so its hosts are not being monitored",
   },
   {
     name: "series-discarded",
     when: `increase(${SERIES_DISCARDED}[10m]) > 0`,
     severity: "warning",
-    description: "Some series are missing in charts and triggers: grate status shows which, and why",
+    description: "Some series are missing from charts and triggers: run grate status for details",
   },
   { name: "collector-log", when: "frame_log_failing > 0", severity: "critical" },
   { name: "collector-memory", when: "frames_lost > 0", severity: "critical" },
   { name: "collector-journal", when: "alert_journal_failing > 0", severity: "critical" },
-  // An archive may be unavailable for a moment; nothing is lost in the meantime.
+  // An archive may be briefly unavailable without any data loss.
   { name: "collector-archive", when: "archive_failing > 0", for: "1m", severity: "warning" },
   {
     name: "gmetad-silent",
     when: "gmetad_silent > 0",
     severity: "warning",
-    // Values that it does not write now will always be missing in ganglia-web.
+    // Notify immediately: values that cannot be written now will be permanently missing from ganglia-web.
     send: "at-once",
     description:
       "gmetad has stopped updating its RRD files, so ganglia-web shows old data. Is gmetad running, and is its disk full?",
   },
-  // Silences and acknowledgements may be among what is missing, which cannot wait for the weekly report.
+  // The lost data may include silences and acknowledgements, so this cannot wait for the weekly report.
   { name: "collector-history", when: "history_damaged > 0", severity: "warning", send: "at-once" },
   { name: "upgrade-failed", when: "upgrade_failed > 0", severity: "warning", send: "at-once" },
 ];
 
-/** On if there are `pools`. */
-export const OF_POOLS: readonly BuiltInTrigger[] = [
+/** Triggers that are enabled if `pools` are configured. */
+export const POOL_TRIGGERS: readonly BuiltInTrigger[] = [
   {
     name: "pool-failing",
     when: "pool_failing > 0",
     for: "5m",
     severity: "warning",
     send: "at-once",
-    description: "Its DNS name cannot be updated and may point to hosts that are down: grate status shows why",
+    description: "The DNS name cannot be updated and may point to hosts that are down: grate status shows why",
   },
 ];
 
-/** On for the hosts named in `infra`. */
-export const OF_INFRA: readonly BuiltInTrigger[] = [
-  // Too many depend on these hosts to wait and see whether one hangs, or only its gmond has stopped.
+/** Triggers that are enabled for the hosts named in `infra`. */
+export const INFRA_TRIGGERS: readonly BuiltInTrigger[] = [
+  // These hosts are critical, so alert without waiting to find out whether the host is hung or only gmond has stopped.
   { name: "infra-down", when: "up == 0 or host_silence_seconds > 0", for: "3m", severity: "critical" },
   {
     name: "infra-disk-filling",
-    when: `${DISK_USED} > ${ESTIMATED_ABOVE_PERCENT} and ${DISK_FULL} < 4 * 3600`,
+    when: `${DISK_USED} > ${ESTIMATE_THRESHOLD_PERCENT} and ${DISK_FULL} < 4 * 3600`,
     for: "15m",
-    // The estimate is missing once the disk is full, or while the trends disagree.
+    // There is no estimate once the disk is full, or while the trends disagree.
     recover: `${DISK_USED} < 95 unless ${DISK_FULL} < 8 * 3600`,
     severity: "critical",
   },
   {
-    // Needs no estimate: a jump or a nightly backup may fill a disk as well.
+    // This trigger does not rely on the estimate, because a sudden jump or a nightly backup can also fill a disk.
     name: "infra-disk-full",
     when: "part_max_used > 95 or inodes_max_used > 95",
     for: "5m",
@@ -129,8 +134,8 @@ export const OF_INFRA: readonly BuiltInTrigger[] = [
   },
 ];
 
-const TOO_HOT =
-  "At this temperature it slows down, and may switch itself off: check its fans, and whether its neighbours are hot too";
+const OVERHEATING_DESCRIPTION =
+  "At this temperature the hardware throttles and may shut down: check the fans, and whether neighbouring hosts are also hot";
 
 const CPU_TOO_HOT: BuiltInTrigger = {
   name: "cpu-too-hot",
@@ -139,7 +144,7 @@ const CPU_TOO_HOT: BuiltInTrigger = {
   recover: "cpu_temp < $limit - 5",
   limits: { default: 90 },
   severity: "critical",
-  description: TOO_HOT,
+  description: OVERHEATING_DESCRIPTION,
   // A drained host can overheat too.
   "despite-absence": true,
 };
@@ -147,87 +152,91 @@ const CPU_TOO_HOT: BuiltInTrigger = {
 const ON_HOST = "on (cluster, host)";
 
 /**
- * Hosts whose value is below `bound` among similar ones, which send the same text for the metric `kind`. Hosts that do not send
- * it cannot be compared.
+ * Builds a condition that matches hosts whose value is below a `bound` computed from their peers. Peers are hosts with
+ * the same value for the string metric named by `kind`. Hosts that do not report that metric are excluded.
  */
-const belowAlike = (value: string, kind: string, bound: (alike: string) => string) => {
-  // With `value` on the left, the labels of all hosts would be created again for each frame.
-  const alike = `${kind} * ${ON_HOST} group_left () ${value}`;
+const buildBelowPeersCondition = (value: string, kind: string, bound: (peers: string) => string) => {
+  // With `value` on the left, the labels of all hosts would be rebuilt on every frame.
+  const peers = `${kind} * ${ON_HOST} group_left () ${value}`;
   return [
     value,
-    `${ON_HOST} (${alike} >= on (cluster, value) group_left () ${bound(alike)})`,
+    `${ON_HOST} (${peers} >= on (cluster, value) group_left () ${bound(peers)})`,
     `${ON_HOST} (up unless ${ON_HOST} ${kind})`,
   ].join(" unless ");
 };
 
-/** On if `trigger-packs` names the pack, or `triggers` the individual trigger. */
+/** Triggers that are enabled by listing their pack in `trigger-packs`, or individually in `triggers`. */
 export const PACKS = {
   cluster: [
     CPU_TOO_HOT,
     {
-      // GPUs for data centers are designed for up to 85 degrees, and slow down a few degrees above that.
+      // Data center GPUs are designed for up to 85 degrees and throttle a few degrees above that.
       name: "gpu-too-hot",
       when: "DCGM_FI_DEV_GPU_TEMP > $limit or gpu_temp > $limit",
       for: "5m",
       recover: "DCGM_FI_DEV_GPU_TEMP < $limit - 5 or gpu_temp < $limit - 5",
       limits: { default: 85 },
       severity: "critical",
-      description: TOO_HOT,
+      description: OVERHEATING_DESCRIPTION,
       "despite-absence": true,
     },
     {
       // A parallel job is as slow as its slowest host. Vector instructions alone lower the clock by up to a third.
       name: "cpu-slow",
-      when: belowAlike(
+      when: buildBelowPeersCondition(
         `(cpu_clock and ${ON_HOST} cpu_idle < 10)`,
         "cpu_model",
-        (alike) => `$limit / 100 * quantile by (cluster, value) (0.5, ${alike})`,
+        (peers) => `$limit / 100 * quantile by (cluster, value) (0.5, ${peers})`,
       ),
       for: "30m",
       limits: { default: 60 },
       severity: "critical",
-      description: "Hosts with the same CPUs and as much load run much faster",
+      description: "Hosts with the same CPUs and a similar load run much faster",
     },
     {
       name: "cpu-throttled",
-      // A single slowdown is ignored: after an hour, the average has caught up.
+      // A one-off slowdown is ignored, because the average catches up within an hour.
       when: "cpu_throttled - avg_over_time(cpu_throttled[1h]) > 0.1",
       for: "2h",
       severity: "warning",
-      description: "Its CPUs slow down again and again because they are too hot",
+      description: "The CPUs are repeatedly being throttled due to overheating",
     },
     {
-      // The median, not the maximum: somebody may have connected a laptop for an hour.
+      // Compare with the median rather than the maximum, which a laptop connected for an hour could skew.
       name: "link-degraded",
       when: "net_speed < quantile_over_time(0.5, net_speed[1d])",
       for: "5m",
-      // After a day, the slower speed looks normal.
+      // After a day, the slower speed is treated as normal.
       recover: "net_speed > min_over_time(net_speed[1d])",
       severity: "critical",
-      description: "A network link of this host has failed or become slower",
+      description: "A network link on this host has failed or dropped to a lower speed",
     },
     {
       name: "link-slow",
-      when: belowAlike("net_speed", "net_ports", (alike) => `quantile by (cluster, value) (0.1, ${alike})`),
+      when: buildBelowPeersCondition(
+        "net_speed",
+        "net_ports",
+        (peers) => `quantile by (cluster, value) (0.1, ${peers})`,
+      ),
       for: "1h",
       severity: "warning",
       description: "Nearly all hosts with the same network ports have faster links",
     },
     {
-      // Booting, or a single restart of the switch, is not a fault.
+      // A reboot or a single restart of the switch is not a link fault.
       name: "link-unstable",
       when: "net_lost - min_over_time(net_lost[1d]) >= 3",
       severity: "critical",
-      description: "A network link comes and goes, which ends parallel jobs",
+      description: "A network link is flapping, which kills parallel jobs",
     },
     {
-      // A good link may have a few hundred.
+      // Even a good link may have a few hundred errors per hour.
       name: "link-errors",
       when: "avg_over_time(net_errors[1h]) * 3600 > $limit",
       for: "30m",
       limits: { default: 1000 },
       severity: "warning",
-      description: "Much of what arrives on its network links is damaged: replace the cable before the link fails",
+      description: "A network link is receiving many corrupted packets: replace the cable before the link fails",
     },
     {
       name: "memory-corrupted",
@@ -240,10 +249,11 @@ export const PACKS = {
       when: "ecc_corrected - min_over_time(ecc_corrected[1d]) > $limit",
       limits: { default: 100 },
       severity: "warning",
-      description: "All errors were corrected so far: replace the memory module before that changes",
+      description:
+        "All errors have been corrected so far: replace the memory module before an uncorrectable error occurs",
     },
     {
-      // Most of these processes exceed the limit of their job, which is up to its owner.
+      // Most OOM kills are caused by a job exceeding its own memory limit, which is for the job's owner to fix.
       name: "out-of-memory",
       when: "oom_kills > avg_over_time(oom_kills[10m])",
       severity: "info",
@@ -254,25 +264,27 @@ export const PACKS = {
       when: "gpu_ok == 0 or DCGM_FI_DEV_ROW_REMAP_FAILURE > 0",
       for: "5m",
       severity: "critical",
-      description: "Jobs on this GPU fail or calculate wrong results: drain the host",
+      description: "Jobs on this GPU fail or produce wrong results: drain the host",
     },
     {
-      // After a week, it was probably removed on purpose.
+      // A GPU that has been missing for a week was probably removed on purpose.
       name: "gpu-missing",
       when: "gpu_num < max_over_time(gpu_num[7d])",
       for: "10m",
       severity: "critical",
-      description: "The host had more GPUs before",
+      description: "The host is reporting fewer GPUs than before",
     },
     {
       name: "gpu-throttled",
       when: "gpu_throttled > 0",
       for: "10m",
       severity: "warning",
-      description: "{{ value }} GPUs are slowed down by heat or lack of power, and so are jobs that use them",
+      description:
+        "{{ value }} GPUs are being throttled by heat or power limits, which slows down the jobs that use them",
     },
     {
-      // Only grate-sensor asks the file systems. Otherwise: processes that wait for one count as load and use no CPU.
+      // Only grate-sensor probes file systems directly. Without it, fall back to detecting high load with idle CPUs,
+      // which is typical of processes blocked on a file system.
       name: "file-system-hangs",
       when:
         "fs_responding == 0 or count by (cluster) (load_one > 0.5 * cpu_num and cpu_idle + cpu_wio > 90)" +
@@ -280,17 +292,17 @@ export const PACKS = {
       for: "10m",
       severity: "critical",
       description:
-        "{{ if $labels.host }}Processes that use it hang{{ else }}{{ value }} hosts have load, but use no CPU{{ end }}",
+        "{{ if $labels.host }}Processes that access this file system will hang{{ else }}{{ value }} hosts have high load but idle CPUs{{ end }}",
     },
     {
       name: "file-system-missing",
       when: "fs_mounted == 0",
       for: "10m",
       severity: "critical",
-      description: "Jobs that start there fail",
+      description: "Jobs that start on this host will fail",
     },
     {
-      // Not `up`: a restart may be too short for it, because a day of history is read in steps of 12 minutes.
+      // This does not use `up`, which may miss a short restart because a day of history is read in 12-minute steps.
       name: "host-unstable",
       when: "changes(boottime[1d]) >= 3",
       recover: "changes(boottime[1d]) == 0",
@@ -298,16 +310,16 @@ export const PACKS = {
       description: "{{ value }} restarts within a day",
     },
     {
-      // `cpu_num` excludes devices without CPUs, such as switches.
+      // Requiring `cpu_num` excludes devices that report no CPUs, such as switches.
       name: "metrics-missing",
       when: "up == 1 unless host_silence_seconds > 0 and on (cluster, host) cpu_num unless on (cluster, host) load_one",
       for: "30m",
       severity: "warning",
-      description: "the host is up, but sends no load_one",
+      description: "the host is up but is not sending load_one",
       overdue: "missing",
     },
     {
-      // With a scheduler, the next triggers are more precise.
+      // Skipped on clusters with a scheduler, where the triggers below are more precise.
       name: "idle-node",
       when: "cpu_idle > 95 and load_fifteen < 0.1 unless on (cluster) node_cores",
       for: "2h",
@@ -317,9 +329,9 @@ export const PACKS = {
     {
       // A job may take half an hour to read its input.
       name: ALLOCATED_BUT_IDLE,
-      when: LITTLE_USED,
+      when: UNDERUSED,
       for: "1h",
-      limits: { default: LITTLE_USED_PERCENT },
+      limits: { default: UNDERUSED_PERCENT },
       severity: "warning",
       "group-by": ["cluster", "job"],
     },
@@ -335,13 +347,14 @@ export const PACKS = {
       when: 'node_state{state="drained"} == 1',
       for: "7d",
       severity: "info",
-      // The scheduler's controller may be restarted within a week.
+      // Pause the timer instead of resetting it, because the scheduler's controller may well restart during the seven
+      // days.
       overdue: "paused",
       "despite-absence": true,
       description: "drained{{ if $labels.reason }}: {{ $labels.reason }}{{ end }}",
     },
     {
-      // A scheduler that does not answer is no reason: source-failing says so.
+      // This does not fire if the scheduler is unresponsive; the source-failing trigger covers that case.
       name: "queue-stalled",
       when: "jobs_startable > 0",
       for: "30m",
@@ -366,7 +379,7 @@ export const PACKS = {
       severity: "info",
     },
   ],
-  // For a single machine that somebody works on.
+  // This pack is for a single workstation.
   machine: [
     {
       name: "load-too-high",

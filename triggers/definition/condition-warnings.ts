@@ -1,63 +1,68 @@
-/** Finds conditions that are valid but probably not what was meant. */
+/** Finds conditions that are valid but probably not what the author intended. */
 import { COMPARISON, type Expression } from "../../core/promql/ast.js";
-import { childrenOf } from "../../core/promql/children.js";
-import { metricNameOf } from "../../core/promql/metric-name.js";
+import { getChildren } from "../../core/promql/children.js";
+import { getMetricName } from "../../core/promql/metric-name.js";
 import type { Template } from "../rules/template/template.js";
 
 export interface ConditionWarning {
-  /** In the condition's text. */
+  /** Position in the condition's text. */
   readonly offset: number;
   readonly message: string;
 }
 
-const DECIDING = new Set<string>([...COMPARISON, "and", "unless"]);
+const FILTERING_OPERATORS = new Set<string>([...COMPARISON, "and", "unless"]);
 
-/** Functions for values that only grow. */
-const OF_COUNTERS = new Set(["rate", "irate", "increase"]);
+/** Functions that expect counters. */
+const COUNTER_FUNCTIONS = new Set(["rate", "irate", "increase"]);
 
-/** gmond already reports these per second. */
-const PER_SECOND = new Set(["bytes_in", "bytes_out", "pkts_in", "pkts_out"]);
+/** Metrics that gmond already reports as per-second rates. */
+const PER_SECOND_METRICS = new Set(["bytes_in", "bytes_out", "pkts_in", "pkts_out"]);
 
 /** The other metrics of a stock gmond; none of them is a counter. */
-const LEVELS = new Set(
+const GAUGES = new Set(
   (
     "cpu_user cpu_nice cpu_system cpu_idle cpu_aidle cpu_wio cpu_steal cpu_num cpu_speed load_one load_five load_fifteen " +
     "mem_free mem_shared mem_buffers mem_cached mem_total swap_free swap_total disk_free disk_total part_max_used proc_run proc_total"
   ).split(" "),
 );
 
-/** Whether every gmond sends the metric. */
-export const isOfGanglia = (metric: string): boolean => PER_SECOND.has(metric) || LEVELS.has(metric);
+/** Whether the metric is one that every gmond sends. */
+export const isStockGangliaMetric = (metric: string): boolean => PER_SECOND_METRICS.has(metric) || GAUGES.has(metric);
 
-/** Warns of counter functions applied to other metrics. */
-export function counterWarnings(node: Expression): ConditionWarning[] {
-  const inside = childrenOf(node).flatMap(counterWarnings);
-  const [range] = node.kind === "call" && OF_COUNTERS.has(node.name) ? node.parameters : [];
-  const metric = range?.kind === "range" ? metricNameOf(range.selector.matchers) : undefined;
-  if (node.kind !== "call" || metric === undefined) return inside;
-  const message = PER_SECOND.has(metric)
-    ? `${metric} is per second already, so ${node.name}() of it is wrong; use ${metric} itself, or avg_over_time()`
-    : LEVELS.has(metric)
-      ? `${metric} goes up and down, so ${node.name}() of it is wrong; use delta() or deriv()`
+/** Warns about counter functions that are applied to metrics that are not counters. */
+export function findCounterWarnings(node: Expression): ConditionWarning[] {
+  const nested = getChildren(node).flatMap(findCounterWarnings);
+  const [range] = node.kind === "call" && COUNTER_FUNCTIONS.has(node.name) ? node.parameters : [];
+  const metric = range?.kind === "range" ? getMetricName(range.selector.matchers) : undefined;
+  if (node.kind !== "call" || metric === undefined) return nested;
+  const message = PER_SECOND_METRICS.has(metric)
+    ? `${metric} is already per second, so ${node.name}() does not apply; use ${metric} directly, or avg_over_time()`
+    : GAUGES.has(metric)
+      ? `${metric} is not a counter, so ${node.name}() does not apply; use delta() or deriv()`
       : undefined;
-  return message === undefined ? inside : [{ offset: node.from, message }, ...inside];
-}
-
-/** @returns undefined if the condition compares something or checks whether something exists */
-export function alwaysWarning(when: Expression): string | undefined {
-  return decides(when) ? undefined : "this fires wherever there is a value; compare it, as in load_one > 10";
-}
-
-function decides(node: Expression): boolean {
-  if (node.kind === "binary" && DECIDING.has(node.operator) && !node.bool) return true;
-  return (node.kind === "call" && node.name.startsWith("absent")) || childrenOf(node).some(decides);
+  return message === undefined ? nested : [{ offset: node.from, message }, ...nested];
 }
 
 /**
- * Warns if the description shows a constant, because "and" keeps the value on its left.
- * @returns undefined if the value is useful
+ * Returns a warning if the condition is true whenever a value exists, or undefined if the condition contains a
+ * comparison or an existence test.
  */
-export function valueWarning(when: Expression, description: Template | undefined): string | undefined {
+export function findAlwaysTrueWarning(when: Expression): string | undefined {
+  return isFiltering(when)
+    ? undefined
+    : "this fires for every series that has a value; add a comparison, as in load_one > 10";
+}
+
+function isFiltering(node: Expression): boolean {
+  if (node.kind === "binary" && FILTERING_OPERATORS.has(node.operator) && !node.bool) return true;
+  return (node.kind === "call" && node.name.startsWith("absent")) || getChildren(node).some(isFiltering);
+}
+
+/**
+ * Warns if the description would show a constant, because "and" keeps the value of its left operand.
+ * @returns undefined if the value is meaningful
+ */
+export function findConstantValueWarning(when: Expression, description: Template | undefined): string | undefined {
   if (description === undefined || !/\{\{[^}]*(?:\bvalue\b|\$value\b|\.Value\b)/.test(description.text))
     return undefined;
   if (when.kind !== "binary" || when.operator !== "and") return undefined;
@@ -65,5 +70,5 @@ export function valueWarning(when: Expression, description: Template | undefined
   while (first.kind === "binary" && first.operator === "and") first = first.left;
   if (first.kind !== "binary" || first.operator !== "==" || first.bool || first.right.kind !== "number")
     return undefined;
-  return `the value shown is always ${first.right.value}, that of the first comparison in "when"; put the one to be shown first`;
+  return `the value shown is always ${first.right.value}, which comes from the first comparison in "when"; move the comparison you want to show to the front`;
 }

@@ -3,10 +3,10 @@ import { QueryError } from "../../core/promql/error.js";
 import { TemplateError } from "../rules/template/value.js";
 
 /**
- * For the transform of a field that contains PromQL or a template: turns parser errors into faults of the configuration, with
- * their place in the text.
+ * Creates the transform for a field that contains PromQL or a template. It converts parser errors into configuration
+ * problems that include the position in the text.
  */
-export function parsedBy<T>(parse: (text: string) => T, prefix = "") {
+export function createParseTransform<T>(parse: (text: string) => T, prefix = "") {
   return (text: string, context: z.RefinementCtx): T => {
     try {
       return parse(text);

@@ -1,23 +1,21 @@
-/** Splits a trigger into several conditions for different hosts if their limits or times differ. */
-
-import type { TriggerConfig, Weight } from "../config.js";
+import type { TriggerConfig, Urgency } from "../config.js";
 import { type Condition, parseCondition, withLimit } from "./condition-text.js";
 
-/** Up to this number of hosts, each one matters. */
-const SMALL_CLUSTER = 64;
+/** Maximum number of hosts for a cluster to count as small. In a small cluster, every single host matters. */
+const SMALL_CLUSTER_HOSTS_MAX = 64;
 
-/** Patterns for the hosts that a condition covers, and for exceptions. */
+/** Include and exclude patterns for the hosts that a condition covers. */
 export interface Coverage {
   readonly cluster: readonly string[];
   readonly host: readonly string[];
   readonly except: readonly string[];
-  /** Restricts these hosts further. */
+  /** Additional patterns that the hosts must also match. */
   readonly only?: readonly string[];
 }
 
-export interface VariantConfig extends Weight {
+export interface VariantConfig extends Urgency {
   readonly when: Condition;
-  /** The part that explains why the condition holds. */
+  /** The part of the condition that is shown to explain an alert. */
   readonly shown: Condition;
   readonly recover: Condition | undefined;
   /** The value of $limit in the conditions. */
@@ -26,42 +24,51 @@ export interface VariantConfig extends Weight {
   readonly overdue: TriggerConfig["overdue"];
 }
 
-/** @returns at least one variant; no host is covered by two */
-export function variantsOf(trigger: TriggerConfig): VariantConfig[] {
+/**
+ * Splits a trigger into separate conditions for hosts whose limits or durations differ.
+ * @returns at least one variant; no host is covered by more than one
+ */
+export function splitIntoVariants(trigger: TriggerConfig): VariantConfig[] {
   const { inSmallClusters } = trigger;
-  const variants = limited(trigger);
+  const variants = splitByLimit(trigger);
   if (inSmallClusters === undefined) return variants;
   return variants.flatMap((variant) => [
-    { ...variant, when: whereHosts(variant.when, `> ${SMALL_CLUSTER}`) },
-    { ...variant, when: whereHosts(variant.when, `<= ${SMALL_CLUSTER}`), ...inSmallClusters },
+    { ...variant, when: restrictByHostCount(variant.when, `> ${SMALL_CLUSTER_HOSTS_MAX}`) },
+    { ...variant, when: restrictByHostCount(variant.when, `<= ${SMALL_CLUSTER_HOSTS_MAX}`), ...inSmallClusters },
   ]);
 }
 
-/** Leaves out variants whose condition reads the same, because small and large clusters have the same limit. */
-export function shownOnce<V extends Pick<VariantConfig, "shown">>(variants: readonly V[]): V[] {
+/**
+ * Removes variants with the same displayed condition. Duplicates occur because the small-cluster and large-cluster
+ * variants share a limit.
+ */
+export function dedupeVariants<V extends Pick<VariantConfig, "shown">>(variants: readonly V[]): V[] {
   return variants.filter(({ shown }, i) => variants.findIndex((other) => other.shown === shown) === i);
 }
 
-/** Restricts the condition to clusters with such a number of hosts. */
-function whereHosts({ text }: Condition, count: string): Condition {
-  // Clusters with only a summary have an `up` without a host. The line break is needed if the condition ends with a comment.
+/** Restricts the condition to clusters whose host count satisfies the comparison `count`. */
+function restrictByHostCount({ text }: Condition, count: string): Condition {
+  // Exclude summary-only clusters, whose `up` series has no host label. The newline is needed in case the condition
+  // ends with a comment.
   return parseCondition(`(${text}\n) and on (cluster) count by (cluster) (up{host!=""}) ${count}`);
 }
 
-function limited({ when, recover, limits, forMs, severity, on, overdue }: TriggerConfig): VariantConfig[] {
+function splitByLimit({ when, recover, limits, forMs, severity, on, overdue }: TriggerConfig): VariantConfig[] {
   const common = { forMs, severity, on, overdue };
   if (limits === undefined) return [{ ...common, when, shown: when, recover }];
-  const { default: others, ...listed } = limits;
+  const { default: defaultLimit, ...listed } = limits;
   const patterns = Object.keys(listed);
-  const variant = (limit: number, where: Coverage): VariantConfig => {
+  const createVariant = (limit: number, coverage: Coverage): VariantConfig => {
     const filled = withLimit(when, limit);
-    const recovered = recover && withLimit(recover, limit);
-    return { ...common, when: filled, shown: filled, recover: recovered, limit, on: where };
+    const filledRecover = recover && withLimit(recover, limit);
+    return { ...common, when: filled, shown: filled, recover: filledRecover, limit, on: coverage };
   };
-  // The first pattern that matches decides.
-  const without = (count: number) => ({ ...on, except: [...on.except, ...patterns.slice(0, count)] });
+  // The first matching pattern wins.
+  const excludeFirst = (count: number) => ({ ...on, except: [...on.except, ...patterns.slice(0, count)] });
   return [
-    ...Object.entries(listed).map(([pattern, limit], i) => variant(limit, { ...without(i), only: [pattern] })),
-    ...(others === undefined ? [] : [variant(others, without(patterns.length))]),
+    ...Object.entries(listed).map(([pattern, limit], i) =>
+      createVariant(limit, { ...excludeFirst(i), only: [pattern] }),
+    ),
+    ...(defaultLimit === undefined ? [] : [createVariant(defaultLimit, excludeFirst(patterns.length))]),
   ];
 }

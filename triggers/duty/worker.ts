@@ -1,4 +1,4 @@
-/** Reads one calendar in a thread of its own. */
+/** Parses one calendar in a worker thread. */
 import { parentPort, workerData } from "node:worker_threads";
 import { readShifts } from "./shifts.js";
 

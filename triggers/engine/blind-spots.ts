@@ -4,37 +4,37 @@ import type { Logger } from "../../core/base/log.js";
 import { DISK_FULL } from "../../core/model/alerts/disk-full.js";
 import { SERIES_DISCARDED } from "../../core/model/hosts/cluster-index.js";
 import type { Expression, Matcher } from "../../core/promql/ast.js";
-import { childrenOf } from "../../core/promql/children.js";
+import { getChildren } from "../../core/promql/children.js";
 import { type Labels, METRIC_NAME } from "../../core/promql/labels.js";
-import { metricNameOf } from "../../core/promql/metric-name.js";
+import { getMetricName } from "../../core/promql/metric-name.js";
 import { matches } from "../../core/promql/parse/matcher.js";
-import { unknownNameMessage, unknownNames } from "../../core/promql/parse/names.js";
+import { findUnknownNames, formatUnknownName } from "../../core/promql/parse/names.js";
 import { TEXT_LABEL } from "../../core/promql/text-label.js";
 import { PLANNED_ABSENCE } from "../policy/planned-absence.js";
 import type { CurrentSeries } from "../series/current-series.js";
 import { SILENT_TOGETHER } from "./silent-together.js";
 import type { Trigger } from "./trigger.js";
 
-/** Grate's own series that exist only at times. */
-export const OCCASIONAL_SERIES = [PLANNED_ABSENCE, DISK_FULL, SERIES_DISCARDED, SILENT_TOGETHER];
+/** Series that Grate produces only intermittently. */
+export const INTERMITTENT_SERIES = [PLANNED_ABSENCE, DISK_FULL, SERIES_DISCARDED, SILENT_TOGETHER];
 
-/** Sources may need a while to deliver their first document. */
-const FIRST_MS = 10_000;
-const EVERY_MS = 60_000;
+/** Delay before the first check, because sources may take a while to deliver their first document. */
+const FIRST_CHECK_DELAY_MS = 10_000;
+const CHECK_INTERVAL_MS = 60_000;
 
 interface Context {
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Looks for such triggers from time to time, and logs new ones. */
+/** Periodically checks for triggers that can never fire, and logs new findings. */
 export class BlindSpots {
-  /** One line for each trigger, for people to read. */
+  /** One human-readable line per finding. */
   lines: readonly string[] = [];
   readonly #triggers: ReadonlyMap<string, Trigger>;
   readonly #series: CurrentSeries;
   readonly #context: Context;
-  /** Monotonic time. */
+  /** Monotonic time of the next check. */
   #dueMs = Number.POSITIVE_INFINITY;
 
   constructor(triggers: ReadonlyMap<string, Trigger>, series: CurrentSeries, context: Context) {
@@ -44,81 +44,93 @@ export class BlindSpots {
   }
 
   start(): void {
-    this.#dueMs = this.#context.clock.monotonicMs() + FIRST_MS;
+    this.#dueMs = this.#context.clock.monotonicMs() + FIRST_CHECK_DELAY_MS;
   }
 
-  /** Call this after each evaluation. */
+  /** Runs the check if it is due. Call this after each evaluation. */
   update(): void {
     const { clock, logger } = this.#context;
     if (clock.monotonicMs() < this.#dueMs) return;
-    this.#dueMs = clock.monotonicMs() + EVERY_MS;
+    this.#dueMs = clock.monotonicMs() + CHECK_INTERVAL_MS;
     const known = new Set(this.lines);
-    this.lines = blindSpots(this.#triggers.values(), this.#series);
+    this.lines = findBlindSpots(this.#triggers.values(), this.#series);
     for (const line of this.lines) if (!known.has(line)) logger.warn(line);
   }
 }
 
-function blindSpots(triggers: Iterable<Trigger>, series: CurrentSeries): string[] {
-  const known = [...series.metrics(), ...OCCASIONAL_SERIES];
-  const found: string[] = [];
+function findBlindSpots(triggers: Iterable<Trigger>, series: CurrentSeries): string[] {
+  const known = [...series.metrics(), ...INTERMITTENT_SERIES];
+  const findings: string[] = [];
   for (const { name, variants, isImplicit } of triggers) {
-    // Built-in triggers are for clusters of many kinds.
+    // Built-in triggers are meant for many kinds of clusters, so it is normal for their metrics to be missing.
     if (isImplicit) continue;
-    const say = (...lines: string[]) => found.push(...lines.map((what) => `trigger ${name}: ${what}`));
+    const report = (...lines: string[]) => findings.push(...lines.map((message) => `trigger ${name}: ${message}`));
     const [first] = variants;
-    // The other variants differ only in numbers.
+    // Checking the first variant is enough, because the others differ only in their numeric values.
     const conditions = [first.when, ...(first.recover === undefined ? [] : [first.recover])];
-    const [unknown] = conditions.flatMap(({ expression }) => unknownNames(expression, known));
-    if (unknown !== undefined) say(unknownNameMessage(unknown));
-    for (const { expression } of unknown === undefined ? conditions : []) say(...unseenLabels(expression, series));
-    if (!conditions.every(({ expression }) => series.followsAll(expression))) {
-      say("a condition can look back only at metrics that it names, and only from now");
+    const [unknown] = conditions.flatMap(({ expression }) => findUnknownNames(expression, known));
+    if (unknown !== undefined) report(formatUnknownName(unknown));
+    for (const { expression } of unknown === undefined ? conditions : [])
+      report(...findUnmatchedLabels(expression, series));
+    if (!conditions.every(({ expression }) => series.tracksAll(expression))) {
+      report("a condition can query history only for explicitly named metrics, and only relative to the current time");
     }
-    const text = comparedText(first.when.expression, series);
-    if (text !== undefined) say(text);
+    const text = findTextComparisonWarning(first.when.expression, series);
+    if (text !== undefined) report(text);
   }
-  return found;
+  return findings;
 }
 
-function unseenLabels(expression: Expression, series: CurrentSeries): string[] {
-  return askedLabels(expression).flatMap((asked) => {
-    const { metric, matcher, isOfHosts } = asked;
-    if (!series.hasLabel(metric, matcher.label)) return [missingMessage(asked)];
+function findUnmatchedLabels(expression: Expression, series: CurrentSeries): string[] {
+  return listRequiredLabels(expression).flatMap((required) => {
+    const { metric, matcher, identifiesHosts } = required;
+    if (!series.hasLabel(metric, matcher.label)) return [formatMissingLabel(required)];
     const covers = (labels: Labels) => matches(matcher, labels.get(matcher.label));
-    return isOfHosts && !series.hasAny({ key: "", covers }) ? [noHostMessage(asked)] : [];
+    return identifiesHosts && !series.hasAny({ key: "", covers }) ? [formatNoMatchingHost(required)] : [];
   });
 }
 
-/** A text metric has the value 1; comparing it with another number is a mistake. */
-function comparedText(when: Expression, series: CurrentSeries): string | undefined {
+/**
+ * Warns if a string metric is compared with a number. This is a mistake, because the numeric value of a string metric
+ * is always 1.
+ */
+function findTextComparisonWarning(when: Expression, series: CurrentSeries): string | undefined {
   if (when.kind !== "binary" || when.left.kind !== "selector" || when.right.kind !== "number") return undefined;
   const { matchers } = when.left;
-  const name = metricNameOf(matchers);
+  const name = getMetricName(matchers);
   if (name === undefined || !series.isText(name)) return undefined;
-  return `${name} is sent as text, so it cannot be compared with a number; ask for the text: ${name}{value="..."}`;
+  return `${name} is sent as text, so it cannot be compared with a number; match the text instead: ${name}{value="..."}`;
 }
 
-/** A label that a condition asks for. If nothing has it, it is probably misspelled, and the trigger never fires. */
-interface AskedLabel {
+/**
+ * A label that a condition requires. If no series has the label, it is probably misspelled and the trigger will never
+ * fire.
+ */
+interface RequiredLabel {
   readonly metric: string;
   readonly matcher: Matcher;
-  /** Whether the label identifies hosts, rather than describing their state. */
-  readonly isOfHosts: boolean;
+  /** Whether the label identifies a host, as opposed to describing a host's state. */
+  readonly identifiesHosts: boolean;
 }
 
-/** Except those in absent(), which is true if nothing has them. */
-export function askedLabels(node: Expression): AskedLabel[] {
+/**
+ * Lists the labels that the selectors require. Selectors inside absent() are skipped, because they are expected to
+ * match nothing.
+ */
+export function listRequiredLabels(node: Expression): RequiredLabel[] {
   if (node.kind === "call" && node.name.startsWith("absent")) return [];
-  if (node.kind !== "selector") return childrenOf(node).flatMap(askedLabels);
-  const metric = metricNameOf(node.matchers);
+  if (node.kind !== "selector") return getChildren(node).flatMap(listRequiredLabels);
+  const metric = getMetricName(node.matchers);
   if (metric === undefined) return [];
   return node.matchers
     .filter((matcher) => ![METRIC_NAME, TEXT_LABEL].includes(matcher.label) && !matches(matcher, ""))
-    .map((matcher) => ({ metric, matcher, isOfHosts: ["cluster", "host"].includes(matcher.label) }));
+    .map((matcher) => ({ metric, matcher, identifiesHosts: ["cluster", "host"].includes(matcher.label) }));
 }
 
-export const missingMessage = ({ metric, matcher: { label } }: AskedLabel) =>
+/** Formats the warning that a metric lacks a required label. */
+export const formatMissingLabel = ({ metric, matcher: { label } }: RequiredLabel) =>
   `${metric} has no label ${JSON.stringify(label)}`;
 
-export const noHostMessage = ({ matcher: { label, operator, value } }: AskedLabel) =>
+/** Formats the warning that a matcher selects no host. */
+export const formatNoMatchingHost = ({ matcher: { label, operator, value } }: RequiredLabel) =>
   `${label}${operator}${JSON.stringify(value)} matches no host`;

@@ -1,9 +1,5 @@
-/**
- * Evaluates all triggers with each frame, and also by a timer, because silence brings no frames. Each decision is in the
- * journal before anything is done about it.
- */
 import type { Clock, Timer } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger, RateLimitedLog } from "../../core/base/log.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Alert } from "../../core/model/alerts/alert.js";
@@ -25,13 +21,13 @@ export interface TriggerEngineOptions {
   readonly store: AlertStore;
   readonly commands: Pick<CommandRunner, "add" | "isVerifying" | "rejectAll" | "request">;
   readonly context: Omit<EvaluationContext, "request">;
-  /** All clusters, including the collector's own. */
+  /** Returns all clusters, including the collector's own. */
   readonly views: () => readonly ClusterView[];
-  /** Data from before the start, for conditions that look back. */
+  /** Data from before startup, for conditions that query a time range. */
   readonly history: QueryData | undefined;
-  /** Evaluations wait until this is true. */
+  /** Evaluations are postponed until this returns true. */
   readonly isReady: () => boolean;
-  /** Called after each evaluation, with the clusters that sent a frame since the previous one. */
+  /** Called after each evaluation with the clusters that have sent a frame since the previous evaluation. */
   readonly onEvaluated: (clusters: Iterable<string>) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -39,48 +35,57 @@ export interface TriggerEngineOptions {
 }
 
 export interface EngineHealth {
-  /** Evaluations of all triggers since the start. */
+  /** Number of complete evaluations since startup. */
   readonly evaluations: number;
   readonly lastEvaluationMs: number;
-  /** How often a trigger could not be evaluated. */
+  /** Number of times that a trigger could not be evaluated. */
   readonly failures: number;
 }
 
-/** Minimum time between evaluations: frames of several clusters, or of a listener, are evaluated together. */
-const EVERY_MS = 1_000;
+/**
+ * Minimum time between evaluations, so that frames from several clusters, or from a listener, are evaluated together.
+ */
+const INTERVAL_MS_MIN = 1_000;
 
-/** Time until an evaluation without frames: longer than the usual poll interval. */
-const IDLE_MS = 20_000;
+/** Delay before evaluating when no frames arrive. It is longer than the usual poll interval. */
+const IDLE_INTERVAL_MS = 20_000;
 
 /**
- * steadyClock slews time by up to a tenth, which is 2 s between two evaluations. A larger difference means that the clock was
- * set.
+ * Minimum jump that counts as a clock step. createSteadyClock slews time by up to 10% (2 s between evaluations), so
+ * slewing alone never reaches this threshold.
  */
 const CLOCK_STEP_MS = 5_000;
 
-/** An evaluation pauses after this time, so that it does not delay polls. */
+/** How long an evaluation runs before yielding, so that it does not delay polls. */
 export const SLICE_MS = 10;
 
+/**
+ * Evaluates all triggers on each frame. A timer also starts evaluations, because silent hosts produce no frames. Each
+ * decision is written to the journal before it takes effect.
+ */
 export class TriggerEngine {
   readonly #options: TriggerEngineOptions;
   readonly #clock: Clock;
   readonly #evaluator: Evaluator;
-  /** Deleted hosts whose alerts have not ended yet, by cluster. */
-  readonly #expired = new Map<string, Set<string>>();
+  /** Deleted hosts whose alerts have not ended yet, keyed by cluster. */
+  readonly #expiredHosts = new Map<string, Set<string>>();
   #expiryTimer: Timer | undefined;
   isRunning = false;
   /** Clusters that sent a frame since the last evaluation. */
-  readonly #reported = new Set<string>();
+  readonly #reportedClusters = new Set<string>();
   #timer: Timer | undefined;
-  /** Remaining triggers and recording rules of the current evaluation. */
-  #left: Iterator<Trigger | Recording> | undefined;
+  /** Triggers and recording rules that the current evaluation has not processed yet. */
+  #remaining: Iterator<Trigger | Recording> | undefined;
   #evaluations = 0;
   #startedMs = Number.NEGATIVE_INFINITY;
   #spentMs = 0;
   /** Wall clock minus monotonic clock, as of the last evaluation. */
   #clockOffsetMs = 0;
   #lastEvaluationMs = 0;
-  /** Whether conditions that look back can be evaluated: data from before the start has been read, or cannot be. */
+  /**
+   * Whether conditions that query a time range can be evaluated. Becomes true once the attempt to load history has
+   * finished, even if it failed.
+   */
   hasHistory = false;
 
   constructor(options: TriggerEngineOptions) {
@@ -92,7 +97,7 @@ export class TriggerEngine {
 
   /** Ends alerts of triggers that were removed from the configuration. Call this once the store is open. */
   restore(): void {
-    this.#evaluate((evaluation) => this.#evaluator.restore(evaluation), false);
+    this.#runInTransaction((evaluation) => this.#evaluator.restore(evaluation), false);
   }
 
   start(): void {
@@ -101,7 +106,7 @@ export class TriggerEngine {
     this.#clockOffsetMs = this.#clock.nowMs() - this.#clock.monotonicMs();
     series.begin(views(), this.#clock.nowMs());
     void this.#readHistory();
-    this.#schedule(IDLE_MS);
+    this.#schedule(IDLE_INTERVAL_MS);
   }
 
   async #readHistory(): Promise<void> {
@@ -109,58 +114,63 @@ export class TriggerEngine {
     try {
       if (history !== undefined) await series.fillWindows(history);
     } catch (error) {
-      logger.warn({ error: messageOf(error) }, "cannot read history; triggers that look back start without it");
+      logger.warn(
+        { error: getErrorMessage(error) },
+        "cannot read history; triggers that use history will start without it",
+      );
     }
     this.hasHistory = true;
   }
 
   stop(): void {
-    this.#endExpired();
+    this.#endExpiredAlerts();
     this.isRunning = false;
     this.#timer?.cancel();
   }
 
-  /** New values of a cluster are evaluated at once, or together with others that arrive within the second. */
-  frame(cluster: string): void {
+  /**
+   * Evaluates a cluster's new values immediately, or batches them with other frames that arrive within the same second.
+   */
+  onFrame(cluster: string): void {
     if (!this.isRunning) return;
-    this.#reported.add(cluster);
-    if (this.#left !== undefined) return;
-    const waitMs = this.#waitMs();
+    this.#reportedClusters.add(cluster);
+    if (this.#remaining !== undefined) return;
+    const waitMs = this.#getDelayMs();
     if (waitMs === 0) this.#begin();
     else this.#schedule(waitMs);
   }
 
-  /** For new values that come without a frame, for example when a source fails. */
+  /** Schedules an evaluation for new values that arrive without a frame, for example when a source fails. */
   evaluateSoon(): void {
-    if (this.isRunning && this.#left === undefined) this.#schedule(this.#waitMs());
+    if (this.isRunning && this.#remaining === undefined) this.#schedule(this.#getDelayMs());
   }
 
-  /** Time until the next evaluation may begin. */
-  #waitMs(): number {
-    return Math.max(0, this.#startedMs + EVERY_MS - this.#clock.monotonicMs());
+  /** Returns the time until the next evaluation may begin. */
+  #getDelayMs(): number {
+    return Math.max(0, this.#startedMs + INTERVAL_MS_MIN - this.#clock.monotonicMs());
   }
 
   /**
-   * Evaluates all triggers now, without pauses.
-   * @param clusters that sent a frame
+   * Evaluates all triggers now, without yielding.
+   * @param clusters the clusters that sent a frame
    */
   evaluate(clusters: Iterable<string> = []): void {
     if (!this.isRunning) return;
-    for (const cluster of clusters) this.#reported.add(cluster);
-    if (this.#left === undefined) this.#begin(Number.POSITIVE_INFINITY);
-    else this.#work(Number.POSITIVE_INFINITY);
+    for (const cluster of clusters) this.#reportedClusters.add(cluster);
+    if (this.#remaining === undefined) this.#begin(Number.POSITIVE_INFINITY);
+    else this.#runSlice(Number.POSITIVE_INFINITY);
   }
 
   #schedule(delayMs: number): void {
     this.#timer?.cancel();
     this.#timer = this.#clock.setTimer(() => {
-      // After the clock was set, everything looks overdue, or in the future, until the next frame.
-      if (this.#reported.size === 0 && this.#clockWasSet()) this.#schedule(IDLE_MS);
+      // After a clock change, all values appear overdue or in the future until the next frame arrives.
+      if (this.#reportedClusters.size === 0 && this.#wasClockStepped()) this.#schedule(IDLE_INTERVAL_MS);
       else this.#begin();
     }, delayMs);
   }
 
-  #clockWasSet(): boolean {
+  #wasClockStepped(): boolean {
     return Math.abs(this.#clock.nowMs() - this.#clock.monotonicMs() - this.#clockOffsetMs) >= CLOCK_STEP_MS;
   }
 
@@ -168,36 +178,36 @@ export class TriggerEngine {
     if (!this.isRunning) return;
     const { series, views, isReady } = this.#options;
     if (!isReady()) {
-      this.#schedule(EVERY_MS);
+      this.#schedule(INTERVAL_MS_MIN);
       return;
     }
     this.#timer?.cancel();
     this.#startedMs = this.#clock.monotonicMs();
     this.#spentMs = 0;
-    this.#endExpired();
+    this.#endExpiredAlerts();
     const nowMs = this.#clock.nowMs();
     this.#clockOffsetMs = nowMs - this.#startedMs;
     series.begin(views(), nowMs);
     this.#evaluator.begin(nowMs);
-    this.#left = this.#jobs(nowMs);
-    this.#work(sliceMs);
+    this.#remaining = this.#listTasks(nowMs);
+    this.#runSlice(sliceMs);
   }
 
-  *#jobs(nowMs: number): Generator<Trigger | Recording> {
+  *#listTasks(nowMs: number): Generator<Trigger | Recording> {
     yield* this.#options.triggers.values();
-    yield* this.#options.recorder.due(nowMs);
+    yield* this.#options.recorder.listDue(nowMs);
   }
 
   /** Evaluates one slice and records its decisions. */
-  #work(sliceMs: number): void {
+  #runSlice(sliceMs: number): void {
     const { series, recorder, store, commands, warnings } = this.#options;
     const startedMs = this.#clock.monotonicMs();
     const { nowMs } = series;
     let isDone = false;
     try {
-      this.#evaluate((evaluation) => {
+      this.#runInTransaction((evaluation) => {
         while (!isDone && this.#clock.monotonicMs() - startedMs < sliceMs) {
-          const next = this.#left?.next();
+          const next = this.#remaining?.next();
           if (next === undefined || next.done === true) isDone = true;
           else if ("rule" in next.value) {
             if (this.#canEvaluate(next.value.rule.expr.expression)) recorder.evaluate(next.value, nowMs);
@@ -209,53 +219,53 @@ export class TriggerEngine {
         if (isWaiting) evaluation.transaction.add({ k: "time", timeMs: nowMs });
       });
     } catch (error) {
-      // The next evaluation may succeed; this one must not stop the collector.
+      // The next evaluation may succeed, so this failure must not stop the collector.
       this.#evaluator.failures++;
-      warnings.warn("evaluation", { error: messageOf(error) }, "BUG: triggers were not evaluated");
+      warnings.warn("evaluation", { error: getErrorMessage(error) }, "BUG: triggers were not evaluated");
       isDone = true;
     }
     this.#spentMs += this.#clock.monotonicMs() - startedMs;
     if (isDone) this.#finish();
-    else this.#timer = this.#clock.setTimer(() => this.#work(SLICE_MS), 0);
+    else this.#timer = this.#clock.setTimer(() => this.#runSlice(SLICE_MS), 0);
   }
 
   #canEvaluate(expression: Expression): boolean {
-    return this.hasHistory || !this.#options.series.looksBack(expression);
+    return this.hasHistory || !this.#options.series.usesHistory(expression);
   }
 
   #finish(): void {
-    this.#left = undefined;
+    this.#remaining = undefined;
     this.#evaluations++;
     this.#lastEvaluationMs = this.#spentMs;
-    const reported = [...this.#reported];
-    this.#reported.clear();
+    const reported = [...this.#reportedClusters];
+    this.#reportedClusters.clear();
     this.#options.onEvaluated(reported);
-    this.#schedule(IDLE_MS);
+    this.#schedule(IDLE_INTERVAL_MS);
   }
 
   /** Ends the alerts of a deleted host as "expired". Hosts deleted in one turn of the event loop share a transaction. */
-  hostExpired(cluster: string, host: string): void {
+  onHostExpired(cluster: string, host: string): void {
     if (!this.isRunning) return;
-    getOrInsert(this.#expired, cluster, () => new Set()).add(host);
-    this.#expiryTimer ??= this.#clock.setTimer(() => this.#endExpired(), 0);
+    getOrInsert(this.#expiredHosts, cluster, () => new Set()).add(host);
+    this.#expiryTimer ??= this.#clock.setTimer(() => this.#endExpiredAlerts(), 0);
   }
 
-  #endExpired(): void {
+  #endExpiredAlerts(): void {
     this.#expiryTimer?.cancel();
     this.#expiryTimer = undefined;
-    if (this.#expired.size === 0 || !this.isRunning) return;
-    const expired = [...this.#expired];
-    this.#expired.clear();
-    this.#evaluate((evaluation) => {
+    if (this.#expiredHosts.size === 0 || !this.isRunning) return;
+    const expired = [...this.#expiredHosts];
+    this.#expiredHosts.clear();
+    this.#runInTransaction((evaluation) => {
       for (const [cluster, hosts] of expired) {
         this.#evaluator.expire(evaluation, cluster, hosts, "it is no longer monitored");
       }
     });
   }
 
-  /** All pending and firing alerts, with the current values of their conditions. */
+  /** Returns all pending and firing alerts, with the current values of their conditions. */
   alerts(): Alert[] {
-    this.#endExpired();
+    this.#endExpiredAlerts();
     return this.#evaluator.alerts(this.#options.series.nowMs);
   }
 
@@ -267,11 +277,11 @@ export class TriggerEngine {
     };
   }
 
-  /** Runs one transaction, and then starts the commands that it requested. */
-  #evaluate(build: (evaluation: Evaluation) => void, runsCommands = true): void {
+  /** Runs an evaluation step in one transaction, then starts any commands that the step requested. */
+  #runInTransaction(build: (evaluation: Evaluation) => void, shouldRunCommands = true): void {
     const { store, commands, context } = this.#options;
     let evaluation: Evaluation | undefined;
-    let fault: unknown;
+    let failure: unknown;
     const recorded = store.transact((transaction) => {
       evaluation = new Evaluation(transaction, {
         ...context,
@@ -280,13 +290,13 @@ export class TriggerEngine {
       try {
         build(evaluation);
       } catch (error) {
-        // Decisions made before the fault still count.
-        fault = error;
+        // Catch the error here, so that the decisions made before it are still committed.
+        failure = error;
       }
     });
     if (evaluation === undefined) return;
     if (!recorded) commands.rejectAll(evaluation.jobs, `the journal cannot be written: ${store.health().message}`);
-    else if (runsCommands) commands.add(evaluation.jobs);
-    if (fault !== undefined) throw fault;
+    else if (shouldRunCommands) commands.add(evaluation.jobs);
+    if (failure !== undefined) throw failure;
   }
 }

@@ -1,19 +1,22 @@
 /**
- * Decides which alerts begin, fire and end. Decisions go into the given Evaluation; nothing is written or sent here.
+ * Decides which alerts begin, fire and end. Decisions are recorded in the given Evaluation; this module performs no
+ * I/O.
  *
- *   fine --holds--> pending --holds for long enough--> firing
- *   pending --does not hold, or is unknown--> fine; with `overdue: paused`, unknown only stops its time
- *   firing --does not hold, and `recover` holds if there is one, for keepFiringMs--> fine
+ * inactive -> pending: the condition holds.
+ * pending -> firing: the condition has held for long enough.
+ * pending -> inactive: the condition is false or unknown. With `overdue: paused`, unknown only pauses the timer.
+ * firing -> inactive: for keepFiringMs, the condition has been false and `recover`, if set, has held.
  *
- * Durations count monotonic time between evaluations at which the condition held, regardless of the wall clock.
+ * Durations are measured in monotonic time between evaluations at which the condition held, so they do not depend on
+ * the wall clock.
  */
 
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { RateLimitedLog } from "../../core/base/log.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Alert, AlertLabels } from "../../core/model/alerts/alert.js";
-import { alertKey } from "../../core/model/alerts/alert-place.js";
+import { alertKey } from "../../core/model/alerts/alert-location.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { Labels } from "../../core/promql/labels.js";
 import type { Condition } from "../definition/condition-text.js";
@@ -22,10 +25,10 @@ import type { ActiveAlert, AlertStates } from "../state/alert-states.js";
 import type { Evaluation } from "../state/evaluation.js";
 import { evaluateCondition, type Outcome } from "./condition.js";
 import { EvidenceReader } from "./evidence.js";
-import { type Trigger, type Variant, variantFor } from "./trigger.js";
+import { findVariant, type Trigger, type Variant } from "./trigger.js";
 
-/** Hosts and metrics that have not been reported since the start expire after this time. */
-const ABSENT_MS = HOUR_MS;
+/** Grace period after startup. After this time, alerts expire if their host or metrics have still not been reported. */
+const STARTUP_GRACE_MS = HOUR_MS;
 
 export interface EvaluatorOptions {
   readonly triggers: ReadonlyMap<string, Trigger>;
@@ -35,19 +38,23 @@ export interface EvaluatorOptions {
   readonly warnings: RateLimitedLog;
 }
 
-/** How long a pending alert's condition has held, or a firing alert's condition has not. */
-interface Held {
+/** Tracks how long a pending alert's condition has been true, or a firing alert's condition has been false. */
+interface HoldTimer {
   heldMs: number;
-  /** Monotonic time of the previous evaluation; undefined before the first one since the start, and while paused. */
+  /**
+   * Monotonic time of the previous evaluation. Undefined while the timer is paused, and until the first evaluation
+   * after startup.
+   */
   seenMs: number | undefined;
 }
 
+/** Runs the state machine above for all triggers, and tracks how long their conditions have held. */
 export class Evaluator {
-  /** How often a trigger could not be evaluated. */
+  /** Number of times that a trigger could not be evaluated. */
   failures = 0;
   readonly #options: EvaluatorOptions;
-  /** By trigger, then by alertKey. */
-  readonly #held = new Map<string, Map<string, Held>>();
+  /** Hold timers, keyed by trigger and then by alertKey. */
+  readonly #timers = new Map<string, Map<string, HoldTimer>>();
   readonly #startedMs: number;
   #evidence: EvidenceReader;
 
@@ -57,17 +64,17 @@ export class Evaluator {
     this.#evidence = new EvidenceReader(options.series, 0);
   }
 
-  /** Ends alerts that the configuration no longer covers, and resumes pending ones. */
+  /** Ends alerts that the configuration no longer covers, and resumes pending alerts. */
   restore(evaluation: Evaluation): void {
     const { states, triggers, clock } = this.#options;
     for (const alert of [...states.allActive()]) {
       const trigger = triggers.get(alert.trigger);
-      const reason = closingReason(alert, trigger);
+      const reason = getClosingReason(alert, trigger);
       if (reason === undefined && alert.state === "pending") {
-        // Only the time until the last evaluation before the start counts.
+        // Only the time up to the last evaluation before the restart counts.
         const heldMs = Math.max(0, states.evaluatedMs - alert.activeAtMs);
         if (trigger !== undefined) evaluation.begin(trigger, clock.nowMs() - heldMs, [alert.labels]);
-        this.#heldOf(alert.trigger).set(alertKey(alert.labels), { heldMs, seenMs: undefined });
+        this.#getTimers(alert.trigger).set(alertKey(alert.labels), { heldMs, seenMs: undefined });
       } else if (reason !== undefined && alert.state === "pending") evaluation.clear(alert.trigger, [alert.labels]);
       else if (reason !== undefined && alert.state === "firing") {
         evaluation.end("closed", alert, clock.nowMs(), "", reason);
@@ -75,19 +82,19 @@ export class Evaluator {
     }
   }
 
-  /** Call this after the series have begun the evaluation. */
+  /** Starts a new evaluation. Call this after CurrentSeries.begin(). */
   begin(nowMs: number): void {
     this.#evidence = new EvidenceReader(this.#options.series, nowMs);
   }
 
   evaluate(evaluation: Evaluation, trigger: Trigger, nowMs: number): void {
     try {
-      this.#step(evaluation, trigger, nowMs);
+      this.#evaluateTrigger(evaluation, trigger, nowMs);
     } catch (error) {
       this.failures++;
       this.#options.warnings.warn(
         trigger.name,
-        { trigger: trigger.name, error: messageOf(error) },
+        { trigger: trigger.name, error: getErrorMessage(error) },
         "a trigger could not be evaluated",
       );
     }
@@ -104,130 +111,138 @@ export class Evaluator {
     }
   }
 
-  /** All pending and firing alerts, with the current values of their conditions. */
+  /** Returns all pending and firing alerts, with the current values of their conditions. */
   alerts(nowMs: number): Alert[] {
     const { states, triggers, series } = this.#options;
     const evidence = new EvidenceReader(series, nowMs);
     const outcomes = new Map<Trigger, { holds: ReadonlyMap<string, Variant>; unknown: ReadonlySet<string> }>();
     return [...states.allActive()].map((active) => {
       const trigger = triggers.get(active.trigger);
-      if (trigger === undefined || !series.isReady) return alertOf(active, trigger);
+      if (trigger === undefined || !series.isReady) return toAlert(active, trigger);
       try {
         const outcome = getOrInsert(outcomes, trigger, () => {
-          const all = this.#outcomesOf(trigger, nowMs);
+          const all = this.#evaluateVariants(trigger, nowMs);
           return {
             holds: new Map(all.flatMap(({ variant, holds }) => holds.map(({ key }) => [key, variant]))),
             unknown: new Set(all.flatMap(({ unknown }) => [...unknown])),
           };
         });
         const labels = Labels.of(active.labels);
-        const holding = outcome.holds.get(labels.key);
-        const variant = holding ?? variantFor(trigger, labels);
-        const alert = alertOf(active, trigger, variant);
-        // A host that has been silent for an hour is neither at 95 °C nor known to have recovered.
-        const isMissing = holding === undefined && this.#isMissing(trigger, labels);
+        const matchedVariant = outcome.holds.get(labels.key);
+        const variant = matchedVariant ?? findVariant(trigger, labels);
+        const alert = toAlert(active, trigger, variant);
+        // If a host has been silent for an hour, its state is unknown: it may still be at 95 °C, or it may have
+        // recovered.
+        const isMissing = matchedVariant === undefined && this.#isMissing(trigger, labels);
         if (alert.state === "firing" && (outcome.unknown.has(labels.key) || isMissing)) {
-          return { ...alert, state: "unknown", evidence: evidence.ofUnknown(variant, alert.labels) };
+          return { ...alert, state: "unknown", evidence: evidence.formatUnknown(variant, alert.labels) };
         }
-        const added = alert.added ?? evidence.added(trigger, variant, alert.labels);
-        const described = alert.description && { description: evidence.description(trigger, variant, alert.labels) };
-        return { ...alert, ...(added && { added }), ...described, evidence: evidence.of(variant, alert.labels) };
+        const added = alert.added ?? evidence.renderLabels(trigger, variant, alert.labels);
+        const descriptionField = alert.description && {
+          description: evidence.renderDescription(trigger, variant, alert.labels),
+        };
+        return {
+          ...alert,
+          ...(added && { added }),
+          ...descriptionField,
+          evidence: evidence.formatValues(variant, alert.labels),
+        };
       } catch {
         // evaluate() counts and logs the error.
-        return alertOf(active, trigger);
+        return toAlert(active, trigger);
       }
     });
   }
 
-  #outcomesOf({ variants }: Trigger, nowMs: number): (Outcome & { readonly variant: Variant })[] {
-    return variants.map((variant) => ({ variant, ...this.#outcomeOf(variant.when, variant, nowMs) }));
+  #evaluateVariants({ variants }: Trigger, nowMs: number): (Outcome & { readonly variant: Variant })[] {
+    return variants.map((variant) => ({ variant, ...this.#evaluateVariant(variant.when, variant, nowMs) }));
   }
 
-  #outcomeOf({ expression }: Condition, { scope, overdue }: Variant, nowMs: number): Outcome {
+  #evaluateVariant({ expression }: Condition, { scope, overdue }: Variant, nowMs: number): Outcome {
     return evaluateCondition(expression, this.#options.series, scope, nowMs, overdue);
   }
 
-  #step(evaluation: Evaluation, trigger: Trigger, nowMs: number): void {
+  #evaluateTrigger(evaluation: Evaluation, trigger: Trigger, nowMs: number): void {
     const { states, clock } = this.#options;
     const monotonicMs = clock.monotonicMs();
-    const outcomes = this.#outcomesOf(trigger, nowMs);
-    const active = states.activeOf(trigger.name);
-    const isFine = new Map(active);
-    const began: AlertLabels[] = [];
+    const outcomes = this.#evaluateVariants(trigger, nowMs);
+    const active = states.getActive(trigger.name);
+    const notHolding = new Map(active);
+    const newlyPending: AlertLabels[] = [];
     for (const { variant, holds } of outcomes) {
       for (const row of holds) {
-        const { labels, key } = identityOf(row);
+        const { labels, key } = getIdentity(row);
         const alert = active.get(key);
-        isFine.delete(key);
+        notHolding.delete(key);
         if (alert?.state === "firing") {
-          this.#held.get(trigger.name)?.delete(key);
+          this.#timers.get(trigger.name)?.delete(key);
           continue;
         }
-        const heldMs = this.#countHeld(trigger.name, key, monotonicMs, alert !== undefined);
+        const heldMs = this.#advanceTimer(trigger.name, key, monotonicMs, alert !== undefined);
         if (heldMs >= variant.forMs) {
-          this.#held.get(trigger.name)?.delete(key);
+          this.#timers.get(trigger.name)?.delete(key);
           const activeAtMs = alert?.activeAtMs ?? nowMs;
-          const added = this.#evidence.added(trigger, variant, labels);
+          const added = this.#evidence.renderLabels(trigger, variant, labels);
           evaluation.fire(trigger, variant, labels, activeAtMs, nowMs, {
-            evidence: this.#evidence.of(variant, labels),
-            description: this.#evidence.description(trigger, variant, labels),
+            evidence: this.#evidence.formatValues(variant, labels),
+            description: this.#evidence.renderDescription(trigger, variant, labels),
             ...(added && { added }),
           });
-        } else if (alert === undefined) began.push(labels);
+        } else if (alert === undefined) newlyPending.push(labels);
       }
     }
-    if (isFine.size > 0) {
-      const recovered = new Map<Variant, ReadonlySet<string>>();
+    if (notHolding.size > 0) {
+      const recoveredByVariant = new Map<Variant, ReadonlySet<string>>();
       const cleared: AlertLabels[] = [];
-      for (const [key, alert] of isFine) {
+      for (const [key, alert] of notHolding) {
         const labels = Labels.of(alert.labels);
-        const unknownTo = outcomes.find(({ unknown }) => unknown.has(labels.key));
+        const unknownOutcome = outcomes.find(({ unknown }) => unknown.has(labels.key));
         if (alert.state === "pending") {
-          const held = this.#held.get(trigger.name);
-          const paused = unknownTo?.variant.overdue === "paused" ? held?.get(key) : undefined;
-          if (paused !== undefined) paused.seenMs = undefined;
+          const timers = this.#timers.get(trigger.name);
+          const pausedTimer = unknownOutcome?.variant.overdue === "paused" ? timers?.get(key) : undefined;
+          if (pausedTimer !== undefined) pausedTimer.seenMs = undefined;
           else {
-            held?.delete(key);
+            timers?.delete(key);
             cleared.push(alert.labels);
           }
           continue;
         }
-        if (unknownTo !== undefined) continue;
+        if (unknownOutcome !== undefined) continue;
         if (this.#isMissing(trigger, labels)) {
-          // The host may still report.
-          if (monotonicMs - this.#startedMs <= ABSENT_MS) continue;
+          // Wait for the startup grace period to end, because the host may still report.
+          if (monotonicMs - this.#startedMs <= STARTUP_GRACE_MS) continue;
           const reason = "the host has not reported since Grate started";
           evaluation.end("expired", alert, nowMs, "", reason);
           continue;
         }
-        const variant = variantFor(trigger, labels);
+        const variant = findVariant(trigger, labels);
         if (variant.recover !== undefined) {
           const { recover } = variant;
-          const known = getOrInsert(recovered, variant, () => {
-            return new Set(this.#outcomeOf(recover, variant, nowMs).holds.map(({ key }) => key));
+          const recoveredKeys = getOrInsert(recoveredByVariant, variant, () => {
+            return new Set(this.#evaluateVariant(recover, variant, nowMs).holds.map(({ key }) => key));
           });
-          if (!known.has(labels.key)) continue;
+          if (!recoveredKeys.has(labels.key)) continue;
         }
         if (trigger.keepFiringMs > 0) {
-          const counted = this.#held.get(trigger.name)?.has(key) ?? false;
-          if (this.#countHeld(trigger.name, key, monotonicMs, counted) < trigger.keepFiringMs) continue;
-          this.#held.get(trigger.name)?.delete(key);
+          const hasTimer = this.#timers.get(trigger.name)?.has(key) ?? false;
+          if (this.#advanceTimer(trigger.name, key, monotonicMs, hasTimer) < trigger.keepFiringMs) continue;
+          this.#timers.get(trigger.name)?.delete(key);
         }
-        evaluation.end("resolved", alert, nowMs, this.#evidence.of(variant, alert.labels), "");
+        evaluation.end("resolved", alert, nowMs, this.#evidence.formatValues(variant, alert.labels), "");
       }
       evaluation.clear(trigger.name, cleared);
     }
-    evaluation.begin(trigger, nowMs, began);
+    evaluation.begin(trigger, nowMs, newlyPending);
   }
 
-  /** Whether the host, or every metric that the trigger uses, is unknown. */
+  /** Whether the host is unknown, or has none of the metrics that the trigger uses. */
   #isMissing({ metrics }: Trigger, labels: Labels): boolean {
     if (labels.get("cluster") === "" || labels.get("host") === "") return false;
-    return !this.#options.series.knows(labels, metrics);
+    return !this.#options.series.hasAnyMetric(labels, metrics);
   }
 
-  #countHeld(trigger: string, key: string, monotonicMs: number, isPending: boolean): number {
-    const all = this.#heldOf(trigger);
+  #advanceTimer(trigger: string, key: string, monotonicMs: number, isPending: boolean): number {
+    const all = this.#getTimers(trigger);
     const held = isPending ? all.get(key) : undefined;
     if (held === undefined) {
       all.set(key, { heldMs: 0, seenMs: monotonicMs });
@@ -238,8 +253,8 @@ export class Evaluator {
     return held.heldMs;
   }
 
-  #heldOf(trigger: string): Map<string, Held> {
-    return getOrInsert(this.#held, trigger, () => new Map());
+  #getTimers(trigger: string): Map<string, HoldTimer> {
+    return getOrInsert(this.#timers, trigger, () => new Map());
   }
 }
 
@@ -248,10 +263,10 @@ interface Identity {
   readonly key: string;
 }
 
-/** The Labels of a row are the same object in each evaluation. */
+/** Cache of alert identities. This relies on each row keeping the same Labels object across evaluations. */
 const identities = new WeakMap<Labels, Identity>();
 
-function identityOf(row: Labels): Identity {
+function getIdentity(row: Labels): Identity {
   return getOrInsert(identities, row, () => {
     const labels = row.toObject();
     return { labels, key: alertKey(labels) };
@@ -259,25 +274,24 @@ function identityOf(row: Labels): Identity {
 }
 
 /**
- * The configuration may have changed since the previous run. If only the condition was changed, the alert continues, and the
- * next evaluation decides whether it still holds.
- * @returns undefined if the alert continues
+ * Returns why an alert must be closed after a configuration change, or undefined if it continues. If only the condition
+ * has changed, the alert continues, and the next evaluation decides whether it still holds.
  */
-function closingReason({ labels }: ActiveAlert, trigger: Trigger | undefined): string | undefined {
+function getClosingReason({ labels }: ActiveAlert, trigger: Trigger | undefined): string | undefined {
   if (trigger === undefined) return "the trigger was removed from the configuration";
   const isCovered =
     labels["host"] === undefined || trigger.variants.some(({ scope }) => scope.covers(Labels.of(labels)));
   return isCovered ? undefined : "the trigger no longer applies to the host";
 }
 
-function alertOf(alert: ActiveAlert, known?: Trigger, variant = known?.variants[0]): Alert {
+function toAlert(alert: ActiveAlert, trigger?: Trigger, variant = trigger?.variants[0]): Alert {
   const firing = alert.state === "firing" ? alert.alert : undefined;
   return {
     trigger: alert.trigger,
     labels: alert.labels,
     severity: firing?.severity ?? variant?.severity ?? "warning",
     state: alert.state,
-    condition: known?.condition ?? "",
+    condition: trigger?.condition ?? "",
     evidence: firing?.evidence ?? "",
     ...(firing?.description && { description: firing.description }),
     ...(firing?.added && { added: firing.added }),

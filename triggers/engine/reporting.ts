@@ -1,5 +1,3 @@
-/** Sends notifications about incidents when they are due, and applies what people change about them. */
-
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
@@ -13,7 +11,7 @@ import { Changes } from "../policy/changes.js";
 import { Notes } from "../policy/notes.js";
 import { Operations } from "../policy/operations.js";
 import { Policy } from "../policy/policy.js";
-import { type PolicyContext, policySettings } from "../policy/settings.js";
+import { createPolicySettings, type PolicyContext } from "../policy/settings.js";
 import type { PlannedAbsence, Suppression } from "../policy/suppression.js";
 import type { AlertStore } from "../state/alert-store.js";
 import type { IncidentTiming } from "../state/evaluation.js";
@@ -21,9 +19,9 @@ import type { FiredAlert } from "../state/incident.js";
 import type { Silence } from "../state/silence.js";
 import type { Trigger } from "./trigger.js";
 
-/** Limits for the time between two checks for due notifications. */
-const LEAST_MS = 100;
-const MOST_MS = HOUR_MS;
+/** Bounds on the interval between checks for due notifications. */
+const DELAY_MS_MIN = 100;
+const DELAY_MS_MAX = HOUR_MS;
 
 export interface ReportingOptions extends Required<Omit<PolicyContext, "chats" | "openNotes">> {
   readonly config: TriggersConfig;
@@ -31,16 +29,17 @@ export interface ReportingOptions extends Required<Omit<PolicyContext, "chats" |
   readonly receivers: ReadonlyMap<string, Receiver>;
   readonly store: AlertStore;
   readonly timing: IncidentTiming;
-  /** The scheduler's reasons for drained hosts, as notes. */
+  /** Returns the scheduler's reasons for drained hosts, as notes. */
   readonly drainReasons: () => readonly Note[];
-  /** Unique for this run of the collector. */
+  /** Unique id of this collector run. */
   readonly run: string;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
+/** Sends incident notifications when they are due, and applies user-initiated changes to incidents. */
 export class Reporting {
-  /** Changes that people make. */
+  /** Operations that users can perform, such as acknowledging and silencing. */
   readonly operations: Operations;
   readonly changes: Changes;
   readonly #clock: Clock;
@@ -64,7 +63,7 @@ export class Reporting {
     const changes = new Changes({ store, run, changed });
     this.changes = changes;
     const notes = new Notes({ states, changes, hosts, drainReasons, timezone, nowMs });
-    const settings = policySettings(config, triggers, [...receivers.keys()], timing, {
+    const settings = createPolicySettings(config, triggers, [...receivers.keys()], timing, {
       ...options,
       chats: [...receivers].flatMap(([name, { isChat }]) => (isChat ? [name] : [])),
       openNotes: () => notes.open(),
@@ -87,12 +86,17 @@ export class Reporting {
     });
   }
 
-  /** Resumes unfinished notifications of the previous run. New ones wait until all triggers have been evaluated. */
+  /**
+   * Resumes notifications that were unfinished before the restart. New notifications wait until all triggers have been
+   * evaluated.
+   */
   restore(): void {
     this.#notifier.restore();
   }
 
-  /** Sends notifications that are due, now and from now on. Call it when all triggers have been evaluated. */
+  /**
+   * Sends the notifications that are due and schedules the next check. Call this once all triggers have been evaluated.
+   */
   update(): void {
     this.#isRunning = true;
     let notifications: readonly string[] = [];
@@ -102,8 +106,8 @@ export class Reporting {
     });
     this.#send(notifications, isRecorded);
     this.#timer?.cancel();
-    const inMs = Math.min(MOST_MS, Math.max(LEAST_MS, nextMs - this.#clock.nowMs()));
-    if (nextMs !== Number.POSITIVE_INFINITY) this.#timer = this.#clock.setTimer(() => this.update(), inMs);
+    const delayMs = Math.min(DELAY_MS_MAX, Math.max(DELAY_MS_MIN, nextMs - this.#clock.nowMs()));
+    if (nextMs !== Number.POSITIVE_INFINITY) this.#timer = this.#clock.setTimer(() => this.update(), delayMs);
   }
 
   #send(notifications: readonly string[], isRecorded: boolean): void {
@@ -121,19 +125,19 @@ export class Reporting {
     return this.#policy.silences(this.#store.states, this.#clock.nowMs());
   }
 
-  /** Alerts of the trigger whose notifications are not suppressed. */
-  reportable(trigger: string): FiredAlert[] {
-    return this.#policy.reportable(trigger, this.#store.states, this.#clock.nowMs());
+  /** Lists the trigger's alerts whose notifications are not suppressed. */
+  listReportable(trigger: string): FiredAlert[] {
+    return this.#policy.listReportable(trigger, this.#store.states, this.#clock.nowMs());
   }
 
-  /** Which hosts people have currently silenced, and why. */
-  silencedHosts(kinds: readonly Silence["kind"][]): PlannedAbsence {
-    return this.#suppression.silencedHostsAt(this.#store.states, this.#clock.nowMs(), kinds);
+  /** Returns a function that looks up whether a host is currently silenced, and why. */
+  createSilenceLookup(kinds: readonly Silence["kind"][]): PlannedAbsence {
+    return this.#suppression.createSilencedHostLookup(this.#store.states, this.#clock.nowMs(), kinds);
   }
 
-  /** Who is notified of each current alert, and when. */
-  audience(): ReturnType<Policy["audience"]> {
-    return this.#policy.audience(this.#store.states, this.#clock.nowMs());
+  /** Returns a function that looks up who is notified of each current alert, and when. */
+  createAudienceLookup(): ReturnType<Policy["createAudienceLookup"]> {
+    return this.#policy.createAudienceLookup(this.#store.states, this.#clock.nowMs());
   }
 
   health(): QueueHealth[] {

@@ -1,72 +1,80 @@
-/** Answers which hosts their jobs hardly use, and explains the state of a single host. */
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
-import { keepNewest } from "../../core/base/maps.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { setAndEvictOldest } from "../../core/base/maps.js";
 import { Rejection } from "../../core/base/rejection.js";
 import { HostNames, type HostNamesConfig } from "../../core/config/host-names.js";
-import type { ExplainAnswer, HoldingJob, HostExplanation, IdleAnswer } from "../../core/control-port/idle-response.js";
+import type {
+  ExplainResponse,
+  HostExplanation,
+  IdleResponse,
+  OccupyingJob,
+} from "../../core/control-port/idle-response.js";
 import { ALLOCATED_BUT_IDLE } from "../../core/jobs/conditions.js";
-import { type HostName, selectorOf } from "../../core/jobs/host-usage.js";
+import { buildHostSelector, type HostName } from "../../core/jobs/host-usage.js";
 import type { Alert } from "../../core/model/alerts/alert.js";
-import { hostKey, hostOf } from "../../core/model/alerts/alert-place.js";
+import { getAlertHost, hostKey } from "../../core/model/alerts/alert-location.js";
 import { DISK_FULL } from "../../core/model/alerts/disk-full.js";
 import type { Note } from "../../core/model/alerts/note.js";
-import type { ClusterAnswer } from "../../core/model/hosts/liveness.js";
-import { EXAMINED_MS, type IdleFinding } from "../../core/model/jobs/idle.js";
+import type { ClusterReachability } from "../../core/model/hosts/liveness.js";
+import { ANALYSIS_WINDOW_MS, type IdleFinding } from "../../core/model/jobs/idle.js";
 import type { Caller } from "../../core/model/people/people.js";
 import { parseQuery } from "../../core/promql/parse/parse.js";
 import type { QueryPort } from "../../core/promql/port.js";
 import { HOSTS_MAX, type HostAllocation, type IdleExplainer, type RunningJob } from "./idle-explainer.js";
 
-export interface IdleAnswersOptions {
-  /** All pending and firing alerts. */
+export interface IdleHandlersOptions {
+  /** Returns all pending and firing alerts. */
   readonly alerts: () => readonly Alert[];
-  /** Names of the triggers in force. */
+  /** Returns the names of the active triggers. */
   readonly triggers: () => readonly string[];
-  /** Open notes written by people. */
+  /** Returns the open user notes. */
   readonly notes: () => Iterable<Note>;
   readonly allocation: HostAllocation;
   readonly explainer: Pick<IdleExplainer, "explain" | "explainJob">;
   readonly queries: Pick<QueryPort, "query">;
-  /** Names of the hosts that Ganglia knows, by cluster. */
+  /** Returns the names of the hosts known to Ganglia, keyed by cluster. */
   readonly hosts: () => ReadonlyMap<string, readonly string[]>;
-  /** Whether the sources of the cluster answer. */
-  readonly answerOf: (cluster: string) => ClusterAnswer;
+  /** Returns whether the cluster's sources are responding. */
+  readonly getReachability: (cluster: string) => ClusterReachability;
   readonly names: HostNamesConfig;
-  /** @returns a function that removes from a job what the caller may not see */
-  readonly shownTo: (caller: Caller) => (job: RunningJob) => RunningJob;
-  /** @param parameters as for `/jobs` @returns the first matching job that the caller may see */
-  readonly jobOf: (parameters: URLSearchParams, caller: Caller) => RunningJob | undefined;
+  /** Returns a function that redacts the parts of a job that the caller may not see. */
+  readonly createRedactor: (caller: Caller) => (job: RunningJob) => RunningJob;
+  /**
+   * Returns the first matching job that the caller is allowed to see.
+   * @param parameters the same query parameters as for `/jobs`
+   */
+  readonly findJob: (parameters: URLSearchParams, caller: Caller) => RunningJob | undefined;
   readonly clock: Clock;
 }
 
-/** The part of the answer that is the same for everybody. */
-interface Found {
-  readonly idle: readonly FoundHost[];
+/** The part of the response that is the same for all callers. */
+interface IdleScan {
+  readonly idle: readonly HostFinding[];
   readonly isWatched: boolean;
 }
 
-interface FoundHost {
+interface HostFinding {
   readonly finding: IdleFinding;
   readonly jobs: readonly RunningJob[];
 }
 
-/** Averages over half an hour do not change faster, however many pages request them. */
-const KEPT_MS = 15_000;
-/** Number of jobs whose findings are kept. */
-const JOBS_KEPT_MAX = 20;
+/** How long results are cached. 30-minute averages change slowly, so frequent page requests can share a result. */
+const CACHE_MS = 15_000;
+/** Maximum number of jobs whose findings are cached. */
+const CACHED_JOBS_MAX = 20;
 
-export class IdleAnswers {
-  readonly #options: IdleAnswersOptions;
-  #kept: { readonly untilMs: number; readonly found: Promise<Found> } | undefined;
-  /** By run. */
-  readonly #ofJobs = new Map<string, { readonly untilMs: number; readonly found: Promise<IdleFinding[]> }>();
+/** Handles requests that list underused hosts or explain the state of a single host. */
+export class IdleHandlers {
+  readonly #options: IdleHandlersOptions;
+  #cached: { readonly untilMs: number; readonly found: Promise<IdleScan> } | undefined;
+  /** Cached findings, keyed by job run. */
+  readonly #jobCache = new Map<string, { readonly untilMs: number; readonly found: Promise<IdleFinding[]> }>();
 
-  constructor(options: IdleAnswersOptions) {
+  constructor(options: IdleHandlersOptions) {
     this.#options = options;
   }
 
-  /** Handlers for the control port, by path. Each rejects with a Rejection. */
+  /** Control port handlers, keyed by path. They reject with a Rejection on failure. */
   get reads() {
     return {
       "/idle": { permission: "read", read: (_: URLSearchParams, caller: Caller) => this.idle(caller) },
@@ -76,111 +84,125 @@ export class IdleAnswers {
       },
       "/explain-job": {
         permission: "read",
-        read: (parameters: URLSearchParams, caller: Caller) => this.explainJob(this.#options.jobOf(parameters, caller)),
+        read: (parameters: URLSearchParams, caller: Caller) =>
+          this.explainJob(this.#options.findJob(parameters, caller)),
       },
     } as const;
   }
 
-  /** The hosts that a job hardly used in its last half hour; for a shorter job, only those with an alert. @throws Rejection */
-  async explainJob(job: RunningJob | undefined): Promise<Pick<IdleAnswer, "idle">> {
+  /**
+   * Lists the hosts that a job underused in its last 30 minutes. For shorter jobs, only hosts with an alert are listed.
+   * @throws Rejection
+   */
+  async explainJob(job: RunningJob | undefined): Promise<Pick<IdleResponse, "idle">> {
     const { explainer, clock } = this.#options;
     if (job === undefined) return { idle: [] };
     const atMs = job.endMs || clock.nowMs();
-    if (atMs - job.startMs < EXAMINED_MS) {
+    if (atMs - job.startMs < ANALYSIS_WINDOW_MS) {
       const isOwn = ({ source, id }: RunningJob) => job.endMs === 0 && source === job.source && id === job.id;
-      const { idle } = await this.#found();
+      const { idle } = await this.#getIdleScan();
       return { idle: idle.flatMap(({ finding, jobs }) => (jobs.some(isOwn) ? [withJobs(finding, [job])] : [])) };
     }
     const run = `${job.source} ${job.id} ${job.startMs}`;
-    let kept = this.#ofJobs.get(run);
-    if (kept === undefined || clock.monotonicMs() >= kept.untilMs) {
-      kept = { untilMs: clock.monotonicMs() + KEPT_MS, found: orUnavailable(explainer.explainJob(job, atMs)) };
-      keepNewest(this.#ofJobs, run, kept, JOBS_KEPT_MAX);
+    let cached = this.#jobCache.get(run);
+    if (cached === undefined || clock.monotonicMs() >= cached.untilMs) {
+      cached = {
+        untilMs: clock.monotonicMs() + CACHE_MS,
+        found: withUnavailableError(explainer.explainJob(job, atMs)),
+      };
+      setAndEvictOldest(this.#jobCache, run, cached, CACHED_JOBS_MAX);
     }
-    return { idle: (await kept.found).map((finding) => withJobs(finding, [job])) };
+    return { idle: (await cached.found).map((finding) => withJobs(finding, [job])) };
   }
 
-  /** Longest idle first. @throws Rejection */
-  async idle(caller: Caller): Promise<IdleAnswer> {
-    const { idle, isWatched } = await this.#found();
-    const shown = this.#options.shownTo(caller);
+  /**
+   * Lists the idle hosts and their jobs, longest idle first.
+   * @throws Rejection
+   */
+  async idle(caller: Caller): Promise<IdleResponse> {
+    const { idle, isWatched } = await this.#getIdleScan();
+    const redact = this.#options.createRedactor(caller);
     const jobs = new Map(
-      idle.flatMap((one) => one.jobs.map((job) => [`${job.source} ${job.id}`, shown(job)] as const)),
+      idle.flatMap((entry) => entry.jobs.map((job) => [`${job.source} ${job.id}`, redact(job)] as const)),
     );
     return {
-      idle: idle.map((one) => withJobs(one.finding, one.jobs.map(shown))),
-      jobs: [...jobs.values()].map(holdingJob),
+      idle: idle.map((entry) => withJobs(entry.finding, entry.jobs.map(redact))),
+      jobs: [...jobs.values()].map(toOccupyingJob),
       isWatched,
     };
   }
 
-  #found(): Promise<Found> {
+  #getIdleScan(): Promise<IdleScan> {
     const nowMs = this.#options.clock.monotonicMs();
-    if (this.#kept === undefined || nowMs >= this.#kept.untilMs) {
-      const found = orUnavailable(this.#findIdle());
-      this.#kept = { untilMs: nowMs + KEPT_MS, found };
+    if (this.#cached === undefined || nowMs >= this.#cached.untilMs) {
+      const found = withUnavailableError(this.#findIdle());
+      this.#cached = { untilMs: nowMs + CACHE_MS, found };
       found.catch(() => {
-        this.#kept = undefined;
+        this.#cached = undefined;
       });
     }
-    return this.#kept.found;
+    return this.#cached.found;
   }
 
-  async #findIdle(): Promise<Found> {
+  async #findIdle(): Promise<IdleScan> {
     const { alerts, triggers, explainer, clock } = this.#options;
     const hosts = alerts()
       .filter(({ trigger, state }) => trigger === ALLOCATED_BUT_IDLE && state === "firing")
-      .map(({ labels, activeAtMs }) => ({ ...hostOf(labels), sinceMs: activeAtMs }))
+      .map(({ labels, activeAtMs }) => ({ ...getAlertHost(labels), sinceMs: activeAtMs }))
       .sort((a, b) => a.sinceMs - b.sinceMs);
     const isWatched = triggers().includes(ALLOCATED_BUT_IDLE);
     if (hosts.length === 0) return { idle: [], isWatched };
     const explained = await explainer.explain(hosts, clock.nowMs());
     const others = hosts
       .slice(HOSTS_MAX)
-      .map(({ cluster, host, sinceMs }) => this.#unexplained(cluster, host, sinceMs));
+      .map(({ cluster, host, sinceMs }) => this.#createUnexplained(cluster, host, sinceMs));
     return { idle: [...explained, ...others], isWatched };
   }
 
-  #unexplained(cluster: string, host: string, sinceMs: number): FoundHost {
-    const why = { reason: "not-looked-at", words: { most: HOSTS_MAX }, evidence: [] } as const;
+  #createUnexplained(cluster: string, host: string, sinceMs: number): HostFinding {
+    const explanation = { reason: "not-looked-at", words: { most: HOSTS_MAX }, evidence: [] } as const;
     return {
-      finding: { cluster, host, jobs: [], sinceMs, ...why },
-      jobs: this.#options.allocation.jobsOf(cluster, host),
+      finding: { cluster, host, jobs: [], sinceMs, ...explanation },
+      jobs: this.#options.allocation.getJobs(cluster, host),
     };
   }
 
-  /** @param name as people or the scheduler write it @throws Rejection */
-  async explain(name: string, caller: Caller): Promise<ExplainAnswer> {
-    if (name === "") throw new Rejection("invalid", 'expected the name of a host, as in "/explain?host=node07"');
+  /**
+   * Explains the state of each host with this name.
+   * @param name the name as written by a user or the scheduler
+   * @throws Rejection
+   */
+  async explain(name: string, caller: Caller): Promise<ExplainResponse> {
+    if (name === "") throw new Rejection("invalid", 'a host name is required, as in "/explain?host=node07"');
     const { hosts, names } = this.#options;
-    const found = [...hosts()].flatMap(([cluster, known]): HostName[] => {
-      const host = new HostNames(known, names).find(name);
+    const found = [...hosts()].flatMap(([cluster, hostNames]): HostName[] => {
+      const host = new HostNames(hostNames, names).find(name);
       return host === undefined ? [] : [{ cluster, host }];
     });
-    return { hosts: await orUnavailable(Promise.all(found.map((host) => this.#explainHost(host, caller)))) };
+    return { hosts: await withUnavailableError(Promise.all(found.map((host) => this.#explainHost(host, caller)))) };
   }
 
   async #explainHost(host: HostName, caller: Caller): Promise<HostExplanation> {
     const { allocation, explainer, clock } = this.#options;
     const nowMs = clock.nowMs();
-    const alerts = this.#options.alerts().filter(({ labels }) => isOf(labels, host));
+    const alerts = this.#options.alerts().filter(({ labels }) => appliesToHost(labels, host));
     const idleAlert = alerts.find(({ trigger, state }) => trigger === ALLOCATED_BUT_IDLE && state === "firing");
-    const sinceMs = idleAlert?.activeAtMs ?? nowMs - EXAMINED_MS;
-    const silentS = (await this.#valueOf("host_silence_seconds", host, nowMs)) ?? 0;
+    const sinceMs = idleAlert?.activeAtMs ?? nowMs - ANALYSIS_WINDOW_MS;
+    const silentS = (await this.#readValue("host_silence_seconds", host, nowMs)) ?? 0;
     const [explained] = await explainer.explain([{ ...host, sinceMs }], nowMs);
-    const { use = [], isLittleUsed = false, finding } = explained ?? {};
-    const jobs = (explained?.jobs ?? []).map(this.#options.shownTo(caller));
-    const isIdle = silentS === 0 && (idleAlert !== undefined || (isLittleUsed && jobs.length > 0));
-    const node = allocation.nodeOf(host.cluster, host.host);
-    const { answeredMs = nowMs, silentSources } = this.#options.answerOf(host.cluster);
+    const { use = [], isUnderused = false, finding } = explained ?? {};
+    const jobs = (explained?.jobs ?? []).map(this.#options.createRedactor(caller));
+    const isIdle = silentS === 0 && (idleAlert !== undefined || (isUnderused && jobs.length > 0));
+    const node = allocation.findNode(host.cluster, host.host);
+    const { answeredMs = nowMs, silentSources } = this.#options.getReachability(host.cluster);
     return {
       ...host,
       silentS,
-      isRunning: (await this.#valueOf("up", host, nowMs)) === 1,
-      diskFullS: silentS === 0 ? await this.#valueOf(DISK_FULL, host, nowMs) : null,
+      isRunning: (await this.#readValue("up", host, nowMs)) === 1,
+      diskFullS: silentS === 0 ? await this.#readValue(DISK_FULL, host, nowMs) : null,
       unanswered: silentSources === undefined ? null : { answeredMs, silentSources: [...silentSources] },
-      node: node === undefined ? null : nodeFacts(node),
-      jobs: jobs.map(holdingJob),
+      node: node === undefined ? null : toNodeFacts(node),
+      jobs: jobs.map(toOccupyingJob),
       use: [...use],
       notes: [...this.#options.notes()].filter((note) => hostKey(note) === hostKey(host)),
       finding: isIdle && finding !== undefined ? withJobs(finding, jobs) : null,
@@ -194,36 +216,39 @@ export class IdleAnswers {
     };
   }
 
-  /** @returns null if there is no current value */
-  async #valueOf(metric: string, host: HostName, nowMs: number): Promise<number | null> {
-    const expression = parseQuery(`${metric}{${selectorOf([host])}}`);
+  /** Reads the metric's current value for the host, or returns null if there is none. */
+  async #readValue(metric: string, host: HostName, nowMs: number): Promise<number | null> {
+    const expression = parseQuery(`${metric}{${buildHostSelector([host])}}`);
     const { value } = await this.#options.queries.query({ expression, startMs: nowMs, endMs: nowMs, stepMs: 1 });
     if (!("kind" in value) || value.kind !== "vector" || value.present[0] !== 1) return null;
     return value.values[0] as number;
   }
 }
 
-async function orUnavailable<T>(work: Promise<T>): Promise<T> {
+async function withUnavailableError<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
-    throw new Rejection("unavailable", `the use of hosts cannot be read: ${messageOf(error)}`);
+    throw new Rejection("unavailable", `cannot read host usage: ${getErrorMessage(error)}`);
   }
 }
 
-/** An alert that names only the host, as with `avg by (host)`, applies to every host of that name. */
-const isOf = ({ cluster, host }: Alert["labels"], asked: HostName) =>
-  (cluster ?? asked.cluster) === asked.cluster && host === asked.host;
+/**
+ * Whether an alert applies to the host. An alert without a cluster label, as with `avg by (host)`, applies to every
+ * host with that name.
+ */
+const appliesToHost = ({ cluster, host }: Alert["labels"], target: HostName) =>
+  (cluster ?? target.cluster) === target.cluster && host === target.host;
 
-function withJobs(finding: IdleFinding, jobs: readonly RunningJob[]): IdleAnswer["idle"][number] {
+function withJobs(finding: IdleFinding, jobs: readonly RunningJob[]): IdleResponse["idle"][number] {
   return { ...finding, jobs: jobs.map(({ id }) => id), evidence: [...finding.evidence] };
 }
 
-function holdingJob({ id, name, user, partition, startMs, hosts, cores }: RunningJob): HoldingJob {
+function toOccupyingJob({ id, name, user, partition, startMs, hosts, cores }: RunningJob): OccupyingJob {
   return { id, name, user, partition, startMs, hosts: hosts.length, cores };
 }
 
-function nodeFacts(node: NonNullable<ReturnType<HostAllocation["nodeOf"]>>): NonNullable<HostExplanation["node"]> {
+function toNodeFacts(node: NonNullable<ReturnType<HostAllocation["findNode"]>>): NonNullable<HostExplanation["node"]> {
   const { state, reason, reasonBy, reasonSinceMs, cores, allocatedCores } = node;
   return { state, reason, ...(reasonBy !== undefined && { reasonBy }), reasonSinceMs, cores, allocatedCores };
 }

@@ -1,11 +1,11 @@
-/** The content of a notification, independent of its layout: emails, chats and syslog all use it. */
+/** The layout-independent content of a notification, shared by email, chat and syslog receivers. */
 
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
 import { SEVERITIES, type Severity } from "../../core/model/alerts/alert.js";
-import { subjectOf, withCluster } from "../../core/model/alerts/alert-place.js";
+import { formatAlertSubject, withCluster } from "../../core/model/alerts/alert-location.js";
 import type { ReportKind } from "../../core/model/alerts/incident.js";
-import { incidentReference, NOT_ACKNOWLEDGED } from "../../core/model/alerts/incident.js";
+import { formatIncidentReference, NOT_ACKNOWLEDGED } from "../../core/model/alerts/incident.js";
 import type { LinkTemplates } from "../../core/model/alerts/links.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { formatDuration, HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
@@ -13,30 +13,30 @@ import { groupBy } from "../../core/model/util/group-by.js";
 import { hostPath, incidentPath } from "../../core/model/util/page-paths.js";
 import type { EarlierNotice, IncidentReport, Notification, NotificationItem } from "../state/incident.js";
 import {
-  conditionWords,
+  describeIdleCauses,
   type Finding,
-  findingsOf,
-  foldedNames,
-  idleCauses,
-  idleFacts,
-  isSilence,
-  isTechnical,
-  seenText,
+  formatCondition,
+  formatEvidence,
+  formatHostNames,
+  groupFindings,
+  isCompoundEvidence,
+  isHostSilentEvidence,
+  listIdleFacts,
 } from "./findings.js";
-import { linksOf, runbookFacts } from "./links.js";
+import { buildReportLinks, buildRunbookFields } from "./links.js";
 
-/** Settings of the site that texts need. */
+/** Site settings needed to format notifications. */
 export interface Site {
-  /** From the IANA database. */
+  /** An IANA time zone name. */
   readonly timezone: string;
-  /** Address of Grate's pages, without a slash at the end; "" if not configured. */
+  /** Base URL of Grate's pages, without a trailing slash; "" if not configured. */
   readonly link: string;
   /** Links to other systems. */
   readonly links?: LinkTemplates;
 }
 
-/** @param config the relevant parts of the configuration */
-export function siteOf({ notifications: { timezone, link = "" }, links }: SiteConfig): Site {
+/** Extracts the site settings needed to format notifications from the configuration. */
+export function getSite({ notifications: { timezone, link = "" }, links }: SiteConfig): Site {
   return { timezone, link: link.replace(/\/+$/, ""), links };
 }
 
@@ -48,110 +48,127 @@ interface SiteConfig {
 export interface Fact {
   readonly name: string;
   readonly value: string;
-  /** The value is the address of a page. */
+  /** Set if the value is a URL. */
   readonly isLink?: true;
-  /** The value is PromQL. */
+  /** Set if the value is PromQL. */
   readonly isCode?: true;
 }
 
-/** One incident in words, without line breaks. */
+/** A textual description of one incident, without line breaks. */
 export interface ReportFacts {
   readonly severity: Severity;
   readonly isOver: boolean;
-  /** "FIRING critical" */
+  /** Status and severity, such as "FIRING critical". */
   readonly status: string;
-  /** "cpu-too-hot on node3 (khab)" */
+  /** Trigger and location, such as "cpu-too-hot on node3 (khab)". */
   readonly about: string;
-  /** "cpu-too-hot is firing on node3 in cluster khab: 85 °C." With the subject, this is enough to decide whether to get up. */
+  /**
+   * The opening sentence, such as "cpu-too-hot is firing on node3 in cluster khab: 85 °C." This sentence and the
+   * subject should be enough to decide whether immediate action is needed.
+   */
   readonly sentence: string;
-  /** Other important information, one sentence each. */
+  /** Additional important information, one sentence per entry. */
   readonly notes: readonly string[];
   /** The trigger's description if it is the same for all alerts, or "". */
   readonly description: string;
-  /** If the sentence does not cover everything: the alerts, or groups of them on one line. */
+  /** One entry per alert or group of alerts. Empty if the opening sentence covers everything. */
   readonly alerts: readonly { readonly subject: string; readonly state: string }[];
   /** Number of alerts that are not listed. */
   readonly more: number;
   readonly facts: readonly Fact[];
-  /** Address of the page with more information, or "". */
+  /** URL of the page with more information, or "". */
   readonly page: string;
-  /** What people can do, with the command and the address of the form for it; either may be "". */
+  /** Suggested actions, each with a command and a form URL, either of which may be "". */
   readonly advice: readonly { readonly what: string; readonly command: string; readonly form: string }[];
 }
 
-/** One line for each alert. */
-export function alertLines({ alerts, more }: ReportFacts, linesMax = Number.POSITIVE_INFINITY): string[] {
+/** Formats one line per alert, followed by the number of omitted alerts. */
+export function formatAlertLines({ alerts, more }: ReportFacts, linesMax = Number.POSITIVE_INFINITY): string[] {
   const lines = alerts.slice(0, linesMax).map(({ subject, state }) => `${subject}: ${state}`);
   const unlisted = more + alerts.length - lines.length;
   return unlisted > 0 ? [...lines, `and ${unlisted} more`] : lines;
 }
 
-/** More alerts are not listed individually: an email about a dead cluster must still be readable on a phone. */
+/**
+ * Maximum number of alerts to list individually. An email must be readable on a phone even if a whole cluster is down.
+ */
 export const ALERTS_LISTED_MAX = 5;
 
 const CONDITION_SHOWN_MAX = 1_000;
 const HOSTS_SHOWN_MAX = 200;
 const HOSTS_ADVISED_MAX = 60;
 const PROBLEMS_SHOWN_MAX = 10;
-const OVER_LISTED_MAX = 5;
-const PLACE_IN_SUBJECT_MAX = 60;
+const ENDED_LISTED_MAX = 5;
+const SUBJECT_LOCATION_LENGTH_MAX = 60;
 
-interface Words {
+interface Wording {
   readonly status: string;
-  /** Between the trigger's name and a place. */
+  /** The words between the trigger name and the location. */
   readonly verb: string;
-  /** After the name of a place whose hosts went silent together. */
+  /** The phrase that follows the location name when its hosts went silent together, such as "is still silent". */
   readonly silence: string;
 }
 
-const KIND_WORDS: Readonly<Record<ReportKind, Words>> = {
+const WORDING_BY_KIND: Readonly<Record<ReportKind, Wording>> = {
   firing: { status: "FIRING", verb: "is firing on", silence: "is silent" },
-  growing: { status: "FIRING ON MORE", verb: "is now also firing on", silence: "is silent, now also" },
-  flapping: { status: "FLAPPING", verb: "keeps coming back on", silence: "keeps going silent" },
+  growing: { status: "FIRING ON MORE", verb: "is now also firing on", silence: "has more silent hosts" },
+  flapping: { status: "FLAPPING", verb: "keeps firing and clearing on", silence: "keeps going silent" },
   reminder: { status: "STILL FIRING", verb: "is still firing on", silence: "is still silent" },
   acknowledged: { status: "ACKNOWLEDGED", verb: "is still firing on", silence: "is still silent" },
   escalated: { status: "ESCALATED", verb: "is firing on", silence: "is silent" },
-  ended: { status: "RESOLVED", verb: "has cleared on", silence: "reports again" },
+  ended: { status: "RESOLVED", verb: "has cleared on", silence: "is reporting again" },
   command: { status: "COMMAND FAILED", verb: "is firing on", silence: "is silent" },
 };
-const AGAIN: Words = { status: "FIRING AGAIN", verb: "is firing again on", silence: "is silent again" };
-const CLOSED: Words = { status: "CLOSED", verb: "is no longer monitored on", silence: "is no longer monitored" };
-const EXPIRED: Words = { status: "EXPIRED", verb: "ended without recovery on", silence: "was removed while silent" };
+const RECURRING_WORDING: Wording = { status: "FIRING AGAIN", verb: "is firing again on", silence: "is silent again" };
+const CLOSED_WORDING: Wording = {
+  status: "CLOSED",
+  verb: "is no longer monitored on",
+  silence: "is no longer monitored",
+};
+const EXPIRED_WORDING: Wording = {
+  status: "EXPIRED",
+  verb: "ended without recovery on",
+  silence: "was removed while silent",
+};
 
-/** Incidents that have ended are summed up in one line if others are still firing. */
+/** Reports in display order. Incidents that have ended are summarized in one line if others are still firing. */
 export interface SortedReports {
-  /** Worst first. */
+  /** The reports shown in full, most severe first. */
   readonly included: readonly IncidentReport[];
-  /** "Resolved: cpu-too-hot on node3 (khab); disk-full on node4 (khab)", or "" */
+  /** Summary of ended incidents, such as "Resolved: cpu-too-hot on node3 (khab); disk-full on node4 (khab)", or "". */
   readonly over: string;
 }
 
+/**
+ * Sorts a notification's reports by severity and size. If there are several reports, ended incidents are summarized.
+ */
 export function sortReports({ reports }: Pick<Notification, "reports">): SortedReports {
   const included = reports
     .filter(({ kind }) => kind !== "ended")
     .sort((a, b) => SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity) || b.count - a.count);
   const over = reports.filter(({ kind }) => kind === "ended");
   if (included.length === 0 && over.length === 1) return { included: over, over: "" };
-  const byStatus = groupBy(over.slice(0, OVER_LISTED_MAX), (report) => wordsOf(report).status);
+  const byStatus = groupBy(over.slice(0, ENDED_LISTED_MAX), (report) => selectWording(report).status);
   const texts = [...byStatus].map(
-    ([status, all]) => `${capitalized(status.toLowerCase())}: ${all.map(aboutOf).join("; ")}`,
+    ([status, all]) => `${capitalize(status.toLowerCase())}: ${all.map(formatTopic).join("; ")}`,
   );
-  const more = over.length - OVER_LISTED_MAX;
+  const more = over.length - ENDED_LISTED_MAX;
   return { included, over: texts.join(". ") + (more > 0 ? `; and ${more} more` : "") };
 }
 
-/** @returns a headline about the worst problem: "FIRING critical: rack 2 (khab) silent, 40 hosts, and 1 more" */
-export function headlineOf(notification: Notification): string {
-  const { letter, reports } = notification;
-  if (letter !== undefined) return letter.subject;
+/** Formats a headline for the most severe problem: "FIRING critical: rack 2 (khab) silent, 40 hosts, and 1 more". */
+export function formatHeadline(notification: Notification): string {
+  const { letter: plainMessage, reports } = notification;
+  if (plainMessage !== undefined) return plainMessage.subject;
   const { included } = sortReports(notification);
   const [first = reports[0]] = included;
   if (first === undefined) return "";
   const more = (included.length || reports.length) - 1;
-  return `${wordsOf(first).status} ${first.severity}: ${aboutOf(first)}${more > 0 ? `, and ${more} more` : ""}`;
+  return `${selectWording(first).status} ${first.severity}: ${formatTopic(first)}${more > 0 ? `, and ${more} more` : ""}`;
 }
 
-export function factsOf(report: IncidentReport, site: Site): ReportFacts {
+/** Describes an incident report in a layout-independent form that any receiver can render. */
+export function describeReport(report: IncidentReport, site: Site): ReportFacts {
   const { kind, severity, items, count } = report;
   const isHandled = kind === "acknowledged" && report.acknowledged !== NOT_ACKNOWLEDGED;
   // The description of an ended alert is out of date.
@@ -159,81 +176,85 @@ export function factsOf(report: IncidentReport, site: Site): ReportFacts {
   const [description = ""] = descriptions.size === 1 ? descriptions : [];
   const [first] = items;
   const isSingle = items.length === 1 && first !== undefined;
-  const findings = kind === "ended" || kind === "command" ? [] : findingsOf(items);
-  const isSummed = items.length > ALERTS_LISTED_MAX;
+  const findings = kind === "ended" || kind === "command" ? [] : groupFindings(items);
+  const isSummarized = items.length > ALERTS_LISTED_MAX;
   const firstMs = Math.min(...items.map(({ activeAtMs }) => activeAtMs));
   const common = { description, firstMs };
-  const listed = isSummed
+  const alertRows = isSummarized
     ? findings.length > 1
-      ? findings
-          .slice(0, ALERTS_LISTED_MAX)
-          .map(({ hosts, seen, firstMs }) => ({ subject: hosts, state: `${seen}, first at ${clock(firstMs, site)}` }))
+      ? findings.slice(0, ALERTS_LISTED_MAX).map(({ hosts, seen, firstMs }) => ({
+          subject: hosts,
+          state: `${seen}, first at ${formatTime(firstMs, site)}`,
+        }))
       : []
     : items.map((item) => ({
-        subject: printableName(subjectOf(item.labels)),
-        state: stateOf(item, site, common),
+        subject: printableName(formatAlertSubject(item.labels)),
+        state: describeAlertState(item, site, common),
       }));
-  const firstSentence = kind === "command" && report.problems !== undefined ? [] : [sentenceOf(report, findings, site)];
+  const firstSentence =
+    kind === "command" && report.problems !== undefined ? [] : [formatSentence(report, findings, site)];
   const [sentence = "", ...notes] = [
     ...firstSentence,
-    ...problemsOf(report),
-    ...idleCauses(report),
-    ...notesOf(report),
+    ...describeProblems(report),
+    ...describeIdleCauses(report),
+    ...buildNotes(report),
     ...(report.acknowledged === undefined
       ? []
-      : [`${capitalized(printable(report.acknowledged, CONDITION_SHOWN_MAX))}.`]),
+      : [`${capitalize(printable(report.acknowledged, CONDITION_SHOWN_MAX))}.`]),
     ...(report.notes ?? []),
   ];
   const unlisted = findings.slice(ALERTS_LISTED_MAX).reduce((sum, finding) => sum + finding.count, 0);
   return {
     severity,
     isOver: kind === "ended",
-    status: `${wordsOf(report).status} ${severity}`,
-    about: aboutOf(report),
+    status: `${selectWording(report).status} ${severity}`,
+    about: formatTopic(report),
     sentence,
     notes,
     description,
-    alerts: isSingle ? [] : listed,
-    more: isSummed ? unlisted : count - items.length,
+    alerts: isSingle ? [] : alertRows,
+    more: isSummarized ? unlisted : count - items.length,
     facts: [
-      ...(isSingle ? factsOfAlert(first, site) : [{ name: "Since", value: instant(firstMs, site) }]),
-      ...idleFacts(report),
-      ...factsOfIncident(report),
-      ...runbookFacts(report, site),
-      ...linksOf(report, site.links).map(({ name, url }) => ({ name, value: url, isLink: true as const })),
+      ...(isSingle ? listAlertFacts(first, site) : [{ name: "Since", value: formatTimestamp(firstMs, site) }]),
+      ...listIdleFacts(report),
+      ...listIncidentFacts(report),
+      ...buildRunbookFields(report, site),
+      ...buildReportLinks(report, site.links).map(({ name, url }) => ({ name, value: url, isLink: true as const })),
     ],
-    page: pageOf(report, site),
-    advice: kind === "ended" || isHandled ? [] : adviceOf(report, site),
+    page: getPageUrl(report, site),
+    advice: kind === "ended" || isHandled ? [] : buildAdvice(report, site),
   };
 }
 
-/** "cpu-too-hot is firing in cluster khab: 94 to 95 °C on cn[204-233], first at 15:39." */
-function sentenceOf(report: IncidentReport, findings: readonly Finding[], site: Site): string {
+/**
+ * Formats the opening sentence: "cpu-too-hot is firing in cluster khab: 94 to 95 °C on cn[204-233], first at 15:39."
+ */
+function formatSentence(report: IncidentReport, findings: readonly Finding[], site: Site): string {
   const { trigger, place, joined, count, silent, items } = report;
-  const { verb, silence } = wordsOf(report);
+  const { verb, silence } = selectWording(report);
   const [finding, other] = findings;
-  const end = joined === undefined ? "" : `, ${count} alerts in all`;
+  const end = joined === undefined ? "" : `, ${count} alerts in total`;
   if (silent !== undefined) {
-    const hosts = foldedNames([...new Set(report.items.flatMap(({ labels }) => labels["host"] ?? []))]);
-    const what = `${capitalized(silent)}${inCluster(report, silent)} ${silence}: ${hosts}`;
-    return `${what}${finding === undefined ? "" : `, first at ${clock(finding.firstMs, site)}`}${end}.`;
+    const hosts = formatHostNames([...new Set(report.items.flatMap(({ labels }) => labels["host"] ?? []))]);
+    const what = `${capitalize(silent)}${formatClusterSuffix(report, silent)} ${silence}: ${hosts}`;
+    return `${what}${finding === undefined ? "" : `, first at ${formatTime(finding.firstMs, site)}`}${end}.`;
   }
   if (finding !== undefined && other === undefined && finding.count > ALERTS_LISTED_MAX && finding.hosts !== "") {
-    const seen = `${finding.seen} on ${finding.hosts}, first at ${clock(finding.firstMs, site)}`;
-    return `${trigger} ${verb.replace(/ on$/, "")}${inCluster(report, place)}: ${seen}${end}.`;
+    const seen = `${finding.seen} on ${finding.hosts}, first at ${formatTime(finding.firstMs, site)}`;
+    return `${trigger} ${verb.replace(/ on$/, "")}${formatClusterSuffix(report, place)}: ${seen}${end}.`;
   }
-  const where = `${joined?.place ?? place}${inCluster(report, place)}`;
+  const where = `${joined?.place ?? place}${formatClusterSuffix(report, place)}`;
   const seen = finding?.count === 1 && other === undefined && !items.some(isMoreInformative) ? finding.seen : "";
   return `${trigger} ${verb} ${where}${seen === "" ? "" : `: ${seen}`}${end}.`;
 }
 
-/** Whether the description is easier to understand than the values. */
+/** Whether the alert's description is easier to understand than its metric values. */
 function isMoreInformative({ evidence, description }: NotificationItem): boolean {
-  return description !== "" && isTechnical(evidence);
+  return description !== "" && isCompoundEvidence(evidence);
 }
 
-/** @returns the address of the host's or incident's page at that time, or "" if the site has no link */
-export function pageOf(
+/** Returns the URL of the host's or incident's page at the time of the alert, or "" if the site has no link. */
+export function getPageUrl(
   { cluster, items, incident }: Pick<IncidentReport, "cluster" | "items" | "incident">,
   { link }: Site,
 ): string {
@@ -246,42 +267,45 @@ export function pageOf(
   return `${link}${path}${path.includes("?") ? "&" : "?"}from=${fromS}&to=${fromS + (2 * HOUR_MS) / 1_000}`;
 }
 
-/** "cpu-too-hot on node3 (khab)", "rack 2 (khab) silent, 40 hosts" */
-function aboutOf(report: IncidentReport): string {
+/** Formats the trigger and location, such as "cpu-too-hot on node3 (khab)" or "rack 2 (khab) silent, 40 hosts". */
+function formatTopic(report: IncidentReport): string {
   const { kind, trigger, problems = [], place, joined, count, silent } = report;
   const cluster = printableName(report.cluster);
   if (silent !== undefined) return `${withCluster(silent, cluster)} silent, ${count} ${count === 1 ? "host" : "hosts"}`;
   const commands = new Set(problems.map(({ command }) => command));
   const what = kind === "command" ? `${[...commands].join(" and ")} for ${trigger}` : trigger;
-  const whole = joined?.place ?? place;
-  // A long list of hosts is useless in a subject; the text contains it.
-  const where = whole.length > PLACE_IN_SUBJECT_MAX ? whole.replace(/^(\d+ [^:]+): .*$/, "$1") : whole;
-  return `${what} on ${withCluster(where, cluster)}${joined === undefined ? "" : `, ${count} alerts in all`}`;
+  const location = joined?.place ?? place;
+  // A long host list is not useful in a subject, and the body already contains it.
+  const where = location.length > SUBJECT_LOCATION_LENGTH_MAX ? location.replace(/^(\d+ [^:]+): .*$/, "$1") : location;
+  return `${what} on ${withCluster(where, cluster)}${joined === undefined ? "" : `, ${count} alerts in total`}`;
 }
 
-/** Empty if the place is the cluster itself. */
-function inCluster(report: IncidentReport, place: string): string {
+/** Returns a suffix such as " in cluster khab", or "" if the location is the cluster itself. */
+function formatClusterSuffix(report: IncidentReport, place: string): string {
   const cluster = printableName(report.cluster);
   return cluster === "" || place === `cluster ${cluster}` ? "" : ` in cluster ${cluster}`;
 }
 
-function capitalized(text: string): string {
+function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** Up to this many returns may be chance. */
-const COINCIDENTAL_RETURNS_MAX = 2;
+/**
+ * Maximum number of recurrences that are reported as "firing again" rather than as flapping, since they may be a
+ * coincidence.
+ */
+const COINCIDENTAL_RECURRENCES_MAX = 2;
 
-/** An end without recovery must not be called "resolved". */
-function wordsOf({ kind, items, returns, acknowledged }: IncidentReport): Words {
-  if (acknowledged === NOT_ACKNOWLEDGED) return KIND_WORDS.reminder;
-  if (kind === "flapping" && returns <= COINCIDENTAL_RETURNS_MAX) return AGAIN;
-  if (kind !== "ended" || items.some(({ ending }) => ending === "resolved")) return KIND_WORDS[kind];
-  return items.some(({ ending }) => ending === "closed") ? CLOSED : EXPIRED;
+/** Selects the wording for a report. An incident that ended without recovery must not be called "resolved". */
+function selectWording({ kind, items, returns, acknowledged }: IncidentReport): Wording {
+  if (acknowledged === NOT_ACKNOWLEDGED) return WORDING_BY_KIND.reminder;
+  if (kind === "flapping" && returns <= COINCIDENTAL_RECURRENCES_MAX) return RECURRING_WORDING;
+  if (kind !== "ended" || items.some(({ ending }) => ending === "resolved")) return WORDING_BY_KIND[kind];
+  return items.some(({ ending }) => ending === "closed") ? CLOSED_WORDING : EXPIRED_WORDING;
 }
 
-/** One sentence for each problem. */
-function problemsOf({ problems = [] }: IncidentReport): string[] {
+/** Describes each failed command in one sentence. */
+function describeProblems({ problems = [] }: IncidentReport): string[] {
   const shown = problems.slice(0, PROBLEMS_SHOWN_MAX).map(({ command, hosts, reason }) => {
     const where = printable(hosts, HOSTS_SHOWN_MAX);
     return `The command ${command} did not succeed on ${where}: ${printable(reason, CONDITION_SHOWN_MAX)}.`;
@@ -290,79 +314,95 @@ function problemsOf({ problems = [] }: IncidentReport): string[] {
   return more > 0 ? [...shown, `${more} more failed commands are in the history.`] : shown;
 }
 
-function notesOf({ kind, returns, total, count, suppressed, before = [], escalatedTo = [] }: IncidentReport): string[] {
+function buildNotes({
+  kind,
+  returns,
+  total,
+  count,
+  suppressed,
+  before = [],
+  escalatedTo = [],
+}: IncidentReport): string[] {
   const notes: string[] = [];
-  if (before.length > 0) notes.push(`Nobody has acknowledged it: ${listed(before.map(earlierNotice))}.`);
+  if (before.length > 0) notes.push(`Nobody has acknowledged it: ${formatList(before.map(formatEarlierNotice))}.`);
   if (escalatedTo.length > 0) {
     const were = escalatedTo.length === 1 ? "was" : "were";
-    notes.push(`Nobody has acknowledged it, so ${listed(escalatedTo)} ${were} notified as well.`);
+    notes.push(`Nobody has acknowledged it, so ${formatList(escalatedTo)} ${were} notified as well.`);
   }
   if (kind === "growing" && total > count && suppressed.length === 0)
     notes.push(`This incident has had ${total} alerts so far; ${count} are firing now.`);
   if (kind !== "ended" && returns > 0) {
     const times = returns === 1 ? "once" : `${returns} times`;
-    const why = returns > COINCIDENTAL_RETURNS_MAX ? ": the value may be fluctuating around its limit" : "";
+    const why = returns > COINCIDENTAL_RECURRENCES_MAX ? ": the value may be fluctuating around its limit" : "";
     notes.push(`It has cleared and fired again ${times}${why}.`);
   }
   if (kind === "flapping")
-    notes.push("You will be notified when it has been quiet for a while, not each time it changes.");
+    notes.push("You will be notified once the alert has stayed clear for a while, rather than on every state change.");
   return notes;
 }
 
-const listed = (texts: readonly string[]) => new Intl.ListFormat("en").format(texts);
+const formatList = (texts: readonly string[]) => new Intl.ListFormat("en").format(texts);
 
-function earlierNotice({ receiver, agoMs, isReached }: EarlierNotice): string {
+function formatEarlierNotice({ receiver, agoMs, isReached }: EarlierNotice): string {
   const ago = formatDuration(Math.max(MINUTE_MS, Math.round(agoMs / MINUTE_MS) * MINUTE_MS));
   return isReached ? `${receiver} was notified ${ago} ago` : `${receiver} could not be reached for ${ago}`;
 }
 
-/** Describes one of several alerts. @param common what the notification already says about all of them */
-function stateOf(
+/**
+ * Describes the state of one alert in a list.
+ * @param common the information that the notification already shows for all alerts
+ */
+function describeAlertState(
   item: NotificationItem,
   site: Site,
   common: { readonly description: string; readonly firstMs: number },
 ): string {
   const { evidence, activeAtMs, endedAtMs, reason, description } = item;
-  const end = endedAtMs === 0 ? "" : `, ${printable(reason ?? `ended after ${lasted(item)}`, CONDITION_SHOWN_MAX)}`;
+  const end =
+    endedAtMs === 0 ? "" : `, ${printable(reason ?? `ended after ${formatAlertDuration(item)}`, CONDITION_SHOWN_MAX)}`;
   const isShownElsewhere = common.description !== "" || description === "" || endedAtMs > 0;
   const suffix = isShownElsewhere ? "" : `: ${description}`;
-  const since = activeAtMs === common.firstMs ? "" : `, since ${clock(activeAtMs, site)}`;
-  return `${seenText(evidence)}${since}${end}${suffix}`;
+  const since = activeAtMs === common.firstMs ? "" : `, since ${formatTime(activeAtMs, site)}`;
+  return `${formatEvidence(evidence)}${since}${end}${suffix}`;
 }
 
-function factsOfAlert(item: NotificationItem, site: Site): Fact[] {
+function listAlertFacts(item: NotificationItem, site: Site): Fact[] {
   const { evidence, activeAtMs, firedAtMs, endedAtMs, reason } = item;
   const heldMs = firedAtMs - activeAtMs;
   const held = heldMs > 0 ? `, fired ${formatDuration(heldMs)} later` : "";
   return [
-    // Otherwise the first sentence contains the value.
-    ...(endedAtMs === 0 && !isMoreInformative(item) ? [] : [{ name: "Value", value: seenText(evidence) }]),
-    { name: "Since", value: `${instant(activeAtMs, site)}${held}` },
-    ...(endedAtMs === 0 ? [] : [{ name: "Ended", value: `${instant(endedAtMs, site)}, after ${lasted(item)}` }]),
+    // Omit the value if the opening sentence already contains it.
+    ...(endedAtMs === 0 && !isMoreInformative(item) ? [] : [{ name: "Value", value: formatEvidence(evidence) }]),
+    { name: "Since", value: `${formatTimestamp(activeAtMs, site)}${held}` },
+    ...(endedAtMs === 0
+      ? []
+      : [{ name: "Ended", value: `${formatTimestamp(endedAtMs, site)}, after ${formatAlertDuration(item)}` }]),
     ...(reason === undefined ? [] : [{ name: "Reason", value: printable(reason, CONDITION_SHOWN_MAX) }]),
   ];
 }
 
-function factsOfIncident(report: IncidentReport): Fact[] {
+function listIncidentFacts(report: IncidentReport): Fact[] {
   const { suppressed, commands = [] } = report;
   return [
-    ...conditionOf(report),
+    ...describeCondition(report),
     ...suppressed.map((value) => ({ name: "Others", value: printable(value, CONDITION_SHOWN_MAX) })),
     ...commands.map((value) => ({ name: "Command", value: printable(value, CONDITION_SHOWN_MAX) })),
   ];
 }
 
-/** The condition in words, or as PromQL if nothing else says what is wrong. */
-function conditionOf({ condition, forMs, items }: IncidentReport): Fact[] {
-  const words = conditionWords(condition, items[0]?.evidence ?? "");
-  const isShownElsewhere = items.some(({ description, evidence }) => description !== "" || isSilence(evidence));
+/** Describes the condition in plain language. Falls back to PromQL if nothing else explains the problem. */
+function describeCondition({ condition, forMs, items }: IncidentReport): Fact[] {
+  const words = formatCondition(condition, items[0]?.evidence ?? "");
+  const isShownElsewhere = items.some(
+    ({ description, evidence }) => description !== "" || isHostSilentEvidence(evidence),
+  );
   if (words === "" && isShownElsewhere) return [];
   const lasting = forMs > 0 ? ` for ${formatDuration(forMs)}` : "";
   if (words !== "") return [{ name: "Condition", value: printable(words + lasting, CONDITION_SHOWN_MAX) }];
   return [{ name: "Condition", value: printable(condition, CONDITION_SHOWN_MAX) + lasting, isCode: true }];
 }
 
-function adviceOf(
+function buildAdvice(
   { kind, incident, version, trigger, items, count }: IncidentReport,
   { link }: Site,
 ): ReportFacts["advice"] {
@@ -372,41 +412,41 @@ function adviceOf(
       command: "",
       form: "",
     };
-    const output = { what: "Output of the command", command: "grate alerts --events 50 --json", form: "" };
+    const output = { what: "Command output", command: "grate alerts --events 50 --json", form: "" };
     return items.length > 1 ? [common, output] : [output];
   }
   const hosts = foldHosts(items.map(({ labels }) => labels["host"] ?? ""));
-  // People will paste the command into a shell. For many hosts, the trigger's name is enough.
+  // Users will paste the command into a shell. If there are many hosts, the trigger name alone is enough.
   const isShort = /^[A-Za-z0-9][\w.,[\]-]*$/.test(hosts) && hosts.length <= HOSTS_ADVISED_MAX && items.length === count;
   const where = !isShort ? "" : /[,[]/.test(hosts) ? `'${hosts}' ` : `${hosts} `;
-  const formOf = (does: string) => (link === "" ? "" : `${link}${incidentPath(incident)}&do=${does}`);
-  const acknowledge = `grate ack ${incidentReference({ id: incident, version })} --note "..."`;
+  const getFormUrl = (action: string) => (link === "" ? "" : `${link}${incidentPath(incident)}&do=${action}`);
+  const acknowledge = `grate ack ${formatIncidentReference({ id: incident, version })} --note "..."`;
   const silence = `grate silence ${where}--trigger ${trigger} --for 2h --why "..."`;
   return [
-    { what: "Stop reminders", command: acknowledge, form: formOf("ack") },
-    { what: "Silence for 2 hours", command: silence, form: formOf("silence") },
+    { what: "Stop reminders", command: acknowledge, form: getFormUrl("ack") },
+    { what: "Silence for 2 hours", command: silence, form: getFormUrl("silence") },
   ];
 }
 
-function lasted({ activeAtMs, endedAtMs }: NotificationItem): string {
+function formatAlertDuration({ activeAtMs, endedAtMs }: NotificationItem): string {
   return formatDuration(Math.max(0, endedAtMs - activeAtMs));
 }
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** "2026-11-21 21:00:00 CET" */
-function instant(timeMs: number, site: Site): string {
-  const { year, month, day, hour, minute, second, timeZoneName } = partsOf(timeMs, site);
+/** Formats a full timestamp, such as "2026-11-21 21:00:00 CET". */
+function formatTimestamp(timeMs: number, site: Site): string {
+  const { year, month, day, hour, minute, second, timeZoneName } = getDateParts(timeMs, site);
   return `${year}-${month}-${day} ${hour}:${minute}:${second} ${timeZoneName}`;
 }
 
-/** "15:39"; the date is shown elsewhere, or it is today. */
-function clock(timeMs: number, site: Site): string {
-  const { hour, minute } = partsOf(timeMs, site);
+/** Formats a time of day, such as "15:39". Use it when the date is today or is shown elsewhere. */
+function formatTime(timeMs: number, site: Site): string {
+  const { hour, minute } = getDateParts(timeMs, site);
   return `${hour}:${minute}`;
 }
 
-function partsOf(timeMs: number, { timezone }: Site): Partial<Record<Intl.DateTimeFormatPartTypes, string>> {
+function getDateParts(timeMs: number, { timezone }: Site): Partial<Record<Intl.DateTimeFormatPartTypes, string>> {
   const format = getOrInsert(
     formats,
     timezone,

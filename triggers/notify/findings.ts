@@ -1,53 +1,56 @@
-/** Puts the values of alerts into plain words: "94 to 95 °C", first at 15:39. */
+/** Describes alert values in plain language: "94 to 95 °C", first at 15:39. */
 import { printable, printableName } from "../../core/base/printable.js";
-import { readingOf, SPACE } from "../../core/chart/units.js";
-import { comparisonOf } from "../../core/model/alerts/comparison.js";
+import { SPACE, toReading } from "../../core/chart/units.js";
+import { parseSimpleComparison } from "../../core/model/alerts/comparison.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import type { IncidentReport, NotificationItem, ReportedIdleness } from "../state/incident.js";
 
-/** One metric with its value, as engine/evidence.ts writes it. */
-const READING = /^([a-zA-Z_:][\w:]*) = (-?[\d.]+(?:e[-+]?\d+)?)(?: ([^,=]+?))?(?: \(limit [^)]*\))?$/;
-const SILENT = /^up = [01], (silent for .+)$/;
+/** Matches one metric and its value, as formatted by engine/evidence.ts. */
+const READING_PATTERN = /^([a-zA-Z_:][\w:]*) = (-?[\d.]+(?:e[-+]?\d+)?)(?: ([^,=]+?))?(?: \(limit [^)]*\))?$/;
+const SILENT_PATTERN = /^up = [01], (silent for .+)$/;
 
-/** Alerts whose texts differ only in numbers. */
+/** A group of alerts whose evidence differs only in its numbers. */
 export interface Finding {
-  /** "cn[204-233]" */
+  /** Host names in range notation, such as "cn[204-233]". */
   readonly hosts: string;
-  /** "94 to 95 °C" */
+  /** The observed values, such as "94 to 95 °C". */
   readonly seen: string;
   readonly count: number;
-  /** When the first of them became active, epoch ms. */
+  /** When the earliest alert in the group became active, in epoch ms. */
   readonly firstMs: number;
 }
 
-/** @returns "85 °C" for "cpu_temp = 85 Celsius" */
-export function seenText(evidence: string): string {
-  const reading = readingIn(evidence);
-  if (reading !== undefined) return seenOf([reading.value], reading);
-  return SILENT.exec(evidence)?.[1] ?? evidence;
+/** Formats an alert's evidence for display: "cpu_temp = 85 Celsius" becomes "85 °C". */
+export function formatEvidence(evidence: string): string {
+  const reading = parseReading(evidence);
+  if (reading !== undefined) return formatReadings([reading.value], reading);
+  return SILENT_PATTERN.exec(evidence)?.[1] ?? evidence;
 }
 
-/** Whether the text contains the values of several expressions; a description is easier to understand. */
-export function isTechnical(evidence: string): boolean {
-  return readingIn(evidence) === undefined && !isSilence(evidence);
+/**
+ * Whether the evidence contains the values of several expressions. In that case, the trigger's description is easier to
+ * understand than the evidence.
+ */
+export function isCompoundEvidence(evidence: string): boolean {
+  return parseReading(evidence) === undefined && !isHostSilentEvidence(evidence);
 }
 
-/** Whether the text only says that the host is silent, and for how long. */
-export function isSilence(evidence: string): boolean {
-  return SILENT.test(evidence);
+/** Whether the evidence only states that the host is silent, and for how long. */
+export function isHostSilentEvidence(evidence: string): boolean {
+  return SILENT_PATTERN.test(evidence);
 }
 
-/** @returns findings, those with the most alerts first */
-export function findingsOf(items: readonly NotificationItem[]): Finding[] {
+/** Groups alerts whose evidence differs only in numbers. The largest group comes first. */
+export function groupFindings(items: readonly NotificationItem[]): Finding[] {
   const groups = groupBy(items, ({ evidence }) => evidence.replace(/-?\d[\d.]*(?:e[-+]?\d+)?/g, "#"));
   const findings = [...groups.values()].map((group): Finding => {
-    const values = group.flatMap(({ evidence }) => readingIn(evidence)?.value ?? []);
+    const values = group.flatMap(({ evidence }) => parseReading(evidence)?.value ?? []);
     const [{ evidence: first }] = group as [NotificationItem];
-    const reading = readingIn(first);
+    const reading = parseReading(first);
     return {
-      hosts: foldedNames([...new Set(group.flatMap(({ labels }) => labels["host"] ?? []))]),
-      seen: reading === undefined ? seenText(first) : seenOf(values, reading),
+      hosts: formatHostNames([...new Set(group.flatMap(({ labels }) => labels["host"] ?? []))]),
+      seen: reading === undefined ? formatEvidence(first) : formatReadings(values, reading),
       count: group.length,
       firstMs: Math.min(...group.map(({ activeAtMs }) => activeAtMs)),
     };
@@ -55,13 +58,17 @@ export function findingsOf(items: readonly NotificationItem[]): Finding[] {
   return findings.sort((a, b) => b.count - a.count);
 }
 
-/** @returns "cpu_temp over 70 °C", or "" if only PromQL can express it @param evidence contains the unit */
-export function conditionWords(condition: string, evidence: string): string {
-  const comparison = comparisonOf(condition);
-  // Comparisons such as "up == 0" are meaningless to people.
-  if (comparison === undefined || comparison.isPart || comparison.direction === "at") return "";
+/**
+ * Describes a condition in plain language, such as "cpu_temp over 70 °C". Returns "" if it can only be expressed in
+ * PromQL.
+ * @param evidence provides the unit
+ */
+export function formatCondition(condition: string, evidence: string): string {
+  const comparison = parseSimpleComparison(condition);
+  // Comparisons such as "up == 0" are not meaningful to most readers.
+  if (comparison === undefined || comparison.isPartial || comparison.direction === "at") return "";
   const { metric, direction, limit } = comparison;
-  return `${metric} ${direction} ${rangeText([limit], readingIn(evidence)?.units)}`;
+  return `${metric} ${direction} ${formatRange([limit], parseReading(evidence)?.units)}`;
 }
 
 interface Reading {
@@ -70,19 +77,19 @@ interface Reading {
   readonly units: string;
 }
 
-function readingIn(evidence: string): Reading | undefined {
-  const [, metric = "", value, units = ""] = READING.exec(evidence) ?? [];
+function parseReading(evidence: string): Reading | undefined {
+  const [, metric = "", value, units = ""] = READING_PATTERN.exec(evidence) ?? [];
   return value === undefined ? undefined : { metric, value: Number(value), units };
 }
 
-/** Without a unit, the metric's name is needed to understand the number. */
-function seenOf(values: readonly number[], { metric, units }: Reading): string {
-  return `${units === "" ? `${metric} ` : ""}${rangeText(values, units)}`;
+/** Formats a range of readings. Without a unit, the metric's name is included so that the number makes sense. */
+function formatReadings(values: readonly number[], { metric, units }: Reading): string {
+  return `${units === "" ? `${metric} ` : ""}${formatRange(values, units)}`;
 }
 
-/** With normal spaces, because some mail programs cannot show narrow ones. */
-function rangeText(values: readonly number[], units = ""): string {
-  const [low, high] = [Math.min(...values), Math.max(...values)].map((value) => readingOf(value, units));
+/** Formats a range of values using regular spaces, because some email clients cannot display narrow spaces. */
+function formatRange(values: readonly number[], units = ""): string {
+  const [low, high] = [Math.min(...values), Math.max(...values)].map((value) => toReading(value, units));
   const end = high?.units === "" ? "" : ` ${high?.units}`;
   const from = low?.units === high?.units ? low?.number : `${low?.number} ${low?.units}`;
   const text = from === high?.number ? `${from}${end}` : `${from} to ${high?.number}${end}`;
@@ -91,37 +98,39 @@ function rangeText(values: readonly number[], units = ""): string {
 
 const HOSTS_SHOWN_MAX = 200;
 const TEXT_SHOWN_MAX = 1_000;
-/** An email should not be a table of hosts. */
+/** Maximum number of causes to show, so that an email does not turn into a table of hosts. */
 const CAUSES_SHOWN_MAX = 5;
 
-type Idle = Pick<IncidentReport, "idle">;
+type IdleReport = Pick<IncidentReport, "idle">;
 
-/** "node[01-03,12]" */
-export function foldedNames(hosts: readonly string[]): string {
+/** Formats host names in printable range notation, such as "node[01-03,12]". */
+export function formatHostNames(hosts: readonly string[]): string {
   return printable(foldHosts(hosts.map(printableName)), HOSTS_SHOWN_MAX);
 }
 
-/** Why jobs hardly use their hosts. @returns one sentence for each cause, without line breaks */
-export function idleCauses({ idle = [] }: Idle): string[] {
-  const shown = idle.slice(0, CAUSES_SHOWN_MAX).map(({ hosts, summary }) => `${foldedNames(hosts)}: ${summary}.`);
+/** Explains why jobs are underusing their hosts, with one single-line sentence per cause. */
+export function describeIdleCauses({ idle = [] }: IdleReport): string[] {
+  const shown = idle.slice(0, CAUSES_SHOWN_MAX).map(({ hosts, summary }) => `${formatHostNames(hosts)}: ${summary}.`);
   return idle.length > shown.length ? [...shown, `There are ${idle.length - shown.length} more causes.`] : shown;
 }
 
-/** The jobs that hold the hosts, measurements, and advice. */
-export function idleFacts({ idle = [] }: Idle): { readonly name: string; readonly value: string }[] {
+/** Lists the jobs that occupy idle hosts, along with measurements and advice. */
+export function listIdleFacts({ idle = [] }: IdleReport): { readonly name: string; readonly value: string }[] {
   const shown = idle.slice(0, CAUSES_SHOWN_MAX);
-  const jobs = new Set(shown.flatMap((one) => one.jobs.map(jobText)));
-  const about = ({ hosts }: ReportedIdleness) => (shown.length > 1 ? `${foldedNames(hosts)}: ` : "");
-  const fact = (name: string, value: string) => ({ name, value: printable(value, TEXT_SHOWN_MAX) });
+  const jobs = new Set(shown.flatMap((entry) => entry.jobs.map(formatJob)));
+  const formatPrefix = ({ hosts }: ReportedIdleness) => (shown.length > 1 ? `${formatHostNames(hosts)}: ` : "");
+  const createFact = (name: string, value: string) => ({ name, value: printable(value, TEXT_SHOWN_MAX) });
   return [
-    ...[...jobs].slice(0, CAUSES_SHOWN_MAX).map((job) => fact("Job", job)),
-    ...shown.map((one) => fact("Measured", about(one) + one.evidence.join("; "))),
-    ...shown.flatMap((one) => (one.advice === "" ? [] : [fact("Advice", about(one) + one.advice)])),
+    ...[...jobs].slice(0, CAUSES_SHOWN_MAX).map((job) => createFact("Job", job)),
+    ...shown.map((entry) => createFact("Measured", formatPrefix(entry) + entry.evidence.join("; "))),
+    ...shown.flatMap((entry) =>
+      entry.advice === "" ? [] : [createFact("Advice", formatPrefix(entry) + entry.advice)],
+    ),
   ];
 }
 
-/** "48213 (relax.py) by eva" */
-function jobText({ id, name, user }: ReportedIdleness["jobs"][number]): string {
+/** Formats a job, such as "48213 (relax.py) by eva". */
+function formatJob({ id, name, user }: ReportedIdleness["jobs"][number]): string {
   const [shownId, shownName, shownUser] = [id, name, user].map(printableName);
   return `${shownId}${shownName === "" ? "" : ` (${shownName})`} by ${shownUser}`;
 }

@@ -1,10 +1,12 @@
-/** Shared by receivers with an HTTP address: configuration fields, requests, and what answers mean for a delivery. */
+/**
+ * Code shared by HTTP receivers: configuration fields, requests, and the mapping from responses to delivery results.
+ */
 
 import type { ClientRequest, IncomingMessage } from "node:http";
 import { type PeerCertificate, TLSSocket } from "node:tls";
 import { z } from "zod";
 import { withAbort } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { printable } from "../../core/base/printable.js";
 import { secret } from "../../core/config/fields.js";
 import { httpHeaders, httpUrl, isHttpUrl } from "../../core/config/http.js";
@@ -13,15 +15,15 @@ import { HOUR_MS } from "../../core/model/util/duration.js";
 import { openRequest, readBody } from "../../core/net/outgoing.js";
 import { type Delivery, NOTHING_SENT, type ReceiverContext, type Undelivered } from "./receiver.js";
 
-/** For addresses that are secrets, because anyone who knows them can post there. */
-export const secretUrl = (example: string) => z.union([secret(), httpUrl(example)]);
+/** Creates the schema for a URL that may be given as a secret, because anyone who knows the URL can post to it. */
+export const createSecretUrlSchema = (example: string) => z.union([secret(), httpUrl(example)]);
 
-const OWN_HEADERS = /^(content-(type|length)|host|connection|transfer-encoding|webhook-.*)$/i;
+const RESERVED_HEADERS = /^(content-(type|length)|host|connection|transfer-encoding|webhook-.*)$/i;
 
-/** Headers sent with each notification. */
-export const furtherHeaders = () =>
-  httpHeaders(OWN_HEADERS).describe(
-    'Additional HTTP headers. Give a value such as the "Bearer ..." of Authorization as a secret',
+/** Creates the schema for additional headers sent with each notification. */
+export const createExtraHeadersSchema = () =>
+  httpHeaders(RESERVED_HEADERS).describe(
+    'Additional HTTP headers. Use a secret for sensitive values such as the "Bearer ..." in Authorization',
   );
 
 export interface HttpRequest {
@@ -29,57 +31,67 @@ export interface HttpRequest {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** Default: application/json */
+  /** Defaults to application/json. */
   readonly contentType?: string;
-  /** Limit for the answer; the rest is not read. */
-  readonly answerBytesMax?: number;
+  /** Maximum number of response bytes to read. The rest is ignored. */
+  readonly responseBytesMax?: number;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: IncomingMessage["headers"];
-  /** Possibly cut off. */
+  /** The body, possibly truncated. */
   readonly text: string;
 }
 
-/** For the whole request, from the first byte sent to the last one received. */
+/** Total timeout for a request, including sending it and reading the response. */
 export const REQUEST_TIMEOUT_MS = 15_000;
 
-/** Answers only report success or an error, but chats repeat the whole message. */
-export const ANSWER_BYTES_MAX = 128 * 1_024;
+/**
+ * Default response size limit. Most responses only report success or an error, but chat servers echo the whole message.
+ */
+export const RESPONSE_BYTES_MAX = 128 * 1_024;
 
 /**
- * Sends one request on its own connection, within a deadline. It uses node:http instead of fetch, which does not report its
- * progress: `grate notify-test` shows it.
- * @throws Error with a message of one line if there is no answer
+ * Sends one request on a dedicated connection, with a timeout. It uses node:http because fetch does not report the
+ * progress events that `grate notify-test` displays.
+ * @throws Error with a one-line message if there is no response
  */
 export async function sendRequest(
   request: HttpRequest,
   { clock, onStep }: Pick<ReceiverContext, "clock" | "onStep">,
   signal: AbortSignal,
-): Promise<HttpAnswer> {
-  const late = new Error(`no answer within ${REQUEST_TIMEOUT_MS / 1_000} s`);
-  const limits = { timeoutMs: REQUEST_TIMEOUT_MS, late, stopped: new Error("Grate is shutting down"), signal };
+): Promise<HttpResponse> {
+  const timeoutError = new Error(`no response within ${REQUEST_TIMEOUT_MS / 1_000} s`);
+  const limits = {
+    timeoutMs: REQUEST_TIMEOUT_MS,
+    late: timeoutError,
+    stopped: new Error("Grate is shutting down"),
+    signal,
+  };
   try {
-    return await withAbort(clock, limits, async (ending) => {
-      const answer = await open(request, onStep, ending.signal);
-      onStep?.(`answered ${answer.statusCode} ${answer.statusMessage}`);
-      // The text is only for messages, so an incomplete answer still counts.
-      const text = await readBody(answer, request.answerBytesMax ?? ANSWER_BYTES_MAX).then(
+    return await withAbort(clock, limits, async (controller) => {
+      const response = await open(request, onStep, controller.signal);
+      onStep?.(`received ${response.statusCode} ${response.statusMessage}`);
+      // The response body is only used in messages, so an incomplete response is acceptable.
+      const text = await readBody(response, request.responseBytesMax ?? RESPONSE_BYTES_MAX).then(
         ({ bytes }) => bytes.toString("utf8"),
         () => "",
       );
-      return { status: answer.statusCode ?? 0, headers: answer.headers, text };
+      return { status: response.statusCode ?? 0, headers: response.headers, text };
     });
   } catch (error) {
-    throw new Error(`${new URL(request.url).host}: ${messageOf(error)}`);
+    throw new Error(`${new URL(request.url).host}: ${getErrorMessage(error)}`);
   }
 }
 
-/** @throws Error if the secret cannot be read or is not a URL */
+/**
+ * Resolves a URL that may be given as a secret.
+ * @throws Error if the secret cannot be read or is not a URL
+ */
 export async function readUrl(url: string | Secret): Promise<string> {
-  const address = typeof url === "string" ? url : await readSecret(url, "the URL of the webhook");
-  if (!isHttpUrl(address)) throw new Error("expected the secret to be the URL of a webhook");
+  const address = typeof url === "string" ? url : await readSecret(url, "the webhook URL");
+  if (!isHttpUrl(address)) throw new Error("the secret must contain a webhook URL");
   return address;
 }
 
@@ -96,7 +108,7 @@ function open(
         ...(method !== "GET" && { "content-type": contentType, "content-length": Buffer.byteLength(body) }),
         "user-agent": "grate",
       },
-      // Notifications are rare: a connection kept open would usually be closed by the next one.
+      // Notifications are rare, so a kept-alive connection would usually be closed before the next one.
       agent: false,
       signal,
     };
@@ -111,7 +123,7 @@ function open(
 function reportConnection(request: ClientRequest, onStep: (step: string) => void): void {
   request.once("socket", (socket) => {
     socket.once("lookup", (error, address, _family, host) => {
-      if (!error && address !== host) onStep(`${host} is ${address}`);
+      if (!error && address !== host) onStep(`${host} resolved to ${address}`);
     });
     socket.once("connect", () => onStep(`connected to ${socket.remoteAddress} port ${socket.remotePort}`));
     if (!(socket instanceof TLSSocket)) return;
@@ -123,39 +135,40 @@ function reportConnection(request: ClientRequest, onStep: (step: string) => void
 
 const REASON_LENGTH_MAX = 300;
 
-/** If a server asks for a longer pause, the next attempt is still made after an hour. */
+/** Upper limit for Retry-After. Longer delays requested by a server are capped at this value. */
 const RETRY_AFTER_MAX_MS = HOUR_MS;
 
 /**
- * The notification itself is invalid, so trying again is useless. Other errors, such as a wrong address or token, can be fixed,
- * and the notification waits until then.
+ * Status codes indicating that the notification itself is invalid and should not be retried. Other errors, such as a
+ * wrong URL or token, can be fixed, so the notification stays queued.
  */
-const REJECTING = new Set([400, 413, 422]);
+const REJECTION_STATUSES = new Set([400, 413, 422]);
 
-/** Often caused by a fault in the other program that only this notification triggers. */
+/** HTTP status 500. It often indicates a server bug that is triggered by one particular notification. */
 const SERVER_ERROR = 500;
 
 /**
- * Sends to all recipients at the same time, so that one that hangs does not delay the others.
- * @param send returns undefined if there is nothing to send
+ * Sends to all recipients concurrently, so that an unresponsive recipient does not delay the others.
+ * @param send sends to one recipient; returns undefined if there is nothing to send
  */
-export async function deliverEach(
+export async function deliverToEach(
   recipients: readonly string[],
-  send: (recipient: string) => Promise<HttpAnswer | undefined>,
+  send: (recipient: string) => Promise<HttpResponse | undefined>,
 ): Promise<Delivery> {
   const delivery = { delivered: [] as string[], rejected: [] as Undelivered[], deferred: [] as Undelivered[] };
   let serverErrors = 0;
   await Promise.all(
     recipients.map(async (recipient) => {
       try {
-        const answer = await send(recipient);
-        if (answer === undefined) return;
-        if (answer.status >= 200 && answer.status < 300) delivery.delivered.push(recipient);
-        else if (REJECTING.has(answer.status)) delivery.rejected.push({ recipient, reason: reasonOf(answer) });
-        else delivery.deferred.push({ recipient, reason: reasonOf(answer), ...retryAfter(answer) });
-        if (answer.status === SERVER_ERROR) serverErrors++;
+        const response = await send(recipient);
+        if (response === undefined) return;
+        if (response.status >= 200 && response.status < 300) delivery.delivered.push(recipient);
+        else if (REJECTION_STATUSES.has(response.status))
+          delivery.rejected.push({ recipient, reason: formatReason(response) });
+        else delivery.deferred.push({ recipient, reason: formatReason(response), ...parseRetryAfter(response) });
+        if (response.status === SERVER_ERROR) serverErrors++;
       } catch (error) {
-        delivery.deferred.push({ recipient, reason: printable(messageOf(error), REASON_LENGTH_MAX) });
+        delivery.deferred.push({ recipient, reason: printable(getErrorMessage(error), REASON_LENGTH_MAX) });
       }
     }),
   );
@@ -164,27 +177,26 @@ export async function deliverEach(
   return isNotificationRejected ? { ...delivery, isNotificationRejected } : delivery;
 }
 
-function reasonOf({ status, headers, text }: HttpAnswer): string {
-  const detail =
-    status >= 300 && status < 400 && headers.location ? `it has moved to ${headers.location}` : text.trim();
+function formatReason({ status, headers, text }: HttpResponse): string {
+  const detail = status >= 300 && status < 400 && headers.location ? `redirected to ${headers.location}` : text.trim();
   return printable(
-    `it answered ${status}${detail === "" ? "" : `: ${detail.replaceAll(/\s+/g, " ")}`}`,
+    `server returned HTTP ${status}${detail === "" ? "" : `: ${detail.replaceAll(/\s+/g, " ")}`}`,
     REASON_LENGTH_MAX,
   );
 }
 
-/** Supports only a number of seconds; the date that the standard also allows is not used in practice. */
-function retryAfter({ headers }: HttpAnswer): Pick<Undelivered, "retryAfterMs"> {
+/** Parses the Retry-After header. Only a delay in seconds is supported; the HTTP date form is not used in practice. */
+function parseRetryAfter({ headers }: HttpResponse): Pick<Undelivered, "retryAfterMs"> {
   const seconds = headers["retry-after"] ?? "";
   return /^\d{1,9}$/.test(seconds) ? { retryAfterMs: Math.min(Number(seconds) * 1_000, RETRY_AFTER_MAX_MS) } : {};
 }
 
-/** @returns "certificate of mail.example.org by Example CA, valid until 2027-01-31" */
+/** Describes a certificate: "certificate of mail.example.org by Example CA, valid until 2027-01-31". */
 export function describeCertificate({ subject, issuer, valid_to: validTo }: PeerCertificate): string {
   const until = Number.isNaN(Date.parse(validTo)) ? validTo : new Date(Date.parse(validTo)).toISOString().slice(0, 10);
-  return `certificate of ${nameOf(subject)} by ${nameOf(issuer)}, valid until ${until}`;
+  return `certificate for ${getHolderName(subject)} issued by ${getHolderName(issuer)}, valid until ${until}`;
 }
 
-function nameOf(holder: PeerCertificate["subject"] | undefined): string {
+function getHolderName(holder: PeerCertificate["subject"] | undefined): string {
   return String(holder?.CN ?? holder?.O ?? "nobody");
 }

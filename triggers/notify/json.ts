@@ -1,40 +1,41 @@
-/** Converts a notification to JSON for programs, as described in docs/reference/notification-json.md. */
-import { allLabels } from "../../core/model/alerts/alert-place.js";
+/** Converts a notification to machine-readable JSON, as described in docs/reference/notification-json.md. */
+import { mergeAlertLabels } from "../../core/model/alerts/alert-location.js";
 import type { IncidentReport, Notification, NotificationItem } from "../state/incident.js";
-import { pageOf, type Site } from "./facts.js";
-import { linksOf, runbookAddress } from "./links.js";
-import { notificationText, summaryOf } from "./text.js";
+import { getPageUrl, type Site } from "./facts.js";
+import { buildReportLinks, getRunbookUrl } from "./links.js";
+import { formatNotification, formatSummary } from "./text.js";
 
-/** Increases when a field changes or is removed, but not when one is added. */
+/** Version of the JSON format. It is incremented when a field is changed or removed, but not when a field is added. */
 const VERSION = 1;
 
-/** Left out if empty. */
-const OPTIONAL = new Set(["link", "runbook", "reason", "description", "ended", "ending"]);
+/** Fields that are omitted if empty. */
+const OPTIONAL_FIELDS = new Set(["link", "runbook", "reason", "description", "ended", "ending"]);
 
-export function notificationJson(notification: Notification, site: Site): string {
-  const fields = notificationFields(notification, site);
-  return JSON.stringify(fields, (key, value) => (value === "" && OPTIONAL.has(key) ? undefined : value));
+/** Serializes a notification as JSON, omitting empty optional fields. */
+export function serializeNotification(notification: Notification, site: Site): string {
+  const fields = getNotificationFields(notification, site);
+  return JSON.stringify(fields, (key, value) => (value === "" && OPTIONAL_FIELDS.has(key) ? undefined : value));
 }
 
-/** All fields, including empty ones. */
-export function notificationFields(notification: Notification, site: Site) {
-  const { id, thread, receiver, createdMs, reports, letter } = notification;
-  const { subject, body } = notificationText(notification, site);
+/** Returns all JSON fields of a notification, including empty ones. */
+export function getNotificationFields(notification: Notification, site: Site) {
+  const { id, thread, receiver, createdMs, reports, letter: plainMessage } = notification;
+  const { subject, body } = formatNotification(notification, site);
   return {
     version: VERSION,
     id,
     thread,
     receiver,
-    created: timeOf(createdMs),
+    created: toIsoTime(createdMs),
     subject,
     text: body,
-    summary: summaryOf(notification, site),
-    weekly: letter?.isWeekly === true,
-    incidents: reports.map((report) => incidentOf(report, site)),
+    summary: formatSummary(notification, site),
+    weekly: plainMessage?.isWeekly === true,
+    incidents: reports.map((report) => toIncidentJson(report, site)),
   };
 }
 
-function incidentOf(report: IncidentReport, site: Site) {
+function toIncidentJson(report: IncidentReport, site: Site) {
   const { kind, incident, trigger, severity, condition, forMs, cluster, place, count, total, openedMs, items } = report;
   const hosts = new Set(items.flatMap(({ labels }) => labels["host"] ?? []));
   const { problems = [], notes = [], idle = [] } = report;
@@ -48,33 +49,33 @@ function incidentOf(report: IncidentReport, site: Site) {
     cluster,
     hosts: [...hosts],
     place,
-    since: timeOf(openedMs),
+    since: toIsoTime(openedMs),
     count,
     total,
-    alerts: items.map(alertOf),
+    alerts: items.map(toAlertJson),
     problems,
     notes,
     idle,
-    link: pageOf(report, site),
-    runbook: runbookAddress(report, site),
-    links: linksOf(report, site.links),
+    link: getPageUrl(report, site),
+    runbook: getRunbookUrl(report, site),
+    links: buildReportLinks(report, site.links),
   };
 }
 
-function alertOf(item: NotificationItem) {
+function toAlertJson(item: NotificationItem) {
   const { evidence, description, activeAtMs, firedAtMs, endedAtMs, ending = "", reason = "" } = item;
   return {
-    labels: allLabels(item),
+    labels: mergeAlertLabels(item),
     value: evidence,
     description,
-    since: timeOf(activeAtMs),
-    fired: timeOf(firedAtMs),
-    ended: endedAtMs === 0 ? "" : timeOf(endedAtMs),
+    since: toIsoTime(activeAtMs),
+    fired: toIsoTime(firedAtMs),
+    ended: endedAtMs === 0 ? "" : toIsoTime(endedAtMs),
     ending,
     reason,
   };
 }
 
-function timeOf(timeMs: number): string {
+function toIsoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }

@@ -1,20 +1,20 @@
-/** All types of receivers. A new one needs a folder next to email/ and one line in each table here. */
+/** Registry of receiver types. To add a type, create a directory next to email/ and add a line to each table here. */
 import type { z } from "zod";
 import { type Clock, systemClock } from "../../core/base/clock.js";
-import { alertmanagerReceiver, alertmanagerSchema } from "./alertmanager/receiver.js";
+import { alertmanagerSchema, createAlertmanagerReceiver } from "./alertmanager/receiver.js";
+import { withCustomText } from "./custom-text/fill-text.js";
 import { emailSchema } from "./email/config.js";
-import { emailReceiver } from "./email/receiver.js";
-import { matrixReceiver, matrixSchema } from "./matrix/receiver.js";
-import { mattermostReceiver, mattermostSchema } from "./mattermost/receiver.js";
-import { withOwnText } from "./own-text/fill-text.js";
-import { programReceiver, programSchema } from "./program/receiver.js";
-import { oneByOne, type Receiver, type ReceiverContext } from "./receiver.js";
-import { sendmailReceiver, sendmailSchema } from "./sendmail/receiver.js";
-import { slackReceiver, slackSchema } from "./slack/receiver.js";
-import { syslogReceiver, syslogSchema } from "./syslog/receiver.js";
-import { webhookReceiver, webhookSchema } from "./webhook/receiver.js";
+import { createEmailReceiver } from "./email/receiver.js";
+import { createMatrixReceiver, matrixSchema } from "./matrix/receiver.js";
+import { createMattermostReceiver, mattermostSchema } from "./mattermost/receiver.js";
+import { createProgramReceiver, programSchema } from "./program/receiver.js";
+import { type Receiver, type ReceiverContext, splitByIncident } from "./receiver.js";
+import { createSendmailReceiver, sendmailSchema } from "./sendmail/receiver.js";
+import { createSlackReceiver, slackSchema } from "./slack/receiver.js";
+import { createSyslogReceiver, syslogSchema } from "./syslog/receiver.js";
+import { createWebhookReceiver, webhookSchema } from "./webhook/receiver.js";
 
-/** The schema of each type; `type` tells them apart. */
+/** The schemas of all receiver types, discriminated by `type`. */
 export const RECEIVER_SCHEMAS = [
   emailSchema,
   sendmailSchema,
@@ -37,28 +37,31 @@ type ReceiverTypes = {
 };
 
 const RECEIVER_TYPES: ReceiverTypes = {
-  email: emailReceiver,
-  sendmail: sendmailReceiver,
-  webhook: webhookReceiver,
-  alertmanager: alertmanagerReceiver,
-  slack: slackReceiver,
-  mattermost: mattermostReceiver,
-  matrix: matrixReceiver,
-  syslog: syslogReceiver,
-  program: programReceiver,
+  email: createEmailReceiver,
+  sendmail: createSendmailReceiver,
+  webhook: createWebhookReceiver,
+  alertmanager: createAlertmanagerReceiver,
+  slack: createSlackReceiver,
+  mattermost: createMattermostReceiver,
+  matrix: createMatrixReceiver,
+  syslog: createSyslogReceiver,
+  program: createProgramReceiver,
 };
 
-/** @param given without a clock, the machine's is used */
-export function makeReceiver(
+/**
+ * Creates a receiver of the configured type and applies any custom templates.
+ * @param baseContext the receiver context; its clock defaults to the system clock
+ */
+export function createReceiver(
   config: ReceiverConfig,
-  given: Omit<ReceiverContext, "clock"> & { readonly clock?: Clock },
+  baseContext: Omit<ReceiverContext, "clock"> & { readonly clock?: Clock },
 ): Receiver {
-  const context: ReceiverContext = { clock: systemClock, ...given };
-  // The configuration's type selects the function, which the compiler cannot infer.
+  const context: ReceiverContext = { clock: systemClock, ...baseContext };
+  // The compiler cannot infer that config.type selects the matching factory.
   const create = RECEIVER_TYPES[config.type] as (config: ReceiverConfig, context: ReceiverContext) => Receiver;
   const plain = create(config, context);
-  // A webhook's template is its whole body.
-  const ownText = "template" in config && config.type !== "webhook" ? config.template : undefined;
-  const receiver = ownText === undefined ? plain : withOwnText(plain, ownText, context);
-  return receiver.isPerIncident ? oneByOne(receiver, context) : receiver;
+  // A webhook's template defines the entire request body, so it is not applied as custom text.
+  const customText = "template" in config && config.type !== "webhook" ? config.template : undefined;
+  const receiver = customText === undefined ? plain : withCustomText(plain, customText, context);
+  return receiver.isPerIncident ? splitByIncident(receiver, context) : receiver;
 }

@@ -1,17 +1,16 @@
-/** Makes sure that every recorded notification is either sent or given up, with an event that says why. */
-
 import type { Clock, Timer } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
-import { type Logger, rateLimited } from "../../core/base/log.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { createRateLimitedLog, type Logger } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
 import type { ReportKind } from "../../core/model/alerts/incident.js";
-import { reportOf } from "../policy/report.js";
+import { buildReport } from "../policy/report.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { AlertStore, Subject, Transaction } from "../state/alert-store.js";
 import type { IncidentReport, Notification } from "../state/incident.js";
-import { type QueueHealth, ReceiverQueue, type Settled } from "./queue.js";
+import { type AttemptResult, type QueueHealth, ReceiverQueue } from "./queue.js";
 import type { Receiver } from "./receiver.js";
 
+/** Ensures that every recorded notification is either sent, or abandoned with an event that explains why. */
 export class Notifier {
   readonly #store: AlertStore;
   readonly #logger: Logger;
@@ -21,14 +20,14 @@ export class Notifier {
   constructor(store: AlertStore, receivers: ReadonlyMap<string, Receiver>, clock: Clock, logger: Logger) {
     this.#store = store;
     this.#logger = logger;
-    const limitedLog = rateLimited(logger, clock);
+    const limitedLog = createRateLimitedLog(logger, clock);
     for (const [name, receiver] of receivers) {
       const queue: ReceiverQueue = new ReceiverQueue({
         name,
         receiver,
         clock,
         lookUp: (id) => store.states.notifications.get(id),
-        settled: (notification, outcome) => this.#settle(notification, outcome),
+        onSettled: (notification, outcome) => this.#settle(notification, outcome),
         deferred: (reason) =>
           limitedLog.warn(
             name,
@@ -41,13 +40,13 @@ export class Notifier {
     }
   }
 
-  /** Resumes what the previous run left unfinished. */
+  /** Resumes notifications that were unfinished before the restart. */
   restore(): void {
     for (const id of [...this.#store.states.notifications.keys()]) this.add(id);
     for (const repeater of this.#repeaters) repeater.start();
   }
 
-  /** Queues a notification that is already in the alert states. */
+  /** Queues a notification that has already been recorded in the alert states. */
   add(id: string): void {
     const notification = this.#store.states.notifications.get(id);
     if (notification === undefined) return;
@@ -73,8 +72,11 @@ export class Notifier {
     this.#settle(notification, { delivered: [], rejected: [{ recipient: "", reason }], isLast: true });
   }
 
-  /** The journal records who has the notification, so that a restart does not send it to them again. */
-  #settle(notification: Notification, { delivered, rejected, isLast }: Settled): void {
+  /**
+   * Records in the journal which recipients have received the notification, so that they do not get a duplicate after a
+   * restart.
+   */
+  #settle(notification: Notification, { delivered, rejected, isLast }: AttemptResult): void {
     const deliveredTo = [...(notification.deliveredTo ?? []), ...delivered];
     const rejectedBy = [...(notification.rejectedBy ?? []), ...rejected.map(({ recipient }) => recipient)];
     try {
@@ -82,14 +84,14 @@ export class Notifier {
         const { receiver } = notification;
         if (delivered.length > 0) {
           const recipients = delivered.join(", ");
-          const messageOf = (about: string) => `notified ${receiver} (${recipients}): ${about}`;
-          record(transaction, "notification-sent", notification, messageOf, { recipients });
+          const formatMessage = (topic: string) => `notified ${receiver} (${recipients}): ${topic}`;
+          recordIncidentEvents(transaction, "notification-sent", notification, formatMessage, { recipients });
         }
         if (rejected.length > 0) {
           const reasons = rejected.map((rejection) => `${rejection.recipient} ${rejection.reason}`.trim());
           const error = printable(reasons.join("; "), 1_000);
-          const messageOf = (about: string) => `could not notify ${receiver}: ${about}: ${error}`;
-          record(transaction, "notification-failed", notification, messageOf, { error });
+          const formatMessage = (topic: string) => `could not notify ${receiver}: ${topic}: ${error}`;
+          recordIncidentEvents(transaction, "notification-failed", notification, formatMessage, { error });
         }
         const { id, acceptedMs = transaction.nowMs } = notification;
         const isDelivered = deliveredTo.length > 0;
@@ -99,61 +101,64 @@ export class Notifier {
       });
     } catch (error) {
       this.#logger.error(
-        { error: messageOf(error), notification: notification.id },
-        "BUG: the end of a notification was not recorded",
+        { error: getErrorMessage(error), notification: notification.id },
+        "BUG: the result of a notification was not recorded",
       );
     }
   }
 }
 
-/** Records one event for each incident; if it has several hosts, the event is about the first one. */
-function record(
+/** Records one event per incident. If an incident has several hosts, the event refers to the first host. */
+function recordIncidentEvents(
   transaction: Transaction,
   kind: "notification-sent" | "notification-failed",
   notification: Notification,
-  messageOf: (about: string) => string,
+  formatMessage: (topic: string) => string,
   outcome: Readonly<Record<string, string>>,
 ): void {
-  const { receiver, id, unrecorded, letter, reports } = notification;
+  const { receiver, id, unrecorded, letter: plainMessage, reports } = notification;
   const details = { receiver, notification: id, ...(unrecorded && { unrecorded: "true" }), ...outcome };
-  if (letter !== undefined) {
+  if (plainMessage !== undefined) {
     const subject: Subject = { trigger: "", labels: {}, severity: "info", incident: "" };
-    transaction.event(kind, subject, messageOf(letter.subject), details);
+    transaction.event(kind, subject, formatMessage(plainMessage.subject), details);
     return;
   }
-  for (const { trigger, severity, incident, items, kind: reported, place, count } of reports) {
+  for (const { trigger, severity, incident, items, kind: reportKind, place, count } of reports) {
     const subject = { trigger, severity, incident, labels: items[0]?.labels ?? {} };
-    const message = messageOf(`${trigger} ${KIND_WORDS[reported]} on ${place}`);
-    transaction.event(kind, subject, message, { ...details, kind: reported, alerts: String(count) });
+    const message = formatMessage(`${trigger} ${KIND_WORDS[reportKind]} on ${place}`);
+    transaction.event(kind, subject, message, { ...details, kind: reportKind, alerts: String(count) });
   }
 }
 
-/** As in "cpu-too-hot firing on node02". */
+/** Wording for each kind of report, as in "cpu-too-hot firing on node02". */
 const KIND_WORDS: Readonly<Record<ReportKind, string>> = {
   firing: "firing",
-  growing: "firing on more",
-  flapping: "coming and going",
+  growing: "newly firing",
+  flapping: "flapping",
   reminder: "still firing",
   acknowledged: "acknowledged",
   escalated: "escalated",
   ended: "cleared",
-  command: "firing, command not done",
+  command: "firing, command failed",
 };
 
 const REPEAT_MS = 60_000;
 
-/** More alerts at once have a common cause, which the first ones show. */
-const REPEATED_MAX = 10_000;
+/**
+ * Maximum number of alerts to resend. If more alerts than this are firing at once, they have a common cause, so a
+ * sample is enough.
+ */
+const REPEATED_ALERTS_MAX = 10_000;
 
 interface RepeaterOptions {
-  /** Its name in the configuration. */
+  /** The receiver's name in the configuration. */
   readonly name: string;
   readonly receiver: Receiver;
   readonly states: AlertStates;
   readonly clock: Clock;
 }
 
-/** Repeats alerts for receivers that would otherwise consider them ended. */
+/** Periodically resends firing alerts to receivers that would otherwise treat the alerts as resolved. */
 class Repeater {
   readonly #options: RepeaterOptions;
   readonly #abort = new AbortController();
@@ -163,12 +168,12 @@ class Repeater {
     this.#options = options;
   }
 
-  /** Starts at once, because alerts may be about to expire after a pause. */
+  /** Starts repeating immediately, because alerts may be about to expire after downtime. */
   start(): void {
     const { receiver, states, name, clock } = this.#options;
     if (receiver.repeat === undefined || this.#abort.signal.aborted) return;
     void receiver
-      .repeat(() => reported(states, name), this.#abort.signal)
+      .repeat(() => listFiringReports(states, name), this.#abort.signal)
       .finally(() => {
         if (!this.#abort.signal.aborted) this.#timer = clock.setTimer(() => this.start(), REPEAT_MS);
       });
@@ -180,17 +185,17 @@ class Repeater {
   }
 }
 
-/** Incidents that the receiver was notified of and that still fire. */
-function reported(states: AlertStates, receiver: string): IncidentReport[] {
+/** Lists the incidents that the receiver was notified of and that are still firing. */
+function listFiringReports(states: AlertStates, receiver: string): IncidentReport[] {
   const reports: IncidentReport[] = [];
   let alerts = 0;
   for (const incident of states.incidents.values()) {
     const notified = incident.notified.get(receiver);
-    if (notified?.state !== "firing" || alerts >= REPEATED_MAX) continue;
+    if (notified?.state !== "firing" || alerts >= REPEATED_ALERTS_MAX) continue;
     const shown = [...incident.firing.values()].filter(({ joined }) => notified.known.has(joined));
     if (shown.length === 0) continue;
-    const about = { notified, shown, severity: incident.severity, isCritical: false, reasons: new Map(), problems: [] };
-    const report = reportOf({ kind: "reminder", atMs: 0 }, incident, about);
+    const view = { notified, shown, severity: incident.severity, isCritical: false, reasons: new Map(), problems: [] };
+    const report = buildReport({ kind: "reminder", atMs: 0 }, incident, view);
     reports.push(report);
     alerts += report.items.length;
   }

@@ -1,40 +1,38 @@
-/**
- * Sends notifications to one receiver, in order, until all recipients have them. Recipients do not wait for each other: a full
- * mailbox delays nobody else.
- */
-
 import type { Clock, Timer } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { Notification } from "../state/incident.js";
 import { type Delivery, NOTHING_SENT, type Receiver, type Undelivered } from "./receiver.js";
 
-/** More notifications than anyone would read after an outage. */
+/** Maximum queue length. Nobody would read more notifications than this after an outage. */
 export const QUEUE_MAX = 1_000;
 
 const RETRY_FIRST_MS = 1_000;
-/** Notifications may be urgent, and must not wait long after an outage of the mail server. */
+/**
+ * Maximum retry interval during the first hour. Notifications may be urgent, so they must go out soon after a mail
+ * server recovers.
+ */
 const RETRY_MAX_MS = 30_000;
-/** After an hour of failures. */
-const RETRY_LATER_MS = 2 * 60_000;
-const FAILURES_OF_AN_HOUR = 120;
+/** Retry interval after an hour of failures. */
+const RETRY_SLOW_MS = 2 * 60_000;
+const FAILURES_PER_HOUR = 120;
 
-/** After a day, nobody needs the notification. */
+/** How long to keep retrying. After a day, a notification is no longer useful. */
 export const GIVE_UP_MS = 24 * HOUR_MS;
 
-/** The final results of an attempt. */
-export interface Settled {
+/** The final outcomes of a delivery attempt. */
+export interface AttemptResult {
   readonly delivered: readonly string[];
-  /** Who will not get it, and why. */
+  /** Recipients who will not receive the notification, with the reason for each failure. */
   readonly rejected: readonly Undelivered[];
-  /** Whether no recipients are left. */
+  /** Whether all recipients now have a final outcome. */
   readonly isLast: boolean;
 }
 
 export interface QueueHealth {
   readonly receiver: string;
   readonly queued: number;
-  /** Why a recipient is waiting or did not get the last notification; "" if all is well. */
+  /** Reason for the current delivery delay or the last failure; "" if the queue is healthy. */
   readonly message: string;
 }
 
@@ -42,34 +40,41 @@ export interface QueueOptions {
   readonly name: string;
   readonly receiver: Receiver;
   readonly clock: Clock;
-  /** @returns undefined if the notification is no longer needed */
+  /** Returns the notification, or undefined if it is no longer needed. */
   readonly lookUp: (id: string) => Notification | undefined;
-  /** Must record the outcome so that lookUp returns it. */
-  readonly settled: (notification: Notification, outcome: Settled) => void;
-  /** Called when an attempt failed and will be repeated. */
+  /**
+   * Called with the final outcomes of an attempt. The callback must record the outcomes so that later lookUp calls
+   * reflect them.
+   */
+  readonly onSettled: (notification: Notification, outcome: AttemptResult) => void;
+  /** Called when an attempt failed and will be retried. */
   readonly deferred: (reason: string) => void;
 }
 
-interface Waiting {
+interface QueueEntry {
   readonly id: string;
-  /** Monotonic ms. */
+  /** Deadline on the monotonic clock. */
   readonly giveUpAtMs: number;
 }
 
 interface Pause {
   readonly failures: number;
-  /** Monotonic ms. */
+  /** End of the pause on the monotonic clock. */
   readonly untilMs: number;
   readonly reason: string;
 }
 
+/**
+ * Sends notifications to one receiver in order, retrying until all recipients have received them. Recipients are
+ * independent, so one full mailbox does not delay the others.
+ */
 export class ReceiverQueue {
   readonly #options: QueueOptions;
   readonly #abort = new AbortController();
-  /** By recipient, or by id if the notification itself was rejected. */
+  /** Active pauses, keyed by recipient, or by notification id if the notification itself was rejected. */
   readonly #pauses = new Map<string, Pause>();
-  #waiting: Waiting[] = [];
-  #sending: Waiting | undefined;
+  #waiting: QueueEntry[] = [];
+  #sending: QueueEntry | undefined;
   #work: Promise<void> | undefined;
   #timer: Timer | undefined;
   #lastRejection = "";
@@ -88,20 +93,23 @@ export class ReceiverQueue {
     };
   }
 
-  /** @returns the id of the oldest notification if it was dropped to make room */
+  /** Queues a notification. Returns the ID of the oldest notification if it had to be dropped to make room. */
   push({ id, createdMs }: Notification): string | undefined {
     const { clock } = this.#options;
-    // The wall clock may have been set since the notification was created.
+    // The wall clock may have been adjusted since the notification was created.
     const ageMs = Math.min(GIVE_UP_MS, Math.max(0, clock.nowMs() - createdMs));
     this.#waiting.push({ id, giveUpAtMs: clock.monotonicMs() + GIVE_UP_MS - ageMs });
     const dropped =
       this.#waiting.length > QUEUE_MAX ? this.#waiting.find((waiting) => waiting !== this.#sending) : undefined;
     if (dropped !== undefined) this.#remove(dropped);
-    this.#go();
+    this.#pump();
     return dropped?.id;
   }
 
-  /** The current attempt may finish within the time; the rest is sent after the next start. */
+  /**
+   * Stops the queue. The current attempt may finish within the grace period; remaining notifications are sent after the
+   * next startup.
+   */
   async stop(graceMs: number): Promise<void> {
     this.#stopped = true;
     this.#timer?.cancel();
@@ -112,7 +120,7 @@ export class ReceiverQueue {
     timer.cancel();
   }
 
-  #go(): void {
+  #pump(): void {
     if (this.#stopped) return;
     this.#work ??= this.#run().finally(() => {
       this.#work = undefined;
@@ -121,18 +129,21 @@ export class ReceiverQueue {
   }
 
   async #run(): Promise<void> {
-    for (let next = this.#next(); next !== undefined && !this.#stopped; next = this.#next()) {
+    for (let next = this.#pickNext(); next !== undefined && !this.#stopped; next = this.#pickNext()) {
       this.#sending = next.waiting;
       await this.#attempt(next.waiting, next.notification, next.recipients);
       this.#sending = undefined;
     }
   }
 
-  /** The oldest notification for a recipient who is not paused: nobody should read about a recovery before the problem. */
-  #next() {
+  /**
+   * Picks the oldest notification for a recipient who is not paused, so that a recovery is never reported before its
+   * problem.
+   */
+  #pickNext() {
     const nowMs = this.#options.clock.monotonicMs();
     const isReady = (key: string) => (this.#pauses.get(key)?.untilMs ?? 0) <= nowMs;
-    // During an outage of the mail server, this avoids searching a thousand notifications for each new one.
+    // During a mail server outage, this avoids scanning a thousand queued notifications whenever a new one arrives.
     if (!this.#options.receiver.recipients.some(isReady)) return undefined;
     for (const waiting of [...this.#waiting]) {
       const notification = this.#options.lookUp(waiting.id);
@@ -141,62 +152,67 @@ export class ReceiverQueue {
         continue;
       }
       if (!isReady(waiting.id)) continue;
-      const open = this.#openFor(notification);
-      const recipients = open.filter(isReady);
-      if (recipients.length > 0 || open.length === 0) return { waiting, notification, recipients };
+      const pending = this.#listPendingRecipients(notification);
+      const recipients = pending.filter(isReady);
+      if (recipients.length > 0 || pending.length === 0) return { waiting, notification, recipients };
     }
     return undefined;
   }
 
-  #openFor({ deliveredTo = [], rejectedBy = [] }: Notification): string[] {
+  #listPendingRecipients({ deliveredTo = [], rejectedBy = [] }: Notification): string[] {
     return this.#options.receiver.recipients.filter(
       (recipient) => !deliveredTo.includes(recipient) && !rejectedBy.includes(recipient),
     );
   }
 
-  async #attempt(waiting: Waiting, notification: Notification, recipients: readonly string[]): Promise<void> {
-    const { clock, settled, deferred } = this.#options;
+  async #attempt(waiting: QueueEntry, notification: Notification, recipients: readonly string[]): Promise<void> {
+    const { clock, onSettled, deferred } = this.#options;
     const delivery = await this.#deliver(notification, recipients);
     for (const recipient of delivery.delivered) this.#pauses.delete(recipient);
     for (const { recipient } of delivery.rejected) this.#pauses.delete(recipient);
     this.#lastRejection = delivery.rejected[0]?.reason ?? "";
     if (this.#stopped && delivery.deferred.length === recipients.length) return;
 
-    const isOld = clock.monotonicMs() >= waiting.giveUpAtMs;
-    const rejected = isOld ? [...delivery.rejected, ...delivery.deferred] : delivery.rejected;
-    const left =
-      delivery === NOTHING_SENT ? 0 : this.#openFor(notification).length - delivery.delivered.length - rejected.length;
+    const isExpired = clock.monotonicMs() >= waiting.giveUpAtMs;
+    const rejected = isExpired ? [...delivery.rejected, ...delivery.deferred] : delivery.rejected;
+    const remaining =
+      delivery === NOTHING_SENT
+        ? 0
+        : this.#listPendingRecipients(notification).length - delivery.delivered.length - rejected.length;
     const reason = delivery.deferred[0]?.reason ?? "";
-    // Other notifications must not wait for one that the server rejects.
+    // A notification that the server rejects must not block other notifications.
     if (delivery.isNotificationRejected === true) this.#pause(waiting.id, { reason });
     else for (const rejection of delivery.deferred) this.#pause(rejection.recipient, rejection);
-    if (reason !== "" && !isOld) deferred(reason);
-    if (left === 0) this.#remove(waiting);
-    if (left === 0 || delivery.delivered.length + rejected.length > 0) {
-      settled(notification, { delivered: delivery.delivered, rejected, isLast: left === 0 });
+    if (reason !== "" && !isExpired) deferred(reason);
+    if (remaining === 0) this.#remove(waiting);
+    if (remaining === 0 || delivery.delivered.length + rejected.length > 0) {
+      onSettled(notification, { delivered: delivery.delivered, rejected, isLast: remaining === 0 });
     }
   }
 
-  /** Receivers must not reject; if one does, it must not affect others. */
+  /**
+   * Calls the receiver. Receivers are not supposed to throw, but errors are caught anyway so that other receivers are
+   * not affected.
+   */
   async #deliver(notification: Notification, recipients: readonly string[]): Promise<Delivery> {
     if (recipients.length === 0) return NOTHING_SENT;
     try {
       return await this.#options.receiver.deliver(notification, recipients, this.#abort.signal);
     } catch (error) {
-      const reason = `BUG: ${messageOf(error)}`;
+      const reason = `BUG: ${getErrorMessage(error)}`;
       return { delivered: [], rejected: [], deferred: recipients.map((recipient) => ({ recipient, reason })) };
     }
   }
 
   #pause(key: string, { reason, retryAfterMs = 0 }: Pick<Undelivered, "reason" | "retryAfterMs">): void {
     const failures = this.#pauses.get(key)?.failures ?? 0;
-    const mostMs = failures < FAILURES_OF_AN_HOUR ? RETRY_MAX_MS : RETRY_LATER_MS;
-    const delayMs = Math.max(retryAfterMs, Math.min(mostMs, RETRY_FIRST_MS * 2 ** Math.min(failures, 20)));
+    const maxDelayMs = failures < FAILURES_PER_HOUR ? RETRY_MAX_MS : RETRY_SLOW_MS;
+    const delayMs = Math.max(retryAfterMs, Math.min(maxDelayMs, RETRY_FIRST_MS * 2 ** Math.min(failures, 20)));
     const untilMs = this.#options.clock.monotonicMs() + delayMs;
     this.#pauses.set(key, { failures: failures + 1, untilMs, reason });
   }
 
-  /** Waits until the first pause ends. */
+  /** Waits until the earliest pause ends. */
   #sleep(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -204,10 +220,10 @@ export class ReceiverQueue {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     const ends = [...this.#pauses.values()].map(({ untilMs }) => untilMs).filter((untilMs) => untilMs > nowMs);
-    this.#timer = clock.setTimer(() => this.#go(), ends.length === 0 ? 0 : Math.min(...ends) - nowMs);
+    this.#timer = clock.setTimer(() => this.#pump(), ends.length === 0 ? 0 : Math.min(...ends) - nowMs);
   }
 
-  #remove(waiting: Waiting): void {
+  #remove(waiting: QueueEntry): void {
     this.#waiting = this.#waiting.filter((other) => other !== waiting);
     this.#pauses.delete(waiting.id);
   }

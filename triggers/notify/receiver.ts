@@ -1,7 +1,7 @@
-/** The interface of all receivers; list.ts contains the types. */
+/** The common receiver interface. See list.ts for the implementations. */
 import type { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
 import type { Alert } from "../../core/model/alerts/alert.js";
@@ -10,26 +10,28 @@ import type { RecentValues } from "./chart/recent-values.js";
 import type { Site } from "./facts.js";
 
 export interface Delivery {
-  /** Who has received it; may be empty. */
+  /** Recipients who received the notification; may be empty. */
   readonly delivered: readonly string[];
-  /** Who will never accept it; do not try again. */
+  /** Recipients for whom delivery failed permanently and is not retried. */
   readonly rejected: readonly Undelivered[];
-  /** Who may accept it later; try again. */
+  /** Recipients for whom delivery failed temporarily and will be retried. */
   readonly deferred: readonly Undelivered[];
-  /** Nobody accepts this notification, but others may be accepted. */
+  /** True if the failure is specific to this notification, so other notifications may still be accepted. */
   readonly isNotificationRejected?: boolean;
 }
 
-/** The receiver does not need this notification: it is done, and nobody was notified. */
+/**
+ * The delivery result for a skipped notification. The notification counts as complete even though nobody was notified.
+ */
 export const NOTHING_SENT: Delivery = { delivered: [], rejected: [], deferred: [] };
 
-/** Sends once for all recipients. After any error, it is tried again. */
+/** Sends a single message to all recipients. If sending fails, delivery is retried later for every recipient. */
 export async function deliverTogether(recipients: readonly string[], send: () => Promise<void>): Promise<Delivery> {
   try {
     await send();
     return { delivered: recipients, rejected: [], deferred: [] };
   } catch (error) {
-    const reason = printable(messageOf(error), REASON_LENGTH_MAX);
+    const reason = printable(getErrorMessage(error), REASON_LENGTH_MAX);
     return { delivered: [], rejected: [], deferred: recipients.map((recipient) => ({ recipient, reason })) };
   }
 }
@@ -38,34 +40,38 @@ const REASON_LENGTH_MAX = 300;
 
 export interface Undelivered {
   readonly recipient: string;
-  /** One line for people to read. */
+  /** A human-readable, one-line explanation. */
   readonly reason: string;
-  /** Pause requested by the other side. */
+  /** Delay requested by the server. */
   readonly retryAfterMs?: number;
 }
 
 export interface Receiver {
-  /** Everyone who gets notifications. */
+  /** All recipients of this receiver. */
   readonly recipients: readonly string[];
-  /** Gets one incident at a time, even if a notification is about several. */
+  /** Whether the receiver is given one incident at a time, even if a notification covers several. */
   readonly isPerIncident?: boolean;
-  /** Is also notified when somebody acknowledges an incident. */
+  /** Whether the receiver is a chat service. Chats are also notified when an incident is acknowledged. */
   readonly isChat?: boolean;
   /**
-   * Sends to the given recipients. A notification may be sent again after a crash, so the message must contain notification.id
-   * where the other side can recognize duplicates. Never rejects; the result contains each recipient once, or is NOTHING_SENT.
-   * Gives up when the signal aborts.
+   * Sends a notification to the given recipients. It may be resent after a crash, so the message must include
+   * notification.id if the remote service can detect duplicates. Never rejects; the result lists each recipient exactly
+   * once, or is NOTHING_SENT. Stops when the signal is aborted.
    */
   deliver(notification: Notification, recipients: readonly string[], signal: AbortSignal): Promise<Delivery>;
   /**
-   * Called every minute if alerts end on the other side unless they are repeated. Never rejects.
-   * @param firing returns the incidents that it was notified of and that still fire
+   * Resends firing alerts to services in which alerts expire unless they are refreshed. Called every minute; never
+   * rejects.
+   * @param firing returns the incidents that the receiver was notified of and that are still firing
    */
   repeat?(firing: () => readonly IncidentReport[], signal: AbortSignal): Promise<void>;
 }
 
-/** Creates a receiver from the configuration of its type. */
-export type MakeReceiver<Schema extends z.ZodType> = (config: z.output<Schema>, context: ReceiverContext) => Receiver;
+/** Creates a receiver from its type-specific configuration. */
+export type ReceiverFactory<Schema extends z.ZodType> = (
+  config: z.output<Schema>,
+  context: ReceiverContext,
+) => Receiver;
 
 export interface IncidentMessages {
   get(incident: string): string | undefined;
@@ -76,24 +82,24 @@ export interface ReceiverContext {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly site: Site;
-  /** The runbook of a trigger. */
-  readonly runbookOf?: ((trigger: string) => string | undefined) | undefined;
-  /** All alerts with their current values. */
+  /** Returns the runbook of a trigger. */
+  readonly getRunbook?: ((trigger: string) => string | undefined) | undefined;
+  /** Returns all alerts with their current values. */
   readonly alerts?: (() => readonly Alert[]) | undefined;
-  /** The incidents' messages in a chat; without this, each notification is a new message. */
+  /** Tracks each incident's chat message. If absent, each notification is posted as a new message. */
   readonly messages?: IncidentMessages | undefined;
-  /** Data for charts; without it, there are none. */
+  /** Data source for charts. If absent, charts are omitted. */
   readonly recent?: RecentValues | undefined;
-  /** Called with each step of a delivery when a receiver is tested: "connected to 10.0.0.1 port 25". */
+  /** Called for each delivery step when testing a receiver, for example with "connected to 10.0.0.1 port 25". */
   readonly onStep?: (step: string) => void;
 }
 
 /**
- * @param amend adds information to each notification that is only known when it is sent
+ * Wraps a receiver so that notifications are amended just before they are sent.
+ * @param amend adds information that is only available at send time
  * @param amendRepeated does the same for repeated incidents
- * @returns the amended receiver
  */
-export function amended(
+export function withAmendments(
   receiver: Receiver,
   amend: (notification: Notification) => Notification | Promise<Notification>,
   amendRepeated: (reports: readonly IncidentReport[]) => readonly IncidentReport[] = (reports) => reports,
@@ -108,16 +114,19 @@ export function amended(
   };
 }
 
-/** As many as can be queued. If there are more, incidents may be sent twice. */
-const ARRIVED_MAX = 1_000;
+/**
+ * Maximum number of delivered IDs to remember. It matches the queue size. If the limit is exceeded, incidents may be
+ * sent twice.
+ */
+const DELIVERED_IDS_MAX = 1_000;
 
 /**
- * For services that track incidents themselves. They have a single recipient.
- * @returns the receiver, which gets a notification's incidents one by one
+ * Wraps a receiver so that each incident in a notification is delivered separately. Intended for services that do their
+ * own incident tracking and have a single recipient.
  */
-export function oneByOne(receiver: Receiver, { logger }: Pick<ReceiverContext, "logger">): Receiver {
-  /** Incidents that were delivered although their notification is not finished. */
-  const arrived = new Set<string>();
+export function splitByIncident(receiver: Receiver, { logger }: Pick<ReceiverContext, "logger">): Receiver {
+  /** Ids of delivered incidents whose notification is not yet complete. */
+  const deliveredIds = new Set<string>();
   return {
     ...receiver,
     async deliver(notification, recipients, signal) {
@@ -129,11 +138,11 @@ export function oneByOne(receiver: Receiver, { logger }: Pick<ReceiverContext, "
           reports: [report],
         }),
       );
-      let whole: Delivery = NOTHING_SENT;
-      if (arrived.size > ARRIVED_MAX) arrived.clear();
+      let overall: Delivery = NOTHING_SENT;
+      if (deliveredIds.size > DELIVERED_IDS_MAX) deliveredIds.clear();
       for (const part of parts) {
-        if (arrived.has(part.id)) {
-          whole = { ...NOTHING_SENT, delivered: recipients };
+        if (deliveredIds.has(part.id)) {
+          overall = { ...NOTHING_SENT, delivered: recipients };
           continue;
         }
         const delivery = await receiver.deliver(part, recipients, signal);
@@ -141,12 +150,12 @@ export function oneByOne(receiver: Receiver, { logger }: Pick<ReceiverContext, "
         for (const { recipient, reason } of delivery.rejected) {
           logger.warn({ recipient, reason, notification: part.id }, "an incident was rejected");
         }
-        if (delivery.delivered.length > 0) arrived.add(part.id);
+        if (delivery.delivered.length > 0) deliveredIds.add(part.id);
         // One delivered incident is enough for the notification to count as delivered.
-        if (whole.delivered.length === 0 && delivery !== NOTHING_SENT) whole = delivery;
+        if (overall.delivered.length === 0 && delivery !== NOTHING_SENT) overall = delivery;
       }
-      for (const { id } of parts) arrived.delete(id);
-      return whole;
+      for (const { id } of parts) deliveredIds.delete(id);
+      return overall;
     },
   };
 }

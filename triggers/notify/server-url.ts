@@ -1,5 +1,3 @@
-/** Parses addresses of servers other than web servers, such as "smtp://mail:25". */
-
 export interface ServerUrl<Scheme extends string> {
   readonly scheme: Scheme;
   readonly host: string;
@@ -7,8 +5,9 @@ export interface ServerUrl<Scheme extends string> {
 }
 
 /**
- * @param ports allowed schemes, with their default ports
- * @returns undefined for anything else, including addresses with a user, path or query
+ * Parses a non-HTTP server URL such as "smtp://mail:25".
+ * @param ports allowed schemes and their default ports
+ * @returns undefined if the URL is invalid, uses another scheme, or contains a user, path or query
  */
 export function parseServerUrl<Scheme extends string>(
   text: string,
@@ -17,7 +16,7 @@ export function parseServerUrl<Scheme extends string>(
   const match = /^([a-z]+):\/\/(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9._-]+))(?::(\d{1,5}))?\/?$/.exec(text);
   const [, scheme = "", address, name = "", port] = match ?? [];
   if (!Object.hasOwn(ports, scheme)) return undefined;
-  const known = scheme as Scheme;
-  const found = { scheme: known, host: address ?? name, port: Number(port ?? ports[known]) };
-  return found.port >= 1 && found.port <= 65_535 ? found : undefined;
+  const knownScheme = scheme as Scheme;
+  const url = { scheme: knownScheme, host: address ?? name, port: Number(port ?? ports[knownScheme]) };
+  return url.port >= 1 && url.port <= 65_535 ? url : undefined;
 }

@@ -1,23 +1,23 @@
-/** Formats a notification as a subject and plain text. */
+/** Formats a notification as a subject and a plain-text body. */
 import { printable } from "../../core/base/printable.js";
 import type { IncidentReport, Notification } from "../state/incident.js";
-import { alertLines, factsOf, headlineOf, type ReportFacts, type Site, sortReports } from "./facts.js";
+import { describeReport, formatAlertLines, formatHeadline, type ReportFacts, type Site, sortReports } from "./facts.js";
 
 export interface NotificationText {
-  /** One line without control characters. */
+  /** The subject, as a single line without control characters. */
   readonly subject: string;
   readonly body: string;
 }
 
-/** Nobody reads more in an email; the page shows all of them. */
+/** Maximum number of incidents listed in an email. Nobody would read a longer list, and the web page shows them all. */
 export const REPORTS_SHOWN_MAX = 30;
 
-/** Lines after everything else; may be empty. */
-export function closingLines(notification: Notification, shownMax = REPORTS_SHOWN_MAX): string[] {
+/** Formats the closing lines of a notification. The result may be empty. */
+export function formatClosingLines(notification: Notification, shownMax = REPORTS_SHOWN_MAX): string[] {
   const { included, over } = sortReports(notification);
-  const more = included.length - shownMax;
+  const omittedCount = included.length - shownMax;
   return [
-    ...(more > 0 ? [`${more} more incidents are not shown here.`] : []),
+    ...(omittedCount > 0 ? [`${omittedCount} more incidents are not shown here.`] : []),
     ...(over === "" ? [] : [`${over}.`]),
     ...(notification.unrecorded
       ? ["Grate could not write its journal, so you may be notified again after a restart."]
@@ -25,22 +25,23 @@ export function closingLines(notification: Notification, shownMax = REPORTS_SHOW
   ];
 }
 
-export function notificationText(notification: Notification, site: Site): NotificationText {
+/** Formats the subject and plain-text body of a notification. A preformatted message is returned unchanged. */
+export function formatNotification(notification: Notification, site: Site): NotificationText {
   if (notification.letter !== undefined) return notification.letter;
   const { included } = sortReports(notification);
-  const texts = included.slice(0, REPORTS_SHOWN_MAX).map((report) => textOf(factsOf(report, site)));
-  const parts = [...texts, ...closingLines(notification)];
-  return { subject: `[grate] ${headlineOf(notification)}`, body: `${parts.join(`\n\n${"-".repeat(70)}\n\n`)}\n` };
+  const texts = included.slice(0, REPORTS_SHOWN_MAX).map((report) => formatIncident(describeReport(report, site)));
+  const parts = [...texts, ...formatClosingLines(notification)];
+  return { subject: `[grate] ${formatHeadline(notification)}`, body: `${parts.join(`\n\n${"-".repeat(70)}\n\n`)}\n` };
 }
 
-/** Paragraphs separated by empty lines. */
-function textOf(report: ReportFacts): string {
+/** Formats one incident as paragraphs separated by blank lines. */
+function formatIncident(report: ReportFacts): string {
   const { sentence, notes, description, facts, page, advice } = report;
   const paragraphs = [
     [sentence],
     notes,
     description === "" ? [] : [description],
-    alertLines(report).map((line) => `  ${line}`),
+    formatAlertLines(report).map((line) => `  ${line}`),
     [...facts, ...(page === "" ? [] : [{ name: "Page", value: page }])].map(
       ({ name, value }) => `${name}:`.padEnd(11) + value,
     ),
@@ -58,30 +59,30 @@ function textOf(report: ReportFacts): string {
 const INCIDENTS_MAX = 10;
 const ALERTS_MAX = 5;
 
-/** Enough for a name and a note. */
+/** Maximum length of the acknowledgement text, which is enough for a user name and a note. */
 const ACKNOWLEDGED_LENGTH_MAX = 700;
 
-/** The news for a message's thread, including a headline. */
-export function newsOf(notification: Notification, site: Site): string {
+/** Formats an update for a message's thread, including a headline. */
+export function formatUpdate(notification: Notification, site: Site): string {
   const [report] = notification.reports;
   if (report?.acknowledged !== undefined) return printable(report.acknowledged, ACKNOWLEDGED_LENGTH_MAX);
-  return `${headlineOf(notification)}\n${summaryOf(notification, site)}`;
+  return `${formatHeadline(notification)}\n${formatSummary(notification, site)}`;
 }
 
-/** A few lines below the subject, for phones and threads. */
-export function summaryOf(notification: Notification, site: Site): string {
+/** Formats a short summary to show below the subject on phones and in threads. */
+export function formatSummary(notification: Notification, site: Site): string {
   if (notification.letter !== undefined) return notification.letter.body;
   const { included } = sortReports(notification);
   const [first, second] = included;
   const lines =
     first !== undefined && second === undefined
-      ? reportLines(first, site)
-      : included.slice(0, INCIDENTS_MAX).map((report) => factsOf(report, site).sentence);
-  return [...lines, ...closingLines(notification, INCIDENTS_MAX)].join("\n");
+      ? formatReportLines(first, site)
+      : included.slice(0, INCIDENTS_MAX).map((report) => describeReport(report, site).sentence);
+  return [...lines, ...formatClosingLines(notification, INCIDENTS_MAX)].join("\n");
 }
 
-function reportLines(report: IncidentReport, site: Site): string[] {
-  const facts = factsOf(report, site);
+function formatReportLines(report: IncidentReport, site: Site): string[] {
+  const facts = describeReport(report, site);
   const { sentence, notes, description } = facts;
-  return [sentence, ...notes, ...alertLines(facts, ALERTS_MAX), ...(description === "" ? [] : [description])];
+  return [sentence, ...notes, ...formatAlertLines(facts, ALERTS_MAX), ...(description === "" ? [] : [description])];
 }

@@ -1,40 +1,50 @@
-/** Recurring times, such as "0 22 * * *" for nine hours, in a time zone from the IANA database. */
+/** Recurring periods in an IANA time zone, such as nine hours starting at "0 22 * * *". */
 import { Cron } from "croner";
 
 export interface Recurrence {
-  /** Five fields, as in crontab(5). */
+  /** Start times, as a five-field crontab(5) expression. */
   readonly at: string;
   readonly durationMs: number;
   readonly timezone: string;
 }
 
 /**
- * A start in the hour skipped by daylight saving time happens an hour later; a start in the repeated hour happens only once.
+ * A schedule of recurring periods. A period that would start in the hour skipped by daylight saving time starts an hour
+ * later. A period that starts in the repeated hour occurs only once.
  */
 export class Calendar {
   readonly #cron: Cron;
   readonly #durationMs: number;
 
-  /** @throws if `at` is invalid or the time zone is unknown */
+  /**
+   * Parses the schedule.
+   * @throws if `at` is invalid or the time zone is unknown
+   */
   constructor({ at, durationMs, timezone }: Recurrence) {
     this.#cron = new Cron(at, { timezone, paused: true, mode: "5-part" });
     this.#durationMs = durationMs;
   }
 
-  /** @returns the end of the period that contains the time, or undefined; a period includes its start but not its end */
-  activeUntilMs(timeMs: number): number | undefined {
-    const stretch = this.nearest(timeMs);
-    return stretch !== undefined && stretch.fromMs <= timeMs ? stretch.untilMs : undefined;
+  /**
+   * Returns the end of the period that contains the given time (start inclusive, end exclusive), or undefined if there
+   * is none.
+   */
+  getPeriodEndMs(timeMs: number): number | undefined {
+    const period = this.findPeriod(timeMs);
+    return period !== undefined && period.fromMs <= timeMs ? period.untilMs : undefined;
   }
 
-  /** @returns the period that contains the time, or else the next one; undefined if there is none */
-  nearest(timeMs: number): { readonly fromMs: number; readonly untilMs: number } | undefined {
-    const fromMs = this.nextMs(timeMs - this.#durationMs);
+  /**
+   * Returns the period that contains the given time, falling back to the next period. Returns undefined if neither
+   * exists.
+   */
+  findPeriod(timeMs: number): { readonly fromMs: number; readonly untilMs: number } | undefined {
+    const fromMs = this.getNextStartMs(timeMs - this.#durationMs);
     return fromMs === undefined ? undefined : { fromMs, untilMs: fromMs + this.#durationMs };
   }
 
-  /** @returns the first start after the time, undefined if there is none */
-  nextMs(afterMs: number): number | undefined {
+  /** Returns the start of the first period after the given time, or undefined if there is none. */
+  getNextStartMs(afterMs: number): number | undefined {
     return this.#cron.nextRun(new Date(afterMs))?.getTime();
   }
 }

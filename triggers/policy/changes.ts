@@ -1,39 +1,47 @@
-/** Applies people's changes: each is synced to the journal before it takes effect, and a repeated request changes nothing. */
 import { randomUUID } from "node:crypto";
 import type { AlertStore, Subject, Transaction } from "../state/alert-store.js";
 
 export interface ChangesOptions {
   readonly store: AlertStore;
-  /** Unique for this run of the collector. */
+  /** An id that is unique to this run of the collector. */
   readonly run: string;
   /** Called after each change. */
   readonly changed: () => void;
 }
 
+/**
+ * Applies user-initiated changes. Each change is synced to the journal before it takes effect, and requests are
+ * idempotent.
+ */
 export class Changes {
   readonly #options: ChangesOptions;
-  #ids = 0;
+  #idCounter = 0;
 
   constructor(options: ChangesOptions) {
     this.#options = options;
   }
 
-  /** @param kind a single letter */
-  newId(kind: string): string {
-    return `${kind}${(++this.#ids).toString(36)}-${this.#options.run}`;
+  /**
+   * Generates a unique id.
+   * @param kind a single letter that is used as the prefix
+   */
+  generateId(kind: string): string {
+    return `${kind}${(++this.#idCounter).toString(36)}-${this.#options.run}`;
   }
 
   /**
-   * @param action identifies the request together with requestId; without requestId, it never counts as a repetition
-   * @param build adds the change, or throws a Rejection; not called for a repetition
-   * @returns what `build` returned, also for a repetition
-   * @throws Rejection if nothing was changed
+   * Applies a change at most once per request.
+   * @param action identifies the request together with requestId; a request without an id is never treated as a
+   *   duplicate
+   * @param build adds the change to the transaction or throws a Rejection; not called for a duplicate request
+   * @returns the result of `build`, even for a duplicate request
+   * @throws Rejection if the change was not applied
    */
-  make(action: string, requestId = randomUUID() as string, build: (transaction: Transaction) => string): string {
+  apply(action: string, requestId = randomUUID() as string, build: (transaction: Transaction) => string): string {
     const { store, changed } = this.#options;
     const id = `${action} ${requestId}`;
-    const done = store.states.requests.get(id);
-    if (done !== undefined) return done.result;
+    const previous = store.states.requests.get(id);
+    if (previous !== undefined) return previous.result;
     let result = "";
     store.change((transaction) => {
       result = build(transaction);
@@ -44,5 +52,5 @@ export class Changes {
   }
 }
 
-/** Subject of events that are not about a trigger. */
-export const NOBODY: Subject = { trigger: "", labels: {}, severity: "info", incident: "" };
+/** Placeholder subject for events that are not related to a trigger. */
+export const NO_SUBJECT: Subject = { trigger: "", labels: {}, severity: "info", incident: "" };

@@ -1,11 +1,11 @@
-/** The part of the configuration that decides who is notified, of what and when. Durations are converted to ms. */
+/** The configuration section that determines who is notified, about what, and when. Durations are converted to ms. */
 import { z } from "zod";
-import { checkedBy, duration, hostPatterns, name } from "../../core/config/fields.js";
+import { createRefinement, duration, hostPatterns, name } from "../../core/config/fields.js";
 import { SEVERITIES } from "../../core/model/alerts/alert.js";
-import { SENDING } from "../../core/model/alerts/incident.js";
+import { SENDING_MODES } from "../../core/model/alerts/incident.js";
 import { LINK_PLACEHOLDERS } from "../../core/model/alerts/links.js";
 import { DAY_MS, MINUTE_MS } from "../../core/model/util/duration.js";
-import { fillPlaceholders, placeholderFault } from "../../core/model/util/placeholders.js";
+import { fillPlaceholders, findPlaceholderProblem } from "../../core/model/util/placeholders.js";
 import { jobOwnersSchema } from "../jobs/job-owners/config.js";
 import { query } from "../rules/rule-group.js";
 import type { AlertFilter } from "../state/silence.js";
@@ -15,52 +15,55 @@ const URL_EXPECTED = 'expected a URL such as "https://logs.example.org/?host={{h
 
 const linksSchema = z
   .record(
-    z.string().regex(/^[^\p{C}]{1,40}$/u, "expected a name of at most 40 characters"),
-    z.string().max(2_000).superRefine(checkedBy(linkFault)),
+    z.string().regex(/^[^\p{C}]{1,40}$/u, "the name must be 1 to 40 printable characters"),
+    z.string().max(2_000).superRefine(createRefinement(findLinkProblem)),
   )
-  .refine((links) => Object.keys(links).length <= 20, "expected at most 20 links")
+  .refine((links) => Object.keys(links).length <= 20, "at most 20 links are allowed")
   .default({})
-  .describe("Addresses of other systems, such as logs or an inventory, for pages and notifications");
+  .describe("URLs of other systems, such as logs or an inventory, for pages and notifications");
 
-function linkFault(template: string): string | undefined {
-  const fault = placeholderFault(template, LINK_PLACEHOLDERS);
-  if (fault !== undefined) return fault;
-  const [one, other] = ["a", "b"].map((value) => {
+function findLinkProblem(template: string): string | undefined {
+  const problem = findPlaceholderProblem(template, LINK_PLACEHOLDERS);
+  if (problem !== undefined) return problem;
+  const [first, second] = ["a", "b"].map((value) => {
     const url = fillPlaceholders(template, () => value);
     return URL.canParse(url) ? new URL(url) : undefined;
   });
-  if (one === undefined || !/^https?:$/.test(one.protocol) || one.username + one.password !== "") return URL_EXPECTED;
-  // Host names must not influence which server is contacted.
-  return one.origin === other?.origin ? undefined : `${URL_EXPECTED}, with a fixed server`;
+  if (first === undefined || !/^https?:$/.test(first.protocol) || first.username + first.password !== "")
+    return URL_EXPECTED;
+  // Reject templates in which a monitored host's name could change the server that the link points to.
+  return first.origin === second?.origin ? undefined : `${URL_EXPECTED}; the server name must not contain placeholders`;
 }
 
-export const sending = () => z.enum(SENDING, `expected one of ${SENDING.join(", ")}`);
+/** Creates the schema for an alert's sending mode: immediately, weekly or never. */
+export const createSendingModeSchema = () => z.enum(SENDING_MODES, `expected one of ${SENDING_MODES.join(", ")}`);
 
-/** Longer texts add nothing. */
-const reason = () => z.string().min(1).max(500);
+/** Creates the schema for a short, non-empty reason. */
+const createReasonSchema = () => z.string().min(1).max(500);
 
 const filterShape = {
-  cluster: hostPatterns().optional().describe("Only alerts of these clusters"),
-  host: hostPatterns().optional().describe("Only alerts of these hosts"),
-  trigger: hostPatterns().optional().describe("Only alerts of these triggers"),
+  cluster: hostPatterns().optional().describe("Only alerts from these clusters"),
+  host: hostPatterns().optional().describe("Only alerts from these hosts"),
+  trigger: hostPatterns().optional().describe("Only alerts from these triggers"),
   labels: z
     .record(z.string().min(1).max(200), z.string().max(500))
     .optional()
-    .describe("Only alerts with these labels: a pattern for each label"),
+    .describe("Only alerts whose labels match these patterns"),
 };
 
 const filterSchema = z.strictObject(filterShape);
 
-export function filterOf({ cluster, host, trigger, labels }: z.output<typeof filterSchema>): AlertFilter {
+/** Converts a filter from the configuration to an AlertFilter. */
+export function toAlertFilter({ cluster, host, trigger, labels }: z.output<typeof filterSchema>): AlertFilter {
   return { clusters: cluster, hosts: host, triggers: trigger, labels };
 }
 
 const timezone = () =>
   z
     .string()
-    .refine(isTimezone, 'expected a name of the IANA database such as "Europe/Berlin"')
+    .refine(isTimezone, 'expected an IANA time zone such as "Europe/Berlin"')
     .default(() => Intl.DateTimeFormat().resolvedOptions().timeZone)
-    .meta({ description: "Time zone of the times in notifications; the machine's by default" });
+    .meta({ description: "Time zone used in notifications; defaults to the machine's time zone" });
 
 function isTimezone(text: string): boolean {
   try {
@@ -70,8 +73,8 @@ function isTimezone(text: string): boolean {
   }
 }
 
-/** A recurring time, such as `at` in maintenance. */
-export const cron = () =>
+/** Creates the schema for a cron expression, such as the `at` setting of a maintenance period. */
+export const createCronSchema = () =>
   z
     .string()
     .superRefine((text, context) => {
@@ -85,8 +88,8 @@ export const cron = () =>
     .meta({ title: "schedule" });
 
 const recurrence = {
-  at: cron().describe("When it begins"),
-  for: duration({ minMs: MINUTE_MS, maxMs: 366 * DAY_MS }).describe("How long it lasts"),
+  at: createCronSchema().describe("Start time, as a cron expression"),
+  for: duration({ minMs: MINUTE_MS, maxMs: 366 * DAY_MS }).describe("Duration of the period"),
 };
 
 export const notificationsSchema = z
@@ -95,19 +98,19 @@ export const notificationsSchema = z
     link: z
       .url({ protocol: /^https?$/ })
       .optional()
-      .describe("Address of the pages, for links in notifications"),
+      .describe("Base URL of the web interface, used for links in notifications"),
     "group-wait": duration({ maxMs: DAY_MS })
       .prefault("30s")
-      .describe("How long the first notification waits, so that alerts which begin together are sent together"),
+      .describe("Delay before the first notification, so that alerts that start at about the same time are grouped"),
     repeat: duration({ minMs: MINUTE_MS })
       .prefault("1d")
-      .describe("How often a critical incident is reported again until it is acknowledged"),
+      .describe("Interval between reminders for an unacknowledged critical incident"),
     "cleared-for": duration({ maxMs: DAY_MS })
       .prefault("5m")
-      .describe("How long an incident must be quiet before its end is reported"),
+      .describe("How long an incident must be quiet before it is reported as resolved"),
     "calm-for": duration({ maxMs: 7 * DAY_MS })
       .prefault("1h")
-      .describe("As `cleared-for`, for alerts that flap"),
+      .describe("Like `cleared-for`, but for flapping alerts"),
     "per-hour": z
       .number()
       .int()
@@ -115,7 +118,7 @@ export const notificationsSchema = z
       .max(10_000)
       .default(10)
       .describe(
-        "Maximum number of notifications to each receiver in an hour; the last four are digests, 15 minutes apart. Critical news waits for a minute at most",
+        "Maximum number of notifications per receiver per hour. The last four are sent as digests, 15 minutes apart. New critical alerts are delayed by at most a minute",
       ),
     "longest-silence": duration({ minMs: MINUTE_MS, maxMs: 365 * DAY_MS })
       .prefault("30d")
@@ -126,12 +129,12 @@ export const notificationsSchema = z
       .min(1)
       .max(1_000_000)
       .default(100)
-      .describe("A silence of more hosts than this has to be confirmed"),
-    weekly: cron().default("0 8 * * 1").describe("When the weekly report is sent"),
+      .describe("Silences that match more hosts than this require confirmation"),
+    weekly: createCronSchema().default("0 8 * * 1").describe("When the weekly report is sent"),
     "quiet-hours": z
       .strictObject(recurrence)
       .optional()
-      .describe("A recurring time during which only critical notifications are sent; the others wait"),
+      .describe("A recurring period during which only critical notifications are sent; all others are deferred"),
   })
   .prefault({})
   .describe("When and how often receivers are notified");
@@ -142,19 +145,19 @@ const escalateSchema = z
   .array(
     z.strictObject({
       after: duration({ minMs: MINUTE_MS, maxMs: 7 * DAY_MS }).describe(
-        "Time since the first notification was delivered",
+        "Delay before this escalation step, measured from delivery of the first notification",
       ),
-      notify: z.array(name()).min(1).max(100).describe("Receivers to notify in addition"),
+      notify: z.array(name()).min(1).max(100).describe("Additional receivers to notify"),
     }),
   )
   .min(1)
   .max(STEPS_MAX)
   .refine(
     (steps) => steps.every(({ after }, i) => after > (steps[i - 1]?.after ?? 0)),
-    "expected each step to come later than the one before",
+    "each step must be later than the previous step",
   )
   .optional()
-  .describe("Who else is notified while nobody acknowledges an alert");
+  .describe("Additional receivers to notify when an alert remains unacknowledged");
 
 export const routesSchema = z
   .array(
@@ -167,76 +170,84 @@ export const routesSchema = z
         .prefault({})
         .describe("Which alerts the route applies to; by default all"),
       notify: z.array(name()).max(100).optional().describe("Receivers of these alerts"),
-      send: sending().optional().describe("When to notify, instead of what the severity implies"),
+      send: createSendingModeSchema()
+        .optional()
+        .describe("When to notify; overrides the timing that the severity implies"),
       escalate: escalateSchema,
       continue: z
         .boolean("expected true or false")
         .default(false)
-        .describe("Adds these receivers and continues with the next route"),
+        .describe("Notifies this route's receivers and also evaluates the following routes"),
     }),
   )
   .max(1_000)
   .default([])
   .describe(
-    "Who is notified of which alerts. The first route that matches an alert decides, unless its trigger names receivers",
+    "Who is notified of which alerts. The first matching route is used, unless the alert's trigger specifies its own receivers",
   );
 
 export const inhibitSchema = z
   .array(
     z.strictObject({
-      by: hostPatterns().describe("Triggers that are the cause"),
-      suppresses: hostPatterns().describe("Triggers that are not reported while a cause fires"),
-      equal: z.array(z.string().min(1)).max(20).default(["cluster", "host"]).describe("Labels that must agree"),
+      by: hostPatterns().describe("Triggers that indicate the root cause"),
+      suppresses: hostPatterns().describe("Triggers that are suppressed while the cause is firing"),
+      equal: z
+        .array(z.string().min(1))
+        .max(20)
+        .default(["cluster", "host"])
+        .describe("Labels that must be equal on the root-cause alert and the suppressed alert"),
     }),
   )
   .max(1_000)
   .default([])
-  .describe("Rules that suppress notifications of alerts while their cause is firing");
+  .describe("Rules that suppress notifications for alerts while their cause is firing");
 
 export const maintenanceSchema = z
   .array(
     z.strictObject({
       ...recurrence,
-      on: filterSchema.prefault({}).describe("Which alerts it covers; by default all"),
-      why: reason().describe("The reason, shown to everybody"),
+      on: filterSchema.prefault({}).describe("Which alerts the maintenance window covers; by default all"),
+      why: createReasonSchema().describe("The reason, visible to all users"),
     }),
   )
   .max(1_000)
   .default([])
-  .describe("Recurring times during which nobody is notified");
+  .describe("Recurring maintenance windows during which no notifications are sent");
 
-const fullPath = () => z.string().max(4_096).startsWith("/", "expected a full path");
+const fullPath = () => z.string().max(4_096).startsWith("/", "must be an absolute path");
 
 export const plannedAbsenceSchema = z
   .array(
     z.union([
       z.strictObject({
         file: fullPath().describe("Absolute path of a file that lists the hosts"),
-        cluster: z.string().max(512).optional().describe("Only hosts of this cluster"),
+        cluster: z.string().max(512).optional().describe("Only hosts in this cluster"),
       }),
       z.strictObject({
         command: z
           .tuple([fullPath()], z.string().max(4_096))
-          .describe("Instead of `file`: a program that prints the list, with its absolute path and arguments"),
+          .describe("Instead of `file`: the absolute path and arguments of a program that prints the host list"),
         every: duration({ minMs: 10_000, maxMs: DAY_MS }).prefault("1m").describe("How often `command` runs"),
-        cluster: z.string().max(512).optional().describe("Only hosts of this cluster"),
+        cluster: z.string().max(512).optional().describe("Only hosts in this cluster"),
       }),
       z.strictObject({
-        metric: query().describe("Instead of `file`: PromQL; each host with a value above 0 is absent"),
+        metric: query().describe(
+          "Instead of `file`: a PromQL query. Hosts with a value above 0 are treated as intentionally absent",
+        ),
       }),
     ]),
   )
   .max(100)
   .default([])
   .describe(
-    "Hosts that are absent on purpose. Each line of the file or of the command's output is a list of hosts and a reason",
+    "Hosts that are intentionally absent. Each line of the file or of the command's output is a list of hosts and a reason",
   );
 
 export const watchdogSchema = z
   .url({ protocol: /^https?$/ })
   .optional()
   .describe(
-    "A URL that Grate requests every minute while polling, evaluation and delivery work, so that another service can notice when they stop",
+    "A URL that Grate requests every minute as long as polling, evaluation and delivery are working, so that an external service can detect an outage",
   );
 
 export const policyShape = {

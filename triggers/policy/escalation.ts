@@ -1,135 +1,147 @@
-/** Decides who else is notified while nobody acknowledges an alert, and when, based on what was delivered to whom. */
+/**
+ * Determines which additional receivers are notified of an unacknowledged alert, and when, based on the deliveries so
+ * far.
+ */
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Severity } from "../../core/model/alerts/alert.js";
 import type { FiredAlert, Incident, IncidentReport } from "../state/incident.js";
-import type { Audible, NextReport } from "./next-report.js";
+import type { NextReport, ReceiverView } from "./next-report.js";
 import type { Escalation, Routes } from "./routes.js";
 
-/** If no receiver has accepted a critical problem by then, it is escalated at once. */
-const ACCEPTED_WITHIN_MS = 2 * 60_000;
+/** If no receiver has accepted a critical notification within this time, it is escalated immediately. */
+const ACCEPT_TIMEOUT_MS = 2 * 60_000;
 
 const NEVER = Number.POSITIVE_INFINITY;
 
 export interface EscalationContext {
-  readonly routesOf: (alert: FiredAlert) => Routes;
-  readonly severityOf: (alert: FiredAlert) => Severity;
-  /** The people on duty if the receiver is a roster, otherwise the receiver itself. */
-  readonly peopleOf: (receiver: string) => readonly string[];
-  /** Whether the receiver should not be notified of the alert, for example because somebody has acknowledged it. */
+  readonly getRoutes: (alert: FiredAlert) => Routes;
+  readonly getSeverity: (alert: FiredAlert) => Severity;
+  /** Returns the people on duty if the receiver is a roster, otherwise the receiver itself. */
+  readonly resolveReceiver: (receiver: string) => readonly string[];
+  /** Whether the alert is suppressed for the receiver, for example because it has been acknowledged. */
   readonly isHeld: (alert: FiredAlert, receiver: string) => boolean;
-  /** Whether the receiver has not yet accepted the notification sent at that time, epoch ms. */
+  /** Whether the notification sent at `sentMs` (epoch ms) is still waiting to be accepted by the receiver. */
   readonly isUnderWay: (incident: Incident, receiver: string, sentMs: number) => boolean;
   readonly nowMs: number;
 }
 
-/** How far the escalations of one incident have progressed. */
-export class Escalated {
-  /** Receivers notified in addition to the first ones. */
+/** Tracks the escalation progress of one incident. */
+export class EscalationState {
+  /** The additional receivers that each escalation has reached so far. */
   readonly reached = new Map<Escalation, readonly string[]>();
-  /** Who is notified next if nobody reacts, and when. */
+  /** The receivers that will be notified next if nobody responds, mapped to their due times. */
   readonly next = new Map<string, number>();
   readonly #incident: Incident;
   readonly #context: EscalationContext;
-  /** Everybody who should have reacted. */
-  readonly #asked = new Set<string>();
-  /** Those added by an escalation. */
-  readonly #further = new Set<string>();
+  /** All receivers that should have responded by now. */
+  readonly #responsible = new Set<string>();
+  /** Receivers added by an escalation. */
+  readonly #escalatedTo = new Set<string>();
 
   constructor(incident: Incident, context: EscalationContext) {
     this.#incident = incident;
     this.#context = context;
-    const { routesOf, peopleOf, isHeld } = context;
-    const open = new Map<Escalation, FiredAlert[]>();
+    const { getRoutes, resolveReceiver, isHeld } = context;
+    const alertsByEscalation = new Map<Escalation, FiredAlert[]>();
     for (const alert of incident.firing.values()) {
-      for (const escalation of routesOf(alert).escalations) {
-        const isOpen = escalation.first.flatMap(peopleOf).some((receiver) => !isHeld(alert, receiver));
-        if (isOpen) getOrInsert(open, escalation, () => []).push(alert);
+      for (const escalation of getRoutes(alert).escalations) {
+        const isOpen = escalation.first.flatMap(resolveReceiver).some((receiver) => !isHeld(alert, receiver));
+        if (isOpen) getOrInsert(alertsByEscalation, escalation, () => []).push(alert);
       }
     }
-    for (const [escalation, alerts] of open) this.#follow(escalation, alerts);
+    for (const [escalation, alerts] of alertsByEscalation) this.#followEscalation(escalation, alerts);
   }
 
-  #follow(escalation: Escalation, alerts: readonly FiredAlert[]): void {
-    const { peopleOf, severityOf, nowMs } = this.#context;
-    const isCritical = alerts.some((alert) => severityOf(alert) === "critical");
+  #followEscalation(escalation: Escalation, alerts: readonly FiredAlert[]): void {
+    const { resolveReceiver, getSeverity, nowMs } = this.#context;
+    const isCritical = alerts.some((alert) => getSeverity(alert) === "critical");
     const reached: string[] = [];
     this.reached.set(escalation, reached);
-    let asked = escalation.first.flatMap(peopleOf);
-    const first = new Set(asked);
-    for (const receiver of asked) this.#asked.add(receiver);
-    let heardMs = NEVER;
+    let stepReceivers = escalation.first.flatMap(resolveReceiver);
+    const first = new Set(stepReceivers);
+    for (const receiver of stepReceivers) this.#responsible.add(receiver);
+    let firstAcceptedMs = NEVER;
     for (const { after: afterMs, notify } of escalation.steps) {
-      const { sentMs, acceptedMs } = this.#deliveryTo(asked, alerts);
-      heardMs = Math.min(heardMs, acceptedMs);
-      const patienceMs = isCritical ? Math.min(afterMs, ACCEPTED_WITHIN_MS) : afterMs;
-      const atMs = Math.min(heardMs + afterMs, acceptedMs === NEVER ? sentMs + patienceMs : NEVER);
-      asked = notify.flatMap(peopleOf).filter((receiver) => !first.has(receiver));
+      const { sentMs, acceptedMs } = this.#getDeliveryTimes(stepReceivers, alerts);
+      firstAcceptedMs = Math.min(firstAcceptedMs, acceptedMs);
+      const timeoutMs = isCritical ? Math.min(afterMs, ACCEPT_TIMEOUT_MS) : afterMs;
+      const atMs = Math.min(firstAcceptedMs + afterMs, acceptedMs === NEVER ? sentMs + timeoutMs : NEVER);
+      stepReceivers = notify.flatMap(resolveReceiver).filter((receiver) => !first.has(receiver));
       if (atMs === NEVER) return;
       if (atMs > nowMs) {
-        for (const receiver of asked) this.next.set(receiver, Math.min(this.next.get(receiver) ?? NEVER, atMs));
+        for (const receiver of stepReceivers) this.next.set(receiver, Math.min(this.next.get(receiver) ?? NEVER, atMs));
         return;
       }
-      reached.push(...asked);
-      for (const receiver of asked) {
-        this.#asked.add(receiver);
-        this.#further.add(receiver);
+      reached.push(...stepReceivers);
+      for (const receiver of stepReceivers) {
+        this.#responsible.add(receiver);
+        this.#escalatedTo.add(receiver);
       }
     }
   }
 
-  /** When the first notification of any of the alerts to any of the receivers was sent, and when one was accepted. */
-  #deliveryTo(receivers: readonly string[], alerts: readonly FiredAlert[]) {
+  /** Returns the earliest send time and the earliest acceptance time across the given alerts and receivers. */
+  #getDeliveryTimes(receivers: readonly string[], alerts: readonly FiredAlert[]) {
     const { notified, expiredMs = 0 } = this.#incident;
     let [sentMs, acceptedMs] = [NEVER, NEVER];
     for (const receiver of receivers) {
-      const one = notified.get(receiver);
-      if (one?.state !== "firing") continue;
+      const entry = notified.get(receiver);
+      if (entry?.state !== "firing") continue;
       for (const { joined } of alerts) {
-        const knownMs = one.known.get(joined);
+        const knownMs = entry.known.get(joined);
         if (knownMs === undefined) continue;
-        const ownMs = Math.max(knownMs, one.firstMs);
-        const atMs = Math.max(ownMs, expiredMs);
+        const notifiedMs = Math.max(knownMs, entry.firstMs);
+        const atMs = Math.max(notifiedMs, expiredMs);
         sentMs = Math.min(sentMs, atMs);
-        if (this.#isAccepted(receiver, ownMs)) acceptedMs = Math.min(acceptedMs, atMs);
+        if (this.#isAccepted(receiver, notifiedMs)) acceptedMs = Math.min(acceptedMs, atMs);
       }
     }
     return { sentMs, acceptedMs };
   }
 
-  /** @param reports those due without the escalation @returns those with it; the first one that is due applies */
-  reportsTo(receiver: string, { shown, notified }: Audible, reports: readonly NextReport[]): readonly NextReport[] {
+  /**
+   * Adds the escalation to a receiver's planned reports. The first report to become due is sent.
+   * @param reports the reports that are planned without the escalation
+   */
+  addEscalation(
+    receiver: string,
+    { shown, notified }: ReceiverView,
+    reports: readonly NextReport[],
+  ): readonly NextReport[] {
     if (notified?.state !== "firing") {
       const nextMs = this.next.get(receiver);
       if (nextMs !== undefined) return [...reports, { kind: "escalated", atMs: nextMs }];
-      return this.#further.has(receiver) ? reports.map((report) => ({ ...report, kind: "escalated" })) : reports;
+      return this.#escalatedTo.has(receiver) ? reports.map((report) => ({ ...report, kind: "escalated" })) : reports;
     }
     const isOpen = shown.some(({ joined }) => notified.known.has(joined));
-    if (!isOpen || this.#newsFor(receiver).length === 0) return reports;
+    if (!isOpen || this.#listNewlyEscalated(receiver).length === 0) return reports;
     return [{ kind: "escalated", atMs: this.#context.nowMs }, ...reports];
   }
 
-  /** @returns what the receiver's next report says about others */
-  othersIn(kind: NextReport["kind"], receiver: string): Pick<IncidentReport, "before" | "escalatedTo"> {
+  /** Returns details about which other receivers were notified, for inclusion in this receiver's next report. */
+  describeOthers(kind: NextReport["kind"], receiver: string): Pick<IncidentReport, "before" | "escalatedTo"> {
     if (kind !== "firing" && kind !== "escalated") return {};
-    if (this.#isNotified(receiver)) return { escalatedTo: this.#newsFor(receiver) };
-    const isAsked = (name: string) => !this.#further.has(receiver) || this.#asked.has(name);
-    const before = [...this.#incident.notified].flatMap(([name, { firstMs }]) => {
-      if (!this.#isNotified(name) || !isAsked(name)) return [];
+    if (this.#isNotified(receiver)) return { escalatedTo: this.#listNewlyEscalated(receiver) };
+    const isResponsible = (name: string) => !this.#escalatedTo.has(receiver) || this.#responsible.has(name);
+    const earlierNotices = [...this.#incident.notified].flatMap(([name, { firstMs }]) => {
+      if (!this.#isNotified(name) || !isResponsible(name)) return [];
       return [{ receiver: name, agoMs: this.#context.nowMs - firstMs, isReached: this.#isAccepted(name, firstMs) }];
     });
-    return before.length === 0 ? {} : { before };
+    return earlierNotices.length === 0 ? {} : { before: earlierNotices };
   }
 
-  /** @returns who was notified because nobody reacted, without those that the receiver already knows about */
-  #newsFor(receiver: string): string[] {
-    const toldOf = this.#incident.notified.get(receiver)?.toldOf ?? [];
-    return [...this.#further].filter((name) => name !== receiver && this.#isNotified(name) && !toldOf.includes(name));
+  /** Lists the receivers that were notified through escalation and have not yet been mentioned to this receiver. */
+  #listNewlyEscalated(receiver: string): string[] {
+    const alreadyKnown = this.#incident.notified.get(receiver)?.toldOf ?? [];
+    return [...this.#escalatedTo].filter(
+      (name) => name !== receiver && this.#isNotified(name) && !alreadyKnown.includes(name),
+    );
   }
 
   #isAccepted(receiver: string, sentMs: number): boolean {
     const { notified } = this.#incident;
-    const isUnderWay = this.#context.isUnderWay(this.#incident, receiver, sentMs);
-    return !isUnderWay && notified.get(receiver)?.isUndelivered !== true;
+    const isInFlight = this.#context.isUnderWay(this.#incident, receiver, sentMs);
+    return !isInFlight && notified.get(receiver)?.isUndelivered !== true;
   }
 
   #isNotified(receiver: string): boolean {

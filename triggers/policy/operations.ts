@@ -1,15 +1,14 @@
-/** Changes that people make to alerts: silences, maintenance, acknowledgements. Each change returns its consequences. */
 import { z } from "zod";
 import { printable, printableName } from "../../core/base/printable.js";
 import { Rejection } from "../../core/base/rejection.js";
-import { clockText } from "../../core/chart/time-zone.js";
-import { lineOf, namePatterns } from "../../core/control-port/fields.js";
-import { parsedBody } from "../../core/control-port/parsed-body.js";
-import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/alerts/common-place.js";
+import { formatLocalTime } from "../../core/chart/time-zone.js";
+import { namePatterns, singleLine } from "../../core/control-port/fields.js";
+import { parseBody } from "../../core/control-port/parse-body.js";
+import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
 import {
   type AcknowledgedIncident,
   type Acknowledgement,
-  acknowledgementText,
+  formatAcknowledgement,
   type IncidentStatus,
   type SilencePreview,
   type SilenceStatus,
@@ -17,9 +16,9 @@ import {
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { DAY_MS, formatDuration, MINUTE_MS } from "../../core/model/util/duration.js";
 import type { CommandsConfig } from "../actions/config.js";
-import { type Incident, incidentSubject } from "../state/incident.js";
-import { coveredHosts, filterText, type Silence } from "../state/silence.js";
-import { type Changes, NOBODY } from "./changes.js";
+import { type Incident, toIncidentSubject } from "../state/incident.js";
+import { formatFilter, getCoveredHosts, type Silence } from "../state/silence.js";
+import { type Changes, NO_SUBJECT } from "./changes.js";
 import type { Notes } from "./notes.js";
 import type { Policy } from "./policy.js";
 import { type PreviewOptions, previewSilence } from "./silence-preview.js";
@@ -27,8 +26,8 @@ import { type PreviewOptions, previewSilence } from "./silence-preview.js";
 const YEAR_MS = 365 * DAY_MS;
 const PATTERN_LENGTH_MAX = 512;
 const TEXT_LENGTH_MAX = 500;
-/** The journal keeps answers for a while, for repeated requests. */
-const ANSWER_LENGTH_MAX = 10_000;
+/** Maximum length of a response. The journal retains responses for a while in case a request is retried. */
+const RESPONSE_LENGTH_MAX = 10_000;
 
 const silenceSchema = z.strictObject({
   kind: z.enum(["silence", "maintenance"]).default("silence"),
@@ -36,32 +35,41 @@ const silenceSchema = z.strictObject({
   clusters: namePatterns().optional(),
   triggers: namePatterns().optional(),
   labels: z.record(z.string().min(1).max(PATTERN_LENGTH_MAX), z.string().max(PATTERN_LENGTH_MAX)).optional(),
-  /** Epoch ms; default: now. */
+  /** Start time in epoch ms; defaults to now. */
   fromMs: z.number().int().nonnegative().optional(),
   forMs: z.number().int().min(MINUTE_MS).max(YEAR_MS),
-  why: lineOf(TEXT_LENGTH_MAX).min(1, "expected a reason"),
-  /** Whether the person has confirmed a silence that is larger than usual. */
+  why: singleLine(TEXT_LENGTH_MAX).min(1, "a reason is required"),
+  /** Whether the user has confirmed a silence that is larger than usual. */
   isConfirmed: z.boolean().default(false),
 });
 
 const endSchema = z.strictObject({ id: z.string().min(1).max(100) });
 
-const incidentId = () => z.string().min(1).max(100);
-/** `atMs` of the acknowledgement that the person saw, if any. If somebody else has acknowledged since, that is a conflict. */
-const acknowledgedMs = () => z.number().int().nonnegative().optional();
+const createIncidentIdSchema = () => z.string().min(1).max(100);
+/**
+ * Creates the schema for the timestamp (`atMs`) of the acknowledgement that the user saw, if any. The request fails
+ * with a conflict if someone else has acknowledged the incident since then.
+ */
+const createAcknowledgedMsSchema = () => z.number().int().nonnegative().optional();
 
 const acknowledgeSchema = z.strictObject({
-  incident: incidentId(),
-  /** The version that the person saw: alerts that fired later are not covered. */
+  incident: createIncidentIdSchema(),
+  /** The incident version that the user saw. The acknowledgement does not cover alerts that fired later. */
   version: z.number().int().nonnegative(),
-  /** Default: unchanged. */
-  note: lineOf(TEXT_LENGTH_MAX).optional(),
-  /** Default: a day for critical incidents, otherwise until the incident ends. */
+  /** If omitted, the note is left unchanged. */
+  note: singleLine(TEXT_LENGTH_MAX).optional(),
+  /**
+   * How long the acknowledgement lasts. By default, it lasts one day for critical incidents and until resolution for
+   * all others.
+   */
   forMs: z.number().int().min(MINUTE_MS).max(YEAR_MS).optional(),
-  acknowledgedMs: acknowledgedMs(),
+  acknowledgedMs: createAcknowledgedMsSchema(),
 });
 
-const endAcknowledgementSchema = z.strictObject({ incident: incidentId(), acknowledgedMs: acknowledgedMs() });
+const withdrawAcknowledgementSchema = z.strictObject({
+  incident: createIncidentIdSchema(),
+  acknowledgedMs: createAcknowledgedMsSchema(),
+});
 
 const resumeSchema = z.strictObject({ command: z.string().min(1).max(100) });
 
@@ -70,10 +78,14 @@ export interface OperationsOptions extends PreviewOptions {
   readonly policy: Pick<Policy, "incidents" | "silences" | "allSilences">;
   readonly notes: Notes;
   readonly commands: CommandsConfig["commands"];
-  /** From the IANA database. */
+  /** An IANA time zone name. */
   readonly timezone: string;
 }
 
+/**
+ * Applies user-initiated changes to alerts: silences, maintenance periods and acknowledgements. Each operation returns
+ * a description of its effects.
+ */
 export class Operations {
   readonly #options: OperationsOptions;
 
@@ -85,112 +97,130 @@ export class Operations {
     return this.#options.notes;
   }
 
-  /** @throws Rejection */
+  /**
+   * Previews the effects of a silence without creating it.
+   * @throws Rejection
+   */
   preview(body: unknown, by: string): SilencePreview {
-    return previewSilence(this.#silenceOf(body, by).silence, this.#options);
+    return previewSilence(this.#parseSilence(body, by).silence, this.#options);
   }
 
-  /** @throws Rejection */
+  /**
+   * Creates a silence or a maintenance period and returns its effects.
+   * @throws Rejection
+   */
   silence(body: unknown, by: string, requestId?: string): SilencePreview & { readonly silence: SilenceStatus } {
     const { states, changes, policy, nowMs } = this.#options;
-    const id = changes.make("silence", requestId, (transaction) => {
-      const { silence, isConfirmed } = this.#silenceOf(body, by);
+    const id = changes.apply("silence", requestId, (transaction) => {
+      const { silence, isConfirmed } = this.#parseSilence(body, by);
       const { doubt } = previewSilence(silence, this.#options);
       if (doubt !== "" && !isConfirmed) throw new Rejection("unconfirmed", doubt);
       const { id, kind, why, filter } = silence;
       const from = new Date(silence.fromMs).toISOString();
       const until = new Date(silence.untilMs).toISOString();
-      const what = printableName(filterText(filter));
+      const description = printableName(formatFilter(filter));
       transaction.add({ k: "silence", silence });
-      const details = { by, why, silence: id, kind, what, from, until, ...coveredHosts(filter) };
-      transaction.event("silenced", NOBODY, `${by} silenced ${what} until ${until}: ${why}`, details);
+      const details = { by, why, silence: id, kind, what: description, from, until, ...getCoveredHosts(filter) };
+      transaction.event("silenced", NO_SUBJECT, `${by} silenced ${description} until ${until}: ${why}`, details);
       return id;
     });
     const silence = states.silences.get(id);
-    const status = policy.silences(states, nowMs()).find((one) => one.id === id);
+    const status = policy.silences(states, nowMs()).find((entry) => entry.id === id);
     if (silence === undefined || status === undefined) {
-      throw new Rejection("conflict", "this silence was made, and has ended since");
+      throw new Rejection("conflict", "this silence was created but has since ended");
     }
     return { ...previewSilence(silence, this.#options), silence: status };
   }
 
   /**
-   * @returns what the silence was for, and a request body that creates it again, unless it lists too many hosts
+   * Cancels a silence.
+   * @returns a description of what the silence covered, and a request body that recreates the silence (omitted if the
+   *   host list is too long)
    * @throws Rejection
    */
-  endSilence(body: unknown, by: string, requestId?: string): { readonly ended: string; readonly again?: object } {
+  cancelSilence(body: unknown, by: string, requestId?: string): { readonly ended: string; readonly again?: object } {
     const { states, changes } = this.#options;
-    const answer = changes.make("silence/end", requestId, (transaction) => {
-      const { id } = parsedBody(endSchema, body);
+    const response = changes.apply("silence/end", requestId, (transaction) => {
+      const { id } = parseBody(endSchema, body);
       const silence = states.silences.get(id);
       if (silence === undefined) {
         throw new Rejection("conflict", `there is no silence ${printableName(id)}; it may have ended`);
       }
-      const what = printableName(filterText(silence.filter));
+      const description = printableName(formatFilter(silence.filter));
       transaction.add({ k: "silence-ended", id });
-      transaction.event("silence-ended", NOBODY, `${by} ended the silence for ${what}`, { by, silence: id });
+      transaction.event("silence-ended", NO_SUBJECT, `${by} cancelled the silence for ${description}`, {
+        by,
+        silence: id,
+      });
       const { kind, filter, fromMs, untilMs, why } = silence;
-      const again = { kind, ...filter, fromMs, forMs: untilMs - fromMs, why, isConfirmed: true };
-      const whole = JSON.stringify({ ended: what, again });
-      return whole.length > ANSWER_LENGTH_MAX ? JSON.stringify({ ended: what }) : whole;
+      const recreateBody = { kind, ...filter, fromMs, forMs: untilMs - fromMs, why, isConfirmed: true };
+      const fullResponse = JSON.stringify({ ended: description, again: recreateBody });
+      return fullResponse.length > RESPONSE_LENGTH_MAX ? JSON.stringify({ ended: description }) : fullResponse;
     });
-    return JSON.parse(answer);
+    return JSON.parse(response);
   }
 
   /**
-   * Covers the alerts that the person saw.
-   * @returns the incident, and how many alerts have joined since then
+   * Acknowledges the alerts of an incident that the user saw.
+   * @returns the incident, and the number of alerts that were added after the user saw it
    * @throws Rejection
    */
   acknowledge(body: unknown, by: string, requestId?: string): AcknowledgedIncident {
-    const { incident: id, version, note: given, forMs, acknowledgedMs } = parsedBody(acknowledgeSchema, body);
-    this.#options.changes.make("acknowledge", requestId, (transaction) => {
-      const incident = this.#incidentOf(id);
-      const { trigger, severity, acknowledgement: before, firing, clearedMs } = incident;
-      if (clearedMs > 0) throw new Rejection("conflict", `resolved at ${this.#clock(clearedMs)}`);
+    const { incident: id, version, note: givenNote, forMs, acknowledgedMs } = parseBody(acknowledgeSchema, body);
+    this.#options.changes.apply("acknowledge", requestId, (transaction) => {
+      const incident = this.#getIncident(id);
+      const { trigger, severity, acknowledgement: previous, firing, clearedMs } = incident;
+      if (clearedMs > 0) throw new Rejection("conflict", `resolved at ${this.#formatTime(clearedMs)}`);
       const seen = [...firing.values()].filter(({ sequence }) => sequence <= version);
       if (seen.length === 0) {
-        throw new Rejection("conflict", "the alerts that were shown have ended, and others have begun: look again");
+        throw new Rejection(
+          "conflict",
+          "the alerts that were shown have ended and others have started: review the incident again",
+        );
       }
-      if (before !== undefined && before.by !== by) this.#checkSeen(before, acknowledgedMs);
-      const note = given ?? before?.note ?? "";
+      if (previous !== undefined && previous.by !== by) this.#checkSeen(previous, acknowledgedMs);
+      const note = givenNote ?? previous?.note ?? "";
       const atMs = transaction.nowMs;
-      const lastsMs = forMs ?? (severity === "critical" ? DAY_MS : undefined);
-      const untilMs = lastsMs === undefined ? 0 : atMs + lastsMs;
-      const covers = [...new Set([...(before?.covers ?? []), ...seen.map(({ joined }) => joined)])];
+      const durationMs = forMs ?? (severity === "critical" ? DAY_MS : undefined);
+      const untilMs = durationMs === undefined ? 0 : atMs + durationMs;
+      const covers = [...new Set([...(previous?.covers ?? []), ...seen.map(({ joined }) => joined)])];
       transaction.add({ k: "acknowledged", id, acknowledgement: { by, note, atMs, untilMs, covers } });
-      const until = lastsMs === undefined ? "until it is over" : `for ${formatDuration(lastsMs)}`;
-      const place = printable(commonPlace(seen.map((alert) => alert.labels)), COMMON_PLACE_LENGTH_MAX);
+      const until = durationMs === undefined ? "until it is resolved" : `for ${formatDuration(durationMs)}`;
+      const place = printable(formatCommonLocation(seen.map((alert) => alert.labels)), COMMON_LOCATION_LENGTH_MAX);
       const message = `${by} acknowledged ${trigger} on ${place} ${until}${note === "" ? "" : `: ${note}`}`;
-      transaction.event("acknowledged", incidentSubject(incident), message, { by, note, version: String(version) });
+      transaction.event("acknowledged", toIncidentSubject(incident), message, { by, note, version: String(version) });
       return id;
     });
-    const incident = this.#statusOf(id);
+    const incident = this.#getStatus(id);
     return { incident, joined: incident.firing - (incident.acknowledgement?.covered ?? 0) };
   }
 
-  /** @throws Rejection */
-  endAcknowledgement(body: unknown, by: string, requestId?: string): { readonly incident: IncidentStatus } {
-    const { incident: id, acknowledgedMs } = parsedBody(endAcknowledgementSchema, body);
-    this.#options.changes.make("acknowledge/end", requestId, (transaction) => {
-      const incident = this.#incidentOf(id);
+  /**
+   * Withdraws the acknowledgement of an incident.
+   * @throws Rejection
+   */
+  withdrawAcknowledgement(body: unknown, by: string, requestId?: string): { readonly incident: IncidentStatus } {
+    const { incident: id, acknowledgedMs } = parseBody(withdrawAcknowledgementSchema, body);
+    this.#options.changes.apply("acknowledge/end", requestId, (transaction) => {
+      const incident = this.#getIncident(id);
       const { trigger, acknowledgement } = incident;
       if (acknowledgement === undefined) throw new Rejection("conflict", `${trigger} is not acknowledged`);
       if (acknowledgedMs !== undefined) this.#checkSeen(acknowledgement, acknowledgedMs);
       transaction.add({ k: "acknowledged", id });
       const message = `${by} withdrew the acknowledgement of ${trigger}`;
-      transaction.event("acknowledged", incidentSubject(incident), message, { by, ended: "true" });
+      transaction.event("acknowledged", toIncidentSubject(incident), message, { by, ended: "true" });
       return id;
     });
-    return { incident: this.#statusOf(id) };
+    return { incident: this.#getStatus(id) };
   }
 
   /**
-   * Call this when the reason why a command did not help is fixed: it may run again, and hosts without an undo are released.
+   * Resumes a suspended command and releases the hosts for which there is nothing to undo. Call this after fixing
+   * whatever made the command ineffective.
    * @throws Rejection
    */
   resume(body: unknown, by: string, requestId?: string): { readonly command: string; readonly freed: string } {
-    const { command } = parsedBody(resumeSchema, body);
+    const { command } = parseBody(resumeSchema, body);
     const { states, changes, commands } = this.#options;
     const config = Object.hasOwn(commands, command) ? commands[command] : undefined;
     if (config === undefined) {
@@ -200,59 +230,59 @@ export class Operations {
         `there is no command ${printableName(command)}, expected one of those configured: ${known}`,
       );
     }
-    const freed = changes.make("command/resume", requestId, (transaction) => {
-      const free = [...states.commands.runs.values()].filter(
+    const releasedHosts = changes.apply("command/resume", requestId, (transaction) => {
+      const releasedRuns = [...states.commands.runs.values()].filter(
         ({ job, phase }) =>
           job.command === command && (phase === "failed" || (phase === "worked" && config.undo === undefined)),
       );
       transaction.add({ k: "command-unhelpful", command, runs: 0, lastMs: 0 });
-      for (const { job } of free) transaction.add({ k: "command-done", id: job.id });
-      transaction.event("command-resumed", NOBODY, `${by} resumed ${command}`, { by, command });
-      return foldHosts(free.map(({ job }) => printableName(job.labels["host"] ?? "")));
+      for (const { job } of releasedRuns) transaction.add({ k: "command-done", id: job.id });
+      transaction.event("command-resumed", NO_SUBJECT, `${by} resumed ${command}`, { by, command });
+      return foldHosts(releasedRuns.map(({ job }) => printableName(job.labels["host"] ?? "")));
     });
-    return { command, freed };
+    return { command, freed: releasedHosts };
   }
 
-  #incidentOf(id: string): Incident {
+  #getIncident(id: string): Incident {
     const incident = this.#options.states.incidents.get(id);
     if (incident !== undefined) return incident;
-    throw new Rejection("conflict", `there is no incident ${printableName(id)}; it may be over`);
+    throw new Rejection("conflict", `there is no incident ${printableName(id)}; it may have ended`);
   }
 
-  #statusOf(id: string): IncidentStatus {
+  #getStatus(id: string): IncidentStatus {
     const { states, policy, nowMs } = this.#options;
-    const { id: known } = this.#incidentOf(id);
+    const { id: known } = this.#getIncident(id);
     return policy.incidents(states, nowMs()).find((status) => status.id === known) as IncidentStatus;
   }
 
-  /** @throws Rejection if the person has not seen this acknowledgement */
+  /**
+   * Detects a concurrent acknowledgement.
+   * @throws Rejection if the user has not seen this acknowledgement
+   */
   #checkSeen(acknowledgement: Acknowledgement, seenMs: number | undefined): void {
     const { atMs } = acknowledgement;
     if (atMs === seenMs) return;
-    throw new Rejection("conflict", acknowledgementText(acknowledgement, ` at ${this.#clock(atMs)}`));
+    throw new Rejection("conflict", formatAcknowledgement(acknowledgement, ` at ${this.#formatTime(atMs)}`));
   }
 
-  #clock(timeMs: number): string {
-    return clockText(timeMs, this.#options.nowMs(), this.#options.timezone);
+  #formatTime(timeMs: number): string {
+    return formatLocalTime(timeMs, this.#options.nowMs(), this.#options.timezone);
   }
 
-  #silenceOf(body: unknown, by: string): { silence: Silence; isConfirmed: boolean } {
+  #parseSilence(body: unknown, by: string): { silence: Silence; isConfirmed: boolean } {
     const { limits, nowMs, changes } = this.#options;
     const atMs = nowMs();
-    const { kind, fromMs = atMs, forMs, why, isConfirmed, ...filter } = parsedBody(silenceSchema, body);
+    const { kind, fromMs = atMs, forMs, why, isConfirmed, ...filter } = parseBody(silenceSchema, body);
     if (Object.keys(filter).length === 0) {
-      throw new Rejection(
-        "invalid",
-        "expected hosts, a cluster, a trigger or a label: a silence needs at least one of them",
-      );
+      throw new Rejection("invalid", "a silence must specify at least one host, cluster, trigger or label");
     }
     if (forMs > limits.longestMs) {
       throw new Rejection("invalid", `a silence can last at most ${formatDuration(limits.longestMs)}`);
     }
     const untilMs = fromMs + forMs;
-    if (untilMs <= atMs) throw new Rejection("invalid", "its end is in the past");
-    if (fromMs - atMs > YEAR_MS) throw new Rejection("invalid", "expected a start within a year");
-    const id = changes.newId("s");
+    if (untilMs <= atMs) throw new Rejection("invalid", "the end time is in the past");
+    if (fromMs - atMs > YEAR_MS) throw new Rejection("invalid", "the start time must be within one year");
+    const id = changes.generateId("s");
     return { silence: { id, kind, filter, fromMs: Math.max(fromMs, atMs), untilMs, by, why }, isConfirmed };
   }
 }

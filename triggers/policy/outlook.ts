@@ -1,27 +1,23 @@
-/**
- * Determines what each receiver knows about each incident at one moment, and its next notification if nothing changes. Each
- * alert is considered separately, with its own routes, causes, silences and acknowledgements.
- */
 import { getOrInsert } from "../../core/base/maps.js";
 import type { AlertStates } from "../state/alert-states.js";
-import type { CommandProblem, FiredAlert, Incident, Notified } from "../state/incident.js";
-import { Escalated, type EscalationContext } from "./escalation.js";
+import type { CommandProblem, FiredAlert, Incident, ReceiverState } from "../state/incident.js";
+import { type EscalationContext, EscalationState } from "./escalation.js";
 import {
-  acknowledgementReport,
   type NextReport,
-  nextCommandReport,
-  nextReports,
+  planAcknowledgementReport,
+  planCommandReport,
+  planReports,
   type Timing,
-  URGENT_EVERY_MS,
+  URGENT_INTERVAL_MS,
 } from "./next-report.js";
-import type { Reported } from "./report.js";
+import type { IncidentView } from "./report.js";
 import type { Routes } from "./routes.js";
-import { LOST_HOST, rankOf, type SuppressionNow, worst } from "./suppression.js";
+import { getCauseRank, getWorstSeverity, HOST_LOSS_TRIGGERS, type SuppressionSnapshot } from "./suppression.js";
 
-/** What to report to one receiver about one incident; the first report that is due applies. */
-export interface Plan extends Reported {
+/** The planned reports to one receiver about one incident. The first report to become due is sent. */
+export interface Plan extends IncidentView {
   readonly receiver: string;
-  readonly escalated: Escalated;
+  readonly escalated: EscalationState;
   readonly reports: readonly NextReport[];
 }
 
@@ -30,111 +26,129 @@ export interface OutlookOptions {
   /** Names of all receivers. */
   readonly receivers: ReadonlySet<string>;
   readonly chats: ReadonlySet<string>;
-  readonly routesOf: (alert: FiredAlert, severity: FiredAlert["severity"]) => Routes;
-  readonly peopleOf: EscalationContext["peopleOf"];
+  readonly getRoutes: (alert: FiredAlert, severity: FiredAlert["severity"]) => Routes;
+  readonly resolveReceiver: EscalationContext["resolveReceiver"];
 }
 
-interface View {
+interface PartialView {
   readonly shown: FiredAlert[];
   readonly reasons: Map<string, number>;
-  /** According to its current routes. Others only learn about the end. */
+  /**
+   * Whether the current routes include the receiver. A receiver that is no longer included is notified only when the
+   * incident ends.
+   */
   isConcerned: boolean;
 }
 
+/**
+ * Determines what each receiver knows about each incident at a given moment, and which notification it will get next if
+ * nothing changes. Each alert is considered separately, with its own routes, causes, silences and acknowledgements.
+ */
 export class Outlook {
   readonly #options: OutlookOptions;
   readonly #states: AlertStates;
-  readonly #suppression: SuppressionNow;
+  readonly #suppression: SuppressionSnapshot;
   readonly #nowMs: number;
   readonly #plans = new Map<Incident, readonly Plan[]>();
   readonly #routes = new Map<FiredAlert, Routes>();
   readonly #escalation: EscalationContext;
-  /** By receiver: when it will be notified of causes that it does not know yet, by FiredAlert.joined. */
-  readonly #coming = new Map<string, Map<number, number>>();
+  /**
+   * Scheduled notification times of root-cause alerts that have not been reported yet, keyed by receiver and then by
+   * FiredAlert.joined.
+   */
+  readonly #upcoming = new Map<string, Map<number, number>>();
 
-  constructor(options: OutlookOptions, states: AlertStates, suppression: SuppressionNow, nowMs: number) {
+  constructor(options: OutlookOptions, states: AlertStates, suppression: SuppressionSnapshot, nowMs: number) {
     this.#options = options;
     this.#states = states;
     this.#suppression = suppression;
     this.#nowMs = nowMs;
-    const keyOf = (incident: string, receiver: string, createdMs: number) => `${incident} ${receiver} ${createdMs}`;
-    const underWay = new Set(
+    const getKey = (incident: string, receiver: string, createdMs: number) => `${incident} ${receiver} ${createdMs}`;
+    const inFlight = new Set(
       [...states.notifications.values()].flatMap(({ receiver, createdMs, reports, acceptedMs }) =>
-        acceptedMs === undefined ? reports.map(({ incident }) => keyOf(incident, receiver, createdMs)) : [],
+        acceptedMs === undefined ? reports.map(({ incident }) => getKey(incident, receiver, createdMs)) : [],
       ),
     );
     this.#escalation = {
-      routesOf: (alert) => this.routesOf(alert),
-      severityOf: (alert) => suppression.severityOf(alert),
-      peopleOf: options.peopleOf,
-      isHeld: (alert, receiver) => this.reasonFor(alert, receiver) !== "",
-      isUnderWay: ({ id }, receiver, sentMs) => underWay.has(keyOf(id, receiver, sentMs)),
+      getRoutes: (alert) => this.getRoutes(alert),
+      getSeverity: (alert) => suppression.getSeverity(alert),
+      resolveReceiver: options.resolveReceiver,
+      isHeld: (alert, receiver) => this.getReasonFor(alert, receiver) !== "",
+      isUnderWay: ({ id }, receiver, sentMs) => inFlight.has(getKey(id, receiver, sentMs)),
       nowMs,
     };
-    // Notifications of causes decide which consequences are reported.
-    const causesFirst = [...states.incidents.values()].sort((a, b) => rankOf(a.trigger) - rankOf(b.trigger));
-    for (const incident of causesFirst) this.#plans.set(incident, this.#planOf(incident));
+    // Process causes first, because their notifications determine which dependent alerts are reported.
+    const causesFirst = [...states.incidents.values()].sort(
+      (a, b) => getCauseRank(a.trigger) - getCauseRank(b.trigger),
+    );
+    for (const incident of causesFirst) this.#plans.set(incident, this.#createPlans(incident));
   }
 
-  /** One plan for each receiver that knows about the incident or will be notified. */
-  plansOf(incident: Incident): readonly Plan[] {
+  /** Returns one plan for each receiver that knows about the incident or will be notified. */
+  getPlans(incident: Incident): readonly Plan[] {
     return this.#plans.get(incident) ?? [];
   }
 
-  routesOf(alert: FiredAlert): Routes {
-    return getOrInsert(this.#routes, alert, () => this.#options.routesOf(alert, this.#suppression.severityOf(alert)));
+  getRoutes(alert: FiredAlert): Routes {
+    return getOrInsert(this.#routes, alert, () => this.#options.getRoutes(alert, this.#suppression.getSeverity(alert)));
   }
 
-  /** @returns why the receiver is currently not notified of the alert; "" if it is */
-  reasonFor(alert: FiredAlert, receiver: string): string {
-    return this.#suppression.reasonFor(alert, (cause) => this.#isNotified(cause, receiver));
+  /** Returns why the alert is currently suppressed for the receiver, or "" if it is not. */
+  getReasonFor(alert: FiredAlert, receiver: string): string {
+    return this.#suppression.getReasonFor(alert, (cause) => this.#isNotified(cause, receiver));
   }
 
-  /** The same without a specific receiver. */
-  reasonOf(alert: FiredAlert): string {
-    return this.#suppression.reasonFor(alert, () => true);
+  /** Returns why the alert is currently suppressed regardless of the receiver, or "" if it is not. */
+  getReason(alert: FiredAlert): string {
+    return this.#suppression.getReasonFor(alert, () => true);
   }
 
-  /** @returns the silence, maintenance or planned absence that applies to it; "" if there is none */
-  silenceOn(alert: FiredAlert): string {
-    return this.#suppression.silenceOn(alert);
+  /** Describes the silence, maintenance or planned absence that applies to the alert; "" if there is none. */
+  getSilenceReason(alert: FiredAlert): string {
+    return this.#suppression.getSilenceReason(alert);
   }
 
-  #planOf(incident: Incident): Plan[] {
+  #createPlans(incident: Incident): Plan[] {
     const { receivers, chats, timing } = this.#options;
     const { notified, firing, informed } = incident;
-    const escalated = new Escalated(incident, this.#escalation);
-    const views = new Map<string, View>();
-    const viewOf = (receiver: string) =>
+    const escalated = new EscalationState(incident, this.#escalation);
+    const views = new Map<string, PartialView>();
+    const getView = (receiver: string) =>
       getOrInsert(views, receiver, () => ({ shown: [], reasons: new Map(), isConcerned: false }));
     for (const receiver of [...notified.keys(), ...escalated.next.keys()])
-      if (receivers.has(receiver)) viewOf(receiver);
+      if (receivers.has(receiver)) getView(receiver);
     for (const alert of firing.values()) {
-      for (const [receiver, isConcerned] of this.#audienceOf(alert, incident, escalated)) {
-        const view = viewOf(receiver);
-        const reason = this.reasonFor(alert, receiver);
+      for (const [receiver, isConcerned] of this.#getAudience(alert, incident, escalated)) {
+        const view = getView(receiver);
+        const reason = this.getReasonFor(alert, receiver);
         if (reason === "") view.shown.push(alert);
         else view.reasons.set(reason, (view.reasons.get(reason) ?? 0) + 1);
         view.isConcerned ||= isConcerned;
       }
     }
-    const problems = this.#problemsByReceiver(incident);
-    for (const receiver of problems.keys()) viewOf(receiver);
+    const problems = this.#groupProblemsByReceiver(incident);
+    for (const receiver of problems.keys()) getView(receiver);
     return [...views].map(([receiver, { isConcerned, ...view }]) => {
-      const own = problems.get(receiver) ?? [];
-      const severity = worst([incident.severity, ...view.shown.map((alert) => this.#suppression.severityOf(alert))]);
-      const audible = { ...view, notified: notified.get(receiver), isCritical: severity === "critical" };
-      const usual = nextReports(incident, audible, timing).filter(({ kind }) => isConcerned || kind === "ended");
-      const reports = escalated.reportsTo(receiver, audible, usual);
-      const command = nextCommandReport(own, informed.get(receiver), timing);
-      const isRecipient = chats.has(receiver) || isAwaitingSomebody(incident, audible.notified);
-      const acknowledgement = isRecipient ? acknowledgementReport(incident, audible.notified) : undefined;
-      if (rankOf(incident.trigger) < LOST_HOST.length) this.#noteComing(receiver, audible, reports);
+      const receiverProblems = problems.get(receiver) ?? [];
+      const severity = getWorstSeverity([
+        incident.severity,
+        ...view.shown.map((alert) => this.#suppression.getSeverity(alert)),
+      ]);
+      const receiverView = { ...view, notified: notified.get(receiver), isCritical: severity === "critical" };
+      const baseReports = planReports(incident, receiverView, timing).filter(
+        ({ kind }) => isConcerned || kind === "ended",
+      );
+      const reports = escalated.addEscalation(receiver, receiverView, baseReports);
+      const command = planCommandReport(receiverProblems, informed.get(receiver), timing);
+      const isRecipient = chats.has(receiver) || isAwaitingAcknowledgement(incident, receiverView.notified);
+      const acknowledgement = isRecipient ? planAcknowledgementReport(incident, receiverView.notified) : undefined;
+      if (getCauseRank(incident.trigger) < HOST_LOSS_TRIGGERS.length)
+        this.#recordUpcoming(receiver, receiverView, reports);
       return {
-        ...audible,
+        ...receiverView,
         receiver,
         severity,
-        problems: own,
+        problems: receiverProblems,
         escalated,
         reports: [...reports, command, acknowledgement].filter((report) => report !== undefined),
       };
@@ -142,54 +156,60 @@ export class Outlook {
   }
 
   /**
-   * @returns whether each receiver is concerned: it is if it is notified of the alert at once, or the alert was escalated to
-   * it. Others already know about the alert, and only learn about its end.
+   * Returns the receivers to notify about the alert. The value is true if the alert is routed to the receiver, directly
+   * or by escalation. It is false if the receiver was notified earlier and now only needs to know when the alert ends.
    */
-  #audienceOf(alert: FiredAlert, { notified }: Incident, { reached }: Escalated): Map<string, boolean> {
+  #getAudience(alert: FiredAlert, { notified }: Incident, { reached }: EscalationState): Map<string, boolean> {
     const { receivers } = this.#options;
-    const { sending, escalations } = this.routesOf(alert);
+    const { sending, escalations } = this.getRoutes(alert);
     const audience = new Map<string, boolean>();
     for (const [receiver, { known }] of notified) if (known.has(alert.joined)) audience.set(receiver, false);
-    for (const [receiver, how] of sending) if (how === "at-once") audience.set(receiver, true);
-    for (const receiver of escalations.flatMap((one) => reached.get(one) ?? [])) audience.set(receiver, true);
+    for (const [receiver, mode] of sending) if (mode === "at-once") audience.set(receiver, true);
+    for (const receiver of escalations.flatMap((escalation) => reached.get(escalation) ?? []))
+      audience.set(receiver, true);
     for (const receiver of audience.keys()) if (!receivers.has(receiver)) audience.delete(receiver);
     return audience;
   }
 
-  /** Failed commands are reported at once, even if alerts only appear in the weekly report. */
-  #problemsByReceiver({ problems, informed, severity, trigger }: Incident): Map<string, CommandProblem[]> {
-    const found = new Map<string, CommandProblem[]>();
+  /**
+   * Groups unreported command problems by receiver. Command problems are reported immediately, even for alerts that
+   * otherwise appear only in the weekly report.
+   */
+  #groupProblemsByReceiver({ problems, informed, severity, trigger }: Incident): Map<string, CommandProblem[]> {
+    const byReceiver = new Map<string, CommandProblem[]>();
     for (const problem of problems) {
-      const about = { trigger, labels: problem.labels, severity } as FiredAlert;
-      const routed = [...this.#options.routesOf(about, severity).sending.keys()];
+      const alert = { trigger, labels: problem.labels, severity } as FiredAlert;
+      const routed = [...this.#options.getRoutes(alert, severity).sending.keys()];
       for (const receiver of routed.length > 0 ? routed : this.#options.receivers) {
         if (problem.sequence <= (informed.get(receiver)?.sequence ?? 0)) continue;
-        getOrInsert(found, receiver, () => []).push(problem);
+        getOrInsert(byReceiver, receiver, () => []).push(problem);
       }
     }
-    return found;
+    return byReceiver;
   }
 
-  #noteComing(
+  #recordUpcoming(
     receiver: string,
     { shown, notified }: Pick<Plan, "shown" | "notified">,
     [next]: readonly NextReport[],
   ): void {
     if (next === undefined) return;
-    const coming = getOrInsert(this.#coming, receiver, () => new Map<number, number>());
-    for (const { joined } of shown) if (notified?.known.has(joined) !== true) coming.set(joined, next.atMs);
+    const upcoming = getOrInsert(this.#upcoming, receiver, () => new Map<number, number>());
+    for (const { joined } of shown) if (notified?.known.has(joined) !== true) upcoming.set(joined, next.atMs);
   }
 
-  /** Whether the receiver knows about the cause, or will within minutes. */
+  /** Whether the receiver has been notified of the root-cause alert, or will be within a few minutes. */
   #isNotified(cause: FiredAlert, receiver: string): boolean {
     const known = this.#states.incidents.get(cause.incident)?.notified.get(receiver)?.known;
-    const comingMs = this.#coming.get(receiver)?.get(cause.joined) ?? Number.POSITIVE_INFINITY;
-    return known?.has(cause.joined) === true || comingMs <= this.#nowMs + URGENT_EVERY_MS;
+    const dueMs = this.#upcoming.get(receiver)?.get(cause.joined) ?? Number.POSITIVE_INFINITY;
+    return known?.has(cause.joined) === true || dueMs <= this.#nowMs + URGENT_INTERVAL_MS;
   }
 }
 
-/** Whether the receiver was last told that nobody has acknowledged it, as happens when it is escalated. */
-function isAwaitingSomebody({ acknowledgement }: Incident, notified: Notified | undefined): boolean {
+/**
+ * Whether the receiver's last notification said that nobody has acknowledged the incident, as happens on escalation.
+ */
+function isAwaitingAcknowledgement({ acknowledgement }: Incident, notified: ReceiverState | undefined): boolean {
   const { toldOf = [], acknowledged, lastMs = 0 } = notified ?? {};
   return acknowledged !== undefined || (toldOf.length > 0 && (acknowledgement?.atMs ?? 0) > lastMs);
 }

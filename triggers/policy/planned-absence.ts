@@ -1,14 +1,10 @@
-/**
- * Hosts that are absent on purpose, according to files, commands or metrics of the site: nobody is notified of their alerts. If
- * a source fails, its last answer is used for 15 minutes; then alerts of its hosts are reported again.
- */
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
-import { hostTest } from "../../core/config/host-pattern.js";
-import { hostKey } from "../../core/model/alerts/alert-place.js";
+import { compileHostPatterns } from "../../core/config/host-pattern.js";
+import { hostKey } from "../../core/model/alerts/alert-location.js";
 import type { OwnMetric } from "../../core/model/hosts/own-metrics.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import type { RunningProcess, RunProcess } from "../../core/process/process-runner.js";
@@ -22,36 +18,45 @@ import type { PlannedAbsence } from "./suppression.js";
 
 type SourceConfig = PolicyConfig["planned-absence"][number];
 
-const FILE_EVERY_MS = 30_000;
-const METRIC_EVERY_MS = 30_000;
-export const COMMAND_LIMIT_MS = 30_000;
-/** Longer than the command's own limit, because its error is more precise. */
-const ANSWER_LIMIT_MS = 40_000;
-const STOP_MS = 1_000;
-/** Enough for 10,000 hosts, one per line. */
+const FILE_INTERVAL_MS = 30_000;
+const METRIC_INTERVAL_MS = 30_000;
+export const COMMAND_TIMEOUT_MS = 30_000;
+/**
+ * Timeout for reading a source. It is longer than the command timeout, because a command timeout produces a more
+ * precise error message.
+ */
+const READ_TIMEOUT_MS = 40_000;
+const STOP_GRACE_MS = 1_000;
+/** Maximum size of an absence list. This is enough for 10,000 hosts, one per line. */
 export const TEXT_BYTES_MAX = 2 ** 20;
 const LINES_MAX = 100_000;
-const ANSWER_KEPT_MS = 15 * 60_000;
+const RESULT_RETENTION_MS = 15 * 60_000;
 
-/** A scheduler reports that a host is back before its gmond is heard, which sends a heartbeat every 20 s. */
-const RETURN_MS = 25_000;
-const WHY_LENGTH_MAX = 200;
+/**
+ * Grace period after an absence ends. A scheduler reports that a host is back before any data arrives from its gmond,
+ * which sends a heartbeat every 20 s.
+ */
+const RETURN_GRACE_MS = 25_000;
+const REASON_LENGTH_MAX = 200;
 
-/** Grate's own series, with the value 1 for silent hosts that are absent on purpose. */
+/** Name of the built-in series that has the value 1 for silent hosts with a planned absence. */
 export const PLANNED_ABSENCE = "planned_absence" satisfies OwnMetric;
 
-/** Hosts named by the configured metrics. */
-const RECORDED = "planned_absence:metrics" satisfies OwnMetric;
+/** Name of the series that records which hosts the configured metrics mark as absent. */
+const RECORDED_METRIC = "planned_absence:metrics" satisfies OwnMetric;
 
 const SILENT = parseQuery("up == 0");
-const NAMED_BEFORE = parseQuery(`${PLANNED_ABSENCE} == 1`);
+const PREVIOUSLY_ABSENT = parseQuery(`${PLANNED_ABSENCE} == 1`);
 
 export interface Absence {
   readonly hosts: string;
   readonly why: string;
 }
 
-/** @param text one host list with its reason per line: "node[01-04] new memory"; # starts a comment */
+/**
+ * Parses a list of absences.
+ * @param text one host list and reason per line, such as "node[01-04] new memory"; # starts a comment
+ */
 export function parseAbsences(text: string): Absence[] {
   return text
     .split("\n", LINES_MAX)
@@ -59,15 +64,18 @@ export function parseAbsences(text: string): Absence[] {
     .filter((line) => line !== "")
     .map((line) => {
       const [hosts = ""] = line.split(/\s/, 1);
-      return { hosts, why: printable(line.slice(hosts.length).trim(), WHY_LENGTH_MAX) || "no reason given" };
+      return { hosts, why: printable(line.slice(hosts.length).trim(), REASON_LENGTH_MAX) || "no reason given" };
     });
 }
 
 export interface AbsenceOptions {
   readonly config: PolicyConfig["planned-absence"];
-  /** Further absences, for example from a scheduler. */
+  /** Looks up absences from other sources, such as a scheduler. */
   readonly otherAbsenceReason?: ((cluster: string, host: string) => string | undefined) | undefined;
-  /** @throws if the file cannot be read or is larger */
+  /**
+   * Reads a text file.
+   * @throws if the file cannot be read or exceeds the limit
+   */
   readonly readText: (path: string, bytesMax: number) => Promise<string>;
   readonly runProcess: RunProcess;
   readonly clock: Clock;
@@ -78,20 +86,25 @@ interface Source {
   readonly config: Exclude<SourceConfig, { readonly metric: unknown }>;
   readonly name: string;
   absences: readonly (Absence & { readonly isHost: (name: string) => boolean })[];
-  /** Monotonic time of the last answer. */
-  goodMs: number;
-  /** Why the source fails; "" if it works, undefined before the first answer. */
-  fault: string | undefined;
+  /** Monotonic time of the last successful read. */
+  lastSuccessMs: number;
+  /** Why the source is failing; "" if it is healthy, or undefined before the first result. */
+  problem: string | undefined;
   timer: Timer | undefined;
   process: RunningProcess | undefined;
 }
 
+/**
+ * Tracks hosts that are intentionally absent, according to the site's files, commands or metrics. Notifications for
+ * these hosts are suppressed. If a source fails, its last result is used for 15 minutes, after which alerts for its
+ * hosts are reported again.
+ */
 export class PlannedAbsences implements Component {
   readonly #options: AbsenceOptions;
   readonly #sources: Source[];
   #byMetric: ReadonlySet<string> = new Set();
-  /** Hosts that were absent at the last request, kept a little longer. Monotonic ms. */
-  readonly #away = new Map<string, { readonly why: string; readonly untilMs: number }>();
+  /** Hosts that were absent at the last lookup, retained for a grace period. Times are monotonic ms. */
+  readonly #recentlyAbsent = new Map<string, { readonly why: string; readonly untilMs: number }>();
   #running = false;
 
   constructor(options: AbsenceOptions) {
@@ -104,8 +117,8 @@ export class PlannedAbsences implements Component {
               config,
               name: "file" in config ? config.file : (config.command[0] as string),
               absences: [],
-              goodMs: options.clock.monotonicMs(),
-              fault: undefined,
+              lastSuccessMs: options.clock.monotonicMs(),
+              problem: undefined,
               timer: undefined,
               process: undefined,
             },
@@ -113,17 +126,17 @@ export class PlannedAbsences implements Component {
     );
   }
 
-  /** Rules that record which hosts the metrics name. */
+  /** Recording rules that track which hosts the configured metrics mark as absent. */
   get groups(): RuleGroup[] {
     const rules = this.#options.config.flatMap((config) =>
-      "metric" in config ? [{ record: RECORDED, expr: config.metric }] : [],
+      "metric" in config ? [{ record: RECORDED_METRIC, expr: config.metric }] : [],
     );
-    return rules.length === 0 ? [] : [{ name: RECORDED, interval: METRIC_EVERY_MS, limit: 0, rules }];
+    return rules.length === 0 ? [] : [{ name: RECORDED_METRIC, interval: METRIC_INTERVAL_MS, limit: 0, rules }];
   }
 
-  /** Whether every source has answered or failed at least once. */
+  /** Whether every source has been tried at least once, successfully or not. */
   get isKnown(): boolean {
-    return this.#sources.every(({ fault }) => fault !== undefined);
+    return this.#sources.every(({ problem }) => problem !== undefined);
   }
 
   async start(): Promise<void> {
@@ -135,91 +148,95 @@ export class PlannedAbsences implements Component {
     this.#running = false;
     for (const { timer, process } of this.#sources) {
       timer?.cancel();
-      process?.terminate(STOP_MS);
+      process?.terminate(STOP_GRACE_MS);
     }
   }
 
-  /** @param samples current ones of all recording rules */
-  recorded(samples: Iterable<RecordedSample>): void {
+  /**
+   * Updates the set of hosts that are absent according to metrics.
+   * @param samples the current samples of all recording rules
+   */
+  onRecorded(samples: Iterable<RecordedSample>): void {
     const hosts = new Set<string>();
     for (const { metric, value, labels } of samples) {
-      if (metric === RECORDED && value > 0) hosts.add(hostKey(labels));
+      if (metric === RECORDED_METRIC && value > 0) hosts.add(hostKey(labels));
     }
     this.#byMetric = hosts;
   }
 
-  /** @returns why the host is absent; undefined if it is not known to be */
-  absenceReason(cluster: string, host: string): string | undefined {
+  /** Returns the reason for the host's absence, or undefined if no absence is known. */
+  getAbsenceReason(cluster: string, host: string): string | undefined {
     const nowMs = this.#options.clock.monotonicMs();
     const key = hostKey({ cluster, host });
-    const why = this.#currentReason(cluster, host);
+    const why = this.#findReason(cluster, host);
     if (why !== undefined) {
-      this.#away.set(key, { why, untilMs: nowMs + RETURN_MS });
+      this.#recentlyAbsent.set(key, { why, untilMs: nowMs + RETURN_GRACE_MS });
       return why;
     }
-    const before = this.#away.get(key);
-    if (before !== undefined && nowMs < before.untilMs) return before.why;
-    this.#away.delete(key);
+    const previous = this.#recentlyAbsent.get(key);
+    if (previous !== undefined && nowMs < previous.untilMs) return previous.why;
+    this.#recentlyAbsent.delete(key);
     return undefined;
   }
 
-  #currentReason(cluster: string, host: string): string | undefined {
+  #findReason(cluster: string, host: string): string | undefined {
     const nowMs = this.#options.clock.monotonicMs();
-    for (const { config, absences, fault, goodMs } of this.#sources) {
+    for (const { config, absences, problem, lastSuccessMs } of this.#sources) {
       if (config.cluster !== undefined && config.cluster !== cluster) continue;
-      if (fault && nowMs - goodMs > ANSWER_KEPT_MS) continue;
-      const found = absences.find(({ isHost }) => isHost(host));
-      if (found !== undefined) return found.why;
+      if (problem && nowMs - lastSuccessMs > RESULT_RETENTION_MS) continue;
+      const absence = absences.find(({ isHost }) => isHost(host));
+      if (absence !== undefined) return absence.why;
     }
     if (this.#byMetric.has(hostKey({ cluster, host }))) return PLANNED_ABSENCE;
     return this.#options.otherAbsenceReason?.(cluster, host);
   }
 
   /**
-   * For conditions about whole clusters.
+   * Yields the planned_absence samples used by cluster-wide conditions.
    * @param find returns the series for which a condition holds
-   * @param maintenance hosts in maintenance; if they are switched off, that is not a power cut
+   * @param maintenance looks up hosts in maintenance, so that switching them off is not mistaken for a power outage
    */
   *samples(find: (condition: Expression) => readonly Labels[], maintenance: PlannedAbsence): Generator<RecordedSample> {
     if (!this.isKnown) return;
-    const before = new Set(find(NAMED_BEFORE));
-    for (const labels of new Set([...before, ...find(SILENT)])) {
+    const previous = new Set(find(PREVIOUSLY_ABSENT));
+    for (const labels of new Set([...previous, ...find(SILENT)])) {
       const [cluster, host] = [labels.get("cluster"), labels.get("host")];
-      const isAway = host !== "" && (this.absenceReason(cluster, host) ?? maintenance(cluster, host)) !== undefined;
-      if (!isAway && !before.has(labels)) continue;
-      yield { labels: { cluster, host }, metric: PLANNED_ABSENCE, value: Number(isAway) };
+      const isAbsent =
+        host !== "" && (this.getAbsenceReason(cluster, host) ?? maintenance(cluster, host)) !== undefined;
+      if (!isAbsent && !previous.has(labels)) continue;
+      yield { labels: { cluster, host }, metric: PLANNED_ABSENCE, value: Number(isAbsent) };
     }
   }
 
-  /** Failing sources, one sentence each. */
+  /** Returns a one-sentence warning for each failing source. */
   messages(): string[] {
-    return this.#sources.flatMap(({ name, fault }) => (fault ? [faultText(name, fault)] : []));
+    return this.#sources.flatMap(({ name, problem }) => (problem ? [formatProblem(name, problem)] : []));
   }
 
   async #check(source: Source): Promise<void> {
     const { clock } = this.#options;
     const { config } = source;
-    // Reading from a dead mount may never end; no second read starts in the meantime.
-    const late = clock.setTimer(
-      () => this.#fail(source, `no answer within ${formatDuration(ANSWER_LIMIT_MS)}`),
-      ANSWER_LIMIT_MS,
+    // A read from an unresponsive mount may hang forever, so do not start another one while it is pending.
+    const timeout = clock.setTimer(
+      () => this.#fail(source, `no response within ${formatDuration(READ_TIMEOUT_MS)}`),
+      READ_TIMEOUT_MS,
     );
     try {
       const absences = parseAbsences(await this.#read(source));
-      source.absences = absences.map((absence) => ({ ...absence, isHost: hostTest([absence.hosts]) }));
-      source.goodMs = clock.monotonicMs();
-      source.fault = "";
+      source.absences = absences.map((absence) => ({ ...absence, isHost: compileHostPatterns([absence.hosts]) }));
+      source.lastSuccessMs = clock.monotonicMs();
+      source.problem = "";
     } catch (error) {
-      this.#fail(source, messageOf(error));
+      this.#fail(source, getErrorMessage(error));
     }
-    late.cancel();
+    timeout.cancel();
     if (!this.#running) return;
-    source.timer = clock.setTimer(() => void this.#check(source), "file" in config ? FILE_EVERY_MS : config.every);
+    source.timer = clock.setTimer(() => void this.#check(source), "file" in config ? FILE_INTERVAL_MS : config.every);
   }
 
-  #fail(source: Source, fault: string): void {
-    if (source.fault !== fault) this.#options.logger.warn(faultText(source.name, fault));
-    source.fault = fault;
+  #fail(source: Source, problem: string): void {
+    if (source.problem !== problem) this.#options.logger.warn(formatProblem(source.name, problem));
+    source.problem = problem;
   }
 
   async #read(source: Source): Promise<string> {
@@ -229,23 +246,23 @@ export class PlannedAbsences implements Component {
     source.process = runProcess({
       argv: config.command,
       env: {},
-      timeoutMs: COMMAND_LIMIT_MS,
+      timeoutMs: COMMAND_TIMEOUT_MS,
       dataBytesMax: TEXT_BYTES_MAX,
     });
     const { exitCode, signal, error, timedOut, stdout, stderr, isCut } = await source.process.result;
     source.process = undefined;
     if (error !== "") throw new Error(error);
-    if (timedOut) throw new Error(`timed out after ${formatDuration(COMMAND_LIMIT_MS)}`);
-    if (isCut) throw new Error(`it printed more than ${TEXT_BYTES_MAX} bytes`);
+    if (timedOut) throw new Error(`timed out after ${formatDuration(COMMAND_TIMEOUT_MS)}`);
+    if (isCut) throw new Error(`output exceeds ${TEXT_BYTES_MAX} bytes`);
     if (exitCode !== 0) {
-      const says = printable(stderr.trim(), WHY_LENGTH_MAX);
-      throw new Error(`ended with ${signal ?? `code ${exitCode}`}${says === "" ? "" : `: ${says}`}`);
+      const output = printable(stderr.trim(), REASON_LENGTH_MAX);
+      throw new Error(`exited with ${signal ?? `code ${exitCode}`}${output === "" ? "" : `: ${output}`}`);
     }
     return stdout;
   }
 }
 
-function faultText(name: string, fault: string): string {
-  const kept = formatDuration(ANSWER_KEPT_MS);
-  return `planned-absence: ${name}: ${fault}; its last answer is used for ${kept}`;
+function formatProblem(name: string, problem: string): string {
+  const retention = formatDuration(RESULT_RETENTION_MS);
+  return `planned-absence: ${name}: ${problem}; its last result will be used for ${retention}`;
 }

@@ -3,8 +3,12 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
 import type { AlertEvent, AlertLabels, Severity } from "../../core/model/alerts/alert.js";
-import { alertKey, hostKey, SCHEDULER_LABELS } from "../../core/model/alerts/alert-place.js";
-import { COMMON_PLACE_LENGTH_MAX, commonPlace, sharedLabel } from "../../core/model/alerts/common-place.js";
+import { alertKey, hostKey, SCHEDULER_LABELS } from "../../core/model/alerts/alert-location.js";
+import {
+  COMMON_LOCATION_LENGTH_MAX,
+  findSharedLabel,
+  formatCommonLocation,
+} from "../../core/model/alerts/common-location.js";
 import type { ReportKind } from "../../core/model/alerts/incident.js";
 import { NOTE_LENGTH_MAX, type Note } from "../../core/model/alerts/note.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
@@ -20,65 +24,74 @@ import {
   type NotificationItem,
   type ReportedProblem,
 } from "../state/incident.js";
-import { type Audible, acknowledgedText, type NextReport } from "./next-report.js";
+import { formatAcknowledgedState, type NextReport, type ReceiverView } from "./next-report.js";
 
 const REASONS_MAX = 10;
 
-/** One incident as one receiver should see it. */
-export interface Reported extends Audible {
+/** An incident from the perspective of one receiver. */
+export interface IncidentView extends ReceiverView {
   readonly severity: Severity;
-  /** Why alerts are left out, and how many. */
+  /** Number of omitted alerts, by reason. */
   readonly reasons: ReadonlyMap<string, number>;
-  /** Failed commands that the receiver does not know about. */
+  /** Failed commands that have not been reported to the receiver yet. */
   readonly problems: readonly CommandProblem[];
 }
 
-/** @param kind from nextReports */
-export function reportOf({ kind, isSlow }: NextReport, incident: Incident, reported: Reported): IncidentReport {
-  const { notified, shown, reasons } = reported;
-  if (kind === "ended") return endReport(incident, reported);
-  if (kind === "command") return commandReport(incident, reported);
-  if (kind === "acknowledged") return acknowledgedReport(incident, reported);
+/**
+ * Builds the report of an incident for one receiver.
+ * @param kind the report kind, as returned by planReports
+ */
+export function buildReport({ kind, isSlow }: NextReport, incident: Incident, view: IncidentView): IncidentReport {
+  const { notified, shown, reasons } = view;
+  if (kind === "ended") return buildEndReport(incident, view);
+  if (kind === "command") return buildCommandReport(incident, view);
+  if (kind === "acknowledged") return buildAcknowledgedReport(incident, view);
   const isNew = ({ joined }: FiredAlert) => notified?.known.has(joined) !== true;
   const joined = kind === "growing" ? shown.filter(isNew) : [];
   const items = joined.length > 0 ? [...joined, ...shown.filter((alert) => !isNew(alert))] : shown;
   const hasBoth = joined.length > 0 && joined.length < shown.length;
   return {
-    ...common(kind, incident, shown, reported),
+    ...getCommonFields(kind, incident, shown, view),
     ...(isSlow && { isSlow }),
-    ...(hasBoth && { joined: { count: joined.length, place: placeOf(joined) } }),
-    items: items.slice(0, ITEMS_MAX).map((alert) => itemOf(alert)),
+    ...(hasBoth && { joined: { count: joined.length, place: formatLocation(joined) } }),
+    items: items.slice(0, ITEMS_MAX).map((alert) => toItem(alert)),
     suppressed: [...reasons].slice(0, REASONS_MAX).map(([reason, count]) => `${count} more (${reason})`),
   };
 }
 
-/** For chats that know about the alerts. Nobody else is notified, because there is no news. */
-function acknowledgedReport(incident: Incident, reported: Reported): IncidentReport {
-  const acknowledged = acknowledgedText(incident, reported.notified);
-  const known = [...incident.firing.values()].filter(({ joined }) => reported.notified?.known.has(joined));
-  const items = known.slice(0, ITEMS_MAX).map(itemOf);
+/**
+ * Builds an acknowledgement report for chats that were notified of the alerts. Other receivers do not get this report,
+ * because the alerts themselves have not changed.
+ */
+function buildAcknowledgedReport(incident: Incident, view: IncidentView): IncidentReport {
+  const acknowledged = formatAcknowledgedState(incident, view.notified);
+  const known = [...incident.firing.values()].filter(({ joined }) => view.notified?.known.has(joined));
+  const items = known.slice(0, ITEMS_MAX).map(toItem);
   return {
-    ...common("acknowledged", incident, known, reported),
+    ...getCommonFields("acknowledged", incident, known, view),
     ...(acknowledged !== undefined && { acknowledged }),
     items,
     suppressed: [],
   };
 }
 
-/** About failed commands, even if the alerts are silenced, because it is about what Grate did. */
-function commandReport(incident: Incident, reported: Reported): IncidentReport {
-  const { problems } = reported;
+/**
+ * Builds a report of failed commands. It is sent even if the alerts are silenced, because it concerns Grate's own
+ * actions.
+ */
+function buildCommandReport(incident: Incident, view: IncidentView): IncidentReport {
+  const { problems } = view;
   const keys = new Set(problems.map(({ labels }) => alertKey(labels)));
   const firing = [...keys].flatMap((key) => incident.firing.get(key) ?? []);
   const ended = [...keys].flatMap((key) => incident.ended.get(key) ?? []);
-  const items = [...firing.map(itemOf), ...ended.map((end) => ({ ...itemOf(end.alert), ...endOf(end) }))];
+  const items = [...firing.map(toItem), ...ended.map((end) => ({ ...toItem(end.alert), ...getEndFields(end) }))];
   const alerts = [...firing, ...ended.map(({ alert }) => alert)];
-  const about = common("command", incident, alerts, reported);
-  return { ...about, items: items.slice(0, ITEMS_MAX), suppressed: [] };
+  const fields = getCommonFields("command", incident, alerts, view);
+  return { ...fields, items: items.slice(0, ITEMS_MAX), suppressed: [] };
 }
 
 /** Groups problems with the same command and reason. */
-function together(problems: readonly CommandProblem[]): ReportedProblem[] {
+function groupProblems(problems: readonly CommandProblem[]): ReportedProblem[] {
   const groups = groupBy(problems, ({ command, reason }) => JSON.stringify([command, reason]));
   return [...groups.values()].map((group) => {
     const [{ command, reason }] = group as [CommandProblem];
@@ -90,18 +103,23 @@ function together(problems: readonly CommandProblem[]): ReportedProblem[] {
   });
 }
 
-function endReport(incident: Incident, reported: Reported): IncidentReport {
-  const ended = [...incident.ended.values()].filter(({ alert }) => reported.notified?.known.has(alert.joined));
+function buildEndReport(incident: Incident, view: IncidentView): IncidentReport {
+  const ended = [...incident.ended.values()].filter(({ alert }) => view.notified?.known.has(alert.joined));
   const alerts = ended.map(({ alert }) => alert);
-  const items = ended.slice(0, ITEMS_MAX).map((end) => ({ ...itemOf(end.alert), ...endOf(end) }));
-  return { ...common("ended", incident, alerts, reported), items, suppressed: [] };
+  const items = ended.slice(0, ITEMS_MAX).map((end) => ({ ...toItem(end.alert), ...getEndFields(end) }));
+  return { ...getCommonFields("ended", incident, alerts, view), items, suppressed: [] };
 }
 
-function endOf({ ending, endedAtMs, evidence, reason }: EndedAlert): Partial<NotificationItem> {
+function getEndFields({ ending, endedAtMs, evidence, reason }: EndedAlert): Partial<NotificationItem> {
   return { ending, endedAtMs, ...(evidence === "" ? {} : { evidence }), ...(reason === "" ? {} : { reason }) };
 }
 
-function common(kind: ReportKind, incident: Incident, alerts: readonly FiredAlert[], { severity, problems }: Reported) {
+function getCommonFields(
+  kind: ReportKind,
+  incident: Incident,
+  alerts: readonly FiredAlert[],
+  { severity, problems }: IncidentView,
+) {
   const { id, version, trigger, condition, forMs, total, openedMs, returns } = incident;
   return {
     kind,
@@ -114,85 +132,86 @@ function common(kind: ReportKind, incident: Incident, alerts: readonly FiredAler
     total,
     openedMs,
     returns,
-    cluster: clusterOf(alerts.map(({ labels }) => labels)),
-    place: placeOf(alerts),
+    cluster: findCommonCluster(alerts.map(({ labels }) => labels)),
+    place: formatLocation(alerts),
     count: alerts.length,
     alerts: alerts.map(({ joined }) => joined),
-    ...(problems.length === 0 ? {} : { problems: together(problems) }),
+    ...(problems.length === 0 ? {} : { problems: groupProblems(problems) }),
   };
 }
 
-function placeOf(alerts: readonly FiredAlert[]): string {
-  return printable(commonPlace(alerts.map(({ labels }) => labels)), COMMON_PLACE_LENGTH_MAX);
+function formatLocation(alerts: readonly FiredAlert[]): string {
+  return printable(formatCommonLocation(alerts.map(({ labels }) => labels)), COMMON_LOCATION_LENGTH_MAX);
 }
 
-/** @returns the common cluster, or "" if there is none */
-export function clusterOf(all: readonly AlertLabels[]): string {
-  const cluster = all[0]?.["cluster"] ?? "";
-  return all.every((labels) => labels["cluster"] === cluster) ? cluster : "";
+/** Returns the cluster that all the label sets share, or "" if there is none. */
+export function findCommonCluster(labelSets: readonly AlertLabels[]): string {
+  const cluster = labelSets[0]?.["cluster"] ?? "";
+  return labelSets.every((labels) => labels["cluster"] === cluster) ? cluster : "";
 }
 
-function itemOf({ labels, added, limit, evidence, description, activeAtMs, firedAtMs }: FiredAlert): NotificationItem {
-  const own = { ...(added && { added }), ...(limit !== undefined && { limit }) };
-  return { labels, ...own, evidence, description, activeAtMs, firedAtMs, endedAtMs: 0 };
+function toItem({ labels, added, limit, evidence, description, activeAtMs, firedAtMs }: FiredAlert): NotificationItem {
+  const optionalFields = { ...(added && { added }), ...(limit !== undefined && { limit }) };
+  return { labels, ...optionalFields, evidence, description, activeAtMs, firedAtMs, endedAtMs: 0 };
 }
 
-/** Among places of the same size, the cluster says most. */
-const FIRST = "cluster";
+/** Label that wins ties between locations of the same size. The cluster name is the most informative. */
+const PREFERRED_LABEL = "cluster";
 
 /**
- * Describes where hosts are that were lost together, by the smallest place that contains nearly all of them.
+ * Finds the smallest location that contains nearly all of the hosts that were lost together.
  * @param known labels of all hosts
- * @returns "rack 2" or "cluster khab", with names as received from the network; undefined if the hosts have no place in common
+ * @returns a location such as "rack 2" or "cluster khab", with unsanitized names from the network; undefined if the
+ *   hosts have no location in common
  */
-export function smallestPlace(lost: readonly AlertLabels[], known: Iterable<AlertLabels>): string | undefined {
+export function findSmallestLocation(lost: readonly AlertLabels[], known: Iterable<AlertLabels>): string | undefined {
   const shared = new Map<string, string>();
   for (const label of new Set(lost.flatMap((labels) => Object.keys(labels)))) {
     if (label === "host" || SCHEDULER_LABELS.has(label)) continue;
-    const place = sharedLabel(lost, label);
+    const place = findSharedLabel(lost, label);
     if (place !== undefined) shared.set(label, place.name);
   }
   const sizes = new Map([...shared.keys()].map((label) => [label, 0]));
   for (const labels of known) {
     for (const [label, name] of shared) if (labels[label] === name) sizes.set(label, (sizes.get(label) ?? 0) + 1);
   }
-  const sizeOf = (label: string) => (sizes.get(label) ?? 0) - Number(label === FIRST) / 2;
-  const [smallest] = [...shared.keys()].sort((a, b) => sizeOf(a) - sizeOf(b));
+  const getSize = (label: string) => (sizes.get(label) ?? 0) - Number(label === PREFERRED_LABEL) / 2;
+  const [smallest] = [...shared.keys()].sort((a, b) => getSize(a) - getSize(b));
   return smallest === undefined ? undefined : `${smallest} ${shared.get(smallest)}`;
 }
 
 const NOTES_SHOWN_MAX = 5;
 
 /**
- * @param clock formats a time
- * @returns a line for each note about the report's hosts, cluster or incident: "cn011: dead since Tuesday, vendor case 4711
- * (op1, Tue 14:02)"
+ * Formats a line for each note about the report's hosts, cluster or incident: "cn011: dead since Tuesday, vendor case
+ * 4711 (op1, Tue 14:02)".
+ * @param formatTime formats the time of a note
  */
-export function notesAbout(
+export function formatNotes(
   { items, incident }: Pick<IncidentReport, "items" | "incident">,
   notes: readonly Note[],
-  clock: (timeMs: number) => string,
+  formatTime: (timeMs: number) => string,
 ): string[] {
   if (notes.length === 0) return [];
   const hosts = new Set(items.map(({ labels }) => hostKey(labels)));
   const clusters = new Set(["", ...items.map(({ labels }) => labels["cluster"])]);
-  const about = notes.filter((note) => {
+  const relevant = notes.filter((note) => {
     if (note.incident !== "") return note.incident === incident;
     return note.host === "" ? clusters.has(note.cluster) : hosts.has(hostKey(note));
   });
   // Hosts that were drained together have the same reason.
-  const groups = groupBy(about, ({ cluster, host, text, by }) =>
+  const groups = groupBy(relevant, ({ cluster, host, text, by }) =>
     JSON.stringify([text, by, host === "" ? cluster : null]),
   );
   const lines = [...groups.values()].map((group) => {
     const [{ cluster, text, by, atMs, ...first }] = group;
     const names = printable(foldHosts(group.map(({ host }) => printableName(host))), HOSTS_SHOWN_MAX);
     const place = first.host !== "" ? names : first.incident === "" ? printableName(cluster) : "";
-    const when = atMs === 0 ? "" : `, ${clock(atMs)}`;
+    const when = atMs === 0 ? "" : `, ${formatTime(atMs)}`;
     return `${place === "" ? "" : `${place}: `}${printable(text, NOTE_LENGTH_MAX)} (${printableName(by)}${when})`;
   });
-  const more = lines.length - NOTES_SHOWN_MAX;
-  return more > 0 ? [...lines.slice(0, NOTES_SHOWN_MAX), `and ${more} more notes`] : lines;
+  const omittedCount = lines.length - NOTES_SHOWN_MAX;
+  return omittedCount > 0 ? [...lines.slice(0, NOTES_SHOWN_MAX), `and ${omittedCount} more notes`] : lines;
 }
 
 const HOSTS_SHOWN_MAX = 200;
@@ -200,14 +219,14 @@ const REASON_SHOWN_MAX = 200;
 const COMMANDS_LISTED_MAX = 10;
 
 /**
- * @param events of the incident, newest first; only the latest outcome on each host counts
- * @returns the outcomes of each command: "drain: done on cn[208-215], refused for ..."
+ * Summarizes the outcomes of each command: "drain: done on cn[208-215], refused for ...".
+ * @param events the incident's events, newest first; only the latest outcome on each host counts
  */
-export function commandSummary(events: Iterable<AlertEvent>): string[] {
+export function summarizeCommands(events: Iterable<AlertEvent>): string[] {
   const known = new Set<string>();
   const commands = new Map<string, Map<string, string[]>>();
   for (const event of events) {
-    const outcome = outcomeOf(event);
+    const outcome = describeEventOutcome(event);
     const { command = "", step = "run" } = event.details;
     const host = printableName(event.labels["host"] ?? "");
     const key = JSON.stringify([command, event.labels["cluster"], event.labels["host"]]);
@@ -219,24 +238,25 @@ export function commandSummary(events: Iterable<AlertEvent>): string[] {
   }
   return [...commands].slice(0, COMMANDS_LISTED_MAX).map(([name, outcomes]) => {
     const parts = [...outcomes].map(([outcome, hosts]) => {
-      return outcome.replace(HOSTS, () => printable(foldHosts(hosts), HOSTS_SHOWN_MAX));
+      return outcome.replace(HOSTS_PLACEHOLDER, () => printable(foldHosts(hosts), HOSTS_SHOWN_MAX));
     });
     return `${name}: ${parts.join(", ")}`;
   });
 }
 
-/** Placeholder for the hosts. Messages cannot contain it, because they have no control characters. */
-const HOSTS = "\0";
+/** Placeholder for the host list. It cannot occur in a message, because messages contain no control characters. */
+const HOSTS_PLACEHOLDER = "\0";
 
-/** @returns undefined for events without an outcome */
-function outcomeOf({ kind, details }: AlertEvent): string | undefined {
-  const because = (text = "") => (text === "" ? "" : ` (${printable(text, REASON_SHOWN_MAX)})`);
+/** Describes the outcome of a command event. Returns undefined for events without an outcome. */
+function describeEventOutcome({ kind, details }: AlertEvent): string | undefined {
+  const formatReason = (text = "") => (text === "" ? "" : ` (${printable(text, REASON_SHOWN_MAX)})`);
   if (kind === "command-rejected")
-    return `refused for ${HOSTS}${because(withLastLine(details["reason"] ?? "", details))}`;
-  if (kind === "command-unknown") return `may not have finished on ${HOSTS}${because(details["reason"])}`;
+    return `refused for ${HOSTS_PLACEHOLDER}${formatReason(withLastLine(details["reason"] ?? "", details))}`;
+  if (kind === "command-unknown")
+    return `may not have finished on ${HOSTS_PLACEHOLDER}${formatReason(details["reason"])}`;
   if (kind !== "command-finished") return undefined;
   const { exitCode, signal, error, timedOut } = details;
-  if (exitCode === "0") return `done on ${HOSTS}`;
+  if (exitCode === "0") return `done on ${HOSTS_PLACEHOLDER}`;
   const why = timedOut === "true" ? "timed out" : (error ?? (signal ? `killed by ${signal}` : `exit code ${exitCode}`));
-  return `failed on ${HOSTS}${because(why)}`;
+  return `failed on ${HOSTS_PLACEHOLDER}${formatReason(why)}`;
 }

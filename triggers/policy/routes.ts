@@ -1,86 +1,102 @@
-/** Decides whom an alert reaches, and how soon. */
+/** Decides who is notified of an alert, and how soon. */
 import type { Severity } from "../../core/model/alerts/alert.js";
-import { SENDING, type Sending } from "../../core/model/alerts/incident.js";
-import { alertTest, type Filtered } from "../state/silence.js";
-import { filterOf, type PolicyConfig } from "./config.js";
+import { SENDING_MODES, type SendingMode } from "../../core/model/alerts/incident.js";
+import { compileAlertFilter, type FilterableAlert } from "../state/silence.js";
+import { type PolicyConfig, toAlertFilter } from "./config.js";
 
-/** A trigger's own settings; undefined if not set. */
+/** A trigger's own routing settings. Settings that are not configured are undefined. */
 export interface RoutedTrigger {
-  /** As configured now: a limit may have changed while alerts kept firing. */
+  /** The condition as currently configured. Its limit may have changed since the alerts started firing. */
   readonly condition: string;
   readonly notify: readonly string[] | undefined;
-  readonly sending: Sending | undefined;
+  readonly sending: SendingMode | undefined;
   readonly run: readonly string[];
-  /** Address of a page that explains what to do, or "". */
+  /** URL of the runbook, or "" if there is none. */
   readonly runbook: string;
-  /** Whether alerts of hosts that are absent on purpose are reported too. */
+  /** Whether alerts are also reported for hosts with a planned absence. */
   readonly despiteAbsence: boolean;
 }
 
-/** Who else is notified while nobody acknowledges an alert. */
+/** Defines which additional receivers are notified while an alert remains unacknowledged. */
 export interface Escalation {
-  /** Receivers notified from the start. */
+  /** The receivers that are notified first. */
   readonly first: readonly string[];
   readonly steps: NonNullable<PolicyConfig["routes"][number]["escalate"]>;
 }
 
 export interface Routes {
-  /** How soon each receiver is notified, by its name. */
-  readonly sending: ReadonlyMap<string, Sending>;
+  /** The sending mode for each receiver, keyed by receiver name. */
+  readonly sending: ReadonlyMap<string, SendingMode>;
   readonly escalations: readonly Escalation[];
 }
 
-export type FindRoutes = (alert: Filtered, severity: Severity, trigger: RoutedTrigger | undefined) => Routes;
+export type FindRoutes = (alert: FilterableAlert, severity: Severity, trigger: RoutedTrigger | undefined) => Routes;
 
-const BY_SEVERITY: Readonly<Record<Severity, Sending>> = { critical: "at-once", warning: "weekly", info: "never" };
+const SENDING_MODE_BY_SEVERITY: Readonly<Record<Severity, SendingMode>> = {
+  critical: "at-once",
+  warning: "weekly",
+  info: "never",
+};
 
 /**
- * If a trigger names receivers, they are notified at once. Otherwise, the first matching route decides, then the severity.
- * Routes with `continue` only add their receivers.
- * @param receivers names of all receivers; "default", or else all of them, is used if no receivers are named
+ * Creates the function that routes alerts. If a trigger specifies receivers, they are notified immediately. Otherwise,
+ * the first matching route applies, and if no route matches, the severity decides. Routes with `continue` only add
+ * their receivers.
+ * @param receivers names of all receivers. Alerts without explicit receivers go to the receiver named "default", or to
+ *   all receivers if there is no default
  */
-export function routing(routes: PolicyConfig["routes"], receivers: readonly string[]): FindRoutes {
+export function createRouter(routes: PolicyConfig["routes"], receivers: readonly string[]): FindRoutes {
   const fallback = receivers.includes("default") ? ["default"] : receivers;
   const prepared = routes.map(({ escalate: steps, ...route }) => ({
     ...route,
-    test: alertTest(filterOf(route.match)),
+    test: compileAlertFilter(toAlertFilter(route.match)),
     escalations: steps === undefined ? [] : [{ first: route.notify ?? fallback, steps }],
   }));
   return (alert, severity, trigger) => {
-    const found = new Map<string, Sending>();
+    const sendingByReceiver = new Map<string, SendingMode>();
     const escalations: Escalation[] = [];
-    const routed: Routes = { sending: found, escalations };
-    const add = (names: readonly string[], sending: Sending) => {
-      for (const name of names) found.set(name, soonest([found.get(name) ?? "never", sending]));
+    const routed: Routes = { sending: sendingByReceiver, escalations };
+    const add = (names: readonly string[], sending: SendingMode) => {
+      for (const name of names)
+        sendingByReceiver.set(name, pickMostUrgent([sendingByReceiver.get(name) ?? "never", sending]));
     };
-    const usual = BY_SEVERITY[severity];
-    for (const { match, test, notify = fallback, send, escalations: own, continue: isAddition } of prepared) {
-      // If the trigger names receivers, only routes with `continue` matter.
-      if (trigger?.notify !== undefined && !isAddition) continue;
+    const defaultSending = SENDING_MODE_BY_SEVERITY[severity];
+    for (const {
+      match,
+      test,
+      notify = fallback,
+      send,
+      escalations: routeEscalations,
+      continue: isAdditive,
+    } of prepared) {
+      // If the trigger specifies receivers, only routes with `continue` apply.
+      if (trigger?.notify !== undefined && !isAdditive) continue;
       if ((match.severity ?? severity) !== severity || !test(alert)) continue;
-      add(notify, trigger?.sending ?? send ?? usual);
-      escalations.push(...own);
-      if (!isAddition) return routed;
+      add(notify, trigger?.sending ?? send ?? defaultSending);
+      escalations.push(...routeEscalations);
+      if (!isAdditive) return routed;
     }
-    if (trigger?.notify === undefined) add(fallback, trigger?.sending ?? usual);
+    if (trigger?.notify === undefined) add(fallback, trigger?.sending ?? defaultSending);
     else add(trigger.notify, trigger.sending ?? "at-once");
     return routed;
   };
 }
 
 /**
- * Replaces duty rosters by the people on duty.
- * @param peopleOf returns the people on duty for a roster, otherwise the receiver itself
+ * Replaces duty rosters with the people on duty.
+ * @param resolveReceiver returns the people on duty for a roster, otherwise the receiver itself
  */
-export function withPeople(routes: Routes, peopleOf: (receiver: string) => readonly string[]): Routes {
-  const sending = new Map<string, Sending>();
-  for (const [receiver, how] of routes.sending) {
-    for (const name of peopleOf(receiver)) sending.set(name, soonest([sending.get(name) ?? "never", how]));
+export function resolveRosters(routes: Routes, resolveReceiver: (receiver: string) => readonly string[]): Routes {
+  const sending = new Map<string, SendingMode>();
+  for (const [receiver, mode] of routes.sending) {
+    for (const name of resolveReceiver(receiver))
+      sending.set(name, pickMostUrgent([sending.get(name) ?? "never", mode]));
   }
   return { ...routes, sending };
 }
 
-export function soonest(all: Iterable<Sending>): Sending {
-  const ranks = [...all].map((sending) => SENDING.indexOf(sending));
-  return SENDING[Math.min(SENDING.length - 1, ...ranks)] as Sending;
+/** Returns the most urgent of the sending modes, or "never" if there are none. */
+export function pickMostUrgent(modes: Iterable<SendingMode>): SendingMode {
+  const ranks = [...modes].map((sending) => SENDING_MODES.indexOf(sending));
+  return SENDING_MODES[Math.min(SENDING_MODES.length - 1, ...ranks)] as SendingMode;
 }

@@ -1,33 +1,39 @@
-/** What the policy needs from the configuration. */
+/** Policy settings derived from the configuration. */
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import type { Note } from "../../core/model/alerts/note.js";
 import { Calendar } from "./calendar.js";
-import { filterOf, type PolicyConfig } from "./config.js";
-import { type RoutedTrigger, routing } from "./routes.js";
+import { type PolicyConfig, toAlertFilter } from "./config.js";
+import { createRouter, type RoutedTrigger } from "./routes.js";
 import { type PlannedAbsence, Suppression, type SuppressionOptions } from "./suppression.js";
 
-/** What the policy can ask. Defaults: no host is known or absent on purpose, no command runs, only hosts measure themselves. */
+/**
+ * Lookups available to the policy. The defaults assume no known hosts, no planned absences, no running commands, and no
+ * hosts measured by other devices.
+ */
 export interface PolicyContext extends Partial<Pick<SuppressionOptions, "isMeasuredElsewhere">> {
   readonly absenceReason?: PlannedAbsence;
-  /** Whether commands of the incident with this id may still fail. */
+  /** Whether the incident with this ID still has commands that could fail. */
   readonly isAwaited?: (incident: string) => boolean;
   /** Duty rosters. */
   readonly duty?: {
     readonly names: readonly string[];
-    /** @returns the people on duty at that time for a roster, otherwise the receiver itself */
-    peopleOf(receiver: string, nowMs: number): readonly string[];
+    /** Returns the people on duty at the given time for a roster, otherwise the receiver itself. */
+    resolveReceiver(receiver: string, nowMs: number): readonly string[];
   };
-  /** Labels of every known host. */
+  /** Returns the labels of every known host. */
   readonly hosts?: () => Iterable<AlertLabels>;
   /** Receivers that show who has acknowledged an incident. */
   readonly chats?: readonly string[];
   readonly openNotes?: () => readonly Note[];
 }
 
-export type PolicySettings = ReturnType<typeof policySettings>;
+export type PolicySettings = ReturnType<typeof createPolicySettings>;
 
-/** @param receivers names of all receivers */
-export function policySettings(
+/**
+ * Builds the policy's routes, suppression rules, timing and calendars from the configuration.
+ * @param receivers names of all receivers
+ */
+export function createPolicySettings(
   { notifications, routes, inhibit, maintenance }: PolicyConfig,
   triggers: ReadonlyMap<string, RoutedTrigger>,
   receivers: readonly string[],
@@ -41,12 +47,12 @@ export function policySettings(
     triggers,
     receivers: new Set(receivers),
     chats: new Set(chats),
-    findRoutes: routing(routes, [...receivers, ...(duty?.names ?? [])]),
+    findRoutes: createRouter(routes, [...receivers, ...(duty?.names ?? [])]),
     suppression: new Suppression({
       inhibitions: inhibit,
       maintenance: maintenance.map(({ at, for: durationMs, on, why }) => ({
         calendar: new Calendar({ at, durationMs, timezone }),
-        filter: filterOf(on),
+        filter: toAlertFilter(on),
         why,
       })),
       isPlanned: absenceReason,

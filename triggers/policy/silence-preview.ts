@@ -1,4 +1,3 @@
-/** Shows what a silence would do before somebody creates it. */
 import { printableName } from "../../core/base/printable.js";
 import { KnownNames } from "../../core/config/known-names.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
@@ -6,7 +5,13 @@ import type { OtherSilence, SilencePreview } from "../../core/model/alerts/incid
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import type { AlertStates } from "../state/alert-states.js";
-import { type AlertFilter, alertTest, filterText, patternsOf, type Silence } from "../state/silence.js";
+import {
+  type AlertFilter,
+  compileAlertFilter,
+  formatFilter,
+  listFilterPatterns,
+  type Silence,
+} from "../state/silence.js";
 import type { Policy } from "./policy.js";
 
 const HELD_MAX = 100;
@@ -14,22 +19,25 @@ const OTHERS_MAX = 20;
 
 export interface SilenceLimits {
   readonly longestMs: number;
-  /** Silences for more hosts have to be confirmed. */
+  /** Maximum number of hosts that a silence may cover without confirmation. */
   readonly hosts: number;
 }
 
 export interface PreviewOptions {
   readonly states: AlertStates;
   readonly policy: Pick<Policy, "incidents" | "allSilences">;
-  /** Labels of every known host. */
+  /** Returns the labels of every known host. */
   readonly hosts: () => Iterable<AlertLabels>;
-  /** Names of all triggers in force. */
+  /** Names of all active triggers. */
   readonly triggers: readonly string[];
   readonly limits: SilenceLimits;
   readonly nowMs: () => number;
 }
 
-/** @param silence may exist already */
+/**
+ * Previews the effects of a silence.
+ * @param silence a proposed or existing silence
+ */
 export function previewSilence(silence: Silence, options: PreviewOptions): SilencePreview {
   const { states, policy } = options;
   const { filter, fromMs } = silence;
@@ -40,13 +48,13 @@ export function previewSilence(silence: Silence, options: PreviewOptions): Silen
     const isHeld = next !== undefined && after.get(id)?.next === undefined;
     return isHeld ? [{ trigger, place, receiver: next.receiver, atMs: next.atMs }] : [];
   });
-  const isMatching = alertTest(filter);
+  const isMatching = compileAlertFilter(filter);
   const alerts = [...states.incidents.values()].flatMap(({ id, trigger, severity, firing }) => {
-    const isThere = [...firing.values()].some((alert) => isMatching(alert));
-    return isThere ? [{ trigger, severity, place: after.get(id)?.place ?? "" }] : [];
+    const hasMatch = [...firing.values()].some((alert) => isMatching(alert));
+    return hasMatch ? [{ trigger, severity, place: after.get(id)?.place ?? "" }] : [];
   });
   const known = [...options.hosts()];
-  const matching = known.filter(testsOf(filter).isHost);
+  const matching = known.filter(createMatchers(filter).isHost);
   const { triggers: _, ...place } = filter;
   const isAboutHosts = Object.keys(place).length > 0;
   const hosts = [...groupBy(isAboutHosts ? matching : [], ({ cluster = "" }) => cluster)].map(([cluster, all]) => {
@@ -56,54 +64,58 @@ export function previewSilence(silence: Silence, options: PreviewOptions): Silen
     hosts,
     alerts,
     held: held.slice(0, HELD_MAX),
-    others: othersLike(silence, matching, options),
-    doubt: doubtsOf(filter, known, isAboutHosts ? matching.length : undefined, options).join("; "),
+    others: findOverlapping(silence, matching, options),
+    doubt: listWarnings(filter, known, isAboutHosts ? matching.length : undefined, options).join("; "),
   };
 }
 
-/** @returns other silences and maintenance that cover some of the same hosts at some of the same time */
-function othersLike(
+/** Finds other silences and maintenance periods that overlap this one in both hosts and time. */
+function findOverlapping(
   { id, filter, fromMs, untilMs }: Silence,
   hosts: readonly AlertLabels[],
   { states, policy, triggers, nowMs }: PreviewOptions,
 ): OtherSilence[] {
-  const names = triggers.filter(testsOf(filter).isTrigger);
+  const names = triggers.filter(createMatchers(filter).isTrigger);
   return policy
     .allSilences(states, nowMs())
     .filter((other) => {
       if (other.id === id || other.untilMs <= fromMs || other.fromMs >= untilMs) return false;
-      const { isHost, isTrigger } = testsOf(other.filter);
+      const { isHost, isTrigger } = createMatchers(other.filter);
       return names.some(isTrigger) && hosts.some(isHost);
     })
     .slice(0, OTHERS_MAX)
     .map(({ id, kind, filter, by, why, fromMs, untilMs }) => {
-      return { id, kind, what: filterText(filter), by, why, fromMs, untilMs };
+      return { id, kind, what: formatFilter(filter), by, why, fromMs, untilMs };
     });
 }
 
-/** @param count number of matching hosts; undefined if the filter is not about hosts */
-function doubtsOf(
+/**
+ * Lists the reasons why a silence needs confirmation.
+ * @param count number of matching hosts; undefined if the filter does not select hosts
+ */
+function listWarnings(
   filter: AlertFilter,
   hosts: readonly AlertLabels[],
   count: number | undefined,
   { limits, triggers }: PreviewOptions,
 ): string[] {
   const known = new KnownNames({ trigger: triggers }, hosts);
-  const doubts = patternsOf(filter).flatMap((patterns) => known.fault(patterns, true) ?? []);
-  if (doubts.length === 0 && count === 0) {
-    doubts.push(`no known host matches ${printableName(filterText({ ...filter, triggers: undefined }))}`);
+  const warnings = listFilterPatterns(filter).flatMap((patterns) => known.findProblem(patterns, true) ?? []);
+  if (warnings.length === 0 && count === 0) {
+    warnings.push(`no known host matches ${printableName(formatFilter({ ...filter, triggers: undefined }))}`);
   }
-  // Only stars match empty names.
-  if (alertTest(filter)({ trigger: "", labels: { cluster: "", host: "" } })) doubts.push("everything matches");
-  if (count !== undefined && count > limits.hosts) doubts.push(`${count} hosts match, more than ${limits.hosts}`);
-  return doubts;
+  // A filter that matches empty names consists only of wildcards, so it matches every alert.
+  if (compileAlertFilter(filter)({ trigger: "", labels: { cluster: "", host: "" } }))
+    warnings.push("the silence matches all alerts");
+  if (count !== undefined && count > limits.hosts) warnings.push(`${count} hosts match, more than ${limits.hosts}`);
+  return warnings;
 }
 
-/** Tests hosts and triggers separately. */
-function testsOf({ triggers, ...place }: AlertFilter) {
-  const [isPlace, isNamed] = [alertTest(place), alertTest({ triggers })];
+/** Creates separate predicates for the hosts and the triggers of a filter. */
+function createMatchers({ triggers, ...place }: AlertFilter) {
+  const [matchesLocation, matchesTrigger] = [compileAlertFilter(place), compileAlertFilter({ triggers })];
   return {
-    isHost: (labels: AlertLabels) => isPlace({ trigger: "", labels }),
-    isTrigger: (trigger: string) => isNamed({ trigger, labels: {} }),
+    isHost: (labels: AlertLabels) => matchesLocation({ trigger: "", labels }),
+    isTrigger: (trigger: string) => matchesTrigger({ trigger, labels: {} }),
   };
 }

@@ -1,25 +1,34 @@
-/** Decides whether notifications of an alert are suppressed, and why. Evaluation is not affected. */
+/** Decides whether an alert's notifications are suppressed, and why. Suppression does not affect evaluation. */
 import { getOrInsert } from "../../core/base/maps.js";
 import { SEVERITIES, type Severity } from "../../core/model/alerts/alert.js";
-import { acknowledgementText, CONFIGURED_ID } from "../../core/model/alerts/incident.js";
+import { CONFIGURED_ID_PREFIX, formatAcknowledgement } from "../../core/model/alerts/incident.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { FiredAlert } from "../state/incident.js";
-import { type AlertFilter, type AlertTest, alertTest, type Filtered, type Silence } from "../state/silence.js";
+import {
+  type AlertFilter,
+  type AlertMatcher,
+  compileAlertFilter,
+  type FilterableAlert,
+  type Silence,
+} from "../state/silence.js";
 import type { Calendar } from "./calendar.js";
 
-/** While one trigger fires, others with the same labels are not reported. */
+/**
+ * An inhibition rule. While the source trigger is firing, alerts from other triggers with matching labels are
+ * suppressed.
+ */
 export interface Inhibition {
-  /** Patterns for triggers. */
+  /** Name patterns of the inhibiting triggers. */
   readonly by: readonly string[];
   readonly suppresses: readonly string[];
   readonly equal: readonly string[];
 }
 
 /**
- * Triggers that say that a host is lost, or only its data, the widest cause first. Each suppresses the ones after it and everything else that is
- * known only through the host.
+ * Triggers that indicate the loss of a host or its data, ordered from the broadest cause to the narrowest. Each one
+ * suppresses the triggers after it and all other alerts that depend on data from the host.
  */
-export const LOST_HOST = [
+export const HOST_LOSS_TRIGGERS = [
   "place-silent",
   "cluster-down",
   "infra-down",
@@ -28,14 +37,14 @@ export const LOST_HOST = [
   "not-measuring",
 ];
 
-/** Recurring maintenance from the configuration. */
+/** A recurring maintenance period from the configuration. */
 export interface Maintenance {
   readonly calendar: Calendar;
   readonly filter: AlertFilter;
   readonly why: string;
 }
 
-/** Returns why a host is absent on purpose; undefined if it is not. */
+/** Returns the reason for a host's planned absence, or undefined if there is none. */
 export type PlannedAbsence = (cluster: string, host: string) => string | undefined;
 
 export interface SuppressionOptions {
@@ -44,42 +53,49 @@ export interface SuppressionOptions {
   readonly isPlanned: PlannedAbsence;
   /** Names of triggers whose alerts are reported despite planned absence. */
   readonly despiteAbsence: ReadonlySet<string>;
-  /** Whether another device, such as a BMC, has sent the alert's metrics since its host went silent. */
+  /** Whether another device, such as a BMC, has sent the alert's metrics since the host went silent. */
   readonly isMeasuredElsewhere: (alert: FiredAlert) => boolean;
 }
 
 interface Rule {
-  readonly isCause: AlertTest;
-  readonly isConsequence: AlertTest;
+  readonly isCause: AlertMatcher;
+  readonly isConsequence: AlertMatcher;
   readonly equal: readonly string[];
 }
 
+/**
+ * Stores the inhibition rules and configured maintenance periods, and combines them with silences to determine what is
+ * suppressed at a given time.
+ */
 export class Suppression {
   readonly #options: SuppressionOptions;
   readonly #rules: readonly Rule[];
-  readonly #maintenance: readonly (Maintenance & { readonly test: AlertTest })[];
-  /** Filters never change, so their tests are made once. */
-  readonly #tests = new WeakMap<Silence, AlertTest>();
+  readonly #maintenance: readonly (Maintenance & { readonly test: AlertMatcher })[];
+  /** Cached predicate for each silence. Filters never change, so each predicate is created only once. */
+  readonly #matchers = new WeakMap<Silence, AlertMatcher>();
 
   constructor(options: SuppressionOptions) {
     this.#options = options;
     this.#rules = options.inhibitions.map(({ by, suppresses, equal }) => ({
-      isCause: alertTest({ triggers: by }),
-      isConsequence: alertTest({ triggers: suppresses }),
+      isCause: compileAlertFilter({ triggers: by }),
+      isConsequence: compileAlertFilter({ triggers: suppresses }),
       equal,
     }));
-    this.#maintenance = options.maintenance.map((window) => ({ ...window, test: alertTest(window.filter) }));
+    this.#maintenance = options.maintenance.map((window) => ({ ...window, test: compileAlertFilter(window.filter) }));
   }
 
-  /** @param silences all of them, including those not in force */
-  at(states: AlertStates, nowMs: number, silences: Iterable<Silence> = states.silences.values()): SuppressionNow {
+  /**
+   * Returns the suppression state at the given time.
+   * @param silences all silences, including inactive ones
+   */
+  at(states: AlertStates, nowMs: number, silences: Iterable<Silence> = states.silences.values()): SuppressionSnapshot {
     const { isPlanned, despiteAbsence, isMeasuredElsewhere } = this.#options;
-    const inForce = [...silences].filter(({ fromMs, untilMs }) => fromMs <= nowMs && nowMs < untilMs);
-    const windows = this.#maintenance.filter(({ calendar }) => calendar.activeUntilMs(nowMs) !== undefined);
-    return new SuppressionNow(states, {
+    const active = [...silences].filter(({ fromMs, untilMs }) => fromMs <= nowMs && nowMs < untilMs);
+    const windows = this.#maintenance.filter(({ calendar }) => calendar.getPeriodEndMs(nowMs) !== undefined);
+    return new SuppressionSnapshot(states, {
       isMeasuredElsewhere,
-      decisionOn: (alert) => {
-        const silence = inForce.find((candidate) => this.matches(candidate, alert));
+      getDecision: (alert) => {
+        const silence = active.find((candidate) => this.matches(candidate, alert));
         if (silence !== undefined) {
           const { kind, by, why, fromMs } = silence;
           return { reason: kind === "silence" ? `silenced by ${by}: ${why}` : `maintenance: ${why}`, atMs: fromMs };
@@ -91,45 +107,46 @@ export class Suppression {
         const planned = isPlanned(cluster, host);
         return planned === undefined ? undefined : { reason: `planned absence: ${planned}` };
       },
-      inhibitedBy: this.#inhibitedBy(states),
+      inhibitedBy: this.#createInhibitionLookup(states),
     });
   }
 
-  /** Maintenance from the configuration, current or next, in the form of silences. */
-  configured(nowMs: number): Silence[] {
+  /** Returns the current or next period of each configured maintenance schedule as a silence. */
+  listConfigured(nowMs: number): Silence[] {
     return this.#maintenance.flatMap(({ calendar, filter, why }, i) => {
-      const stretch = calendar.nearest(nowMs);
-      const common = { id: `${CONFIGURED_ID}${i + 1}`, kind: "maintenance", by: "configuration" } as const;
-      return stretch === undefined ? [] : [{ ...common, ...stretch, filter, why }];
+      const period = calendar.findPeriod(nowMs);
+      const common = { id: `${CONFIGURED_ID_PREFIX}${i + 1}`, kind: "maintenance", by: "configuration" } as const;
+      return period === undefined ? [] : [{ ...common, ...period, filter, why }];
     });
   }
 
-  /** @returns a function that tells why nobody is notified of a host that is down, if people decided so */
-  silencedHostsAt(states: AlertStates, nowMs: number, kinds: readonly Silence["kind"][]): PlannedAbsence {
+  /** Creates a function that returns the reason if a host's downtime is covered by a silence or maintenance period. */
+  createSilencedHostLookup(states: AlertStates, nowMs: number, kinds: readonly Silence["kind"][]): PlannedAbsence {
     const silences = [...states.silences.values()].filter(
       ({ kind, fromMs, untilMs }) => kinds.includes(kind) && fromMs <= nowMs && nowMs < untilMs,
     );
-    const windows = this.#maintenance.filter(({ calendar }) => calendar.activeUntilMs(nowMs) !== undefined);
+    const windows = this.#maintenance.filter(({ calendar }) => calendar.getPeriodEndMs(nowMs) !== undefined);
     if (silences.length + windows.length === 0) return () => undefined;
     return (cluster, host) => {
       const down = { trigger: "host-down", labels: { cluster, host } };
-      return (silences.find((one) => this.matches(one, down)) ?? windows.find(({ test }) => test(down)))?.why;
+      return (silences.find((candidate) => this.matches(candidate, down)) ?? windows.find(({ test }) => test(down)))
+        ?.why;
     };
   }
 
-  /** Alerts about the collector itself cannot be silenced. */
-  matches(silence: Silence, alert: Filtered): boolean {
-    const test = getOrInsert(this.#tests, silence, () => alertTest(silence.filter));
+  /** Whether the silence covers the alert. Alerts about the collector itself cannot be silenced. */
+  matches(silence: Silence, alert: FilterableAlert): boolean {
+    const test = getOrInsert(this.#matchers, silence, () => compileAlertFilter(silence.filter));
     return alert.labels["collector"] === undefined && test(alert);
   }
 
-  /** @returns a function that finds the cause of an alert according to the configuration */
-  #inhibitedBy(states: AlertStates): Rules["inhibitedBy"] {
+  /** Creates a function that finds the cause of an alert according to the inhibition rules. */
+  #createInhibitionLookup(states: AlertStates): Rules["inhibitedBy"] {
     const causes = new Map<Rule, ReadonlyMap<string, string>>();
     return (alert) => {
       for (const rule of this.#rules) {
         if (!rule.isConsequence(alert) || rule.isCause(alert)) continue;
-        const cause = getOrInsert(causes, rule, () => causesOf(rule, states)).get(keyOf(rule, alert));
+        const cause = getOrInsert(causes, rule, () => findFiringCauses(rule, states)).get(getRuleKey(rule, alert));
         if (cause !== undefined) return cause;
       }
       return undefined;
@@ -137,43 +154,46 @@ export class Suppression {
   }
 }
 
-/** Firing causes, by the labels that they share with their consequences. */
-function causesOf(rule: Rule, states: AlertStates): Map<string, string> {
+/** Returns the firing causes, keyed by the labels that they share with the alerts they suppress. */
+function findFiringCauses(rule: Rule, states: AlertStates): Map<string, string> {
   const causes = new Map<string, string>();
   for (const { firing } of states.incidents.values()) {
     for (const alert of firing.values()) {
       if (!rule.isCause(alert)) break;
-      causes.set(keyOf(rule, alert), alert.trigger);
+      causes.set(getRuleKey(rule, alert), alert.trigger);
     }
   }
   return causes;
 }
 
-function keyOf({ equal }: Rule, { labels }: Filtered): string {
+function getRuleKey({ equal }: Rule, { labels }: FilterableAlert): string {
   return JSON.stringify(equal.map((name) => labels[name] ?? null));
 }
 
-/** A decision by a person or the calendar to suppress an alert. */
+/** A deliberate decision to suppress an alert, made by a user or by a schedule. */
 interface Decision {
   readonly reason: string;
-  /** Start, epoch ms; undefined if the decision covers anything that happens to the host. */
+  /**
+   * Time of the decision in epoch ms; undefined if the suppression applies to all of the host's alerts regardless of
+   * when they start.
+   */
   readonly atMs?: number;
 }
 
 interface Rules extends Pick<SuppressionOptions, "isMeasuredElsewhere"> {
-  readonly decisionOn: (alert: Filtered) => Decision | undefined;
-  readonly inhibitedBy: (alert: Filtered) => string | undefined;
+  readonly getDecision: (alert: FilterableAlert) => Decision | undefined;
+  readonly inhibitedBy: (alert: FilterableAlert) => string | undefined;
 }
 
-/** Whether the receiver knows about a cause, or will within minutes. */
+/** Whether the receiver has been notified of a root-cause alert, or will be within a few minutes. */
 export type IsNotified = (cause: FiredAlert) => boolean;
 
-/** Explains for one moment why alerts are not reported. */
-export class SuppressionNow {
+/** A point-in-time view of which alerts are suppressed and why. */
+export class SuppressionSnapshot {
   readonly #states: AlertStates;
   readonly #rules: Rules;
-  /** Firing alerts of lost hosts, widest cause first. */
-  readonly #lost = new Map<string, FiredAlert[]>();
+  /** Firing alerts for each lost host, with the broadest cause first. */
+  readonly #lossAlerts = new Map<string, FiredAlert[]>();
   readonly #covered = new Map<string, ReadonlySet<number>>();
   readonly #decisions = new Map<FiredAlert, Decision | undefined>();
 
@@ -181,85 +201,98 @@ export class SuppressionNow {
     this.#states = states;
     this.#rules = rules;
     const firing = [...states.incidents.values()].flatMap((incident) => [...incident.firing.values()]);
-    for (const { trigger, labels } of firing) if (isLoss(trigger)) this.#lost.set(hostKey(labels), []);
-    if (this.#lost.size > 0) for (const alert of firing) this.#lost.get(hostKey(alert.labels))?.push(alert);
-    for (const alerts of this.#lost.values()) alerts.sort((a, b) => rankOf(a.trigger) - rankOf(b.trigger));
+    for (const { trigger, labels } of firing) if (isLoss(trigger)) this.#lossAlerts.set(getHostKey(labels), []);
+    if (this.#lossAlerts.size > 0)
+      for (const alert of firing) this.#lossAlerts.get(getHostKey(alert.labels))?.push(alert);
+    for (const alerts of this.#lossAlerts.values())
+      alerts.sort((a, b) => getCauseRank(a.trigger) - getCauseRank(b.trigger));
   }
 
-  /** @returns why notifications are suppressed on purpose; "" if they are not */
-  decisionOn(alert: FiredAlert): string {
-    return this.#decisionOn(alert)?.reason ?? "";
+  /** Returns why notifications are deliberately suppressed, or "" if they are not. */
+  getDecision(alert: FiredAlert): string {
+    return this.#findDecision(alert)?.reason ?? "";
   }
 
-  /** @returns the silence, maintenance or planned absence that applies to it, even if it is acknowledged; "" if there is none */
-  silenceOn(alert: FiredAlert): string {
-    return this.#rules.decisionOn(alert)?.reason ?? "";
+  /**
+   * Describes the silence, maintenance period or planned absence that applies to the alert, or returns "" if there is
+   * none. Acknowledgements are ignored.
+   */
+  getSilenceReason(alert: FiredAlert): string {
+    return this.#rules.getDecision(alert)?.reason ?? "";
   }
 
-  /** @returns why the receiver is currently not notified of the alert; "" if it is */
-  reasonFor(alert: FiredAlert, isNotified: IsNotified): string {
-    const decision = this.decisionOn(alert);
+  /** Returns why the alert is currently suppressed for the receiver, or "" if it is not. */
+  getReasonFor(alert: FiredAlert, isNotified: IsNotified): string {
+    const decision = this.getDecision(alert);
     if (decision !== "") return decision;
-    const cause = this.#causesOf(alert).find((one) => isNotified(one) || this.#isDecided(one));
+    const cause = this.#findCauses(alert).find(
+      (candidate) => isNotified(candidate) || this.#isDeliberatelySuppressed(candidate),
+    );
     const name = cause?.trigger ?? this.#rules.inhibitedBy(alert);
     return name === undefined ? "" : `caused by ${name}`;
   }
 
-  /** A cause has at least the severity of the alerts that it hides. */
-  severityOf(alert: FiredAlert): Severity {
+  /** Returns the effective severity. A root-cause alert is at least as severe as the alerts that it suppresses. */
+  getSeverity(alert: FiredAlert): Severity {
     if (alert.severity === "critical" || !isLoss(alert.trigger)) return alert.severity;
-    const hidden = (this.#lost.get(hostKey(alert.labels)) ?? []).filter((other) => this.#hides(alert, other));
-    return worst([alert.severity, ...hidden.map(({ severity }) => severity)]);
+    const hiddenAlerts = (this.#lossAlerts.get(getHostKey(alert.labels)) ?? []).filter((other) =>
+      this.#suppresses(alert, other),
+    );
+    return getWorstSeverity([alert.severity, ...hiddenAlerts.map(({ severity }) => severity)]);
   }
 
-  #causesOf(alert: FiredAlert): FiredAlert[] {
-    return (this.#lost.get(hostKey(alert.labels)) ?? []).filter((cause) => this.#hides(cause, alert));
+  #findCauses(alert: FiredAlert): FiredAlert[] {
+    return (this.#lossAlerts.get(getHostKey(alert.labels)) ?? []).filter((cause) => this.#suppresses(cause, alert));
   }
 
-  #hides(cause: FiredAlert, alert: FiredAlert): boolean {
-    if (!isLoss(cause.trigger) || rankOf(cause.trigger) >= rankOf(alert.trigger)) return false;
+  #suppresses(cause: FiredAlert, alert: FiredAlert): boolean {
+    if (!isLoss(cause.trigger) || getCauseRank(cause.trigger) >= getCauseRank(alert.trigger)) return false;
     return isLoss(alert.trigger) || !this.#rules.isMeasuredElsewhere(alert);
   }
 
-  /** Whether a person has silenced or acknowledged the loss; later losses are not covered. */
-  #isDecided(cause: FiredAlert): boolean {
-    const decision = this.#decisionOn(cause);
+  /**
+   * Whether a user has silenced or acknowledged this host-loss alert. Alerts that started after the user's action are
+   * not covered.
+   */
+  #isDeliberatelySuppressed(cause: FiredAlert): boolean {
+    const decision = this.#findDecision(cause);
     return decision !== undefined && cause.activeAtMs <= (decision.atMs ?? cause.activeAtMs);
   }
 
-  #decisionOn(alert: FiredAlert): Decision | undefined {
+  #findDecision(alert: FiredAlert): Decision | undefined {
     if (!this.#decisions.has(alert)) {
-      const silence = this.#rules.decisionOn(alert);
-      const acknowledged = this.#acknowledged(alert);
+      const silence = this.#rules.getDecision(alert);
+      const acknowledged = this.#findAcknowledgement(alert);
       const both = silence && acknowledged && { reason: `${silence.reason}; ${acknowledged.reason}` };
       this.#decisions.set(alert, both ?? silence ?? acknowledged);
     }
     return this.#decisions.get(alert);
   }
 
-  #acknowledged(alert: FiredAlert): Decision | undefined {
+  #findAcknowledgement(alert: FiredAlert): Decision | undefined {
     const { acknowledgement } = this.#states.incidents.get(alert.incident) ?? {};
     if (acknowledgement === undefined) return undefined;
     const covered = getOrInsert(this.#covered, alert.incident, () => new Set(acknowledgement.covers));
-    return covered.has(alert.joined) ? { reason: acknowledgementText(acknowledgement) } : undefined;
+    return covered.has(alert.joined) ? { reason: formatAcknowledgement(acknowledgement) } : undefined;
   }
 }
 
-export function worst(all: readonly Severity[]): Severity {
-  return SEVERITIES[Math.max(0, ...all.map((severity) => SEVERITIES.indexOf(severity)))] as Severity;
+/** Returns the highest severity in the list, or the lowest possible severity if the list is empty. */
+export function getWorstSeverity(severities: readonly Severity[]): Severity {
+  return SEVERITIES[Math.max(0, ...severities.map((severity) => SEVERITIES.indexOf(severity)))] as Severity;
 }
 
 function isLoss(trigger: string): boolean {
-  return LOST_HOST.includes(trigger);
+  return HOST_LOSS_TRIGGERS.includes(trigger);
 }
 
-/** The widest cause has rank 0; triggers that are not causes come last. */
-export function rankOf(trigger: string): number {
-  const rank = LOST_HOST.indexOf(trigger);
-  return rank < 0 ? LOST_HOST.length : rank;
+/** Returns the rank of a trigger as a cause. The broadest cause has rank 0; triggers that are not causes come last. */
+export function getCauseRank(trigger: string): number {
+  const rank = HOST_LOSS_TRIGGERS.indexOf(trigger);
+  return rank < 0 ? HOST_LOSS_TRIGGERS.length : rank;
 }
 
-/** Alerts without a host get a separate key. */
-function hostKey({ cluster = "", host }: FiredAlert["labels"]): string {
+/** Returns the key of an alert's host. Alerts without a host get a separate key. */
+function getHostKey({ cluster = "", host }: FiredAlert["labels"]): string {
   return host === undefined ? `${cluster}\0\0` : `${cluster}\0${host}`;
 }

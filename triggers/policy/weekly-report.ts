@@ -1,100 +1,107 @@
-/** The weekly report: what is still open, what fired, and which triggers would be quieter with a longer `for`. */
+/**
+ * Builds the weekly report, which lists open incidents, the alerts that fired, and the triggers that would be less
+ * noisy with a longer `for`.
+ */
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
 import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
-import { alertKey, withCluster } from "../../core/model/alerts/alert-place.js";
-import { COMMON_PLACE_LENGTH_MAX, commonPlace } from "../../core/model/alerts/common-place.js";
+import { alertKey, withCluster } from "../../core/model/alerts/alert-location.js";
+import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
 import type { IncidentStatus } from "../../core/model/alerts/incident.js";
 import { formatDuration } from "../../core/model/util/duration.js";
-import type { Letter } from "../state/incident.js";
-import { clusterOf } from "./report.js";
+import type { PlainMessage } from "../state/incident.js";
+import { findCommonCluster } from "./report.js";
 
 const LISTED_MAX = 20;
 
-/** Fewer incidents say nothing about a trigger. */
+/** Minimum number of incidents before the report gives advice on a trigger. A smaller sample is not meaningful. */
 const ADVICE_INCIDENTS_MIN = 5;
-/** Share of its incidents that must be short. */
-const ADVICE_SHARE_MIN = 2 / 3;
-const LONGER_MS = [5, 10, 30, 60, 120].map((minutes) => minutes * 60_000);
+/** Fraction of a trigger's incidents that must be short-lived before advice is given. */
+const ADVICE_FRACTION_MIN = 2 / 3;
+const FOR_INCREASES_MS = [5, 10, 30, 60, 120].map((minutes) => minutes * 60_000);
 
 export interface Week {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Oldest first, and only those that the receiver should know about. */
+  /** The events that the receiver should know about, oldest first. */
   readonly events: readonly AlertEvent[];
-  /** Incidents that have not cleared, with the same restriction. */
+  /** Open incidents that the receiver should know about. */
   readonly open: readonly IncidentStatus[];
-  /** From the IANA database. */
+  /** An IANA time zone name. */
   readonly timezone: string;
 }
 
-interface Fired {
+interface TriggerActivity {
   readonly trigger: string;
   isCritical: boolean;
-  /** By alertKey. */
+  /** Labels of the alerts, by alertKey. */
   readonly labels: Map<string, AlertLabels>;
-  /** By id. */
+  /** Incidents by id. */
   readonly incidents: Map<string, FiredIncident>;
 }
 
 interface FiredIncident {
   readonly beganMs: number;
   endedMs: number;
-  /** Duration of its longest alert. */
+  /** Duration of the incident's longest alert. */
   longestMs: number;
-  /** Start of each firing alert, by alertKey. */
+  /** Start time of each firing alert, keyed by alertKey. */
   readonly firing: Map<string, number>;
 }
 
-/** @returns undefined if nothing fired in that week and nothing is open */
-export function weeklyReport({ fromMs, toMs, events, open, timezone }: Week): Letter | undefined {
-  const fired = firedOf(events);
+/** Builds the weekly report for one receiver. Returns undefined if nothing fired that week and nothing is open. */
+export function buildWeeklyReport({ fromMs, toMs, events, open, timezone }: Week): PlainMessage | undefined {
+  const fired = groupByTrigger(events);
   if (fired.length === 0 && open.length === 0) return undefined;
-  const day = new Intl.DateTimeFormat("en-GB", { timeZone: timezone, dateStyle: "medium", timeStyle: "short" });
-  const quieter = fired.flatMap(adviceOf);
+  const dateFormat = new Intl.DateTimeFormat("en-GB", { timeZone: timezone, dateStyle: "medium", timeStyle: "short" });
+  const suggestions = fired.flatMap(buildAdvice);
   const sections = [
-    [`From ${day.format(fromMs)} to ${day.format(toMs)} (${timezone}).`],
-    section("Still open", open, (incident) => openLine(incident, toMs)),
-    section("Triggers that fired", fired, firedLine),
-    quieter.length === 0
+    [`From ${dateFormat.format(fromMs)} to ${dateFormat.format(toMs)} (${timezone}).`],
+    formatSection("Still open", open, (incident) => formatOpenLine(incident, toMs)),
+    formatSection("Triggers that fired", fired, formatFiredLine),
+    suggestions.length === 0
       ? []
-      : [...section("Suggestions", quieter, (line) => line), "", 'Test changes with "grate replay" first.'],
-    ["This report is sent once a week; notifications.weekly in the configuration changes that."],
+      : [...formatSection("Suggestions", suggestions, (line) => line), "", 'Test changes with "grate replay" first.'],
+    ["This report is sent once a week; set notifications.weekly in the configuration to change the schedule."],
   ].filter((lines) => lines.length > 0);
-  const incidents = new Set([...open.map(({ id }) => id), ...fired.flatMap((one) => [...one.incidents.keys()])]);
+  const incidents = new Set([...open.map(({ id }) => id), ...fired.flatMap((item) => [...item.incidents.keys()])]);
   return {
-    subject: `[grate] Weekly report: ${countOf(incidents.size, "incident")}, ${open.length || "none"} still open`,
+    subject: `[grate] Weekly report: ${formatCount(incidents.size, "incident")}, ${open.length || "none"} still open`,
     body: `${sections.map((lines) => lines.join("\n")).join("\n\n")}\n`,
     isWeekly: true,
   };
 }
 
-function section<T>(title: string, all: readonly T[], line: (one: T) => string): string[] {
+function formatSection<T>(title: string, all: readonly T[], line: (item: T) => string): string[] {
   if (all.length === 0) return [];
-  const more = all.length > LISTED_MAX ? [`  and ${all.length - LISTED_MAX} more`] : [];
-  return [`${title}:`, ...all.slice(0, LISTED_MAX).map((one) => `  ${line(one)}`), ...more];
+  const overflowLines = all.length > LISTED_MAX ? [`  and ${all.length - LISTED_MAX} more`] : [];
+  return [`${title}:`, ...all.slice(0, LISTED_MAX).map((item) => `  ${line(item)}`), ...overflowLines];
 }
 
-function openLine({ trigger, place, cluster, openedMs, acknowledgement }: IncidentStatus, nowMs: number): string {
-  const who = acknowledgement === undefined ? "not acknowledged" : `acknowledged by ${acknowledgement.by}`;
-  return `${trigger} on ${withCluster(place, printableName(cluster))}, for ${formatDuration(nowMs - openedMs)}, ${who}`;
+function formatOpenLine({ trigger, place, cluster, openedMs, acknowledgement }: IncidentStatus, nowMs: number): string {
+  const acknowledgementText =
+    acknowledgement === undefined ? "not acknowledged" : `acknowledged by ${acknowledgement.by}`;
+  return `${trigger} on ${withCluster(place, printableName(cluster))}, for ${formatDuration(nowMs - openedMs)}, ${acknowledgementText}`;
 }
 
-function firedLine({ trigger, labels, incidents }: Fired): string {
+function formatFiredLine({ trigger, labels, incidents }: TriggerActivity): string {
   const all = [...labels.values()];
-  const lastedMs = endedOf(incidents)
+  const durationsMs = listEnded(incidents)
     .map(({ beganMs, endedMs }) => endedMs - beganMs)
     .sort((a, b) => a - b);
-  const middleMs = lastedMs[lastedMs.length >> 1] ?? 0;
-  const lasted =
-    middleMs === 0 ? "" : `, ${incidents.size === 1 ? "for" : "typically for"} ${formatDuration(middleMs)}`;
-  const place = withCluster(printable(commonPlace(all), COMMON_PLACE_LENGTH_MAX), printableName(clusterOf(all)));
-  return `${trigger}: ${countOf(incidents.size, "incident")} on ${place}${lasted}`;
+  const medianMs = durationsMs[durationsMs.length >> 1] ?? 0;
+  const durationText =
+    medianMs === 0 ? "" : `, ${incidents.size === 1 ? "for" : "typically for"} ${formatDuration(medianMs)}`;
+  const place = withCluster(
+    printable(formatCommonLocation(all), COMMON_LOCATION_LENGTH_MAX),
+    printableName(findCommonCluster(all)),
+  );
+  return `${trigger}: ${formatCount(incidents.size, "incident")} on ${place}${durationText}`;
 }
 
-/** By trigger, most frequent first. */
-function firedOf(events: readonly AlertEvent[]): Fired[] {
-  const triggers = new Map<string, Fired>();
+/** Groups the fired alerts by trigger, most frequent first. */
+function groupByTrigger(events: readonly AlertEvent[]): TriggerActivity[] {
+  const triggers = new Map<string, TriggerActivity>();
   for (const { kind, trigger, labels, severity, incident: id, timeMs } of events) {
     const key = alertKey(labels);
     if (kind === "fired") {
@@ -103,8 +110,8 @@ function firedOf(events: readonly AlertEvent[]): Fired[] {
       });
       fired.isCritical ||= severity === "critical";
       fired.labels.set(key, labels);
-      const begun = () => ({ beganMs: timeMs, endedMs: 0, longestMs: 0, firing: new Map() });
-      getOrInsert(fired.incidents, id, begun).firing.set(key, timeMs);
+      const createIncident = () => ({ beganMs: timeMs, endedMs: 0, longestMs: 0, firing: new Map() });
+      getOrInsert(fired.incidents, id, createIncident).firing.set(key, timeMs);
     } else if (kind === "resolved") {
       const incident = triggers.get(trigger)?.incidents.get(id);
       const sinceMs = incident?.firing.get(key);
@@ -117,23 +124,27 @@ function firedOf(events: readonly AlertEvent[]): Fired[] {
   return [...triggers.values()].sort((a, b) => b.incidents.size - a.incidents.size || (a.trigger < b.trigger ? -1 : 1));
 }
 
-/** Recommends a longer `for` if most incidents had only short alerts, unless the trigger is critical: short may be serious. */
-function adviceOf({ trigger, isCritical, incidents }: Fired): string[] {
+/**
+ * Recommends a longer `for` if most incidents had only short alerts. Critical triggers are exempt, because even a short
+ * alert may be serious.
+ */
+function buildAdvice({ trigger, isCritical, incidents }: TriggerActivity): string[] {
   if (isCritical || incidents.size < ADVICE_INCIDENTS_MIN) return [];
-  const ended = endedOf(incidents);
-  for (const longerMs of LONGER_MS) {
-    const short = ended.filter(({ longestMs }) => longestMs <= longerMs).length;
-    if (short < incidents.size * ADVICE_SHARE_MIN) continue;
-    const longer = formatDuration(longerMs);
+  const ended = listEnded(incidents);
+  for (const increaseMs of FOR_INCREASES_MS) {
+    const shortCount = ended.filter(({ longestMs }) => longestMs <= increaseMs).length;
+    if (shortCount < incidents.size * ADVICE_FRACTION_MIN) continue;
+    const increase = formatDuration(increaseMs);
     return [
-      `${trigger}: ${short} of ${incidents.size} incidents ended within ${longer}; increase its "for" by ${longer}`,
+      `${trigger}: ${shortCount} of ${incidents.size} incidents ended within ${increase}; increase its "for" by ${increase}`,
     ];
   }
   return [];
 }
 
-const endedOf = (incidents: Fired["incidents"]) => [...incidents.values()].filter(({ firing }) => firing.size === 0);
+const listEnded = (incidents: TriggerActivity["incidents"]) =>
+  [...incidents.values()].filter(({ firing }) => firing.size === 0);
 
-function countOf(count: number, noun: string): string {
+function formatCount(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

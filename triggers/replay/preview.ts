@@ -1,89 +1,104 @@
-/** Evaluates a trigger on a collector's current data, even before it is in use. */
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
-import { alertKey } from "../../core/model/alerts/alert-place.js";
+import { alertKey } from "../../core/model/alerts/alert-location.js";
 import type { Expression } from "../../core/promql/ast.js";
 import { QueryError } from "../../core/promql/error.js";
-import { quoted } from "../../core/promql/parse/literals.js";
-import { unknownNameMessage, unknownNames } from "../../core/promql/parse/names.js";
+import { quoteString } from "../../core/promql/parse/literals.js";
+import { findUnknownNames, formatUnknownName } from "../../core/promql/parse/names.js";
+import { formatLabelName } from "../../core/promql/parse/notation.js";
 import { parseQuery } from "../../core/promql/parse/parse.js";
-import { writtenLabel } from "../../core/promql/parse/written.js";
 import type { TriggerConfig } from "../config.js";
 import type { Condition } from "../definition/condition-text.js";
-import { shownOnce, variantsOf } from "../definition/variants.js";
-import { askedLabels, missingMessage, noHostMessage, OCCASIONAL_SERIES } from "../engine/blind-spots.js";
-import { decidable, queryText } from "./expressions.js";
+import { dedupeVariants, splitIntoVariants } from "../definition/variants.js";
+import {
+  formatMissingLabel,
+  formatNoMatchingHost,
+  INTERMITTENT_SERIES,
+  listRequiredLabels,
+} from "../engine/blind-spots.js";
+import { buildQuery, toDecidabilityCheck } from "./expressions.js";
 
 export interface TriggerPreview {
   readonly trigger: TriggerConfig;
-  /** Number of hosts that it covers; undefined if it is not about hosts. */
+  /** Number of hosts that the trigger covers; undefined if it does not apply to hosts. */
   readonly hosts: number | undefined;
-  /** Number of hosts, clusters or other subjects for which the condition can be decided. */
+  /** Number of hosts, clusters or other subjects that have enough data to evaluate the condition. */
   readonly known: number;
-  /** Labels for which the condition holds. */
+  /** Label sets for which the condition holds. */
   readonly holds: readonly AlertLabels[];
-  /** Why it cannot fire at all, or not everywhere; one line each. */
+  /** One-line reasons why the trigger cannot fire for some or all of its subjects. */
   readonly faults: readonly string[];
 }
 
-export interface FoundSeries {
+export interface InstantSample {
   readonly labels: { entries(): Iterable<readonly [string, string]> };
   readonly value: number;
 }
 
-/** Rejects with a QueryError if the query is too large. */
-export type AskNow = (query: string) => Promise<readonly FoundSeries[]>;
+/** Runs an instant query. Rejects with a QueryError if the query is too large. */
+export type InstantQuery = (query: string) => Promise<readonly InstantSample[]>;
 
-/** @param metrics names of all metrics that are sent */
+/**
+ * Evaluates a trigger against a collector's current data. The trigger does not have to be deployed yet.
+ * @param metrics names of all metrics being sent
+ */
 export async function previewTrigger(
   trigger: TriggerConfig,
   metrics: Iterable<string>,
-  ask: AskNow,
+  runQuery: InstantQuery,
 ): Promise<TriggerPreview> {
-  const variants = variantsOf(trigger);
+  const variants = splitIntoVariants(trigger);
   const conditions = variants.slice(0, 1).flatMap(({ shown, recover }) => (recover ? [shown, recover] : [shown]));
-  const known = [...metrics, ...OCCASIONAL_SERIES];
-  const unknown = conditions.flatMap(({ expression }) => unknownNames(expression, known));
-  const faults = new Set(unknown.map(unknownNameMessage));
-  const count = async (query: string) => (await ask(`count(${query})`))[0]?.value ?? 0;
-  let [hosts, decided, ofHosts] = [0, 0, 0];
+  const known = [...metrics, ...INTERMITTENT_SERIES];
+  const unknownNames = conditions.flatMap(({ expression }) => findUnknownNames(expression, known));
+  const problems = new Set(unknownNames.map(formatUnknownName));
+  const countSeries = async (query: string) => (await runQuery(`count(${query})`))[0]?.value ?? 0;
+  let [hosts, decided, decidedHosts] = [0, 0, 0];
   const holds = new Map<string, AlertLabels>();
   try {
-    for (const { shown, on } of shownOnce(variants)) {
-      hosts += await count(queryText(HOSTS.expression, HOSTS, on));
-      const anywhere = queryText(decidable(shown.expression), shown, on);
-      decided += await count(anywhere);
-      // Compared only by host, series without one match vector(0).
-      ofHosts += await count(`(${anywhere}) unless on (host) vector(0)`);
+    for (const { shown, on } of dedupeVariants(variants)) {
+      hosts += await countSeries(buildQuery(HOSTS.expression, HOSTS, on));
+      const decidableQuery = buildQuery(toDecidabilityCheck(shown.expression), shown, on);
+      decided += await countSeries(decidableQuery);
+      // Exclude series without a host label; these are the ones that match vector(0).
+      decidedHosts += await countSeries(`(${decidableQuery}) unless on (host) vector(0)`);
     }
     for (const { when, on } of variants) {
-      for (const { labels } of await ask(queryText(when.expression, when, on))) {
-        const found = Object.fromEntries(labels.entries());
-        holds.set(alertKey(found), found);
+      for (const { labels } of await runQuery(buildQuery(when.expression, when, on))) {
+        const alertLabels = Object.fromEntries(labels.entries());
+        holds.set(alertKey(alertLabels), alertLabels);
       }
     }
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
-    faults.add(error.message);
+    problems.add(error.message);
   }
-  const isOfHosts = ofHosts > 0 || decided === 0;
-  if (unknown.length === 0) for (const { expression } of conditions) await addUnseen(expression, count, faults);
+  const isAboutHosts = decidedHosts > 0 || decided === 0;
+  if (unknownNames.length === 0)
+    for (const { expression } of conditions) await checkRequiredLabels(expression, countSeries, problems);
   return {
     trigger,
-    hosts: isOfHosts ? hosts : undefined,
+    hosts: isAboutHosts ? hosts : undefined,
     known: decided,
     holds: [...holds.values()],
-    faults: [...faults],
+    faults: [...problems],
   };
 }
 
-/** Adds labels that no series has. */
-async function addUnseen(expression: Expression, count: (query: string) => Promise<number>, faults: Set<string>) {
-  for (const asked of askedLabels(expression)) {
-    const { metric, matcher, isOfHosts } = asked;
-    const label = writtenLabel(matcher.label);
-    if ((await count(`{${quoted(metric)}, ${label}!=""}`)) === 0) faults.add(missingMessage(asked));
-    else if (isOfHosts && (await count(`up{${label}${matcher.operator}${quoted(matcher.value)}}`)) === 0) {
-      faults.add(noHostMessage(asked));
+/** Adds a problem for each required label that no series has. */
+async function checkRequiredLabels(
+  expression: Expression,
+  countSeries: (query: string) => Promise<number>,
+  problems: Set<string>,
+) {
+  for (const required of listRequiredLabels(expression)) {
+    const { metric, matcher, identifiesHosts: isAboutHosts } = required;
+    const label = formatLabelName(matcher.label);
+    if ((await countSeries(`{${quoteString(metric)}, ${label}!=""}`)) === 0) problems.add(formatMissingLabel(required));
+    else if (
+      isAboutHosts &&
+      (await countSeries(`up{${label}${matcher.operator}${quoteString(matcher.value)}}`)) === 0
+    ) {
+      problems.add(formatNoMatchingHost(required));
     }
   }
 }

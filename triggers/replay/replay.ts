@@ -1,9 +1,9 @@
 /**
- * Runs a trigger over stored history. Evaluating every minute of a month for all hosts would take hours. A condition that has
- * to hold for half an hour also holds at some full half hour, so only those times are searched first. Then each minute around
- * the hits is evaluated, only for the hosts that were found.
+ * Replays a trigger over stored history. Evaluating every minute of a month for all hosts would take hours. However, a
+ * condition that must hold for half an hour also holds at some multiple of half an hour, so a coarse search checks only
+ * those times first. Each minute around the hits is then evaluated, but only for the matching hosts.
  */
-import { firstIndex } from "../../core/base/first-index.js";
+import { findFirstIndex } from "../../core/base/first-index.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { AlertLabels, Severity } from "../../core/model/alerts/alert.js";
 import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
@@ -11,23 +11,30 @@ import type { Expression } from "../../core/promql/ast.js";
 import { QueryError } from "../../core/promql/error.js";
 import { Labels } from "../../core/promql/labels.js";
 import type { TriggerConfig } from "../config.js";
-import { type VariantConfig, variantsOf } from "../definition/variants.js";
-import { decidable, looksBack, necessary, ofHosts, queryText, recorded } from "./expressions.js";
+import { splitIntoVariants, type VariantConfig } from "../definition/variants.js";
+import {
+  buildQuery,
+  restrictToHosts,
+  toDataCheck,
+  toDecidabilityCheck,
+  toNecessaryCondition,
+  usesHistory,
+} from "./expressions.js";
 
-/** Limit for one query: a thousand hosts with this many values each take 15 MB. */
+/** Maximum number of steps per query. At this limit, the result for a thousand hosts takes 15 MB. */
 const STEPS_MAX = 1_440;
-/** For conditions that look back, because they read every sample. */
-const BACK_SPAN_MS = DAY_MS;
-/** For the minutes around hits. */
-const CLOSE_SPAN_MS = 6 * HOUR_MS;
-/** If a query is too large even for this time, shorter ones do not help. */
-const SHORTEST_MS = HOUR_MS;
+/** Query span for conditions over a time range, which have to read every sample. */
+const LOOKBACK_SPAN_MS = DAY_MS;
+/** Query span for the minute-by-minute evaluation around coarse search hits. */
+const FINE_SPAN_MS = 6 * HOUR_MS;
+/** Minimum query span. If a query is still too large at this span, shortening it further does not help. */
+const SPAN_MS_MIN = HOUR_MS;
 const COARSE_MS_MAX = HOUR_MS;
 
 export interface ReplaySeries {
-  /** Without the metric's name. */
+  /** Labels without the metric name. */
   readonly labels: { entries(): Iterable<readonly [string, string]> };
-  /** For each step, 1 if there is a value. */
+  /** 1 for each step that has a value, otherwise 0. */
   readonly present: Uint8Array;
 }
 
@@ -37,30 +44,36 @@ export interface ReplayRange {
   readonly stepMs: number;
 }
 
-/** Rejects with a QueryError if the query is too large. */
-export type AskHistory = (query: string, range: ReplayRange) => Promise<readonly ReplaySeries[]>;
+/** Runs a range query. Rejects with a QueryError if the query is too large. */
+export type RangeQuery = (query: string, range: ReplayRange) => Promise<readonly ReplaySeries[]>;
 
 export interface ReplayedTrigger {
   readonly trigger: TriggerConfig;
   readonly incidents: readonly ReplayedIncident[];
-  /** When its condition could first be decided anywhere; undefined if never. */
+  /**
+   * The first time at which there was enough data to evaluate the condition for any series; undefined if there never
+   * was.
+   */
   readonly knownFromMs: number | undefined;
 }
 
-/** @param onProgress gets the completed share, from 0 to 1 */
+/**
+ * Replays a trigger over a time range and returns the incidents that it would have caused.
+ * @param onProgress receives the progress as a fraction between 0 and 1
+ */
 export async function replayTrigger(
   trigger: TriggerConfig,
   range: ReplayRange,
-  ask: AskHistory,
+  runQuery: RangeQuery,
   onProgress: (done: number) => void = () => {},
 ): Promise<ReplayedTrigger> {
-  const variants = variantsOf(trigger);
+  const variants = splitIntoVariants(trigger);
   const replayed: ReplayedTrigger[] = [];
   for (const variant of variants) {
-    const replay = new VariantReplay(trigger, variant, range, ask);
+    const replay = new VariantReplay(trigger, variant, range, runQuery);
     replayed.push(await replay.run((done) => onProgress((replayed.length + done) / variants.length)));
   }
-  const knownFromMs = Math.min(...replayed.map((one) => one.knownFromMs ?? Number.POSITIVE_INFINITY));
+  const knownFromMs = Math.min(...replayed.map((result) => result.knownFromMs ?? Number.POSITIVE_INFINITY));
   return {
     trigger,
     incidents: replayed.flatMap(({ incidents }) => incidents).sort((a, b) => a.fromMs - b.fromMs),
@@ -68,19 +81,24 @@ export async function replayTrigger(
   };
 }
 
-interface Found {
+interface MatchedSeries {
   readonly labels: Labels;
-  /** By step. */
+  /** 1 for each step that has a value, otherwise 0. */
   readonly present: Uint8Array;
 }
 
-/** By the labels' key. */
-type AllFound = ReadonlyMap<string, Found>;
+/** Matched series, by label key. */
+type Matches = ReadonlyMap<string, MatchedSeries>;
 
-const itself = (expression: Expression) => expression;
+const identity = (expression: Expression) => expression;
 
-/** Expressions derived from a condition. */
-const PARTS = { when: itself, recover: itself, decidable, necessary } as const;
+/** Functions that derive query expressions from a condition. */
+const TRANSFORMS = {
+  when: identity,
+  recover: identity,
+  decidable: toDecidabilityCheck,
+  necessary: toNecessaryCondition,
+} as const;
 
 /** Times at which a coarse search found that a condition holds. */
 interface Hits {
@@ -92,70 +110,76 @@ class VariantReplay {
   readonly #trigger: TriggerConfig;
   readonly #variant: VariantConfig;
   readonly #range: ReplayRange;
-  readonly #ask: AskHistory;
+  readonly #runQuery: RangeQuery;
   /** Time between two steps of the coarse search. */
   readonly #coarseMs: number;
   readonly #timelines = new Map<string, AlertTimeline>();
 
-  constructor(trigger: TriggerConfig, variant: VariantConfig, range: ReplayRange, ask: AskHistory) {
+  constructor(trigger: TriggerConfig, variant: VariantConfig, range: ReplayRange, runQuery: RangeQuery) {
     this.#trigger = trigger;
     this.#variant = variant;
     this.#range = range;
-    this.#ask = ask;
+    this.#runQuery = runQuery;
     const steps = Math.floor(Math.min(variant.forMs, COARSE_MS_MAX) / range.stepMs);
     this.#coarseMs = Math.max(1, steps) * range.stepMs;
   }
 
   async run(onProgress: (done: number) => void): Promise<ReplayedTrigger> {
     const { fromMs, toMs, stepMs } = this.#range;
-    const shareOf = (timeMs: number) => Math.min(1, (timeMs - fromMs) / (toMs - fromMs));
-    const knownFromMs = await this.#learnSince();
+    const toProgress = (timeMs: number) => Math.min(1, (timeMs - fromMs) / (toMs - fromMs));
+    const knownFromMs = await this.#findDataStart();
     if (knownFromMs !== undefined) {
-      const known = { fromMs: knownFromMs, toMs, stepMs };
+      const dataRange = { fromMs: knownFromMs, toMs, stepMs };
       const hits = new Map<string, Hits>();
-      await this.#inSpans({ ...known, stepMs: this.#coarseMs }, STEPS_MAX * this.#coarseMs, async (span) => {
+      await this.#forEachSpan({ ...dataRange, stepMs: this.#coarseMs }, STEPS_MAX * this.#coarseMs, async (span) => {
         addHits(hits, await this.#find("necessary", span), span);
-        onProgress(shareOf(span.toMs) / 2);
+        onProgress(toProgress(span.toMs) / 2);
       });
-      await this.#inSpans(known, CLOSE_SPAN_MS, async (span) => {
-        await this.#follow(hits, span);
-        onProgress((1 + shareOf(span.toMs)) / 2);
+      await this.#forEachSpan(dataRange, FINE_SPAN_MS, async (span) => {
+        await this.#evaluateSpan(hits, span);
+        onProgress((1 + toProgress(span.toMs)) / 2);
       });
     }
     const incidents = [...this.#timelines.values()].flatMap((timeline) => timeline.incidents);
     return { trigger: this.#trigger, incidents, knownFromMs };
   }
 
-  /** Looks at each minute, because a new collector may have recorded less than one coarse step. */
-  async #learnSince(): Promise<number | undefined> {
+  /**
+   * Finds the first time for which the condition has data. Checks at one-minute resolution, because a new collector may
+   * have less history than one coarse step.
+   */
+  async #findDataStart(): Promise<number | undefined> {
     const { when, on } = this.#variant;
-    const needed = recorded(when.expression);
+    const needed = toDataCheck(when.expression);
     if (needed === undefined) return this.#range.fromMs;
-    const query = queryText(needed, when, on);
+    const query = buildQuery(needed, when, on);
     let foundMs: number | undefined;
-    await this.#inSpans(this.#range, DAY_MS, async (span) => {
+    await this.#forEachSpan(this.#range, DAY_MS, async (span) => {
       if (foundMs !== undefined) return;
-      const step = (await this.#ask(query, span))[0]?.present.indexOf(1) ?? -1;
+      const step = (await this.#runQuery(query, span))[0]?.present.indexOf(1) ?? -1;
       if (step >= 0) foundMs = span.fromMs + step * span.stepMs;
     });
     return foundMs;
   }
 
-  /** Evaluates each step of a span for the series that may be pending or firing in it. Changes nothing if a query fails. */
-  async #follow(hits: ReadonlyMap<string, Hits>, span: ReplayRange): Promise<void> {
+  /**
+   * Evaluates each step of a span for the series that may be pending or firing during it. Leaves the state unchanged if
+   * a query fails.
+   */
+  async #evaluateSpan(hits: ReadonlyMap<string, Hits>, span: ReplayRange): Promise<void> {
     const [firstMs, lastMs] = [span.fromMs - this.#coarseMs, span.toMs + this.#coarseMs];
     const series = new Map<string, Labels>();
     for (const [key, { labels, timesMs }] of hits) {
-      const next = firstIndex(0, timesMs.length, (i) => (timesMs[i] as number) >= firstMs);
+      const next = findFirstIndex(0, timesMs.length, (i) => (timesMs[i] as number) >= firstMs);
       const isNear = (timesMs[next] ?? Number.POSITIVE_INFINITY) <= lastMs;
       if (isNear || this.#timelines.get(key)?.isActive === true) series.set(key, labels);
     }
     if (series.size === 0) return;
-    const of = [...series.values()];
-    const holds = await this.#find("when", span, of);
-    const known = await this.#find("decidable", span, of);
-    const recovers = this.#variant.recover === undefined ? undefined : await this.#find("recover", span, of);
-    const isPresent = (found: AllFound, key: string, step: number) => found.get(key)?.present[step] === 1;
+    const candidates = [...series.values()];
+    const holds = await this.#find("when", span, candidates);
+    const known = await this.#find("decidable", span, candidates);
+    const recovers = this.#variant.recover === undefined ? undefined : await this.#find("recover", span, candidates);
+    const isPresent = (matches: Matches, key: string, step: number) => matches.get(key)?.present[step] === 1;
     for (const [key, labels] of series) {
       const timeline = getOrInsert(this.#timelines, key, () => {
         return new AlertTimeline({ ...this.#trigger, ...this.#variant }, labels.toObject());
@@ -170,36 +194,39 @@ class VariantReplay {
     }
   }
 
-  /** @param series if given, only these matter */
-  async #find(what: keyof typeof PARTS, range: ReplayRange, series: readonly Labels[] = []): Promise<AllFound> {
+  /**
+   * Queries an expression derived from the condition.
+   * @param series if given, only these series are needed
+   */
+  async #find(kind: keyof typeof TRANSFORMS, range: ReplayRange, series: readonly Labels[] = []): Promise<Matches> {
     const { when, recover, on } = this.#variant;
-    const condition = what === "recover" ? (recover ?? when) : when;
-    const expression = ofHosts(PARTS[what](condition.expression), series);
-    const found = await this.#ask(queryText(expression, condition, on), range);
+    const condition = kind === "recover" ? (recover ?? when) : when;
+    const expression = restrictToHosts(TRANSFORMS[kind](condition.expression), series);
+    const matches = await this.#runQuery(buildQuery(expression, condition, on), range);
     return new Map(
-      found.map(({ labels: entries, present }) => {
+      matches.map(({ labels: entries, present }) => {
         const labels = Labels.of(entries.entries());
         return [labels.key, { labels, present }];
       }),
     );
   }
 
-  /** Works through a range in spans that the collector can answer. */
-  async #inSpans(
+  /** Processes a range in spans that are small enough for the collector to handle. */
+  async #forEachSpan(
     { fromMs, toMs, stepMs }: ReplayRange,
     longestMs: number,
     work: (span: ReplayRange) => Promise<void>,
   ): Promise<void> {
-    const looksFarBack = looksBack(necessary(this.#variant.when.expression));
-    let lengthMs = looksFarBack ? Math.min(longestMs, BACK_SPAN_MS) : longestMs;
+    const looksFarBack = usesHistory(toNecessaryCondition(this.#variant.when.expression));
+    let lengthMs = looksFarBack ? Math.min(longestMs, LOOKBACK_SPAN_MS) : longestMs;
     for (let startMs = fromMs; startMs <= toMs; ) {
       const steps = Math.max(0, Math.floor((Math.min(startMs + lengthMs - stepMs, toMs) - startMs) / stepMs));
       const endMs = startMs + steps * stepMs;
       try {
         await work({ fromMs: startMs, toMs: endMs, stepMs });
       } catch (error) {
-        const isTooMuch = error instanceof QueryError && (error.reason === "limit" || error.reason === "timeout");
-        if (!isTooMuch || lengthMs <= SHORTEST_MS) throw error;
+        const isTooLarge = error instanceof QueryError && (error.reason === "limit" || error.reason === "timeout");
+        if (!isTooLarge || lengthMs <= SPAN_MS_MIN) throw error;
         lengthMs /= 2;
         continue;
       }
@@ -208,11 +235,11 @@ class VariantReplay {
   }
 }
 
-function addHits(hits: Map<string, Hits>, found: AllFound, { fromMs, stepMs }: ReplayRange): void {
-  for (const [key, { labels, present }] of found) {
-    const known = getOrInsert(hits, key, () => ({ labels, timesMs: [] }));
+function addHits(hits: Map<string, Hits>, matches: Matches, { fromMs, stepMs }: ReplayRange): void {
+  for (const [key, { labels, present }] of matches) {
+    const entry = getOrInsert(hits, key, () => ({ labels, timesMs: [] }));
     for (let step = present.indexOf(1); step >= 0; step = present.indexOf(1, step + 1)) {
-      known.timesMs.push(fromMs + step * stepMs);
+      entry.timesMs.push(fromMs + step * stepMs);
     }
   }
 }
@@ -221,32 +248,32 @@ export interface ReplayedIncident {
   readonly trigger: string;
   readonly labels: AlertLabels;
   readonly severity: Severity;
-  /** When it fired, epoch ms. */
+  /** When the alert fired, in epoch ms. */
   readonly fromMs: number;
-  /** undefined if it still fires when the replay ends. */
+  /** When the alert resolved; undefined if it is still firing at the end of the replay. */
   toMs: number | undefined;
 }
 
-/** Results of the conditions at one time. */
-interface Observed {
+/** The results of a trigger's conditions at one point in time. */
+interface Observation {
   readonly holds: boolean;
-  /** Whether there was enough data to decide. */
+  /** Whether there was enough data to evaluate the condition. */
   readonly isKnown: boolean;
   readonly recovers: boolean;
 }
 
-type Timed = Pick<TriggerConfig, "name" | "forMs" | "keepFiringMs" | "severity">;
+type TriggerTiming = Pick<TriggerConfig, "name" | "forMs" | "keepFiringMs" | "severity">;
 
-/** The alert state of one series over time, by the same rules as engine/evaluator.ts. */
+/** Tracks the alert state of one series over time, using the same rules as engine/evaluator.ts. */
 export class AlertTimeline {
   readonly incidents: ReplayedIncident[] = [];
-  readonly #trigger: Timed;
+  readonly #trigger: TriggerTiming;
   readonly #labels: AlertLabels;
   #activeAtMs: number | undefined;
   #firing: ReplayedIncident | undefined;
   #clearSinceMs: number | undefined;
 
-  constructor(trigger: Timed, labels: AlertLabels) {
+  constructor(trigger: TriggerTiming, labels: AlertLabels) {
     this.#trigger = trigger;
     this.#labels = labels;
   }
@@ -256,7 +283,7 @@ export class AlertTimeline {
     return this.#activeAtMs !== undefined || this.#firing !== undefined;
   }
 
-  step(timeMs: number, { holds, isKnown, recovers }: Observed): void {
+  step(timeMs: number, { holds, isKnown, recovers }: Observation): void {
     const { name, forMs, severity, keepFiringMs = 0 } = this.#trigger;
     if (holds) {
       this.#clearSinceMs = undefined;

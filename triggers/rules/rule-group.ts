@@ -1,61 +1,70 @@
-/** Rule groups in Prometheus's format. In addition, a group can name receivers and commands for all of its alerts. */
+/**
+ * Rule groups in the Prometheus format. As an extension, a group can specify receivers and commands for all of its
+ * alerts.
+ */
 import { z } from "zod";
-import { name, parsedWith } from "../../core/config/fields.js";
+import { createTransform, name } from "../../core/config/fields.js";
 import type { Expression } from "../../core/promql/ast.js";
 import { QueryError } from "../../core/promql/error.js";
 import { METRIC_NAME } from "../../core/promql/labels.js";
 import { parsePromDuration } from "../../core/promql/parse/literals.js";
 import { parseQuery } from "../../core/promql/parse/parse.js";
-import { typeOf } from "../../core/promql/parse/types.js";
-import { parsedBy } from "../definition/parsed-text.js";
+import { inferType } from "../../core/promql/parse/types.js";
+import { createParseTransform } from "../definition/parsed-text.js";
 import { parseTemplate, type Template } from "./template/template.js";
 
-/** Text as in Prometheus's files, where YAML may parse it as a number or boolean. */
-export const text = () => z.union([z.string(), z.number(), z.boolean()], "expected text").transform(String);
+/** Schema for a string in a Prometheus file, which YAML may parse as a number or boolean. */
+export const text = () => z.union([z.string(), z.number(), z.boolean()], "expected a string").transform(String);
 
-/** Turns text into milliseconds. */
-export const promDuration = () =>
+/** Schema that parses a Prometheus duration into milliseconds. */
+export const createDurationSchema = () =>
   text()
     .transform(
-      parsedWith(
-        (written) => (written === "0" ? 0 : parsePromDuration(written)),
-        (written) => `${JSON.stringify(written)} is not a duration, expected one such as "5m" or "1h30m"`,
+      createTransform(
+        (input) => (input === "0" ? 0 : parsePromDuration(input)),
+        (input) => `${JSON.stringify(input)} is not a valid duration, expected a value such as "5m" or "1h30m"`,
       ),
     )
     .meta({ title: "duration" });
 
 const GROUPS_MAX = 10_000;
 
-/** Parses a query for a vector; a number becomes one series without labels. @throws QueryError */
-export function parseVector(written: string): Expression {
-  const expression = parseQuery(written);
-  const type = typeOf(expression);
+/**
+ * Parses a query that returns a vector. A scalar becomes one series without labels.
+ * @throws QueryError
+ */
+export function parseVector(input: string): Expression {
+  const expression = parseQuery(input);
+  const type = inferType(expression);
   if (type === "vector") return expression;
   const { from, to } = expression;
   if (type === "scalar") return { kind: "call", name: "vector", parameters: [expression], from, to };
   throw new QueryError("syntax", `expected a vector or a number, found a ${type}`);
 }
 
+/** Schema that parses a PromQL query and keeps its original text. */
 export const query = () =>
-  text().transform(parsedBy((written) => ({ text: written, expression: parseVector(written) })));
+  text().transform(createParseTransform((input) => ({ text: input, expression: parseVector(input) })));
 
-const template = () => text().transform(parsedBy(parseTemplate, "bad template: "));
+const template = () => text().transform(createParseTransform(parseTemplate, "bad template: "));
 
 const labelName = () =>
   z
     .string()
-    .regex(/^[A-Za-z_]\w*$/, "expected a label of letters, digits and _")
-    .refine((label) => label !== METRIC_NAME, `expected no ${METRIC_NAME}`);
+    .regex(/^[A-Za-z_]\w*$/, "label names must contain only letters, digits and _")
+    .refine((label) => label !== METRIC_NAME, `the label name must not be ${METRIC_NAME}`);
 
 const alertSchema = z.strictObject({
   alert: text()
-    .refine((name) => name !== "", "expected a name")
+    .refine((name) => name !== "", "a name is required")
     .describe("Name of an alerting rule"),
   expr: query().describe("PromQL"),
-  for: promDuration().prefault("0").describe("With `alert`: how long the condition must hold before the alert fires"),
-  keep_firing_for: promDuration()
+  for: createDurationSchema()
     .prefault("0")
-    .describe("With `alert`: how long it keeps firing after the condition has become false"),
+    .describe("With `alert`: how long the condition must hold before the alert fires"),
+  keep_firing_for: createDurationSchema()
+    .prefault("0")
+    .describe("With `alert`: how long the alert keeps firing after the condition has become false"),
   labels: z
     .record(labelName(), template())
     .nullish()
@@ -71,7 +80,7 @@ const alertSchema = z.strictObject({
 const recordSchema = z.strictObject({
   record: z
     .string()
-    .regex(/^[A-Za-z_:][\w:]*$/, "expected the name of a metric, such as rack:load_one:avg")
+    .regex(/^[A-Za-z_:][\w:]*$/, "expected a metric name, such as rack:load_one:avg")
     .describe("Instead of `alert`: name of the metric that a recording rule writes"),
   expr: query().describe("PromQL"),
   labels: z.record(labelName(), text()).nullish().describe("Labels to add"),
@@ -82,36 +91,36 @@ const names = () => z.array(name()).max(100);
 const groupSchema = z
   .strictObject({
     name: text()
-      .refine((name) => name !== "", "expected a name")
+      .refine((name) => name !== "", "a name is required")
       .describe("Name of the group"),
-    interval: promDuration()
+    interval: createDurationSchema()
       .optional()
       .describe(
-        "How often its recording rules are stored; by default 1m. Alerting rules are evaluated whenever values arrive",
+        "How often the results of the group's recording rules are stored; by default 1m. Alerting rules are evaluated whenever values arrive",
       ),
     limit: z
       .int()
       .min(0)
       .default(0)
-      .describe("Maximum number of series that a rule may yield; with 0, a recording rule may yield 100,000"),
-    query_offset: promDuration()
+      .describe("Maximum number of series that a rule may return. If 0, recording rules are limited to 100,000 series"),
+    query_offset: createDurationSchema()
       .optional()
-      .describe("Applies only in unit tests; triggers always evaluate the present"),
-    labels: z.record(labelName(), template()).nullish().describe("Labels of all its rules"),
+      .describe("Applies only in unit tests; triggers are always evaluated at the current time"),
+    labels: z.record(labelName(), template()).nullish().describe("Labels added to all rules in the group"),
     rules: z
       .array(z.union([alertSchema, recordSchema]))
       .nullish()
       .transform((rules) => rules ?? [])
       .describe("Alerting and recording rules"),
-    notify: names().optional().describe("Receivers of all its alerts"),
-    run: names().optional().describe("Commands that its alerts run"),
+    notify: names().optional().describe("Receivers for all alerts in the group"),
+    run: names().optional().describe("Commands to run for the group's alerts"),
   })
   .transform(({ labels, rules, ...group }) => ({
     ...group,
     rules: rules.map((rule) => withLabels(rule, labels ?? {})),
   }));
 
-/** The rule's own labels take precedence. */
+/** Adds the group's labels to a rule. The rule's own labels take precedence. */
 function withLabels(rule: AlertRule | RecordRule, labels: Readonly<Record<string, Template>>): AlertRule | RecordRule {
   if ("alert" in rule) return { ...rule, labels: { ...labels, ...rule.labels } };
   const texts = Object.entries(labels).map(([name, { text }]) => [name, text]);
@@ -124,7 +133,7 @@ export type RuleGroup = z.output<typeof groupSchema>;
 
 export const ruleGroupsSchema = z.array(groupSchema).max(GROUPS_MAX).default([]);
 
-/** The content of a Prometheus rule file. */
+/** Schema for a Prometheus rule file. */
 export const ruleFileSchema = z.strictObject({ groups: ruleGroupsSchema }).superRefine(({ groups }, context) => {
   const seen = new Set<string>();
   groups.forEach(({ name }, i) => {
@@ -133,7 +142,7 @@ export const ruleFileSchema = z.strictObject({ groups: ruleGroupsSchema }).super
       context.addIssue({
         code: "custom",
         path: ["groups", i, "name"],
-        message: `there is another group called ${name}`,
+        message: `duplicate group name ${name}`,
       });
   });
 });

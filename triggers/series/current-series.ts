@@ -1,35 +1,31 @@
-/**
- * The data that triggers evaluate: the newest values of all clusters, and recent values of some metrics. Everything is read
- * once per evaluation of all triggers.
- */
 import { getOrInsert } from "../../core/base/maps.js";
 import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
 import { NONE } from "../../core/model/hosts/cluster-index.js";
-import { columnParts } from "../../core/model/hosts/column-name.js";
+import { parseColumnName } from "../../core/model/hosts/column-name.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
 import type { Expression, Matcher, RangeSelector, Selector } from "../../core/promql/ast.js";
 import type { QueryData } from "../../core/promql/data.js";
 import type { Inputs } from "../../core/promql/evaluate/inputs.js";
 import type { HostLabels } from "../../core/promql/host-labels.js";
 import { type Labels, METRIC_NAME } from "../../core/promql/labels.js";
-import { selectorsOf } from "../../core/promql/loaded.js";
-import { metricNameOf } from "../../core/promql/metric-name.js";
+import { listSelectors } from "../../core/promql/loaded-inputs.js";
+import { getMetricName } from "../../core/promql/metric-name.js";
 import { matches } from "../../core/promql/parse/matcher.js";
 import { Rows } from "../../core/promql/rows.js";
 import { isScraped, TARGET_LABELS } from "../../core/promql/target-labels.js";
 import { TEXT_LABEL } from "../../core/promql/text-label.js";
-import { NOTHING, type Samples, type Vector } from "../../core/promql/vector.js";
-import { type MetricPart, partOf, plainPart } from "./metric-rows.js";
+import { EMPTY_VECTOR, type Samples, type Vector } from "../../core/promql/vector.js";
+import { getMetricPart, getPlainPart, type MetricPart } from "./metric-rows.js";
 import {
-  isLate,
+  isCellOverdue,
   isMeasuredElsewhere,
   type Liveness,
-  labelledCells,
+  listLabelledCells,
   MetricReader,
   type MetricValues,
 } from "./metric-values.js";
 import { Universe } from "./universe.js";
-import { type Bounds, boundsOf, ColumnCopies, MetricWindow, type Mode } from "./window.js";
+import { type Bounds, ColumnCopies, computeBounds, MetricWindow, type Mode } from "./window.js";
 
 /** The hosts that a trigger covers. */
 export interface Scope {
@@ -41,8 +37,8 @@ export interface Scope {
 export const EVERYTHING: Scope = { key: "", covers: () => true };
 
 /** Rows selected by a selector. */
-interface Picked {
-  /** undefined if all rows are selected. */
+interface RowSelection {
+  /** Indexes of the selected rows; undefined if all rows are selected. */
   readonly indexes: readonly number[] | undefined;
   readonly rows: Rows;
 }
@@ -50,114 +46,123 @@ interface Picked {
 /** Default step of subqueries. */
 export const DEFAULT_STEP_MS = 60_000;
 
-/** See collector/ingest/own-series.ts: a host that is up may be silent, too. */
+/** Name of the `up` series. A host can be silent even while it is up; see collector/ingest/own-series.ts. */
 const UP = "up";
 const SILENCE = "host_silence_seconds";
 
-interface Followed {
+interface TrackedWindow {
   readonly part: MetricPart;
   readonly window: MetricWindow;
 }
 
+/**
+ * Provides the data that triggers evaluate: the latest values from all clusters, plus recent history for some metrics.
+ * All data is read once per evaluation and shared by all triggers.
+ */
 export class CurrentSeries {
   readonly #labels: HostLabels;
-  readonly #windows = new Map<string, Followed>();
-  /** By part, like the maps below. */
+  readonly #windows = new Map<string, TrackedWindow>();
+  /** Column pools, keyed by MetricPart.key. */
   readonly #copies = new Map<string, ColumnCopies>();
-  /** The window for each selector of a range. */
-  readonly #windowOf = new Map<Selector, MetricWindow>();
+  /** The window for each range selector. */
+  readonly #windowBySelector = new Map<Selector, MetricWindow>();
   #universe: Universe | undefined;
   /** Time of the evaluation, epoch ms. */
   nowMs = 0;
   #liveness: Liveness = { up: new Uint8Array(0), resumedMs: new Float64Array(0) };
   readonly #readers = new Map<string, MetricReader>();
-  readonly #read = new Map<string, MetricValues>();
+  readonly #valueCache = new Map<string, MetricValues>();
   readonly #bounds = new Map<string, Bounds>();
-  readonly #picked = new WeakMap<Rows, Map<string, Picked>>();
-  /** The last part for these matchers. It stays the same in every evaluation, except for patterns of metric names. */
+  readonly #selections = new WeakMap<Rows, Map<string, RowSelection>>();
+  /**
+   * The metric part last used for each list of matchers. It stays the same across evaluations unless the metric name is
+   * a pattern.
+   */
   readonly #parts = new WeakMap<readonly Matcher[], MetricPart>();
 
   constructor(labels: HostLabels) {
     this.#labels = labels;
   }
 
-  /** Keeps the recent values that the expression needs, from now on. */
-  follow(expression: Expression): void {
-    for (const { selector, fromMs } of selectorsOfPast(expression)) {
-      const metric = metricNameOf(selector.matchers);
+  /** Starts retaining the recent values that the expression needs. */
+  track(expression: Expression): void {
+    for (const { selector, fromMs } of listHistorySelectors(expression)) {
+      const metric = getMetricName(selector.matchers);
       if (metric === undefined || fromMs > 0) continue;
-      this.#windowOf.set(selector, this.#keep(this.#partOf(metric, selector.matchers), -fromMs));
+      this.#windowBySelector.set(selector, this.#retain(this.#getPart(metric, selector.matchers), -fromMs));
     }
   }
 
-  /** Keeps recent values of a metric for all hosts, from now on. */
-  keep(metric: string, depthMs: number): MetricWindow {
-    return this.#keep(partOf(metric, [], this.#labels), depthMs);
+  /** Starts retaining recent values of a metric for all hosts. */
+  retain(metric: string, depthMs: number): MetricWindow {
+    return this.#retain(getMetricPart(metric, [], this.#labels), depthMs);
   }
 
-  #keep(part: MetricPart, depthMs: number): MetricWindow {
+  #retain(part: MetricPart, depthMs: number): MetricWindow {
     const key = `${part.key}\0${depthMs}`;
-    const followed = getOrInsert(this.#windows, key, () => {
+    const tracked = getOrInsert(this.#windows, key, () => {
       const copies = getOrInsert(this.#copies, part.key, () => new ColumnCopies());
       return { part, window: new MetricWindow(part.metric, depthMs, copies) };
     });
-    return followed.window;
+    return tracked.window;
   }
 
-  /** Fills the windows with values from before the start. Rejects if they cannot be read. */
+  /** Backfills the windows with values from before startup. Rejects if the stored history cannot be read. */
   async fillWindows(data: QueryData): Promise<void> {
     const nowMs = this.nowMs;
     for (const { part, window } of this.#windows.values()) {
       const name: Matcher = { label: METRIC_NAME, operator: "=", value: part.metric };
       const matchers = [name, ...(part.matchers ?? [])];
-      const times = window.timesBefore(nowMs);
+      const times = window.getMissingTimes(nowMs);
       if (times === undefined) continue;
       const series = await data.select({ matchers, ...times, seriesMax: 1_000_000, samplesMax: 50_000_000 });
-      window.fill(series, this.#valuesOf(part).rows, nowMs);
+      window.fill(series, this.#readValues(part).rows, nowMs);
     }
   }
 
-  /** Begins an evaluation; results returned for the previous one become invalid. */
+  /** Begins an evaluation. This invalidates all results returned during the previous evaluation. */
   begin(views: readonly ClusterView[], nowMs: number): void {
     this.nowMs = nowMs;
-    this.#read.clear();
+    this.#valueCache.clear();
     this.#bounds.clear();
-    if (this.#universe?.isOf(views, this.#labels) !== true) this.#remake(new Universe(views, this.#labels));
+    if (this.#universe?.isUpToDate(views, this.#labels) !== true)
+      this.#replaceUniverse(new Universe(views, this.#labels));
     this.#recordHostsUp();
-    for (const { part, window } of this.#windows.values()) window.add(nowMs, this.#valuesOf(part));
+    for (const { part, window } of this.#windows.values()) window.add(nowMs, this.#readValues(part));
   }
 
   /**
-   * Whether all history that the expression needs is kept. This is not so for metrics named by a pattern, and for fixed times.
+   * Whether all the history that the expression needs is retained. This is false for metrics selected by a pattern and
+   * for fixed timestamps.
    */
-  followsAll(expression: Expression): boolean {
-    return selectorsOfPast(expression).every(({ selector }) => this.#windowOf.has(selector));
+  tracksAll(expression: Expression): boolean {
+    return listHistorySelectors(expression).every(({ selector }) => this.#windowBySelector.has(selector));
   }
 
   /** Whether the expression needs history. */
-  looksBack(expression: Expression): boolean {
-    return selectorsIn(expression).some((selector) => this.#windowOf.has(selector));
+  usesHistory(expression: Expression): boolean {
+    return listAllSelectors(expression).some((selector) => this.#windowBySelector.has(selector));
   }
 
-  /** Whether there has been an evaluation. */
+  /** Whether at least one evaluation has taken place. */
   get isReady(): boolean {
     return this.#universe !== undefined;
   }
 
-  /** The unit that any host declares for the metric, or "". */
-  unitOf(metric: string): string {
+  /** Returns the metric's unit as declared by any host, or "" if there is none. */
+  getUnit(metric: string): string {
     for (const { view } of this.#universe?.spans ?? []) {
-      const [column] = view.index.columnsOf(metric);
+      const [column] = view.index.getMetricColumns(metric);
       const units = column === undefined ? "" : (view.index.meta(NONE, column)?.units.trim() ?? "");
       if (units !== "") return units;
     }
     return "";
   }
 
-  /** The latest text of a text metric; undefined if there is none. */
-  textOf(metric: string, labels: Labels): string | undefined {
+  /** Returns the latest value of a string metric, or undefined if there is none. */
+  getText(metric: string, labels: Labels): string | undefined {
     const row = this.#universe?.find(labels);
-    const { rows, held } = this.#plain(metric);
+    const { rows, held } = this.#readPlain(metric);
     return row === undefined || held[row] !== 1 ? undefined : rows.labels[row]?.get(TEXT_LABEL);
   }
 
@@ -166,46 +171,46 @@ export class CurrentSeries {
     return this.#universe?.rows.labels.some((labels) => scope.covers(labels)) ?? false;
   }
 
-  /** Whether series of the metric can have the label, either themselves or from their hosts. */
+  /** Whether the metric's series can have the label, either directly or inherited from their hosts. */
   hasLabel(metric: string, label: string): boolean {
-    const isOfTarget = (TARGET_LABELS as readonly string[]).includes(label);
+    const isTargetLabel = (TARGET_LABELS as readonly string[]).includes(label);
     const isOwn = (this.#universe?.spans ?? []).some(({ view: { index } }) =>
       index
-        .columnsOf(metric)
+        .getMetricColumns(metric)
         .some(
           (column) =>
-            (isOfTarget && isScraped(index.meta(NONE, column))) ||
-            columnParts(index.columnFacts(column).name).labels.some(([name]) => name === label),
+            (isTargetLabel && isScraped(index.meta(NONE, column))) ||
+            parseColumnName(index.columnFacts(column).name).labels.some(([name]) => name === label),
         ),
     );
     return isOwn || this.hasAny({ key: "", covers: (labels) => labels.get(label) !== "" });
   }
 
-  /** Whether hosts send the metric, as opposed to Grate's own series. */
+  /** Whether the metric is sent by hosts rather than generated by Grate. */
   isSentByHosts(metric: string): boolean {
     const indexes = (this.#universe?.spans ?? []).map(({ view }) => view.index);
-    return indexes.some((index) => index.name !== SELF_CLUSTER && index.columnsOf(metric).length > 0);
+    return indexes.some((index) => index.name !== SELF_CLUSTER && index.getMetricColumns(metric).length > 0);
   }
 
-  /** Whether every host that has the metric sends it as text. */
+  /** Whether every host that has the metric sends it as a string. */
   isText(metric: string): boolean {
     const kinds = new Set<string>();
     for (const { view } of this.#universe?.spans ?? []) {
-      for (const column of view.index.columnsOf(metric)) kinds.add(view.index.columnFacts(column).kind);
+      for (const column of view.index.getMetricColumns(metric)) kinds.add(view.index.columnFacts(column).kind);
     }
     return kinds.size === 1 && kinds.has("text");
   }
 
   /** Whether the host, source or other subject exists and has one of the metrics. */
-  knows(labels: Labels, metrics: readonly string[]): boolean {
+  hasAnyMetric(labels: Labels, metrics: readonly string[]): boolean {
     const universe = this.#universe;
     const row = universe?.find(labels);
     if (universe === undefined || row === undefined) return false;
     if (metrics.length === 0) return true;
-    const rows = [row, ...universe.partsOf(labels)];
+    const rows = [row, ...universe.getPartRows(labels)];
     return metrics.some((metric) => {
-      const { held } = this.#plain(metric);
-      return rows.some((one) => held[one] === 1) || labelledCells(universe, metric, row).length > 0;
+      const { held } = this.#readPlain(metric);
+      return rows.some((candidate) => held[candidate] === 1) || listLabelledCells(universe, metric, row).length > 0;
     });
   }
 
@@ -215,9 +220,11 @@ export class CurrentSeries {
     const row = universe?.find(labels);
     if (universe === undefined || row === undefined) return false;
     return metrics.some((metric) => {
-      const { fresh, held } = this.#plain(metric);
+      const { fresh, held } = this.#readPlain(metric);
       if (held[row] === 1 && fresh[row] === 0) return true;
-      return labelledCells(universe, metric, row).some((cell) => isLate(cell, row, this.nowMs, this.#liveness));
+      return listLabelledCells(universe, metric, row).some((cell) =>
+        isCellOverdue(cell, row, this.nowMs, this.#liveness),
+      );
     });
   }
 
@@ -229,83 +236,93 @@ export class CurrentSeries {
     return metrics.some((metric) => isMeasuredElsewhere(universe, metric, row, this.nowMs));
   }
 
-  /** Whether the result may depend on the mode: something is overdue now, or may have been in the history that it uses. */
+  /**
+   * Whether the result may depend on the read mode. This is the case if a value is overdue now, or may have been
+   * overdue within the expression's time range.
+   */
   hasOverdue(expression: Expression): boolean {
-    return selectorsIn(expression).some((selector) => {
-      if (this.#windowOf.has(selector)) return true;
-      return this.#partsOf(selector).some((part) => {
-        const { fresh, held } = this.#valuesOf(part);
+    return listAllSelectors(expression).some((selector) => {
+      if (this.#windowBySelector.has(selector)) return true;
+      return this.#listParts(selector).some((part) => {
+        const { fresh, held } = this.#readValues(part);
         return Buffer.compare(fresh, held) !== 0;
       });
     });
   }
 
-  /** Names of all existing metrics. */
+  /** Returns the names of all existing metrics. */
   metrics(): Set<string> {
     const names = new Set<string>();
     for (const { view } of this.#universe?.spans ?? []) for (const name of view.index.metrics()) names.add(name);
     return names;
   }
 
-  /** Minimum and maximum of all series, including overdue ones. @returns undefined if that requires looking at each series */
-  boundsOf(node: Expression): Bounds | undefined {
+  /**
+   * Returns the minimum and maximum of all series, including overdue ones, or undefined if that would require scanning
+   * each series.
+   */
+  getBounds(node: Expression): Bounds | undefined {
     if (node.kind === "call") {
       const [range] = node.parameters;
       if (node.parameters.length !== 1 || range?.kind !== "range" || node.name === "absent_over_time") return undefined;
-      const window = this.#windowUntilNow(range);
+      const window = this.#findCurrentWindow(range);
       if (window === undefined) return undefined;
       const [held, fresh] = [window.bounds(node.name, "held"), window.bounds(node.name, "fresh")];
       return { min: Math.min(held.min, fresh.min), max: Math.max(held.max, fresh.max) };
     }
     if (node.kind !== "selector" || node.shift.offsetMs !== 0 || node.shift.at !== undefined) return undefined;
-    const metric = metricNameOf(node.matchers);
+    const metric = getMetricName(node.matchers);
     if (metric === undefined) return undefined;
-    const part = this.#partOf(metric, node.matchers);
+    const part = this.#getPart(metric, node.matchers);
     return getOrInsert(this.#bounds, part.key, () => {
-      const { values, held } = this.#valuesOf(part);
-      return boundsOf(values, held);
+      const { values, held } = this.#readValues(part);
+      return computeBounds(values, held);
     });
   }
 
   /**
-   * @param look "fresh": without overdue values; "held": with their last known values; "sent": without metrics that were
-   * missing in a host's latest report
+   * Creates the inputs for evaluating an expression within a scope.
+   * @param readMode "fresh" omits overdue values, "held" uses their last known values, and "sent" omits metrics that
+   *   were missing from a host's latest report
    */
-  inputs(scope: Scope, look: Mode | "sent"): Inputs {
+  createInputs(scope: Scope, readMode: Mode | "sent"): Inputs {
     const series = this;
-    const mode = look === "sent" ? "fresh" : look;
+    const mode = readMode === "sent" ? "fresh" : readMode;
     return {
-      // biome-ignore lint/correctness/useYield: everything is there already, nobody has to wait for it
+      // biome-ignore lint/correctness/useYield: all data is already in memory, so there is nothing to wait for
       *instant(selector, timesMs, wanted) {
         const timeMs = timesMs[0] as number;
         const isNow = timesMs.length === 1 && timeMs === series.nowMs;
-        return isNow ? series.#now(selector, scope, look, wanted) : series.#past(selector, scope, mode, timesMs);
+        return isNow
+          ? series.#readCurrent(selector, scope, readMode, wanted)
+          : series.#readHistory(selector, scope, mode, timesMs);
       },
-      samples: (selector) => series.#samples(selector, scope, mode),
-      overTime: (name, range, parameter, timesMs) => series.#overTime(name, range, parameter, timesMs, scope, mode),
+      samples: (selector) => series.#readSamples(selector, scope, mode),
+      overTime: (name, range, parameter, timesMs) =>
+        series.#computeOverTime(name, range, parameter, timesMs, scope, mode),
     };
   }
 
-  #remake(universe: Universe): void {
-    const before = this.#universe;
+  #replaceUniverse(universe: Universe): void {
+    const previous = this.#universe;
     const { up, resumedMs } = this.#liveness;
     const { count } = universe.rows;
     this.#liveness = { up: new Uint8Array(count).fill(1), resumedMs: new Float64Array(count) };
     universe.rows.labels.forEach((labels, row) => {
-      const old = before?.find(labels);
-      if (old === undefined) return;
-      this.#liveness.up[row] = up[old] as number;
-      this.#liveness.resumedMs[row] = resumedMs[old] as number;
+      const oldRow = previous?.find(labels);
+      if (oldRow === undefined) return;
+      this.#liveness.up[row] = up[oldRow] as number;
+      this.#liveness.resumedMs[row] = resumedMs[oldRow] as number;
     });
     this.#universe = universe;
     this.#readers.clear();
   }
 
-  /** Values from before a host's silence stay invalid when the host is back. */
+  /** Records which hosts are up. Values from before a host went silent remain invalid when it comes back. */
   #recordHostsUp(): void {
     const { up, resumedMs } = this.#liveness;
-    const { values, held } = this.#plain(UP);
-    const silence = this.#plain(SILENCE);
+    const { values, held } = this.#readPlain(UP);
+    const silence = this.#readPlain(SILENCE);
     for (let row = 0; row < up.length; row++) {
       const isSilent = silence.held[row] === 1 && (silence.values[row] as number) > 0;
       const isUp = held[row] === 0 || (values[row] === 1 && !isSilent);
@@ -314,34 +331,37 @@ export class CurrentSeries {
     }
   }
 
-  /** Rows are the same as in the universe. */
-  #plain(metric: string): MetricValues {
+  /**
+   * Reads the metric's series that have no extra labels. The result uses the same row numbers as the Universe table.
+   */
+  #readPlain(metric: string): MetricValues {
     const indexes = this.#universe?.spans.map(({ view }) => view.index) ?? [];
-    return this.#valuesOf(plainPart(metric, indexes));
+    return this.#readValues(getPlainPart(metric, indexes));
   }
 
-  #valuesOf(part: MetricPart): MetricValues {
-    return getOrInsert(this.#read, part.key, () => {
+  #readValues(part: MetricPart): MetricValues {
+    return getOrInsert(this.#valueCache, part.key, () => {
       const reader = getOrInsert(this.#readers, part.key, () => new MetricReader(part, this.#universe as Universe));
       return reader.read(this.nowMs, this.#liveness);
     });
   }
 
-  #now(selector: Selector, scope: Scope, look: Mode | "sent", wanted: "value" | "time"): Vector {
-    const vectors = this.#partsOf(selector).map((part): Vector => {
-      const { rows, values, ...there } = this.#valuesOf(part);
-      const shown = wanted === "value" ? values : new Float64Array(values.length).fill(this.nowMs / 1_000);
-      const present = look === "sent" ? (this.#readers.get(part.key) as MetricReader).sent() : there[look];
-      return pickRows(this.#pick(rows, selector, scope), { name: part.metric, values: shown, present });
+  #readCurrent(selector: Selector, scope: Scope, readMode: Mode | "sent", wanted: "value" | "time"): Vector {
+    const vectors = this.#listParts(selector).map((part): Vector => {
+      const { rows, values, ...presence } = this.#readValues(part);
+      const output = wanted === "value" ? values : new Float64Array(values.length).fill(this.nowMs / 1_000);
+      const present =
+        readMode === "sent" ? (this.#readers.get(part.key) as MetricReader).getSentFlags() : presence[readMode];
+      return pickRows(this.#selectRows(rows, selector, scope), { name: part.metric, values: output, present });
     });
-    return joined(vectors);
+    return concatVectors(vectors);
   }
 
-  /** Values for other times come from the windows, column by column. */
-  #past(selector: Selector, scope: Scope, mode: Mode, timesMs: Float64Array): Vector {
-    const window = this.#windowOf.get(selector);
-    if (window?.rows === undefined) return NOTHING;
-    const { indexes, rows } = this.#pick(window.rows, selector, scope);
+  /** Reads historical values from the windows, one column at a time. */
+  #readHistory(selector: Selector, scope: Scope, mode: Mode, timesMs: Float64Array): Vector {
+    const window = this.#windowBySelector.get(selector);
+    if (window?.rows === undefined) return EMPTY_VECTOR;
+    const { indexes, rows } = this.#selectRows(window.rows, selector, scope);
     const steps = timesMs.length;
     const values = new Float64Array(rows.count * steps);
     const present = new Uint8Array(rows.count * steps);
@@ -360,14 +380,14 @@ export class CurrentSeries {
     return { kind: "vector", rows, name: window.metric, values, present };
   }
 
-  #windowUntilNow({ selector, rangeMs }: RangeSelector): MetricWindow | undefined {
-    const window = this.#windowOf.get(selector);
-    const isUntilNow = selector.shift.offsetMs === 0 && selector.shift.at === undefined;
-    return isUntilNow && window?.rows !== undefined && window.depthMs === rangeMs ? window : undefined;
+  #findCurrentWindow({ selector, rangeMs }: RangeSelector): MetricWindow | undefined {
+    const window = this.#windowBySelector.get(selector);
+    const endsNow = selector.shift.offsetMs === 0 && selector.shift.at === undefined;
+    return endsNow && window?.rows !== undefined && window.depthMs === rangeMs ? window : undefined;
   }
 
-  /** For ranges that end now, the window calculates all series at once. */
-  #overTime(
+  /** Computes a range function for all series at once. This only works for ranges that end at the current time. */
+  #computeOverTime(
     name: string,
     range: RangeSelector,
     parameter: number,
@@ -375,45 +395,45 @@ export class CurrentSeries {
     scope: Scope,
     mode: Mode,
   ): Vector | undefined {
-    const window = timesMs.length === 1 ? this.#windowUntilNow(range) : undefined;
+    const window = timesMs.length === 1 ? this.#findCurrentWindow(range) : undefined;
     if (window?.rows === undefined) return undefined;
-    const result = window.overTime(name, parameter, mode);
-    return pickRows(this.#pick(window.rows, range.selector, scope), { name: window.metric, ...result });
+    const result = window.computeOverTime(name, parameter, mode);
+    return pickRows(this.#selectRows(window.rows, range.selector, scope), { name: window.metric, ...result });
   }
 
-  #samples(selector: Selector, scope: Scope, mode: Mode): readonly Samples[] {
-    const window = this.#windowOf.get(selector);
+  #readSamples(selector: Selector, scope: Scope, mode: Mode): readonly Samples[] {
+    const window = this.#windowBySelector.get(selector);
     if (window?.rows === undefined) return [];
-    return window.samples(window.metric, this.#pick(window.rows, selector, scope).indexes, mode);
+    return window.samples(window.metric, this.#selectRows(window.rows, selector, scope).indexes, mode);
   }
 
-  #partsOf({ matchers }: Selector): MetricPart[] {
-    const name = metricNameOf(matchers);
+  #listParts({ matchers }: Selector): MetricPart[] {
+    const name = getMetricName(matchers);
     const names = matchers.filter(({ label }) => label === METRIC_NAME);
-    const isMeant = (metric: string) => names.every((matcher) => matches(matcher, metric));
-    const metrics = name === undefined ? [...this.metrics()].filter(isMeant) : [name];
-    return metrics.map((metric) => this.#partOf(metric, matchers));
+    const matchesName = (metric: string) => names.every((matcher) => matches(matcher, metric));
+    const metrics = name === undefined ? [...this.metrics()].filter(matchesName) : [name];
+    return metrics.map((metric) => this.#getPart(metric, matchers));
   }
 
-  #partOf(metric: string, matchers: readonly Matcher[]): MetricPart {
-    const known = this.#parts.get(matchers);
-    if (known?.metric === metric) return known;
-    const part = partOf(metric, matchers, this.#labels);
+  #getPart(metric: string, matchers: readonly Matcher[]): MetricPart {
+    const cached = this.#parts.get(matchers);
+    if (cached?.metric === metric) return cached;
+    const part = getMetricPart(metric, matchers, this.#labels);
     this.#parts.set(matchers, part);
     return part;
   }
 
-  /** Cached for each selector and scope until hosts are added or removed. */
-  #pick(rows: Rows, selector: Selector, scope: Scope): Picked {
+  /** Selects the matching rows. The result is cached per selector and scope until hosts are added or removed. */
+  #selectRows(rows: Rows, selector: Selector, scope: Scope): RowSelection {
     const matchers = selector.matchers.filter(({ label }) => label !== METRIC_NAME);
     if (matchers.length === 0 && scope === EVERYTHING) return { indexes: undefined, rows };
-    const known = getOrInsert(this.#picked, rows, () => new Map<string, Picked>());
+    const cached = getOrInsert(this.#selections, rows, () => new Map<string, RowSelection>());
     const key = JSON.stringify([scope.key, matchers.map(({ label, operator, value }) => [label, operator, value])]);
-    return getOrInsert(known, key, () => {
+    return getOrInsert(cached, key, () => {
       const indexes: number[] = [];
       rows.labels.forEach((labels, row) => {
-        const isWanted = matchers.every((matcher) => matches(matcher, labels.get(matcher.label)));
-        if (isWanted && scope.covers(labels)) indexes.push(row);
+        const isMatch = matchers.every((matcher) => matches(matcher, labels.get(matcher.label)));
+        if (isMatch && scope.covers(labels)) indexes.push(row);
       });
       if (indexes.length === rows.count) return { indexes: undefined, rows };
       return { indexes, rows: new Rows(indexes.map((row) => rows.labels[row] as Labels)) };
@@ -421,18 +441,19 @@ export class CurrentSeries {
   }
 }
 
-const AT_ONE_TIME = { startMs: 0, endMs: 0, defaultStepMs: DEFAULT_STEP_MS };
+const INSTANT_TIMES = { startMs: 0, endMs: 0, defaultStepMs: DEFAULT_STEP_MS };
 
-const selectorsOfPast = (expression: Expression) =>
-  selectorsOf(expression, AT_ONE_TIME).filter(({ isRange, fromMs }) => isRange || fromMs !== 0);
+const listHistorySelectors = (expression: Expression) =>
+  listSelectors(expression, INSTANT_TIMES).filter(({ isRange, fromMs }) => isRange || fromMs !== 0);
 
-/** Whether the expression needs values from other times than now. */
-export const asksForPast = (expression: Expression): boolean => selectorsOfPast(expression).length > 0;
+/** Whether the expression needs values from any time other than now. */
+export const needsHistory = (expression: Expression): boolean => listHistorySelectors(expression).length > 0;
 
-const selectorsIn = (expression: Expression) => selectorsOf(expression, AT_ONE_TIME).map(({ selector }) => selector);
+const listAllSelectors = (expression: Expression) =>
+  listSelectors(expression, INSTANT_TIMES).map(({ selector }) => selector);
 
 function pickRows(
-  { indexes, rows }: Picked,
+  { indexes, rows }: RowSelection,
   { name, values, present }: Pick<Vector, "name" | "values" | "present">,
 ): Vector {
   if (indexes === undefined) return { kind: "vector", rows, name, values, present };
@@ -445,19 +466,19 @@ function pickRows(
   return { kind: "vector", rows, name, ...picked };
 }
 
-/** Joins the metrics that match a pattern. */
-function joined(vectors: readonly Vector[]): Vector {
+/** Concatenates the vectors of the metrics that match a pattern. */
+function concatVectors(vectors: readonly Vector[]): Vector {
   const [first, ...others] = vectors;
-  if (first === undefined) return NOTHING;
+  if (first === undefined) return EMPTY_VECTOR;
   if (others.length === 0) return first;
   const count = vectors.reduce((sum, { rows }) => sum + rows.count, 0);
   const values = new Float64Array(count);
   const present = new Uint8Array(count);
-  let at = 0;
+  let offset = 0;
   for (const vector of vectors) {
-    values.set(vector.values, at);
-    present.set(vector.present, at);
-    at += vector.rows.count;
+    values.set(vector.values, offset);
+    present.set(vector.present, offset);
+    offset += vector.rows.count;
   }
   return {
     kind: "vector",

@@ -1,7 +1,3 @@
-/**
- * All current subjects of values (hosts, sources, the collector) as rows of one table for all clusters. The collector's own
- * series about a host share the host's row, so that `up` and `load_one` can be matched without comparing labels.
- */
 import { getOrInsert } from "../../core/base/maps.js";
 import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
@@ -12,106 +8,118 @@ import { Rows } from "../../core/promql/rows.js";
 
 export interface Span {
   readonly view: ClusterView;
-  /** Rows in the cluster's table, and the row in the universe for each. */
+  /** Rows in the cluster's table and their corresponding rows in the universe. */
   readonly tableRows: Int32Array;
   readonly rows: Int32Array;
 }
 
+/**
+ * A single table across all clusters with one row for each entity that currently has values (hosts, sources and the
+ * collector). The collector's own series about a host share the host's row, so that `up` and `load_one` can be matched
+ * without comparing labels.
+ */
 export class Universe {
   readonly rows: Rows;
   readonly spans: readonly Span[];
   readonly #rowByKey = new Map<string, number>();
-  /** Rows of additional series about a host, by the host's key. */
+  /** Row numbers of additional per-host series (such as scheduler states), keyed by host. */
   readonly #parts = new Map<string, number[]>();
   readonly #hosts: readonly (HostFacts | undefined)[][];
-  /** Version of the labels. */
+  /** Version of the host labels. */
   readonly #version: number;
 
   constructor(views: readonly ClusterView[], labels: HostLabels) {
-    const all: Labels[] = [];
-    // The collector's own cluster comes last, so that its series about hosts join the hosts' rows.
-    const clusters = ordered(views);
-    this.#hosts = clusters.map((view) => Array.from({ length: view.rowCount }, (_, row) => hostAt(view, row)));
+    const allLabels: Labels[] = [];
+    // Process the collector's own cluster last, so that its per-host series reuse the hosts' rows.
+    const clusters = sortSelfLast(views);
+    this.#hosts = clusters.map((view) => Array.from({ length: view.rowCount }, (_, row) => getHostAt(view, row)));
     this.spans = clusters.map((view, i) => {
       const [tableRows, rows]: [number[], number[]] = [[], []];
       this.#hosts[i]?.forEach((host, tableRow) => {
         if (host === undefined) return;
         tableRows.push(tableRow);
-        rows.push(this.#rowOf(labels.of(view.index.name, host), all));
+        rows.push(this.#getOrAddRow(labels.of(view.index.name, host), allLabels));
       });
       return { view, tableRows: Int32Array.from(tableRows), rows: Int32Array.from(rows) };
     });
-    this.rows = new Rows(all);
+    this.rows = new Rows(allLabels);
     this.#version = labels.version;
   }
 
-  /** @param all new labels are added to it */
-  #rowOf(identity: Labels, all: Labels[]): number {
-    const hostKey = identityKey(identity);
-    const ofHost = all[this.#rowByKey.get(hostKey) ?? -1];
-    // If a recording rule describes a part of the host, its series gets a row of its own.
-    const isPart = ofHost !== undefined && [...identity.entries()].some(([name, value]) => ofHost.get(name) !== value);
-    const key = isPart ? exactKey(identity) : hostKey;
+  /**
+   * Finds or creates the row for a set of labels.
+   * @param allLabels the labels of all rows; a new row is appended to this array
+   */
+  #getOrAddRow(identity: Labels, allLabels: Labels[]): number {
+    const hostKey = getIdentityKey(identity);
+    const hostLabels = allLabels[this.#rowByKey.get(hostKey) ?? -1];
+    // A recorded series that describes a component of the host gets its own row.
+    const isPart =
+      hostLabels !== undefined && [...identity.entries()].some(([name, value]) => hostLabels.get(name) !== value);
+    const key = isPart ? getExactKey(identity) : hostKey;
     return getOrInsert(this.#rowByKey, key, () => {
-      const row = all.push(identity) - 1;
+      const row = allLabels.push(identity) - 1;
       if (key !== hostKey) getOrInsert(this.#parts, hostKey, () => []).push(row);
       return row;
     });
   }
 
   /** Whether the hosts and their descriptions are unchanged. */
-  isOf(views: readonly ClusterView[], labels: HostLabels): boolean {
-    const now = ordered(views);
+  isUpToDate(views: readonly ClusterView[], labels: HostLabels): boolean {
+    const current = sortSelfLast(views);
     return (
       labels.version === this.#version &&
-      now.length === this.spans.length &&
-      now.every((view, i) => {
-        const before = this.#hosts[i] as (HostFacts | undefined)[];
-        if (this.spans[i]?.view !== view || view.rowCount !== before.length) return false;
-        for (let row = 0; row < before.length; row++) if (hostAt(view, row) !== before[row]) return false;
+      current.length === this.spans.length &&
+      current.every((view, i) => {
+        const previous = this.#hosts[i] as (HostFacts | undefined)[];
+        if (this.spans[i]?.view !== view || view.rowCount !== previous.length) return false;
+        for (let row = 0; row < previous.length; row++) if (getHostAt(view, row) !== previous[row]) return false;
         return true;
       })
     );
   }
 
-  /** @returns the row of the host or other subject with these labels; undefined if there is none */
+  /** Returns the row of the host or other subject with these labels, or undefined if there is none. */
   find(labels: Labels): number | undefined {
-    return this.#rowByKey.get(exactKey(labels)) ?? this.#rowByKey.get(identityKey(labels));
+    return this.#rowByKey.get(getExactKey(labels)) ?? this.#rowByKey.get(getIdentityKey(labels));
   }
 
-  /** @returns rows of additional series about the same host, such as the states from its scheduler */
-  partsOf(labels: Labels): readonly number[] {
-    return this.#parts.get(identityKey(labels)) ?? [];
+  /** Returns the rows of additional series about the same host, such as its scheduler states. */
+  getPartRows(labels: Labels): readonly number[] {
+    return this.#parts.get(getIdentityKey(labels)) ?? [];
   }
 }
 
-const ordered = (views: readonly ClusterView[]) => [
+const sortSelfLast = (views: readonly ClusterView[]) => [
   ...views.filter(({ index }) => index.name !== SELF_CLUSTER),
   ...views.filter(({ index }) => index.name === SELF_CLUSTER),
 ];
 
-/** Only current hosts: the row of a deleted host stays for a while. */
-function hostAt(view: ClusterView, row: number): HostFacts | undefined {
+/**
+ * Returns the host in the given row, or undefined if it has been deleted. Rows of deleted hosts are not freed
+ * immediately.
+ */
+function getHostAt(view: ClusterView, row: number): HostFacts | undefined {
   return (view.reportedMs[row] as number) > 0 ? view.index.host(row) : undefined;
 }
 
-/** Cluster and name identify a host, whatever its other labels. */
-function identityKey(labels: Labels): string {
+/** Returns a key that identifies a host by cluster and name, regardless of its other labels. */
+function getIdentityKey(labels: Labels): string {
   const [cluster, host] = [labels.get("cluster"), labels.get("host")];
-  return cluster !== "" && host !== "" ? `${cluster}\0${host}` : exactKey(labels);
+  return cluster !== "" && host !== "" ? `${cluster}\0${host}` : getExactKey(labels);
 }
 
-const exactKey = (labels: Labels) => `\0${labels.key}`;
+const getExactKey = (labels: Labels) => `\0${labels.key}`;
 
 export interface KnownHost {
   readonly labels: Labels;
   readonly facts: HostFacts;
-  /** Time of its last report, epoch ms. */
+  /** Time of the host's last report, in epoch ms. */
   readonly seenMs: number;
 }
 
-/** The hosts of all clusters, without the collector's own series. */
-export function* knownHosts(views: readonly ClusterView[], labels: HostLabels): Generator<KnownHost> {
+/** Yields the hosts of all clusters, excluding the collector's own series. */
+export function* listKnownHosts(views: readonly ClusterView[], labels: HostLabels): Generator<KnownHost> {
   for (const { index, rowCount, reportedMs } of views) {
     if (index.name === SELF_CLUSTER) continue;
     for (let row = 0; row < rowCount; row++) {

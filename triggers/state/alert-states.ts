@@ -1,18 +1,14 @@
-/**
- * Alerts, incidents, silences, unfinished notifications and commands, and the latest events. Only journal entries change them,
- * both live and in replay, so a restart restores the same state.
- */
 import { GrateError } from "../../core/base/errors.js";
-import { getOrInsert, keepNewest } from "../../core/base/maps.js";
+import { getOrInsert, setAndEvictOldest } from "../../core/base/maps.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
-import { alertKey } from "../../core/model/alerts/alert-place.js";
+import { alertKey } from "../../core/model/alerts/alert-location.js";
 import { isOpen, type Note } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { CommandStates } from "./command-states.js";
 import { EventRing } from "./event-feed.js";
 import type { CommandProblem, FiredAlert, Incident, IncidentRecord, IncidentReport, Notification } from "./incident.js";
-import { type DoneRequest, JOURNAL_VERSION, type JournalRecord } from "./journal-records.js";
-import { alertTest, type Silence } from "./silence.js";
+import { type CompletedRequest, JOURNAL_VERSION, type JournalRecord } from "./journal-records.js";
+import { compileAlertFilter, type Silence } from "./silence.js";
 
 interface Pending {
   readonly state: "pending";
@@ -30,50 +26,57 @@ export interface Firing {
   readonly alert: FiredAlert;
 }
 
-/** A series of a trigger's result that is pending or firing. */
+/** A pending or firing series in a trigger's result. */
 export type ActiveAlert = Pending | Firing;
 
 const NONE: ReadonlyMap<string, ActiveAlert> = new Map();
 
-/** Limit for one incident; the history contains all of them. */
+/** Maximum number of command problems retained per incident. The history contains all of them. */
 const PROBLEMS_MAX = 1_000;
 
-/** Limit for one incident's ended alerts. Hosts can keep getting new names, so the oldest alerts are dropped. */
+/**
+ * Maximum number of ended alerts retained per incident. The oldest are dropped, because new host names can keep
+ * appearing indefinitely.
+ */
 export const ENDED_MAX = 20_000;
 
-/** The history contains older ones. */
+/** Maximum number of closed notes retained. Older ones are available only in the history. */
 const CLOSED_NOTES_MAX = 200;
 
-/** Requests are only repeated within minutes. */
+/** Maximum number of requests retained. Retries happen within minutes, so older requests can be discarded. */
 const REQUESTS_MAX = 5_000;
 
+/**
+ * Holds alerts, incidents, silences, unfinished notifications and commands, and the latest events. This state is
+ * changed only by journal entries, both live and during replay, so a restart restores it exactly.
+ */
 export class AlertStates {
-  /** Number of the latest event. */
+  /** Sequence number of the latest event. */
   sequence = 0;
   readonly events = new EventRing();
   /** Time of the last recorded evaluation with pending alerts, epoch ms. */
   evaluatedMs = 0;
   /** Time of the latest weekly report, epoch ms; 0 if there was none. */
   reportedMs = 0;
-  /** In order of creation. */
+  /** Unfinished notifications, in order of creation. */
   readonly notifications = new Map<string, Notification>();
   readonly commands = new CommandStates();
-  /** Incidents that still fire or did recently, oldest first. */
+  /** Incidents that are still firing or fired recently, oldest first. */
   readonly incidents = new Map<string, Incident>();
   readonly silences = new Map<string, Silence>();
-  /** Oldest first. */
+  /** Open notes, oldest first. */
   readonly openNotes = new Map<string, Note>();
-  /** In the order in which they were closed. */
+  /** Closed notes, in the order in which they were closed. */
   readonly closedNotes = new Map<string, Note>();
-  /** The latest requests by people. */
-  readonly requests = new Map<string, DoneRequest>();
+  /** The latest user requests. */
+  readonly requests = new Map<string, CompletedRequest>();
   /** Creation times of notifications in the last hour, by receiver, epoch ms. */
   readonly recent = new Map<string, number[]>();
-  /** By trigger, then by alertKey. */
+  /** Active alerts, keyed by trigger and then by alertKey. */
   readonly #active = new Map<string, Map<string, ActiveAlert>>();
 
-  /** By alertKey. The result is only valid until the next change. */
-  activeOf(trigger: string): ReadonlyMap<string, ActiveAlert> {
+  /** Returns the trigger's active alerts by alertKey. The result is only valid until the next change. */
+  getActive(trigger: string): ReadonlyMap<string, ActiveAlert> {
     return this.#active.get(trigger) ?? NONE;
   }
 
@@ -81,7 +84,10 @@ export class AlertStates {
     for (const alerts of this.#active.values()) yield* alerts.values();
   }
 
-  /** @throws GrateError if the journal has another version */
+  /**
+   * Applies a journal entry to the state.
+   * @throws GrateError if the journal has a different version
+   */
   apply(entry: JournalRecord): void {
     switch (entry.k) {
       case "reset":
@@ -96,7 +102,7 @@ export class AlertStates {
         return;
       }
       case "incident":
-        this.incidents.set(entry.incident.id, incidentOf(entry.incident));
+        this.incidents.set(entry.incident.id, toIncident(entry.incident));
         return;
       case "fired":
         this.#fire(entry.alert, entry.known === true);
@@ -121,14 +127,14 @@ export class AlertStates {
         this.silences.set(entry.silence.id, entry.silence);
         return;
       case "silence-ended":
-        this.#endSilence(entry.id, entry.expiredMs);
+        this.#removeSilence(entry.id, entry.expiredMs);
         return;
       case "note": {
         const { note } = entry;
         if (isOpen(note)) this.openNotes.set(note.id, note);
         else {
           this.openNotes.delete(note.id);
-          keepNewest(this.closedNotes, note.id, note, CLOSED_NOTES_MAX);
+          setAndEvictOldest(this.closedNotes, note.id, note, CLOSED_NOTES_MAX);
         }
         return;
       }
@@ -137,7 +143,7 @@ export class AlertStates {
         this.closedNotes.delete(entry.id);
         return;
       case "request":
-        keepNewest(this.requests, entry.request.id, entry.request, REQUESTS_MAX);
+        setAndEvictOldest(this.requests, entry.request.id, entry.request, REQUESTS_MAX);
         return;
       case "report":
         this.reportedMs = entry.timeMs;
@@ -166,20 +172,23 @@ export class AlertStates {
     }
   }
 
-  /** For a notification created while the journal could not be written; it will say that it may be sent again. */
+  /**
+   * Flags a notification that was created while the journal was unwritable. The notification will include a warning
+   * about possible duplicates.
+   */
   markUnrecorded(notificationId: string): void {
     const notification = this.notifications.get(notificationId);
     if (notification !== undefined) this.notifications.set(notificationId, { ...notification, unrecorded: true });
   }
 
-  /** Entries that recreate this state from nothing. */
+  /** Yields the entries that recreate this state from scratch. */
   *snapshot(): Generator<JournalRecord> {
     yield { k: "reset", version: JOURNAL_VERSION, sequence: this.sequence };
     yield { k: "time", timeMs: this.evaluatedMs };
     yield { k: "report", timeMs: this.reportedMs };
-    // Notifications come before incidents, which contain what happened later.
+    // Emit notifications before incidents, because the incident records reflect later changes.
     for (const notification of this.notifications.values()) yield { k: "notification", notification };
-    for (const incident of this.incidents.values()) yield { k: "incident", incident: recordOf(incident) };
+    for (const incident of this.incidents.values()) yield { k: "incident", incident: toIncidentRecord(incident) };
     for (const active of this.allActive()) {
       if (active.state === "pending") {
         const { trigger, labels, activeAtMs, condition } = active;
@@ -196,7 +205,9 @@ export class AlertStates {
 
   #reset(version: number, sequence: number): void {
     if (version !== JOURNAL_VERSION) {
-      throw new GrateError(`the alert journal has version ${version}, this program reads version ${JOURNAL_VERSION}`);
+      throw new GrateError(
+        `the alert journal has version ${version}, but this program supports version ${JOURNAL_VERSION}`,
+      );
     }
     this.sequence = sequence;
     this.events.clear();
@@ -255,15 +266,15 @@ export class AlertStates {
     incident.ended.set(key, { alert, ending, endedAtMs, evidence, reason });
     const [oldest] = incident.ended.keys();
     if (incident.ended.size > ENDED_MAX && oldest !== undefined) incident.ended.delete(oldest);
-    if (incident.problems.length > 0) incident.problems = incident.problems.filter((one) => one.alert !== alert.id);
+    if (incident.problems.length > 0) incident.problems = incident.problems.filter((item) => item.alert !== alert.id);
     if (incident.firing.size === 0) incident.clearedMs = endedAtMs;
   }
 
-  #endSilence(id: string, expiredMs: number | undefined): void {
+  #removeSilence(id: string, expiredMs: number | undefined): void {
     const silence = this.silences.get(id);
     this.silences.delete(id);
     if (silence === undefined || expiredMs === undefined) return;
-    const isSilenced = alertTest(silence.filter);
+    const isSilenced = compileAlertFilter(silence.filter);
     for (const incident of this.incidents.values()) {
       if ([...incident.firing.values()].some(isSilenced)) incident.expiredMs = expiredMs;
     }
@@ -291,42 +302,45 @@ export class AlertStates {
     }
   }
 
-  /** Every report about an incident mentions the problems with its commands. */
+  /**
+   * Records that the receiver was informed of the incident's command problems. Every kind of report includes these
+   * problems.
+   */
   #markInformed({ receiver, createdMs }: Notification, report: IncidentReport): void {
     const { problems = [], informed } = this.incidents.get(report.incident) ?? {};
-    const before = informed?.get(receiver);
+    const previous = informed?.get(receiver);
     const sequence = problems.at(-1)?.sequence ?? 0;
-    if (sequence <= (before?.sequence ?? 0)) return;
-    informed?.set(receiver, { lastMs: createdMs, count: (before?.count ?? 0) + 1, sequence });
+    if (sequence <= (previous?.sequence ?? 0)) return;
+    informed?.set(receiver, { lastMs: createdMs, count: (previous?.count ?? 0) + 1, sequence });
   }
 
   #markNotified({ id, receiver, createdMs }: Notification, report: IncidentReport): void {
     const { kind, incident: incidentId, alerts, isSlow = false, returns, acknowledged } = report;
     const incident = this.incidents.get(incidentId);
-    const before = incident?.notified.get(receiver);
-    if (before !== undefined && acknowledged !== undefined) {
-      incident?.notified.set(receiver, { ...before, acknowledged });
+    const previous = incident?.notified.get(receiver);
+    if (previous !== undefined && acknowledged !== undefined) {
+      incident?.notified.set(receiver, { ...previous, acknowledged });
       return;
     }
-    const toldOf = before?.state === "firing" ? (before.toldOf ?? []) : [];
-    const others = [...(report.before ?? []).map((one) => one.receiver), ...(report.escalatedTo ?? [])];
-    const known = new Map(before?.known);
+    const alsoNotified = previous?.state === "firing" ? (previous.toldOf ?? []) : [];
+    const others = [...(report.before ?? []).map((item) => item.receiver), ...(report.escalatedTo ?? [])];
+    const known = new Map(previous?.known);
     for (const joined of alerts) if (!known.has(joined)) known.set(joined, createdMs);
     incident?.notified.set(receiver, {
-      ...(before?.acknowledged !== undefined && { acknowledged: before.acknowledged }),
-      first: before?.first ?? id,
-      firstMs: before?.state === "firing" ? before.firstMs : createdMs,
+      ...(previous?.acknowledged !== undefined && { acknowledged: previous.acknowledged }),
+      first: previous?.first ?? id,
+      firstMs: previous?.state === "firing" ? previous.firstMs : createdMs,
       lastMs: createdMs,
       known,
-      slowUpdates: (before?.slowUpdates ?? 0) + Number(isSlow),
+      slowUpdates: (previous?.slowUpdates ?? 0) + Number(isSlow),
       state: kind === "ended" ? "ended" : "firing",
       returns,
-      isFlapping: kind === "flapping" || (before?.isFlapping === true && kind !== "ended"),
-      toldOf: [...toldOf, ...others],
+      isFlapping: kind === "flapping" || (previous?.isFlapping === true && kind !== "ended"),
+      toldOf: [...alsoNotified, ...others],
     });
   }
 
-  /** From this time on, the receiver knows about the alerts. */
+  /** Records the time at which the receiver learned of the alerts. */
   #markAccepted({ receiver, createdMs, reports }: Notification, atMs = createdMs): void {
     for (const { incident: id, alerts } of reports) {
       const notified = this.incidents.get(id)?.notified.get(receiver);
@@ -348,7 +362,7 @@ export class AlertStates {
     }
     const { receiver } = notification;
     for (const { kind, incident: incidentId, escalatedTo } of notification.reports) {
-      // Receivers that were not notified of a problem are not notified of its end either.
+      // A receiver that was never notified of a problem is not notified of its resolution.
       if (kind !== "firing" && (kind !== "escalated" || escalatedTo !== undefined)) continue;
       const incident = this.incidents.get(incidentId);
       if (incident === undefined || incident.firing.size === 0) this.#withdraw(receiver, incidentId);
@@ -357,7 +371,7 @@ export class AlertStates {
     }
   }
 
-  /** Removes the incident from notifications that are still waiting for the receiver. */
+  /** Removes the incident from the receiver's queued notifications. */
   #withdraw(receiver: string, incidentId: string): void {
     for (const other of [...this.notifications.values()]) {
       if (other.receiver !== receiver || other.letter !== undefined) continue;
@@ -368,7 +382,7 @@ export class AlertStates {
   }
 }
 
-function incidentOf(record: IncidentRecord): Incident {
+function toIncident(record: IncidentRecord): Incident {
   return {
     ...record,
     problems: record.problems ?? [],
@@ -377,15 +391,15 @@ function incidentOf(record: IncidentRecord): Incident {
     acknowledgement: record.acknowledgement,
     firing: new Map(),
     ended: new Map(record.ended.map((end) => [alertKey(end.alert.labels), end])),
-    notified: new Map(record.notified.map(([receiver, one]) => [receiver, { ...one, known: new Map(one.known) }])),
+    notified: new Map(record.notified.map(([receiver, item]) => [receiver, { ...item, known: new Map(item.known) }])),
   };
 }
 
-function recordOf({ firing: _, ended, notified, informed, messages, ...record }: Incident): IncidentRecord {
+function toIncidentRecord({ firing: _, ended, notified, informed, messages, ...record }: Incident): IncidentRecord {
   return {
     ...record,
     ended: [...ended.values()],
-    notified: [...notified].map(([receiver, one]) => [receiver, { ...one, known: [...one.known] }]),
+    notified: [...notified].map(([receiver, item]) => [receiver, { ...item, known: [...item.known] }]),
     informed: [...informed],
     messages: [...messages],
   };

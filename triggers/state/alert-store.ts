@@ -1,12 +1,5 @@
-/**
- * The alert states together with their journal: each change is written to the
- * journal before anything is done about it.
- *
- * If the journal cannot be written, evaluation continues. The store keeps everything in memory, reports the fault, and writes
- * it all again as soon as the disk allows.
- */
 import type { Clock, Timer } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
+import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { AlertEvent, AlertEventKind } from "../../core/model/alerts/alert.js";
@@ -17,38 +10,47 @@ import type { JournalRecord } from "./journal-records.js";
 
 export interface JournalHealth {
   readonly ok: boolean;
-  /** Why the journal cannot be written; "" if it can. */
+  /** The reason why the journal cannot be written, or "" if it is writable. */
   readonly message: string;
 }
 
-/** What an event is about. */
+/** The subject of an event. */
 export type Subject = Pick<FiredAlert, "trigger" | "labels" | "added" | "severity"> & { readonly incident: string };
 
-/** The journal is rewritten once it is larger than this, and than three times its last snapshot. */
-const COMPACT_BYTES = 4 * 2 ** 20;
+/** The journal is rewritten once it exceeds both this size and three times the size of its last snapshot. */
+const COMPACTION_THRESHOLD_BYTES = 4 * 2 ** 20;
 
 export interface AlertStoreOptions {
   readonly open: OpenJournal;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called after recordedSequence has grown. */
+  /** Called after recordedSequence has increased. */
   readonly onRecorded?: () => void;
   readonly compactBytes?: number;
 }
 
-/** Time between attempts to write a journal after an error. */
+/** Delay before retrying a failed journal write. */
 const RETRY_MS = 5_000;
 
-/** Limits what a power cut can destroy, as everywhere in Grate. */
-const SYNC_MS = 1_000;
+/** Interval between syncs. As elsewhere in Grate, it limits how much data can be lost in a power failure. */
+const SYNC_INTERVAL_MS = 1_000;
 
+/**
+ * The alert states together with their journal. Each change is written to the journal before it is acted on.
+ *
+ * If the journal cannot be written, evaluation continues. The store keeps everything in memory, reports the error, and
+ * rewrites the journal as soon as the disk allows.
+ */
 export class AlertStore {
   readonly states = new AlertStates();
-  /** Whether replay found unreadable parts. Waiting commands may have been started then. */
+  /**
+   * Whether journal replay encountered corrupt data. If so, commands that appear to be waiting may already have been
+   * started.
+   */
   damaged = false;
-  /** Number of entries found by replay. */
+  /** Number of journal entries replayed at startup. */
   replayed = 0;
-  /** Events up to this sequence are in the journal. */
+  /** Sequence number of the latest event that has been written to the journal. */
   recordedSequence = 0;
 
   readonly #options: Required<AlertStoreOptions>;
@@ -58,11 +60,11 @@ export class AlertStore {
   #snapshotBytes = 0;
   #unsynced = false;
   #timer: Timer | undefined;
-  #fault = "";
+  #writeError = "";
   #retryAtMs = 0;
 
   constructor(options: AlertStoreOptions) {
-    this.#options = { onRecorded: () => {}, compactBytes: COMPACT_BYTES, ...options };
+    this.#options = { onRecorded: () => {}, compactBytes: COMPACTION_THRESHOLD_BYTES, ...options };
   }
 
   /** Restores the state from the journal. Call begin() before anything else. @throws if the journal cannot be opened */
@@ -86,67 +88,70 @@ export class AlertStore {
     }
   }
 
-  /** Makes the journal ready for writing; an incomplete one is rewritten. */
+  /** Prepares the journal for writing, and rewrites it if it is incomplete. */
   begin(): void {
     if (this.replayed === 0 || this.damaged) this.#rewrite();
-    else this.#recorded();
+    else this.#markRecorded();
   }
 
-  /** Later events get greater numbers than this, because the archive already contains events up to it. */
-  numberAfter(sequence: number): void {
+  /** Ensures that new events get sequence numbers above `sequence`, the highest number already in the archive. */
+  advanceSequence(sequence: number): void {
     this.states.sequence = Math.max(this.states.sequence, sequence);
   }
 
   health(): JournalHealth {
-    return { ok: this.#fault === "", message: this.#fault };
+    return { ok: this.#writeError === "", message: this.#writeError };
   }
 
   /**
-   * Changes the alert states first, then the journal: decisions are valid even if the disk cannot be written.
-   * @returns whether the changes are in the journal
+   * Updates the alert states first and then the journal, so that decisions take effect even if the disk is unwritable.
+   * @returns whether the changes were written to the journal
    */
   transact(build: (transaction: Transaction) => void): boolean {
     const transaction = new Transaction(this.states, this.#options.clock.nowMs(), true);
     try {
       build(transaction);
     } finally {
-      // If a rewrite is due, it includes these entries, because they have already been applied.
-      if (this.#fault !== "") this.#retry();
+      // These entries have already been applied to the state, so a journal rewrite will include them.
+      if (this.#writeError !== "") this.#retry();
       else if (this.#append(transaction.entries)) this.#compactIfLarge();
     }
-    return this.#fault === "";
+    return this.#writeError === "";
   }
 
   /**
-   * Writes and syncs the journal first. If that fails, nothing has changed.
-   * @returns whether the changes are in the journal
+   * Writes and syncs the journal before updating the alert states. If the write fails, the states are left unchanged.
+   * @returns whether the changes were written to the journal
    */
   transactDurably(build: (transaction: Transaction) => void): boolean {
-    if (this.#fault !== "") this.#retry();
-    if (this.#fault !== "" || this.#writer === undefined) return false;
+    if (this.#writeError !== "") this.#retry();
+    if (this.#writeError !== "" || this.#writer === undefined) return false;
     const transaction = new Transaction(this.states, this.#options.clock.nowMs(), false);
     build(transaction);
     if (!this.#append(transaction.entries) || !this.#sync()) return false;
     for (const entry of transaction.entries) this.states.apply(entry);
-    this.#recorded();
+    this.#markRecorded();
     this.#compactIfLarge();
     return true;
   }
 
-  /** For changes by people. @throws Rejection if the change is not in the journal */
+  /**
+   * Applies a user's change durably.
+   * @throws Rejection if the change could not be written to the journal
+   */
   change(build: (transaction: Transaction) => void): void {
     if (this.transactDurably(build)) return;
-    const reason = this.#fault || "try again in a moment";
+    const reason = this.#writeError || "try again in a moment";
     throw new Rejection("unavailable", `nothing was changed: the journal cannot be written: ${reason}`);
   }
 
   close(): void {
-    // The last chance to save what is only in memory.
-    if (this.#fault !== "") this.#rewrite();
+    // This is the last chance to persist state that exists only in memory.
+    if (this.#writeError !== "") this.#rewrite();
     try {
       this.#journal?.close();
     } catch (error) {
-      this.#options.logger.error({ error: messageOf(error) }, "closing the journal of the triggers failed");
+      this.#options.logger.error({ error: getErrorMessage(error) }, "cannot close the alert journal");
     }
     this.#journal = undefined;
     this.#writer = undefined;
@@ -164,8 +169,8 @@ export class AlertStore {
       return false;
     }
     this.#unsynced = true;
-    this.#arm();
-    this.#recorded();
+    this.#armTimer();
+    this.#markRecorded();
     return true;
   }
 
@@ -191,14 +196,14 @@ export class AlertStore {
       this.#fail(error);
       return;
     }
-    if (this.#fault !== "") this.#options.logger.info("alert journal writable again");
-    this.#fault = "";
+    if (this.#writeError !== "") this.#options.logger.info("alert journal writable again");
+    this.#writeError = "";
     this.#unsynced = true;
-    this.#arm();
-    this.#recorded();
+    this.#armTimer();
+    this.#markRecorded();
   }
 
-  /** @returns whether everything is on disk */
+  /** Syncs the journal and returns whether everything is on disk. */
   #sync(): boolean {
     if (!this.#unsynced) return true;
     this.#unsynced = false;
@@ -211,74 +216,74 @@ export class AlertStore {
     }
   }
 
-  /** Nobody waits for this sync, so the disk first works in another thread. */
+  /** Syncs in the background. No caller is waiting for this sync, so the data is flushed on another thread first. */
   #syncLater(): void {
     const done = () => {
-      if (this.#journal !== undefined && this.#fault === "") this.#sync();
+      if (this.#journal !== undefined && this.#writeError === "") this.#sync();
     };
     if (!this.#unsynced || this.#journal?.flush?.(done) === true) return;
     this.#sync();
   }
 
   #fail(error: unknown): void {
-    if (this.#fault === "") {
+    if (this.#writeError === "") {
       this.#options.logger.error(
-        { error: messageOf(error) },
+        { error: getErrorMessage(error) },
         "alert journal not writable; evaluation continues, commands are suspended",
       );
     }
-    this.#fault = messageOf(error) || "it failed without a reason";
+    this.#writeError = getErrorMessage(error) || "unknown error";
     this.#retryAtMs = this.#options.clock.monotonicMs() + RETRY_MS;
-    this.#arm();
+    this.#armTimer();
   }
 
-  #recorded(): void {
+  #markRecorded(): void {
     this.recordedSequence = this.states.sequence;
     this.#options.onRecorded();
   }
 
-  /** The timer runs only if there is something to sync or retry, so that an idle engine causes no wakeups. */
-  #arm(): void {
+  /** Starts the timer if there is something to sync or retry. This avoids wakeups while the engine is idle. */
+  #armTimer(): void {
     this.#timer ??= this.#options.clock.setTimer(() => {
       this.#timer = undefined;
-      if (this.#fault !== "") this.#retry();
+      if (this.#writeError !== "") this.#retry();
       else this.#syncLater();
-      if (this.#fault !== "") this.#arm();
-    }, SYNC_MS);
+      if (this.#writeError !== "") this.#armTimer();
+    }, SYNC_INTERVAL_MS);
   }
 }
 
-/** Collects changes that belong together. */
+/** Collects related changes so that they can be applied together. */
 export class Transaction {
   readonly entries: JournalRecord[] = [];
-  /** Engine clock, epoch ms. */
+  /** Current time on the engine's clock, in epoch ms. */
   readonly nowMs: number;
-  /** Includes the changes added so far. */
+  /** The alert states, including the changes added so far. */
   readonly states: AlertStates;
-  readonly #apply: boolean;
+  readonly #shouldApply: boolean;
   #sequence: number;
 
   constructor(states: AlertStates, nowMs: number, apply: boolean) {
     this.states = states;
     this.nowMs = nowMs;
-    this.#apply = apply;
+    this.#shouldApply = apply;
     this.#sequence = states.sequence;
   }
 
-  /** Number that the next event will have. */
+  /** Sequence number of the next event. */
   get nextSequence(): number {
     return this.#sequence + 1;
   }
 
   add(entry: JournalRecord): void {
     this.entries.push(entry);
-    if (this.#apply) this.states.apply(entry);
+    if (this.#shouldApply) this.states.apply(entry);
   }
 
   event(kind: AlertEventKind, subject: Subject, message: string, details: AlertEvent["details"]): void {
     const { trigger, labels, added, severity, incident } = subject;
     const sequence = ++this.#sequence;
-    const about = { trigger, labels, ...(added && { added }), severity, incident };
-    this.add({ k: "event", event: { sequence, timeMs: this.nowMs, kind, ...about, message, details } });
+    const subjectFields = { trigger, labels, ...(added && { added }), severity, incident };
+    this.add({ k: "event", event: { sequence, timeMs: this.nowMs, kind, ...subjectFields, message, details } });
   }
 }

@@ -1,33 +1,34 @@
-/**
- * Commands that are waiting or running, or still have hosts in use. Like everything in the journal, only records change them.
- */
-import { type Hand, type HandRecord, HandRuns } from "./hand-runs.js";
 import type { FiredAlert } from "./incident.js";
+import { type ManualOrigin, ManualRunLog, type ManualRunRecord } from "./manual-run-log.js";
 
-/** A command that is waiting or running, because an alert fired or a person requested it. */
+/** A waiting or running command that was requested by a firing alert or by a user. */
 export interface CommandJob extends Pick<FiredAlert, "trigger" | "labels" | "severity" | "incident" | "evidence"> {
-  /** Unique forever: a command runs once each time that an alert fires. */
+  /** Globally unique ID. It ensures that a command runs only once each time an alert fires. */
   readonly id: string;
-  /** Name in the configuration. */
+  /** Name of the command in the configuration. */
   readonly command: string;
-  /** FiredAlert.id, for which the command runs once. Empty for commands run by hand, like all fields about alerts. */
+  /** ID of the alert that requested this run. For manual runs, this and all other alert fields are empty. */
   readonly alert: string;
-  readonly hand?: Hand;
+  readonly hand?: ManualOrigin;
 }
 
-export function jobId(alert: string, command: string): string {
+/** Builds the id of the job that runs a command for an alert. */
+export function createJobId(alert: string, command: string): string {
   return `${alert}/${command}`;
 }
 
 export interface CommandProgress {
   /**
-   * waiting: has not started. started: may have run, and must not run again. worked, failed: has ended. undoing: may have been
-   * undone, and must not be undone again.
+   * The stage that the command has reached:
+   * - waiting: it has not started
+   * - started: it may have run, and must not run again
+   * - worked, failed: it has ended
+   * - undoing: it may have been undone, and must not be undone again
    */
   readonly phase: "waiting" | "started" | "worked" | "failed" | "undoing";
-  /** Epoch ms; 0 if it has not ended. */
+  /** When the command ended, in epoch ms; 0 if it has not ended yet. */
   readonly endedMs: number;
-  /** Whether its `verify` became true; undefined if not yet known. */
+  /** Whether the command's `verify` condition became true; undefined if not yet known. */
   readonly hasHelped?: boolean;
 }
 
@@ -35,8 +36,8 @@ export interface CommandRun extends CommandProgress {
   readonly job: CommandJob;
 }
 
-/** Consecutive runs that did not help, and when this was known for the last one. */
-export interface Unhelpful {
+/** The number of consecutive ineffective runs of a command, and when the latest one was detected. */
+export interface IneffectiveStreak {
   readonly runs: number;
   readonly lastMs: number;
 }
@@ -48,29 +49,36 @@ export type CommandRecord =
   | { readonly k: "command-started"; readonly id: string }
   | { readonly k: "command-ended"; readonly id: string; readonly atMs: number; readonly hasWorked: boolean }
   | { readonly k: "command-verified"; readonly id: string; readonly hasHelped: boolean }
-  /** Its undo is about to run. */
+  /** The command's undo step is about to run. */
   | { readonly k: "command-undoing"; readonly id: string }
-  /** The command is finished, and its host is free. */
+  /** The command has finished, and its host has been released. */
   | { readonly k: "command-done"; readonly id: string }
-  /** 0 runs: the command has helped, or a person has resumed it. */
-  | ({ readonly k: "command-unhelpful"; readonly command: string } & Unhelpful)
-  /** When a host was first rejected because the resource is used up; 0 if there is room again. */
+  /** `runs` is reset to 0 when the command is effective or a user resumes it. */
+  | ({ readonly k: "command-unhelpful"; readonly command: string } & IneffectiveStreak)
+  /**
+   * `usedUpMs` is when the exhausted resource first caused a host to be rejected. It is reset to 0 when capacity is
+   * available again.
+   */
   | { readonly k: "resource"; readonly resource: string; readonly usedUpMs: number }
-  | HandRecord;
+  | ManualRunRecord;
 
 const WAITING: CommandProgress = { phase: "waiting", endedMs: 0 };
 
+/**
+ * Tracks commands that are waiting or running, or that still occupy hosts. Like all journaled state, it is changed only
+ * by records.
+ */
 export class CommandStates {
-  /** By job id, oldest first. */
+  /** Runs by job id, oldest first. */
   readonly runs = new Map<string, CommandRun>();
-  /** By command. */
-  readonly unhelpful = new Map<string, Unhelpful>();
-  /** Resources without room, and since when that has been reported, epoch ms. */
-  readonly usedUp = new Map<string, number>();
-  readonly byHand = new HandRuns();
+  /** Streaks of ineffective runs, keyed by command. */
+  readonly unhelpful = new Map<string, IneffectiveStreak>();
+  /** Exhausted resources, mapped to the time when each was first reported, in epoch ms. */
+  readonly exhaustedResources = new Map<string, number>();
+  readonly manualRuns = new ManualRunLog();
   #version = 0;
 
-  /** Increases with each change. */
+  /** A counter that is incremented on every change. */
   get version(): number {
     return this.#version;
   }
@@ -103,12 +111,12 @@ export class CommandStates {
         return;
       }
       case "resource":
-        if (record.usedUpMs === 0) this.usedUp.delete(record.resource);
-        else this.usedUp.set(record.resource, record.usedUpMs);
+        if (record.usedUpMs === 0) this.exhaustedResources.delete(record.resource);
+        else this.exhaustedResources.set(record.resource, record.usedUpMs);
         return;
       case "hand-run":
       case "hand-result":
-        this.byHand.apply(record, (id) => [...this.runs.values()].some(({ job }) => job.hand?.run === id));
+        this.manualRuns.apply(record, (id) => [...this.runs.values()].some(({ job }) => job.hand?.run === id));
         return;
     }
   }
@@ -116,16 +124,16 @@ export class CommandStates {
   clear(): void {
     this.runs.clear();
     this.unhelpful.clear();
-    this.usedUp.clear();
-    this.byHand.clear();
+    this.exhaustedResources.clear();
+    this.manualRuns.clear();
   }
 
-  /** Records that recreate this state from nothing. */
+  /** Yields the records that recreate this state from scratch. */
   *snapshot(): Generator<CommandRecord> {
     for (const { job, ...progress } of this.runs.values()) yield { k: "command", job, progress };
-    yield* this.byHand.snapshot();
+    yield* this.manualRuns.snapshot();
     for (const [command, unhelpful] of this.unhelpful) yield { k: "command-unhelpful", command, ...unhelpful };
-    for (const [resource, usedUpMs] of this.usedUp) yield { k: "resource", resource, usedUpMs };
+    for (const [resource, usedUpMs] of this.exhaustedResources) yield { k: "resource", resource, usedUpMs };
   }
 
   #change(id: string, progress: Partial<CommandProgress>): void {

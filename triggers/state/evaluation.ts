@@ -1,46 +1,48 @@
-/**
- * Collects the alerts that begin and end in one evaluation, and turns them into incidents, events and command jobs. Who is
- * notified of an incident is decided afterwards, in triggers/policy.
- */
-
 import { printable } from "../../core/base/printable.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
-import { alertKey, placeOf } from "../../core/model/alerts/alert-place.js";
+import { alertKey, formatAlertLocation } from "../../core/model/alerts/alert-location.js";
 import { formatDuration, HOUR_MS } from "../../core/model/util/duration.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import type { Trigger, Variant } from "../engine/trigger.js";
 import type { Firing } from "./alert-states.js";
 import type { Subject, Transaction } from "./alert-store.js";
-import { type CommandJob, jobId } from "./command-states.js";
-import { type Ending, type FiredAlert, FLAPS_AFTER, type Incident, newIncident } from "./incident.js";
+import { type CommandJob, createJobId } from "./command-states.js";
+import { createIncidentRecord, type Ending, type FiredAlert, FLAPPING_THRESHOLD, type Incident } from "./incident.js";
 
-/** Decides which alerts belong to one incident. */
+/** Time limits that determine which alerts belong to the same incident. */
 export interface IncidentTiming {
-  /** Alerts of a group belong together if they fire this soon after each other. */
+  /** Alerts in a group belong to the same incident if they fire within this time of each other. */
   readonly joinMs: number;
-  /** An alert that fires again this soon after its end belongs to the same incident. */
+  /** An alert that fires again within this time of ending belongs to the same incident. */
   readonly returnMs: number;
 }
 
 export const INCIDENT_TIMING: IncidentTiming = { joinMs: 30 * 60_000, returnMs: 24 * HOUR_MS };
 
 export interface EvaluationContext extends IncidentTiming {
-  /** Makes ids unique across restarts, even if the journal is lost. */
+  /** Id of this collector run. It keeps ids unique across restarts, even if the journal is lost. */
   readonly run: string;
-  /** The id of the job that holds the host, for triggers that group alerts by job. */
-  readonly jobOf?: ((labels: AlertLabels) => string | undefined) | undefined;
-  /** Accepts a command, or records in the transaction why not. @returns whether it will run */
+  /** Returns the id of the job that occupies the host, for triggers that group alerts by job. */
+  readonly findJobId?: ((labels: AlertLabels) => string | undefined) | undefined;
+  /**
+   * Accepts a command, or records in the transaction why it was rejected.
+   * @returns whether the command will run
+   */
   request(transaction: Transaction, job: CommandJob): boolean;
 }
 
-/** Limit for names from the network in a line of text. */
-const PLACE_SHOWN_MAX = 200;
+/** Length limit for untrusted names in a line of text. */
+const LOCATION_LENGTH_MAX = 200;
 
+/**
+ * Collects the alerts that begin and end in one evaluation, and turns them into incidents, events and command jobs.
+ * Notifications are handled afterwards, in triggers/policy.
+ */
 export class Evaluation {
   readonly transaction: Transaction;
   readonly jobs: CommandJob[] = [];
   readonly #context: EvaluationContext;
-  /** Open incidents by the labels that group their alerts, newest last. */
+  /** Open incidents keyed by their grouping labels, oldest first. */
   #groups: Map<string, Incident[]> | undefined;
 
   constructor(transaction: Transaction, context: EvaluationContext) {
@@ -54,7 +56,7 @@ export class Evaluation {
     this.transaction.add({ k: "pending", trigger: name, condition, activeAtMs, series });
   }
 
-  /** Pending alerts that did not last; nobody needs to know about them. */
+  /** Clears pending alerts whose condition no longer holds. No notifications are sent for them. */
   clear(trigger: string, series: readonly AlertLabels[]): void {
     if (series.length > 0) this.transaction.add({ k: "cleared", trigger, series });
   }
@@ -70,16 +72,16 @@ export class Evaluation {
     const { transaction } = this;
     const sequence = transaction.nextSequence;
     const id = `${sequence.toString(36)}-${this.#context.run}`;
-    const incident = this.#incidentFor(trigger, variant, labels, id, firedAtMs);
-    const before = incident.ended.get(alertKey(labels))?.alert;
-    const returns = before === undefined ? 0 : before.returns + 1;
+    const incident = this.#getOrCreateIncident(trigger, variant, labels, id, firedAtMs);
+    const previous = incident.ended.get(alertKey(labels))?.alert;
+    const returns = previous === undefined ? 0 : previous.returns + 1;
     const alert: FiredAlert = {
       id,
       incident: incident.id,
       sequence,
-      joined: before?.joined ?? sequence,
+      joined: previous?.joined ?? sequence,
       returns,
-      isFlapping: returns >= FLAPS_AFTER || (returns > 0 && (before?.isFlapping || wasEndReported(incident))),
+      isFlapping: returns >= FLAPPING_THRESHOLD || (returns > 0 && (previous?.isFlapping || wasEndReported(incident))),
       trigger: trigger.name,
       labels,
       severity: variant.severity,
@@ -93,20 +95,26 @@ export class Evaluation {
     };
     transaction.add({ k: "fired", alert });
     const details = description === "" ? evidence : `${evidence}: ${description}`;
-    transaction.event("fired", subjectOf(alert), `${trigger.name} fired on ${place(labels)}: ${details}`, {
-      condition: trigger.condition,
-      evidence,
-      ...(description !== "" && { description }),
-      forMs: String(variant.forMs),
-      activeAtMs: String(activeAtMs),
-      firedAtMs: String(firedAtMs),
-    });
+    transaction.event(
+      "fired",
+      toSubject(alert),
+      `${trigger.name} fired on ${formatPrintableLocation(labels)}: ${details}`,
+      {
+        condition: trigger.condition,
+        evidence,
+        ...(description !== "" && { description }),
+        forMs: String(variant.forMs),
+        activeAtMs: String(activeAtMs),
+        firedAtMs: String(firedAtMs),
+      },
+    );
     for (const command of trigger.run) this.#request(command, alert);
   }
 
   /**
+   * Ends a firing alert and records the event.
    * @param evidence current values of the condition; "" if unknown
-   * @param reason for people to read, if the alert ended without recovery
+   * @param reason a human-readable reason if the alert ended without recovering
    */
   end(ending: Ending, { alert }: Firing, endedAtMs: number, evidence: string, reason: string): void {
     const { trigger, labels, condition } = alert;
@@ -115,68 +123,72 @@ export class Evaluation {
     const message = ending === "resolved" ? `cleared after ${lasted}: ${evidence}` : `ended after ${lasted}: ${reason}`;
     this.transaction.event(
       ending === "expired" ? "expired" : "resolved",
-      subjectOf(alert),
-      `${trigger} on ${place(labels)} ${message}`,
+      toSubject(alert),
+      `${trigger} on ${formatPrintableLocation(labels)} ${message}`,
       { condition, evidence, reason, endedAtMs: String(endedAtMs), lasted },
     );
   }
 
-  /** The incident of alerts that began together with this one, or a new one. */
-  #incidentFor(trigger: Trigger, variant: Variant, labels: AlertLabels, id: string, nowMs: number): Incident {
+  /** Returns the incident containing the alerts that started together with this one, or creates a new incident. */
+  #getOrCreateIncident(trigger: Trigger, variant: Variant, labels: AlertLabels, id: string, nowMs: number): Incident {
     const { states } = this.transaction;
     const { joinMs, returnMs } = this.#context;
     const common = Object.fromEntries(
       trigger.groupBy
-        .map((name) => [name, labels[name] ?? (name === "job" && this.#context.jobOf?.(labels))])
+        .map((name) => [name, labels[name] ?? (name === "job" && this.#context.findJobId?.(labels))])
         .filter(([, value]) => typeof value === "string"),
     ) as AlertLabels;
-    this.#groups ??= groupBy(states.incidents.values(), groupKey);
-    const key = groupKey({ trigger: trigger.name, labels: common });
+    this.#groups ??= groupBy(states.incidents.values(), getGroupKey);
+    const key = getGroupKey({ trigger: trigger.name, labels: common });
     const group = this.#groups.get(key) ?? [];
     const series = alertKey(labels);
     const returning = group.find(
       (incident) => nowMs - (incident.ended.get(series)?.endedAtMs ?? -Infinity) <= returnMs,
     );
-    const found = returning ?? group.findLast((incident) => nowMs - incident.joinedMs <= joinMs && isLasting(incident));
-    if (found !== undefined) return found;
+    const existing =
+      returning ?? group.findLast((incident) => nowMs - incident.joinedMs <= joinMs && isOngoing(incident));
+    if (existing !== undefined) return existing;
     const { name, condition } = trigger;
     const { severity, forMs } = variant;
     const head = { id, trigger: name, severity, condition, forMs, labels: common, openedMs: nowMs };
-    this.transaction.add({ k: "incident", incident: newIncident(head) });
-    const made = states.incidents.get(id) as Incident;
-    this.#groups.set(key, [...group, made]);
-    return made;
+    this.transaction.add({ k: "incident", incident: createIncidentRecord(head) });
+    const created = states.incidents.get(id) as Incident;
+    this.#groups.set(key, [...group, created]);
+    return created;
   }
 
   #request(command: string, alert: FiredAlert): void {
     const { trigger, labels, severity, id, incident, evidence } = alert;
-    const job = { id: jobId(id, command), command, trigger, labels, severity, alert: id, incident, evidence };
+    const job = { id: createJobId(id, command), command, trigger, labels, severity, alert: id, incident, evidence };
     if (this.#context.request(this.transaction, job)) this.jobs.push(job);
   }
 }
 
-/** Whether at least one receiver was notified of its end. */
+/** Whether at least one receiver was notified that the incident ended. */
 function wasEndReported({ notified }: Incident): boolean {
   return [...notified.values()].some(({ state }) => state === "ended");
 }
 
-/** An incident that is over, or only flaps, must not hide other problems: they become incidents of their own. */
-function isLasting(incident: Incident): boolean {
+/**
+ * Whether new alerts may join the incident. If the incident is resolved or only flapping, new alerts start a separate
+ * incident so that they are not masked.
+ */
+function isOngoing(incident: Incident): boolean {
   for (const { isFlapping } of incident.firing.values()) if (!isFlapping) return true;
   if (wasEndReported(incident)) return false;
   for (const { alert } of incident.ended.values()) if (!alert.isFlapping) return true;
   return incident.total === 0;
 }
 
-function groupKey({ trigger, labels }: Pick<Incident, "trigger" | "labels">): string {
+function getGroupKey({ trigger, labels }: Pick<Incident, "trigger" | "labels">): string {
   return `${trigger} ${alertKey(labels)}`;
 }
 
-/** "node3 (khab)", in printable form. */
-export function place(labels: AlertLabels): string {
-  return printable(placeOf(labels), PLACE_SHOWN_MAX);
+/** Formats an alert's location in printable form, as in "node3 (khab)". */
+export function formatPrintableLocation(labels: AlertLabels): string {
+  return printable(formatAlertLocation(labels), LOCATION_LENGTH_MAX);
 }
 
-function subjectOf({ trigger, labels, added, severity, incident }: FiredAlert): Subject {
+function toSubject({ trigger, labels, added, severity, incident }: FiredAlert): Subject {
   return { trigger, labels, ...(added && { added }), severity, incident };
 }

@@ -1,29 +1,28 @@
-/**
- * Hands recorded events to an archive, which keeps them for longer than memory does. After each start, it gets all available
- * events again, and ignores those that it already has.
- */
 import type { Clock, Timer } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
-import { firstIndex } from "../../core/base/first-index.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { findFirstIndex } from "../../core/base/first-index.js";
 import type { Logger } from "../../core/base/log.js";
 import type { AlertEvent } from "../../core/model/alerts/alert.js";
 
 export const EVENTS_MAX = 10_000;
 
-/** Outputs of commands take up to 8 KiB per event: 10,000 of those would be 80 MB. */
+/**
+ * Limit on the total size of the retained events. Command output takes up to 8 KiB per event, so 10,000 such events
+ * would need 80 MB.
+ */
 export const EVENT_CHARACTERS_MAX = 16 * 2 ** 20;
 
-/** The latest events in memory, limited by number and size. */
+/** An in-memory buffer of the latest events, bounded by count and size. */
 export class EventRing {
-  /** Oldest first. */
+  /** The events, oldest first. */
   #events: AlertEvent[] = [];
   #characters = 0;
 
   push(event: AlertEvent): void {
     this.#events.push(event);
-    this.#characters += charactersOf(event);
+    this.#characters += estimateCharacters(event);
     while (this.length > EVENTS_MAX || (this.#characters > EVENT_CHARACTERS_MAX && this.length > 1)) {
-      this.#characters -= charactersOf(this.#events.shift() as AlertEvent);
+      this.#characters -= estimateCharacters(this.#events.shift() as AlertEvent);
     }
   }
 
@@ -36,47 +35,50 @@ export class EventRing {
     this.#characters = 0;
   }
 
-  /** Oldest first. */
+  /** Returns all events, oldest first. */
   all(): readonly AlertEvent[] {
     return this.#events;
   }
 
-  /** @returns events after the given sequence, oldest first, at most `limit` */
+  /** Returns up to `limit` events after the given sequence number, oldest first. */
   after(sequence: number, limit: number): AlertEvent[] {
-    const from = this.#indexBehind(sequence);
+    const from = this.#indexAfter(sequence);
     return this.#events.slice(from, from + limit);
   }
 
-  /** @returns events before the given sequence, newest first, at most `limit` */
+  /** Returns up to `limit` events before the given sequence number, newest first. */
   newest(limit: number, beforeSequence = Number.POSITIVE_INFINITY): AlertEvent[] {
-    const end = this.#indexBehind(beforeSequence - 1);
+    const end = this.#indexAfter(beforeSequence - 1);
     return this.#events.slice(Math.max(0, end - limit), end).reverse();
   }
 
-  /** Index of the first event with a greater sequence; sequences are ascending. */
-  #indexBehind(sequence: number): number {
-    return firstIndex(0, this.#events.length, (i) => (this.#events[i] as AlertEvent).sequence > sequence);
+  /** Returns the index of the first event after the given sequence number. Events are sorted by sequence number. */
+  #indexAfter(sequence: number): number {
+    return findFirstIndex(0, this.#events.length, (i) => (this.#events[i] as AlertEvent).sequence > sequence);
   }
 }
 
-function charactersOf(event: AlertEvent): number {
-  // Names, times and braces take about 200.
+function estimateCharacters(event: AlertEvent): number {
+  // Field names, timestamps and braces take about 200 characters.
   let sum = 200 + event.message.length;
   for (const value of Object.values(event.details)) sum += value.length;
   return sum;
 }
 
 export interface EventSink {
-  /** Idempotent by sequence. */
+  /** Stores the events, skipping any whose sequence number is already stored. */
   append(events: readonly AlertEvent[]): Promise<void> | void;
-  /** Greatest sequence in the archive, 0 if it is empty. If the journal is lost, numbering continues after it. */
+  /**
+   * Returns the highest sequence number in the archive, or 0 if it is empty. If the journal is lost, numbering resumes
+   * from that number.
+   */
   lastSequence?(): Promise<number>;
 }
 
 export interface EventFeedOptions {
   readonly sink: EventSink;
   readonly ring: EventRing;
-  /** Events up to its recordedSequence are in the journal. */
+  /** Provides the sequence number of the latest event in the journal. */
   readonly recorded: { readonly recordedSequence: number };
   readonly clock: Clock;
   readonly logger: Logger;
@@ -85,9 +87,13 @@ export interface EventFeedOptions {
 const BATCH_MAX = 500;
 const RETRY_MS = 5_000;
 
+/**
+ * Feeds recorded events to an archive for long-term retention. After each restart, all available events are sent again,
+ * and the archive ignores duplicates.
+ */
 export class EventFeed {
   readonly #options: EventFeedOptions;
-  #given = 0;
+  #writtenSequence = 0;
   #work: Promise<void> | undefined;
   #retry: Timer | undefined;
   #stopped = false;
@@ -96,44 +102,44 @@ export class EventFeed {
     this.#options = options;
   }
 
-  /** Call this when there may be new events. */
-  poke(): void {
+  /** Starts writing any new events. Call this whenever new events may be available. */
+  wake(): void {
     if (this.#stopped || this.#retry !== undefined || !this.#hasWork()) return;
-    this.#work ??= this.#give().finally(() => {
+    this.#work ??= this.#writeEvents().finally(() => {
       this.#work = undefined;
-      this.poke();
+      this.wake();
     });
   }
 
-  /** Waits for the current write. Events that could not be written are written after the next start. */
+  /** Waits for the current write to finish. Events that could not be written are retried after the next startup. */
   async stop(): Promise<void> {
-    this.poke();
+    this.wake();
     this.#stopped = true;
     this.#retry?.cancel();
     await this.#work;
   }
 
   #hasWork(): boolean {
-    return this.#given < this.#options.recorded.recordedSequence;
+    return this.#writtenSequence < this.#options.recorded.recordedSequence;
   }
 
-  async #give(): Promise<void> {
+  async #writeEvents(): Promise<void> {
     const { sink, ring, recorded, clock, logger } = this.#options;
-    // A frame can cause dozens of events at once; handle them together.
+    // A frame can produce dozens of events at once, so yield first in order to batch them.
     await undefined;
     try {
       while (this.#hasWork()) {
-        const through = recorded.recordedSequence;
-        const events = ring.after(this.#given, BATCH_MAX).filter(({ sequence }) => sequence <= through);
+        const lastRecorded = recorded.recordedSequence;
+        const events = ring.after(this.#writtenSequence, BATCH_MAX).filter(({ sequence }) => sequence <= lastRecorded);
         await sink.append(events);
-        this.#given = events.length < BATCH_MAX ? through : (events.at(-1)?.sequence ?? through);
+        this.#writtenSequence = events.length < BATCH_MAX ? lastRecorded : (events.at(-1)?.sequence ?? lastRecorded);
       }
     } catch (error) {
-      logger.warn({ error: messageOf(error) }, "events could not be written to the archive, will retry");
+      logger.warn({ error: getErrorMessage(error) }, "events could not be written to the archive, will retry");
       if (this.#stopped) return;
       this.#retry = clock.setTimer(() => {
         this.#retry = undefined;
-        this.poke();
+        this.wake();
       }, RETRY_MS);
     }
   }

@@ -1,34 +1,44 @@
-/** Alerts that began together are one problem: an incident. People are notified of incidents, not of alerts. */
+/**
+ * Alerts that start together are grouped into an incident. Users are notified of incidents, not of individual alerts.
+ */
 import type { Alert, AlertLabels } from "../../core/model/alerts/alert.js";
 import type { Acknowledgement, IncidentStatus, ReportKind } from "../../core/model/alerts/incident.js";
-import type { ExplainedIdleness } from "../../core/model/jobs/idle.js";
+import type { FormattedIdleExplanation } from "../../core/model/jobs/idle.js";
 
-/** An alert that has returned this often is flapping. */
-export const FLAPS_AFTER = 3;
+/** Number of recurrences after which an alert is considered to be flapping. */
+export const FLAPPING_THRESHOLD = 3;
 
-/** One period in which a series fires, from beginning to end. */
+/** One continuous period during which a series is firing. */
 export interface FiredAlert
   extends Pick<
     Alert,
     "trigger" | "labels" | "severity" | "condition" | "evidence" | "added" | "activeAtMs" | "firedAtMs" | "incident"
   > {
-  /** Unique forever. */
+  /** An id that is globally unique, even across restarts. */
   readonly id: string;
-  /** Number of its event; later alerts have greater ones. */
+  /** Sequence number of the alert's event. Later alerts have higher numbers. */
   readonly sequence: number;
-  /** Sequence of the series' first alert in this incident, which identifies the series there. */
+  /** Sequence number of the series' first alert in this incident. It identifies the series within the incident. */
   readonly joined: number;
-  /** How often the series had already fired and ended in this incident. */
+  /** Number of times that the series had already fired and ended in this incident. */
   readonly returns: number;
-  /** Whether it comes and goes: it returned several times, or after people were notified of its end. */
+  /**
+   * Whether the alert is flapping. An alert is flapping if it has recurred several times, or has fired again after its
+   * resolution was reported.
+   */
   readonly isFlapping: boolean;
   /** The value of $limit. */
   readonly limit?: number;
-  /** The trigger's text for this alert; may be empty. */
+  /** The trigger's description for this alert; may be empty. */
   readonly description: string;
 }
 
-/** resolved: recovered. expired: its host was deleted, so how it ended is unknown. closed: it is no longer monitored. */
+/**
+ * How an alert ended:
+ * - resolved: it recovered
+ * - expired: its host was deleted, so the outcome is unknown
+ * - closed: it is no longer monitored
+ */
 export type Ending = "resolved" | "expired" | "closed";
 
 export interface EndedAlert {
@@ -37,114 +47,128 @@ export interface EndedAlert {
   readonly endedAtMs: number;
   /** Values of the condition at the end; "" if unknown. */
   readonly evidence: string;
-  /** Set if the alert ended without recovery. */
+  /** Why the alert ended, if it ended without recovering. */
   readonly reason: string;
 }
 
 /** What a receiver knows about an incident. */
-export interface Notified {
-  /** The notification that started the thread. */
+export interface ReceiverState {
+  /** ID of the notification that started the thread. */
   readonly first: string;
-  /** When it was notified that the incident fires, for the first time or again after its end; epoch ms. */
+  /** When the receiver was notified that the incident had started or resumed firing, in epoch ms. */
   readonly firstMs: number;
   readonly lastMs: number;
-  /** When it was notified of each alert, by FiredAlert.joined; the time of delivery once that is accepted. Epoch ms. */
+  /**
+   * When the receiver was notified of each alert (epoch ms), keyed by FiredAlert.joined. The time is updated to the
+   * delivery time once the notification is accepted.
+   */
   readonly known: ReadonlyMap<number, number>;
-  /** Number of updates that were not urgent. */
+  /** Number of non-urgent updates sent. */
   readonly slowUpdates: number;
   readonly state: "firing" | "ended";
-  /** How often the incident had returned by then. */
+  /** Number of times that the incident had recurred as of the last notification. */
   readonly returns: number;
-  /** Whether the receiver knows about the flapping. It is then notified of the end only after a long calm. */
+  /**
+   * Whether the receiver has been notified that the incident is flapping. If so, the resolution is reported only after
+   * a long quiet period.
+   */
   readonly isFlapping: boolean;
-  /** The acknowledgement that a chat was last notified of. */
+  /** The acknowledgement status that was last sent to a chat. */
   readonly acknowledged?: string;
-  /** The first notification reached nobody, so the receiver need not know about the end. */
+  /**
+   * True if the first notification could not be delivered to anyone. In that case, the resolution is not reported
+   * either.
+   */
   readonly isUndelivered?: boolean;
-  /** Other receivers that it knows to have been notified. */
+  /** Names of other receivers that this receiver's notifications have listed as also being notified. */
   readonly toldOf?: readonly string[];
 }
 
-/** Covers the alerts that the person saw, by FiredAlert.joined. Later ones are news. */
+/**
+ * An acknowledgement of the alerts that the user saw, identified by FiredAlert.joined. It does not cover later alerts.
+ */
 export interface AlertAcknowledgement extends Acknowledgement {
   readonly covers: readonly number[];
 }
 
-/** A command failed, and somebody has to check the host. */
+/** A command failure that requires someone to check the host. */
 export interface CommandProblem {
   readonly command: string;
   readonly labels: AlertLabels;
-  /** Part of a sentence about the command: "it exited with code 1". */
+  /** A clause describing the failure, such as "it exited with code 1". */
   readonly reason: string;
-  /** FiredAlert.id if the problem ends with the alert; "" if it does not. */
+  /** ID of the alert whose resolution clears this problem, or "" if there is none. */
   readonly alert: string;
   readonly atMs: number;
-  /** Number of its event. */
+  /** Sequence number of the problem's event. */
   readonly sequence: number;
 }
 
-/** What a receiver knows about problems with commands. */
-export interface Informed {
+/** Tracks which command problems have been reported to a receiver. */
+export interface ProblemNoticeState {
   readonly lastMs: number;
-  /** Number of notifications that mentioned them. */
+  /** Number of notifications that have mentioned command problems. */
   readonly count: number;
-  /** Number of the latest problem that was mentioned. */
+  /** Sequence number of the latest problem that was mentioned. */
   readonly sequence: number;
 }
 
 export interface IncidentHead
   extends Pick<IncidentStatus, "id" | "trigger" | "severity" | "condition" | "forMs" | "openedMs"> {
-  /** Labels that its alerts have in common: {"cluster":"khab"}. */
+  /** Labels shared by all of the incident's alerts, such as {"cluster":"khab"}. */
   readonly labels: AlertLabels;
 }
 
 export interface Incident extends IncidentHead {
-  /** Sequence of the latest alert that fired in it. People who saw this version have seen all alerts up to that one. */
+  /**
+   * Sequence number of the incident's latest alert. Clients send it back to indicate which alerts the user has seen.
+   */
   version: number;
-  /** When the latest alert joined. */
+  /** When the latest alert joined the incident. */
   joinedMs: number;
-  /** Number of series that have fired in it. */
+  /** Number of series that have fired in this incident. */
   total: number;
-  /** How often it fired again after it had cleared. */
+  /** Number of times that the incident has fired again after clearing. */
   returns: number;
-  /** The longest pause before it fired again. */
+  /** The longest time for which the incident stayed clear before firing again. */
   pauseMs: number;
-  /** When its last alert ended; 0 while alerts are firing. */
+  /** When the incident's last alert ended; 0 while any alert is firing. */
   clearedMs: number;
   acknowledgement: AlertAcknowledgement | undefined;
   /** When an acknowledgement or silence last expired, epoch ms. */
   expiredMs?: number;
-  /** By alertKey. */
+  /** Firing alerts, by alertKey. */
   readonly firing: Map<string, FiredAlert>;
-  /** By alertKey: the last end of series that no longer fire. */
+  /** The last ended alert of each series that is no longer firing, by alertKey. */
   readonly ended: Map<string, EndedAlert>;
-  /** By receiver. */
-  readonly notified: Map<string, Notified>;
-  /** Oldest first. */
+  /** What each receiver knows about the incident. */
+  readonly notified: Map<string, ReceiverState>;
+  /** Command problems, oldest first. */
   problems: readonly CommandProblem[];
-  /** By receiver. */
-  readonly informed: Map<string, Informed>;
-  /** By receiver: the id of its chat message about this incident. */
+  /** What each receiver knows about the command problems. */
+  readonly informed: Map<string, ProblemNoticeState>;
+  /** The id of each receiver's chat message about this incident. */
   readonly messages: Map<string, string>;
 }
 
-export interface NotifiedRecord extends Omit<Notified, "known"> {
+export interface ReceiverStateRecord extends Omit<ReceiverState, "known"> {
   readonly known: readonly (readonly [joined: number, timeMs: number])[];
 }
 
-/** An incident in the journal; firing alerts are recorded separately. */
+/** The journal representation of an incident. Firing alerts are recorded separately. */
 export interface IncidentRecord
   extends IncidentHead,
     Pick<Incident, "version" | "joinedMs" | "total" | "returns" | "pauseMs" | "clearedMs" | "expiredMs"> {
   readonly acknowledgement?: AlertAcknowledgement | undefined;
   readonly ended: readonly EndedAlert[];
-  readonly notified: readonly (readonly [receiver: string, notified: NotifiedRecord])[];
+  readonly notified: readonly (readonly [receiver: string, notified: ReceiverStateRecord])[];
   readonly problems?: readonly CommandProblem[];
-  readonly informed?: readonly (readonly [receiver: string, informed: Informed])[];
+  readonly informed?: readonly (readonly [receiver: string, informed: ProblemNoticeState])[];
   readonly messages?: readonly (readonly [receiver: string, message: string])[];
 }
 
-export function newIncident(head: IncidentHead): IncidentRecord {
+/** Creates the journal record of a new incident that has no alerts or notifications yet. */
+export function createIncidentRecord(head: IncidentHead): IncidentRecord {
   return {
     ...head,
     version: 0,
@@ -161,29 +185,29 @@ export function newIncident(head: IncidentHead): IncidentRecord {
 export interface NotificationItem
   extends Pick<FiredAlert, "labels" | "limit" | "evidence" | "description" | "added" | "activeAtMs" | "firedAtMs">,
     Partial<Pick<EndedAlert, "ending" | "reason">> {
-  /** 0 while it fires. */
+  /** When the alert ended; 0 while it is firing. */
   readonly endedAtMs: number;
 }
 
-/** A notification lists at most this many alerts, but counts all of them. */
+/** Maximum number of alerts listed in a notification. The total count also includes alerts beyond this limit. */
 export const ITEMS_MAX = 1_000;
 
 export interface ReportedProblem {
   readonly command: string;
-  /** Folded: "node[06-07]". */
+  /** Host names in range notation, such as "node[06-07]". */
   readonly hosts: string;
-  /** "it exited with code 1" */
+  /** A clause describing the failure, such as "it exited with code 1". */
   readonly reason: string;
 }
 
-/** Why jobs hardly use some of the hosts that they hold. */
-export interface ReportedIdleness extends ExplainedIdleness {
+/** Explains why jobs are underusing some of their allocated hosts. */
+export interface ReportedIdleness extends FormattedIdleExplanation {
   readonly hosts: readonly string[];
-  /** The jobs that hold them, with names from the scheduler. */
+  /** The jobs that occupy these hosts, as named by the scheduler. */
   readonly jobs: readonly { readonly id: string; readonly name: string; readonly user: string }[];
 }
 
-/** A receiver that was notified before another one. */
+/** Describes an earlier notification to another receiver. */
 export interface EarlierNotice {
   readonly receiver: string;
   readonly agoMs: number;
@@ -196,70 +220,82 @@ export interface IncidentReport
     Pick<IncidentStatus, "version" | "cluster" | "place" | "total" | "returns"> {
   readonly kind: ReportKind;
   readonly incident: string;
-  /** Number of alerts that the report is about, firing or ended. */
+  /** Number of firing or ended alerts that the report covers. */
   readonly count: number;
-  /** At most ITEMS_MAX of these alerts. */
+  /** Details of up to ITEMS_MAX of the covered alerts. */
   readonly items: readonly NotificationItem[];
-  /** All of these alerts, by FiredAlert.joined. */
+  /** The FiredAlert.joined values of all covered alerts. */
   readonly alerts: readonly number[];
-  /** Whether the update is not urgent, because there are only a few more alerts. */
+  /** Whether this is a non-urgent update that adds only a few alerts. */
   readonly isSlow?: true;
-  /** Alerts that are left out: "3 more (silenced by eva: BIOS update)". */
+  /** Descriptions of omitted alerts, such as "3 more (silenced by eva: BIOS update)". */
   readonly suppressed: readonly string[];
-  /** "acknowledged by op1: fan ordered", or NOT_ACKNOWLEDGED; set only if this is the news. */
+  /**
+   * The acknowledgement status, such as "acknowledged by op1: fan ordered" or NOT_ACKNOWLEDGED. Set only if the
+   * acknowledgement status is the reason for the report.
+   */
   readonly acknowledged?: string;
-  /** Open notes about its hosts, its cluster or the incident, one line each. */
+  /** Open notes about the incident, its hosts or its cluster, one line per note. */
   readonly notes?: readonly string[];
   /** Outcomes of the commands for these alerts, one line each. */
   readonly commands?: readonly string[];
-  /** The page that explains what to do: a URL, or the path of one of Grate's pages. */
+  /** Link to the runbook, either a URL or the path of a Grate page. */
   readonly runbook?: string;
-  /** If the incident has grown, its new alerts, which come first in `items`; undefined if all are new. */
+  /**
+   * Count and location of the alerts added since the last report. These alerts come first in `items`. Undefined if all
+   * alerts are new.
+   */
   readonly joined?: { readonly count: number; readonly place: string };
-  /** The smallest place that contains nearly all hosts that went silent: "rack 2". */
+  /** The smallest location that contains nearly all hosts that went silent, such as "rack 2". */
   readonly silent?: string;
-  /** For a receiver that is new to the incident: who was notified before. */
+  /** Receivers that were notified earlier. Set only if this receiver is new to the incident. */
   readonly before?: readonly EarlierNotice[];
-  /** Who was notified because nobody has acknowledged the incident. */
+  /** Receivers that were notified because nobody acknowledged the incident. */
   readonly escalatedTo?: readonly string[];
   /** Failed commands. */
   readonly problems?: readonly ReportedProblem[];
-  /** Added on delivery. */
+  /** Explanations for idle hosts, added at delivery time. */
   readonly idle?: readonly ReportedIdleness[];
 }
 
-/** A notification that is not about incidents, as finished text. */
-export interface Letter {
+/** A preformatted message that is sent instead of incident reports, such as a test message or the weekly report. */
+export interface PlainMessage {
   readonly subject: string;
   readonly body: string;
-  /** Set for the weekly report, which nobody has to act on at once. */
+  /** Set for the weekly report, which needs no immediate action. */
   readonly isWeekly?: true;
 }
 
 export interface Notification {
-  /** Unique forever, and the same for each attempt, because it becomes the Message-ID. */
+  /** Globally unique id. It stays the same across delivery attempts, because it becomes the Message-ID. */
   readonly id: string;
-  /** Id of the notification that this one continues, or its own id. */
+  /** Id of the notification that this one follows up on, or its own id if it starts a thread. */
   readonly thread: string;
   /** Name of the receiver in the configuration. */
   readonly receiver: string;
   /** Time of creation, epoch ms. */
   readonly createdMs: number;
   readonly reports: readonly IncidentReport[];
-  /** Used instead of reports. */
-  readonly letter?: Letter;
-  /** Recipients who already have it; undefined if nobody does. */
+  /** Preformatted content that is sent instead of reports. */
+  readonly letter?: PlainMessage;
+  /** Recipients who have already received the notification; undefined if there are none. */
   readonly deliveredTo?: readonly string[];
-  /** When the first recipient accepted it, epoch ms. */
+  /** When the first recipient accepted the notification, in epoch ms. */
   readonly acceptedMs?: number;
-  /** Recipients who will not get it. */
+  /** Recipients for whom delivery has failed permanently. */
   readonly rejectedBy?: readonly string[];
-  /** Whether it was created while the journal could not be written. After a crash, it may be lost or sent again. */
+  /**
+   * Whether the notification was created while the journal was unwritable. If so, a crash may cause it to be lost or
+   * sent again.
+   */
   readonly unrecorded: boolean;
 }
 
-/** What events about the incident are about. Everybody can read them, but not everybody may know which job has the hosts. */
-export function incidentSubject({ id, trigger, severity, labels }: IncidentHead) {
+/**
+ * Returns the subject for the incident's events. The job label is omitted because events are visible to all users, and
+ * not all of them are allowed to see which job occupies the hosts.
+ */
+export function toIncidentSubject({ id, trigger, severity, labels }: IncidentHead) {
   const { job: _, ...others } = labels;
   return { trigger, severity, labels: others, incident: id };
 }

@@ -1,6 +1,6 @@
 /**
- * The entries of the journal. Applied in order, they recreate the engine's state, and there is no other way to change it.
- * JOURNAL.md explains what they mean and when they are written.
+ * Journal entry types. The engine's state is changed only by these entries, so applying them in order recreates the
+ * state. JOURNAL.md explains what each entry means and when it is written.
  */
 import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
 import type { Note } from "../../core/model/alerts/note.js";
@@ -15,21 +15,21 @@ import type {
 } from "./incident.js";
 import type { Silence } from "./silence.js";
 
-/** Increases if programs of one version cannot read entries of the other. */
+/** Version of the journal format. It is incremented for every incompatible change to the entries. */
 export const JOURNAL_VERSION = 4;
 
-/** A completed request by a person, so that a repetition gets the same answer. */
-export interface DoneRequest {
-  /** Includes the action. */
+/** A completed user request, recorded so that a retry gets the same response. */
+export interface CompletedRequest {
+  /** The request id, which includes the action. */
   readonly id: string;
-  /** Such as the id of the new silence. */
+  /** The result, such as the id of the new silence. */
   readonly result: string;
 }
 
 export type JournalRecord =
-  /** Everything before this entry is void. */
+  /** Everything before this entry is discarded. */
   | { readonly k: "reset"; readonly version: number; readonly sequence: number }
-  /** The triggers were evaluated while something was pending. */
+  /** The triggers were evaluated while at least one alert was pending. */
   | { readonly k: "time"; readonly timeMs: number }
   | {
       readonly k: "pending";
@@ -38,11 +38,11 @@ export type JournalRecord =
       readonly activeAtMs: number;
       readonly series: readonly AlertLabels[];
     }
-  /** Before the first alert of an incident, and in snapshots. */
+  /** Written before the first alert of an incident, and in snapshots. */
   | { readonly k: "incident"; readonly incident: IncidentRecord }
-  /** `known`: the incident's record already includes it. */
+  /** `known` is set if the incident's record already includes the alert. */
   | { readonly k: "fired"; readonly alert: FiredAlert; readonly known?: boolean }
-  /** No longer pending. */
+  /** The alerts are no longer pending. */
   | { readonly k: "cleared"; readonly trigger: string; readonly series: readonly AlertLabels[] }
   | {
       readonly k: "ended";
@@ -53,9 +53,9 @@ export type JournalRecord =
       readonly evidence: string;
       readonly reason: string;
     }
-  /** Nothing has fired for a long time, and later alerts belong to a new incident. */
+  /** The incident has been clear for a long time, so later alerts start a new incident. */
   | { readonly k: "incident-closed"; readonly id: string }
-  /** `expiredMs`: when the time was up; undefined if a person ended it. */
+  /** `expiredMs` is when the acknowledgement or silence expired; it is undefined if a user cancelled it. */
   | {
       readonly k: "acknowledged";
       readonly id: string;
@@ -64,21 +64,24 @@ export type JournalRecord =
     }
   | { readonly k: "silence"; readonly silence: Silence }
   | { readonly k: "silence-ended"; readonly id: string; readonly expiredMs?: number }
-  /** Also written when the note is closed. */
+  /** Adds a note. This entry is also written when the note is closed. */
   | { readonly k: "note"; readonly note: Note }
   | { readonly k: "note-removed"; readonly id: string }
-  /** A person's request was completed, in the same transaction. */
-  | { readonly k: "request"; readonly request: DoneRequest }
-  /** Only in snapshots: creation times of the receiver's notifications in the last hour. */
+  /** A user's request was completed in the same transaction. */
+  | { readonly k: "request"; readonly request: CompletedRequest }
+  /** Creation times of the receiver's notifications in the last hour. Written only in snapshots. */
   | { readonly k: "recent"; readonly receiver: string; readonly timesMs: readonly number[] }
   /** A weekly report was created. */
   | { readonly k: "report"; readonly timeMs: number }
   | { readonly k: "event"; readonly event: AlertEvent }
   | { readonly k: "notification"; readonly notification: Notification }
-  /** `atMs`: when the first recipient accepted it. */
+  /** `atMs` is when the first recipient accepted the notification. */
   | { readonly k: "notification-done"; readonly id: string; readonly delivered: boolean; readonly atMs?: number }
-  /** The receiver's message about an incident, which later notifications update. */
+  /**
+   * Records the ID of the receiver's chat message about an incident, so that later notifications can update the
+   * message.
+   */
   | { readonly k: "message"; readonly incident: string; readonly receiver: string; readonly message: string }
-  /** People have to know that a command failed. */
+  /** A command failed, and receivers must be notified. */
   | { readonly k: "command-problem"; readonly incident: string; readonly problem: CommandProblem }
   | CommandRecord;

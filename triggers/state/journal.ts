@@ -1,48 +1,58 @@
 /**
- * Converts entries to records and back. A transaction, which is everything that one frame or one result changes, takes effect
- * as a whole or not at all. Layout: JOURNAL.md.
+ * Converts between journal entries and log records. A transaction contains all changes caused by one frame or one
+ * result and is applied atomically. See JOURNAL.md for the layout.
  */
 import { type LogFiles, RecordLog } from "../../core/record-log/record-log.js";
 import type { JournalRecord } from "./journal-records.js";
 
-/** The part of core/record-log/record-log.ts that is used here. Every method may throw disk errors. */
+/** The subset of core/record-log/record-log.ts that the journal uses. Any method may throw on a disk error. */
 export interface TriggerJournal {
   /**
-   * Once this returns, the record survives the end of the process. If it throws, nothing was written. The payload is not kept.
+   * Appends a record. Once this method returns, the record survives a process crash. If the method throws, nothing was
+   * written. The payload is not retained.
    */
   append(type: number, payload: Uint8Array): void;
-  /** Makes appended records survive a power cut. */
+  /** Ensures that the appended records survive a power failure. */
   sync(): void;
-  /** Lets the disk work before a sync(). @returns false if there is nothing to wait for; `done` is not called then */
+  /**
+   * Flushes in the background before a sync().
+   * @returns false if there is nothing to flush, in which case `done` is not called
+   */
   flush?(done: () => void): boolean;
-  /** @returns the number of the new segment */
+  /** Starts a new segment and returns its number. */
   startSegment(): number;
   dropSegmentsBefore(segment: number): void;
   close(): void;
 }
 
-/** Replays existing records, oldest first, and then is ready to append. */
+/** Opens the journal for appending, after replaying the existing records, oldest first. */
 export type OpenJournal = (onRecord: (type: number, payload: Uint8Array) => void) => {
   readonly log: TriggerJournal;
-  /** `faults`: what could not be read, one line each. */
+  /** Describes the data that could not be read, one line per problem. */
   readonly report: { readonly faults: readonly string[] };
 };
 
-/** Record types: PART is continued by another record, END completes a transaction. */
+/** Record types. A PART record is continued in the next record, and an END record completes a transaction. */
 const PART = 1;
 const END = 2;
 
-/** Numbers of the transaction and of the part, both u32 little endian. */
+/** Size of the record header, which holds the transaction number and the part number as little-endian u32 values. */
 const HEADER_BYTES = 8;
 
-/** A record is copied and checked as a whole; larger ones would only delay others. */
+/**
+ * Size limit for a record. Each record is copied and checksummed synchronously, so larger records would delay other
+ * work.
+ */
 const PART_BYTES = 256 * 1024;
 
-/** Lines are encoded together, because thousands of single ones would take twice as long. */
-const ENCODE_CHARACTERS = 32 * 1024;
+/**
+ * Size of the batches in which lines are encoded. Encoding thousands of lines individually would take twice as long.
+ */
+const BATCH_CHARACTERS = 32 * 1024;
 
 const LINE_FEED = 10;
 
+/** Writes transactions to the journal as JSON lines, split into records of bounded size. */
 export class TransactionWriter {
   readonly #journal: TriggerJournal;
   readonly #buffer = new Uint8Array(HEADER_BYTES + PART_BYTES);
@@ -52,7 +62,11 @@ export class TransactionWriter {
     this.#journal = journal;
   }
 
-  /** @returns number of bytes written @throws errors of the journal; the transaction does not take effect then */
+  /**
+   * Writes the entries as one transaction.
+   * @returns the number of bytes written
+   * @throws journal errors, in which case the transaction does not take effect
+   */
   write(entries: Iterable<JournalRecord>): number {
     this.#number = (this.#number + 1) >>> 0;
     const buffer = this.#buffer;
@@ -79,7 +93,7 @@ export class TransactionWriter {
     let lines = "";
     for (const entry of entries) {
       lines += `${JSON.stringify(entry)}\n`;
-      if (lines.length < ENCODE_CHARACTERS) continue;
+      if (lines.length < BATCH_CHARACTERS) continue;
       copy(lines);
       lines = "";
     }
@@ -89,9 +103,9 @@ export class TransactionWriter {
   }
 }
 
-/** Joins records into transactions again, and skips incomplete ones. */
+/** Reassembles records into transactions, and skips incomplete ones. */
 export class TransactionReader {
-  /** Number of entries that could not be parsed although their checksum was correct. */
+  /** Number of entries that had a valid checksum but could not be parsed. */
   malformed = 0;
   readonly #onEntry: (entry: JournalRecord) => void;
   #parts: Buffer[] = [];
@@ -101,7 +115,7 @@ export class TransactionReader {
     this.#onEntry = onEntry;
   }
 
-  /** @param payload is copied */
+  /** Adds a record, and emits the entries if it completes a transaction. The payload is copied. */
   push(type: number, payload: Uint8Array): void {
     if ((type !== PART && type !== END) || payload.length < HEADER_BYTES) {
       this.malformed++;
@@ -114,23 +128,23 @@ export class TransactionReader {
       this.#number = number;
       this.#parts = [];
     } else if (number !== this.#number || part !== this.#parts.length) {
-      // The beginning was lost with a damaged segment.
+      // The start of the transaction was lost in a damaged segment.
       this.#number = -1;
       this.#parts = [];
       return;
     }
     this.#parts.push(record.subarray(HEADER_BYTES));
     if (type !== END) return;
-    const whole = Buffer.concat(this.#parts);
+    const lines = Buffer.concat(this.#parts);
     this.#number = -1;
     this.#parts = [];
-    this.#read(whole);
+    this.#read(lines);
   }
 
   #read(lines: Buffer): void {
     for (let start = 0; start < lines.length; ) {
-      const found = lines.indexOf(LINE_FEED, start);
-      const end = found < 0 ? lines.length : found;
+      const lineFeed = lines.indexOf(LINE_FEED, start);
+      const end = lineFeed < 0 ? lines.length : lineFeed;
       const entry = parse(lines.toString("utf8", start, end));
       if (entry === undefined) this.malformed++;
       else this.#onEntry(entry);
@@ -142,18 +156,18 @@ export class TransactionReader {
 function parse(line: string): JournalRecord | undefined {
   try {
     const value: unknown = JSON.parse(line);
-    const known = typeof value === "object" && value !== null && "k" in value && typeof value.k === "string";
-    return known ? (value as JournalRecord) : undefined;
+    const isRecord = typeof value === "object" && value !== null && "k" in value && typeof value.k === "string";
+    return isRecord ? (value as JournalRecord) : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Segments are read as a whole at startup. */
+/** Maximum size of a segment. Each segment is read in full at startup. */
 const SEGMENT_BYTES_MAX = 8 * 2 ** 20;
 
 /** Stores the journal in a record log, in files named triggers-00000001.log and so on. */
-export function recordLogJournal(files: LogFiles): OpenJournal {
+export function createRecordLogJournal(files: LogFiles): OpenJournal {
   const options = { prefix: "triggers", segmentBytesMax: SEGMENT_BYTES_MAX };
   return (onRecord) => RecordLog.open(files, options, onRecord);
 }

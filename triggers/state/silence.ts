@@ -1,14 +1,14 @@
-/** Silences: alerts that nobody is notified of for some time. */
-import type { NameTest } from "../../core/config/glob.js";
-import { hostTest, nameTest } from "../../core/config/host-pattern.js";
+/** Silences suppress notifications about matching alerts for a period of time. */
+import type { NameMatcher } from "../../core/config/glob.js";
+import { compileHostPatterns, compileNamePatterns } from "../../core/config/host-pattern.js";
 import type { NamePatterns } from "../../core/config/known-names.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
-import { allLabels } from "../../core/model/alerts/alert-place.js";
+import { mergeAlertLabels } from "../../core/model/alerts/alert-location.js";
 import type { CoveredHosts, SilenceStatus } from "../../core/model/alerts/incident.js";
 
-/** What an alert must match; missing fields match everything. */
+/** The criteria that an alert must match. Omitted fields match everything. */
 export interface AlertFilter {
-  /** Patterns such as node[01-40]; alerts without a host do not match. */
+  /** Host patterns such as node[01-40]. Alerts without a host never match. */
   readonly hosts?: readonly string[] | undefined;
   readonly clusters?: readonly string[] | undefined;
   readonly triggers?: readonly string[] | undefined;
@@ -16,8 +16,8 @@ export interface AlertFilter {
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The patterns of a filter, for KnownNames. */
-export function patternsOf({ hosts, clusters, triggers, labels = {} }: AlertFilter): NamePatterns[] {
+/** Lists a filter's patterns in the form that KnownNames expects. */
+export function listFilterPatterns({ hosts, clusters, triggers, labels = {} }: AlertFilter): NamePatterns[] {
   return [
     ...(triggers === undefined ? [] : [{ of: "trigger", patterns: triggers }]),
     ...(clusters === undefined ? [] : [{ of: "cluster", patterns: clusters }]),
@@ -27,8 +27,8 @@ export function patternsOf({ hosts, clusters, triggers, labels = {} }: AlertFilt
   ];
 }
 
-/** @returns "node[01-40] in cluster khab", "trigger swapping", "everything" */
-export function filterText({ hosts, clusters, triggers, labels = {} }: AlertFilter): string {
+/** Describes a filter in words, such as "node[01-40] in cluster khab", "trigger swapping" or "everything". */
+export function formatFilter({ hosts, clusters, triggers, labels = {} }: AlertFilter): string {
   const parts = [
     ...(triggers === undefined ? [] : [`trigger ${triggers.join(",")}`]),
     ...(hosts === undefined ? [] : [hosts.join(",")]),
@@ -39,15 +39,18 @@ export function filterText({ hosts, clusters, triggers, labels = {} }: AlertFilt
   return parts.length === 0 ? cluster : `${parts.join(" on ")} in ${cluster}`;
 }
 
-/** Longer lists are not worth including in each answer. */
+/** Maximum length of the list of covered hosts. Longer lists are omitted to keep responses small. */
 const COVERED_LENGTH_MAX = 10_000;
 
-/** @returns {} if the filter covers less than whole hosts, such as one trigger or a disk, or if the list is too long */
-export function coveredHosts(filter: AlertFilter): Partial<CoveredHosts> {
+/**
+ * Returns the host and cluster patterns that a filter covers. Returns {} if the list is too long, or if the filter does
+ * not cover entire hosts (for example, only one trigger or one disk).
+ */
+export function getCoveredHosts(filter: AlertFilter): Partial<CoveredHosts> {
   const { hosts = ["*"], clusters = ["*"], triggers, labels } = filter;
   const covered = { hosts: hosts.join(","), clusters: clusters.join(",") };
-  const isWhole = triggers === undefined && labels === undefined;
-  return isWhole && covered.hosts.length + covered.clusters.length <= COVERED_LENGTH_MAX ? covered : {};
+  const coversWholeHosts = triggers === undefined && labels === undefined;
+  return coversWholeHosts && covered.hosts.length + covered.clusters.length <= COVERED_LENGTH_MAX ? covered : {};
 }
 
 export interface Silence extends Pick<SilenceStatus, "id" | "kind" | "fromMs" | "untilMs" | "by" | "why"> {
@@ -55,25 +58,26 @@ export interface Silence extends Pick<SilenceStatus, "id" | "kind" | "fromMs" | 
 }
 
 /** The fields of an alert that filters use. */
-export interface Filtered {
+export interface FilterableAlert {
   readonly trigger: string;
   readonly labels: AlertLabels;
   readonly added?: AlertLabels;
 }
 
-export type AlertTest = (alert: Filtered) => boolean;
+export type AlertMatcher = (alert: FilterableAlert) => boolean;
 
-export function alertTest({ hosts, clusters, triggers, labels = {} }: AlertFilter): AlertTest {
-  const tests: (readonly [of: (alert: Filtered) => string | undefined, test: NameTest])[] = [];
-  if (hosts !== undefined) tests.push([(alert) => alert.labels["host"], hostTest(hosts)]);
-  if (clusters !== undefined) tests.push([(alert) => alert.labels["cluster"], nameTest(clusters)]);
-  if (triggers !== undefined) tests.push([(alert) => alert.trigger, nameTest(triggers)]);
+/** Compiles a filter into a predicate that tests whether an alert matches all of its patterns. */
+export function compileAlertFilter({ hosts, clusters, triggers, labels = {} }: AlertFilter): AlertMatcher {
+  const predicates: (readonly [getValue: (alert: FilterableAlert) => string | undefined, test: NameMatcher])[] = [];
+  if (hosts !== undefined) predicates.push([(alert) => alert.labels["host"], compileHostPatterns(hosts)]);
+  if (clusters !== undefined) predicates.push([(alert) => alert.labels["cluster"], compileNamePatterns(clusters)]);
+  if (triggers !== undefined) predicates.push([(alert) => alert.trigger, compileNamePatterns(triggers)]);
   for (const [name, pattern] of Object.entries(labels)) {
-    tests.push([(alert) => allLabels(alert)[name], nameTest([pattern])]);
+    predicates.push([(alert) => mergeAlertLabels(alert)[name], compileNamePatterns([pattern])]);
   }
   return (alert) =>
-    tests.every(([of, test]) => {
-      const value = of(alert);
+    predicates.every(([getValue, test]) => {
+      const value = getValue(alert);
       return value !== undefined && test(value);
     });
 }

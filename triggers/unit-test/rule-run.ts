@@ -1,24 +1,23 @@
-/** Evaluates rules over test series as Prometheus does, and tracks their alerts. */
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
-import { firstIndex } from "../../core/base/first-index.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { findFirstIndex } from "../../core/base/first-index.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Expression } from "../../core/promql/ast.js";
 import type { QueryData, Selection, SeriesData } from "../../core/promql/data.js";
 import { type Labels, METRIC_NAME, NO_LABELS } from "../../core/promql/labels.js";
-import { metricNameOf } from "../../core/promql/metric-name.js";
+import { getMetricName } from "../../core/promql/metric-name.js";
 import { matches } from "../../core/promql/parse/matcher.js";
 import { parseQuery } from "../../core/promql/parse/parse.js";
 import { runQuery } from "../../core/promql/run.js";
-import { nameOf } from "../../core/promql/vector.js";
-import { labelled } from "../rules/recorder.js";
+import { getRowName } from "../../core/promql/vector.js";
+import { withRuleLabels } from "../rules/recorder.js";
 import type { AlertRule, RecordRule, RuleGroup } from "../rules/rule-group.js";
 import type { Template, TemplateData } from "../rules/template/template.js";
 import type { TemplateValue } from "../rules/template/value.js";
 
 export interface RuleRunOptions {
   readonly data: TestData;
-  /** Measures how long a query takes. */
+  /** Clock used to time queries. */
   readonly clock: Clock;
   /** Default step of subqueries. */
   readonly intervalMs: number;
@@ -33,7 +32,7 @@ export interface ResultSample {
 }
 
 export interface FiringAlert {
-  /** Includes alertname. */
+  /** The labels, including alertname. */
   readonly labels: Labels;
   readonly annotations: Readonly<Record<string, string>>;
 }
@@ -41,12 +40,12 @@ export interface FiringAlert {
 interface ActiveAlert extends FiringAlert {
   readonly activeAtMs: number;
   state: "pending" | "firing";
-  /** Since when the alert has kept firing although its condition is false. */
-  keptSinceMs?: number | undefined;
+  /** When the condition became false. Set only if the alert has continued to fire since then. */
+  keepFiringSinceMs?: number | undefined;
 }
 
-/** A template needs a query that has not run yet. */
-class QueryWanted extends Error {
+/** Signals that a template needs a query that has not run yet. */
+class QueryNeededError extends Error {
   readonly query: string;
 
   constructor(query: string) {
@@ -57,43 +56,52 @@ class QueryWanted extends Error {
 
 const ALERT_NAME = "alertname";
 
+/** Evaluates rules over test series as Prometheus does, and tracks their alerts. */
 export class RuleRun {
   readonly #options: RuleRunOptions;
-  /** By the labels' key. */
+  /** Active alerts of each rule, by label key. */
   readonly #active = new Map<AlertRule, Map<string, ActiveAlert>>();
-  /** What each rule wrote last: series that are missing now have ended. */
+  /**
+   * The series that each rule wrote in its last evaluation. Series that are missing from the next evaluation are marked
+   * as stale.
+   */
   readonly #written = new Map<AlertRule | RecordRule, Map<string, ResultSample>>();
 
   constructor(options: RuleRunOptions) {
     this.#options = options;
   }
 
-  /** Evaluates rules in order, so that each sees the results of those before it. Rejects if a rule fails. */
+  /** Evaluates the rules in order, so that each rule sees the results of earlier ones. Rejects if a rule fails. */
   async evaluate(groups: readonly RuleGroup[], timeMs: number): Promise<void> {
     for (const { rules, limit, query_offset: offsetMs = 0 } of groups) {
       const nowMs = timeMs - offsetMs;
       for (const rule of rules) {
         try {
-          const samples = "alert" in rule ? await this.#alert(rule, nowMs) : await this.#record(rule, nowMs);
+          const samples =
+            "alert" in rule ? await this.#evaluateAlertRule(rule, nowMs) : await this.#evaluateRecordRule(rule, nowMs);
           const count = "alert" in rule ? (this.#active.get(rule)?.size ?? 0) : samples.length;
-          if (limit > 0 && count > limit) throw new Error(`it yields ${count} series, the limit is ${limit}`);
+          if (limit > 0 && count > limit)
+            throw new Error(`the rule returns ${count} series, but the limit is ${limit}`);
           this.#write(rule, samples, nowMs);
         } catch (error) {
           const name = "alert" in rule ? rule.alert : rule.record;
-          throw new Error(`rule ${name} at ${nowMs / 1_000} s: ${messageOf(error)}`, { cause: error });
+          throw new Error(`rule ${name} at ${nowMs / 1_000} s: ${getErrorMessage(error)}`, { cause: error });
         }
       }
     }
   }
 
-  /** Firing alerts of all rules with this name. */
-  firing(alert: string): FiringAlert[] {
+  /** Returns the firing alerts of all rules with this name. */
+  listFiring(alert: string): FiringAlert[] {
     return [...this.#active]
       .filter(([rule]) => rule.alert === alert)
       .flatMap(([, alerts]) => [...alerts.values()].filter(({ state }) => state === "firing"));
   }
 
-  /** @throws QueryError */
+  /**
+   * Evaluates an expression at the given time.
+   * @throws QueryError
+   */
   async query(expression: Expression, nowMs: number): Promise<ResultSample[]> {
     const { data, clock, intervalMs } = this.#options;
     const query = { expression, startMs: nowMs, endMs: nowMs, stepMs: 1 };
@@ -102,30 +110,31 @@ export class RuleRun {
     if (value.kind === "matrix") throw new Error("a range cannot be the result of a rule");
     if (value.kind === "scalar") return [{ name: "", labels: NO_LABELS, value: value.values[0] as number }];
     return value.rows.labels.flatMap((labels, row) =>
-      value.present[row] === 1 ? [{ name: nameOf(value, row), labels, value: value.values[row] as number }] : [],
+      value.present[row] === 1 ? [{ name: getRowName(value, row), labels, value: value.values[row] as number }] : [],
     );
   }
 
-  async #record(rule: RecordRule, nowMs: number): Promise<ResultSample[]> {
+  async #evaluateRecordRule(rule: RecordRule, nowMs: number): Promise<ResultSample[]> {
     const samples = await this.query(rule.expr.expression, nowMs);
-    return samples.map(({ labels, value }) => ({ name: rule.record, labels: labelled(labels, rule), value }));
+    return samples.map(({ labels, value }) => ({ name: rule.record, labels: withRuleLabels(labels, rule), value }));
   }
 
-  async #alert(rule: AlertRule, nowMs: number): Promise<ResultSample[]> {
+  async #evaluateAlertRule(rule: AlertRule, nowMs: number): Promise<ResultSample[]> {
     const { expr, for: forMs, keep_firing_for: keepFiringMs } = rule;
     const active = getOrInsert(this.#active, rule, () => new Map<string, ActiveAlert>());
     const holds = new Set<string>();
     for (const sample of await this.query(expr.expression, nowMs)) {
       const { labels, annotations } = await this.#describe(rule, sample, nowMs);
-      if (holds.has(labels.key)) throw new Error(`two alerts have the labels ${JSON.stringify(labels.toObject())}`);
+      if (holds.has(labels.key))
+        throw new Error(`two alerts have the same labels ${JSON.stringify(labels.toObject())}`);
       holds.add(labels.key);
       const { activeAtMs = nowMs, state = "pending" } = active.get(labels.key) ?? {};
       active.set(labels.key, { labels, annotations, activeAtMs, state });
     }
     for (const [key, alert] of active) {
       if (!holds.has(key)) {
-        alert.keptSinceMs ??= nowMs;
-        if (alert.state === "pending" || nowMs - alert.keptSinceMs >= keepFiringMs) active.delete(key);
+        alert.keepFiringSinceMs ??= nowMs;
+        if (alert.state === "pending" || nowMs - alert.keepFiringSinceMs >= keepFiringMs) active.delete(key);
       } else if (nowMs - alert.activeAtMs >= forMs) alert.state = "firing";
     }
     return [...active.values()].flatMap(({ labels, state, activeAtMs }) => [
@@ -136,31 +145,34 @@ export class RuleRun {
 
   async #describe(rule: AlertRule, { name, labels, value }: ResultSample, nowMs: number): Promise<FiringAlert> {
     const { externalLabels, externalUrl } = this.#options;
-    const known = new Map<string, TemplateValue>();
+    const queryResults = new Map<string, TemplateValue>();
     const query = (text: string) => {
-      const samples = known.get(text);
-      if (samples === undefined) throw new QueryWanted(text);
+      const samples = queryResults.get(text);
+      if (samples === undefined) throw new QueryNeededError(text);
       return samples;
     };
     const data = { labels: labels.with(METRIC_NAME, name).toObject(), value, externalLabels, externalUrl, query };
     const fill = async (template: Template): Promise<string> => {
       for (;;) {
-        const text = filledIn(template, data);
-        if (!(text instanceof QueryWanted)) return text;
+        const text = renderTemplate(template, data);
+        if (!(text instanceof QueryNeededError)) return text;
         const samples = await this.query(parseQuery(text.query), nowMs);
-        known.set(
+        queryResults.set(
           text.query,
-          samples.map((one) => ({ Labels: one.labels.with(METRIC_NAME, one.name).toObject(), Value: one.value })),
+          samples.map((sample) => ({
+            Labels: sample.labels.with(METRIC_NAME, sample.name).toObject(),
+            Value: sample.value,
+          })),
         );
       }
     };
-    let described = labels;
+    let alertLabels = labels;
     for (const [label, template] of Object.entries(rule.labels ?? {})) {
-      described = described.with(label, await fill(template));
+      alertLabels = alertLabels.with(label, await fill(template));
     }
     const annotations: Record<string, string> = {};
     for (const [label, template] of Object.entries(rule.annotations ?? {})) annotations[label] = await fill(template);
-    return { labels: described.with(ALERT_NAME, rule.alert), annotations };
+    return { labels: alertLabels.with(ALERT_NAME, rule.alert), annotations };
   }
 
   #write(rule: AlertRule | RecordRule, samples: readonly ResultSample[], nowMs: number): void {
@@ -169,7 +181,8 @@ export class RuleRun {
     const written = new Map<string, ResultSample>();
     for (const sample of samples) {
       const key = `${sample.name}\0${sample.labels.key}`;
-      if (written.has(key)) throw new Error(`two series have the labels ${JSON.stringify(sample.labels.toObject())}`);
+      if (written.has(key))
+        throw new Error(`two series have the same labels ${JSON.stringify(sample.labels.toObject())}`);
       written.set(key, sample);
       ended.delete(key);
       data.add(sample.name, sample.labels, nowMs, sample.value);
@@ -179,21 +192,21 @@ export class RuleRun {
   }
 }
 
-/** Like Prometheus, puts errors into the text of the alert. */
-function filledIn(template: Template, data: TemplateData): string | QueryWanted {
+/** Renders a template. As in Prometheus, errors become part of the alert's text. */
+function renderTemplate(template: Template, data: TemplateData): string | QueryNeededError {
   try {
     return template.fill(data);
   } catch (error) {
-    return error instanceof QueryWanted ? error : `<error expanding template: ${messageOf(error)}>`;
+    return error instanceof QueryNeededError ? error : `<error expanding template: ${getErrorMessage(error)}>`;
   }
 }
 
-/** As in Prometheus, a sample is valid for this long, or until its series ends. */
+/** Lookback period: how long a sample stays valid unless its series is marked as stale, as in Prometheus. */
 const HOLD_MS = 5 * 60_000;
 
-/** @returns how many of the ascending times are not later */
-const countUntil = (timesMs: readonly number[], timeMs: number) =>
-  firstIndex(0, timesMs.length, (i) => (timesMs[i] as number) > timeMs);
+/** Counts the timestamps in an ascending list that are at or before `timeMs`. */
+const countAtOrBefore = (timesMs: readonly number[], timeMs: number) =>
+  findFirstIndex(0, timesMs.length, (i) => (timesMs[i] as number) > timeMs);
 
 interface Series {
   readonly name: string;
@@ -203,33 +216,34 @@ interface Series {
   readonly endsMs: number[];
 }
 
+/** An in-memory store for the input series of a test and the series that its rules write. */
 export class TestData implements QueryData {
-  /** By name, then by the labels' key. */
+  /** Series by name, then by label key. */
   readonly #series = new Map<string, Map<string, Series>>();
 
-  /** Times must ascend; a second value for the same time is ignored. */
+  /** Adds a sample. Timestamps must be in ascending order; a second value for the same timestamp is ignored. */
   add(name: string, labels: Labels, timeMs: number, value: number): void {
-    const { timesMs, values } = this.#seriesOf(name, labels);
+    const { timesMs, values } = this.#getOrAddSeries(name, labels);
     if (timeMs <= (timesMs.at(-1) ?? Number.NEGATIVE_INFINITY)) return;
     timesMs.push(timeMs);
     values.push(value);
   }
 
   end(name: string, labels: Labels, timeMs: number): void {
-    this.#seriesOf(name, labels).endsMs.push(timeMs);
+    this.#getOrAddSeries(name, labels).endsMs.push(timeMs);
   }
 
   async select({ matchers, fromMs, toMs }: Selection): Promise<readonly SeriesData[]> {
-    const exact = metricNameOf(matchers);
-    const named =
-      exact === undefined ? [...this.#series.values()] : [this.#series.get(exact) ?? new Map<string, Series>()];
-    const found: SeriesData[] = [];
-    for (const { name, labels, timesMs, values, endsMs } of named.flatMap((all) => [...all.values()])) {
-      const textOf = (label: string) => (label === METRIC_NAME ? name : labels.get(label));
-      if (!matchers.every((matcher) => matches(matcher, textOf(matcher.label)))) continue;
-      const [first, last] = [countUntil(timesMs, fromMs - HOLD_MS), countUntil(timesMs, toMs)];
+    const exactName = getMetricName(matchers);
+    const byName =
+      exactName === undefined ? [...this.#series.values()] : [this.#series.get(exactName) ?? new Map<string, Series>()];
+    const results: SeriesData[] = [];
+    for (const { name, labels, timesMs, values, endsMs } of byName.flatMap((all) => [...all.values()])) {
+      const getLabel = (label: string) => (label === METRIC_NAME ? name : labels.get(label));
+      if (!matchers.every((matcher) => matches(matcher, getLabel(matcher.label)))) continue;
+      const [first, last] = [countAtOrBefore(timesMs, fromMs - HOLD_MS), countAtOrBefore(timesMs, toMs)];
       if (first === last) continue;
-      found.push({
+      results.push({
         name,
         labels,
         timesMs: Float64Array.from(timesMs.slice(first, last)),
@@ -239,12 +253,12 @@ export class TestData implements QueryData {
         repeatMs: 0,
       });
     }
-    return found;
+    return results;
   }
 
-  #seriesOf(name: string, labels: Labels): Series {
-    const named = getOrInsert(this.#series, name, () => new Map<string, Series>());
-    return getOrInsert(named, labels.key, () => {
+  #getOrAddSeries(name: string, labels: Labels): Series {
+    const byName = getOrInsert(this.#series, name, () => new Map<string, Series>());
+    return getOrInsert(byName, labels.key, () => {
       return { name, labels, timesMs: [], values: [], endsMs: [] };
     });
   }

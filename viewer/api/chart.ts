@@ -1,26 +1,29 @@
-/** Values over time at regular steps, for charts. null means "no value". */
+/** Types for chart data, which is sampled at regular steps. null means "no value". */
 
-/** For all series of one expression: 5,000 hosts at 500 times, or 20,000 at 125. About 12 MB, 4 MB compressed. */
+/**
+ * Maximum number of values across all series of one expression: 5,000 hosts at 500 steps, or 20,000 at 125. That is
+ * about 12 MB, or 4 MB compressed.
+ */
 export const CHART_VALUES_MAX = 2_500_000;
 
 export interface Steps {
-  /** Epoch ms, a whole multiple of stepMs. */
+  /** Time of the first step in epoch ms. Always a multiple of stepMs. */
   readonly startMs: number;
   readonly stepMs: number;
   readonly count: number;
 }
 
-/** The answer to `chart?query=&query=`. */
-export interface ChartAnswer extends Steps {
-  /** In the order of the queries. */
+/** The response to `chart?query=&query=`. */
+export interface ChartResponse extends Steps {
+  /** One result per query, in request order. */
   readonly results: readonly ChartResult[];
 }
 
 export interface ChartResult {
   readonly series: readonly ChartSeries[];
-  /** Derived from the declared units of the query's metrics; absent if there are none. */
+  /** Units derived from those declared for the query's metrics; absent if none are declared. */
   readonly units?: string;
-  /** Why there are no series; other results are not affected. */
+  /** Error message if the query failed. Other results are not affected. */
   readonly error?: string;
   /** Offset of the error in the query. */
   readonly errorAt?: number;
@@ -28,22 +31,22 @@ export interface ChartResult {
 
 export interface ChartSeries {
   readonly labels: Readonly<Record<string, string>>;
-  /** One for each step. */
+  /** One value for each step. */
   readonly values: readonly (number | null)[];
-  /** The current value, if the range ends now: the last step may be hours old. */
+  /** The current value. It is included if the range ends now, because the last step may be hours old. */
   readonly now?: number | null;
 }
 
 /** All numeric metrics of one host over time. */
-export interface HostHistoryAnswer extends Steps {
+export interface HostHistoryResponse extends Steps {
   readonly metrics: readonly MetricHistory[];
 }
 
-/** Each step covers the time from its start to that of the next one. */
+/** The history of one metric. Each value covers the interval from its step to the next. */
 export interface MetricHistory {
   readonly name: string;
   readonly avg: readonly (number | null)[];
-  /** Absent if they equal the average. */
+  /** Minimum value of each step; absent if the minimums equal the averages. */
   readonly min?: readonly (number | null)[];
   readonly max?: readonly (number | null)[];
 }

@@ -1,62 +1,65 @@
-/** Types of incidents with their charts and notifications, for the alerts page. */
+/** Types for the alerts page: incidents with their charts and notifications. */
 import type { Alert, AlertEventKind } from "../../core/model/alerts/alert.js";
 import type { IncidentChart, IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
 import type { TimelineSpan } from "./timeline.js";
 
-export interface IncidentsAnswer {
+export interface IncidentsResponse {
   /**
-   * First all active ones, whatever the requested time range: most severe first, then newest. Then those that ended in
-   * the range, newest first.
+   * All active incidents, regardless of the requested time range, sorted by severity and then newest first. They are
+   * followed by the incidents that ended within the range, newest first.
    */
   readonly incidents: readonly Incident[];
-  /** Alerts whose condition has not held long enough yet; only the first few. */
+  /** The first few pending alerts, that is, alerts whose condition has not yet held long enough to fire. */
   readonly pending: readonly PendingAlert[];
-  /** Active or planned. */
+  /** Active and scheduled silences. */
   readonly silences: readonly SilenceStatus[];
-  /** The incident that ended last, whenever that was; absent if none is known. */
+  /** The most recently ended incident, regardless of the time range; absent if none is known. */
   readonly last?: Pick<Incident, "trigger" | "place" | "toMs">;
-  /** Sorted names of the active triggers; empty until known. */
+  /** Sorted names of the active triggers; empty until they have been loaded. */
   readonly triggers: readonly string[];
-  /** No receiver is configured, so nobody is notified. */
+  /** True if no receivers are configured, in which case nobody is notified. */
   readonly hasNoReceivers: boolean;
-  /** Older incidents of the range are missing. */
+  /** Whether older incidents in the range were omitted. */
   readonly isCut: boolean;
 }
 
-/** handled: acknowledged, or its notifications are held back. */
+/** "handled" means that the incident is acknowledged or its notifications are suppressed. */
 export type IncidentState = "firing" | "handled" | "over";
 
-/** Hosts named in an incident. */
+/** Maximum number of hosts named in an incident. */
 export const HOSTS_MAX = 1_000;
 
 export interface Incident extends Omit<TimelineSpan, "kind" | "isHandled" | "isQuiet"> {
   readonly state: IncidentState;
-  /** With the actual limit of its hosts; "" if no longer known. */
+  /** The condition, with the actual limit for its hosts; "" if no longer known. */
   readonly condition: string;
-  /** How long it must hold, ms; also 0 if no longer known. */
+  /** How long the condition must hold, in ms; 0 if there is no delay or it is no longer known. */
   readonly forMs: number;
-  /** Latest evidence of a single alert; "" for several. */
+  /** The latest evidence if the incident has a single alert; otherwise "". */
   readonly evidence: string;
-  /** Number of firing alerts; once it is over, of all its alerts. */
+  /** Number of firing alerts, or the total number of alerts once the incident is resolved. */
   readonly count: number;
-  /** The latest periods in which it fired, oldest first. If alerts fire again soon, they belong to the same incident. */
+  /**
+   * The most recent periods in which the incident fired, oldest first. An incident has several periods if its alerts
+   * fire again shortly after clearing.
+   */
   readonly spans: readonly FiringSpan[];
   readonly chart?: IncidentChart;
-  /** The runbook: a URL, or the path of a built-in page. */
+  /** Link to the runbook, either a URL or the path of a built-in page. */
   readonly runbook?: string;
-  readonly notified: readonly Notified[];
-  /** The collector's data about it; absent if it ended long ago. */
+  readonly notified: readonly NotifiedReceiver[];
+  /** The collector's data about the incident; absent if it ended long ago. */
   readonly status?: IncidentStatus;
 }
 
-/** Epoch ms; toMs is 0 while it lasts. */
+/** A firing period in epoch ms. toMs is 0 while the period is ongoing. */
 export type FiringSpan = Pick<Incident, "fromMs" | "toMs">;
 
-export interface Notified {
+export interface NotifiedReceiver {
   readonly receiver: string;
-  /** The last few times, epoch ms, newest first. */
+  /** Times of the last few notifications in epoch ms, newest first. */
   readonly timesMs: readonly number[];
-  /** Why the last notification did not reach everybody; "" if it did. */
+  /** Why the last notification did not reach all recipients; "" if delivery succeeded. */
   readonly error: string;
 }
 
@@ -64,22 +67,22 @@ export interface PendingAlert extends Pick<Alert, "trigger" | "evidence" | "acti
   readonly place: string;
 }
 
-/** What happened to one incident, oldest first. */
-export interface IncidentHistoryAnswer {
+/** The history of one incident, oldest entry first. */
+export interface IncidentHistoryResponse {
   readonly entries: readonly HistoryEntry[];
-  /** Its beginning is missing. */
+  /** Whether the oldest entries were omitted. */
   readonly isCut: boolean;
 }
 
 export interface HistoryEntry {
-  /** Time of its first event, epoch ms. */
+  /** Time of the entry's first event, in epoch ms. */
   readonly timeMs: number;
   readonly kind: AlertEventKind;
   /** Number of events of this kind that happened together. */
   readonly count: number;
   readonly place: string;
-  /** For a single event: one line of text. */
+  /** A one-line message. Set only if the entry represents a single event. */
   readonly message: string;
-  /** For a single event: details, depending on its kind. */
+  /** Kind-specific details. Set only if the entry represents a single event. */
   readonly details: Readonly<Record<string, string>>;
 }

@@ -1,48 +1,65 @@
-/** Types of jobs and how well they use their hosts, for all pages that show them. */
+/** Types for jobs and their host utilization, shared by all pages that show jobs. */
 import type { IdleFinding } from "../../core/model/jobs/idle.js";
-import type { AnsweringScheduler, JobRecord } from "../../core/model/jobs/scheduler.js";
+import type { JobRecord, RespondingScheduler } from "../../core/model/jobs/scheduler.js";
 
-/** Lists by host are in the order of `hosts`. If there are several schedulers, the id begins with the scheduler's name. */
+/**
+ * A job as displayed on the pages. Per-host lists are in the same order as `hosts`. If there are several schedulers,
+ * the id is prefixed with the scheduler's name.
+ */
 export interface ShownJob extends Omit<JobRecord, "nodes" | "submitMs"> {
-  /** Unique, and used in addresses: a requeued job has several runs with the same id. */
+  /**
+   * A unique key for use in URLs. The id is not sufficient, because a requeued job has several runs with the same id.
+   */
   readonly run: string;
 }
 
-export interface JobsAnswer {
-  /** false: the viewer cannot read the token of the collector's control port, so it knows no jobs. */
+export interface JobsResponse {
+  /**
+   * False if the viewer cannot read the token for the collector's control port. Without the token, no jobs are
+   * available.
+   */
   readonly hasToken: boolean;
-  /** Those that have answered the collector; empty if there are none. */
-  readonly schedulers: readonly AnsweringScheduler[];
-  /** Jobs that ran in the requested time range: running ones, newest first, then ended ones, longest first. */
+  /** The schedulers that have responded to the collector. May be empty. */
+  readonly schedulers: readonly RespondingScheduler[];
+  /**
+   * Jobs that ran in the requested time range. Running jobs come first (newest first), followed by ended jobs (longest
+   * first).
+   */
   readonly jobs: readonly ShownJob[];
-  /** With `since=`, instead of jobs that were already running then. */
+  /**
+   * If `since=` was specified, jobs that were already running at that time are sent as updates instead of in `jobs`.
+   */
   readonly updates?: readonly JobUpdate[];
-  /** Number of running jobs, including those missing from `jobs`. */
+  /** Number of running jobs, including those omitted from `jobs`. */
   readonly running: number;
-  /** Jobs of the range are missing: the shortest of those that ended, or the oldest of those that run. */
+  /**
+   * Whether any jobs in the range were omitted. The shortest ended jobs and the oldest running jobs are omitted first.
+   */
   readonly isCut: boolean;
 }
 
-/** What may change while a job runs. */
+/** The fields that may change while a job runs. */
 export type JobUpdate = Pick<ShownJob, "run" | "state" | "limitMs" | "usedShares" | "usedMemoryMb">;
 
-/** Everything about one job but its charts. */
-export interface JobAnswer {
+/** All details of one job, except its chart data. */
+export interface JobResponse {
   readonly job: ShownJob;
-  /** The scheduler's names of its hosts. */
+  /** The job's hosts, as named by the scheduler. */
   readonly nodes: readonly string[];
-  /** "slurm"; absent if unknown. */
+  /** The scheduler type, such as "slurm"; absent if unknown. */
   readonly scheduler?: string;
-  /** Hosts that it hardly used in its last half hour, and why; absent if they could not be examined. */
+  /**
+   * Hosts that the job barely used during its last half hour, with the reasons; absent if they could not be analysed.
+   */
   readonly findings?: readonly IdleFinding[];
-  /** Other runs with the same number, newest first: the job was requeued, or is an array. */
+  /** Other runs with the same job ID, newest first. These exist if the job was requeued or is a job array. */
   readonly others: JobList;
-  /** Ended jobs of the same user, name and number of hosts that began before it, newest first. */
+  /** Ended jobs that started before this one and have the same user, name and host count, newest first. */
   readonly earlier: JobList;
 }
 
 export interface JobList {
   readonly jobs: readonly ShownJob[];
-  /** There may be older ones. */
+  /** Whether there may be older jobs. */
   readonly isCut: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * Answers of the viewer's HTTP interface, shared by the server and the pages. They contain columns, not rows: the n-th
- * entry of each array of a cluster belongs to its n-th host. null means "no value".
+ * Response types of the viewer's HTTP API, shared by the server and the pages. The data is columnar: the nth entry in
+ * each of a cluster's arrays belongs to its nth host. null means "no value".
  */
 import type { Alert, AlertEvent, Severity } from "../../core/model/alerts/alert.js";
 import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
@@ -14,18 +14,21 @@ import type { ReceiverStatus, SourceHealth, StoreStatus } from "../../core/model
 import type { Disagreement } from "../../core/model/jobs/disagreements.js";
 import type { TimelineSpan } from "./timeline.js";
 
-/** Response header with the collector's clock, epoch ms: pages compute ages from it, not from the browser's clock. */
+/**
+ * Response header that carries the collector's time in epoch ms. Pages use it instead of the browser's clock to compute
+ * ages.
+ */
 export const TIME_HEADER = "grate-time";
 
 export interface CollectorLink {
   readonly connected: boolean;
-  /** As configured, for the banner. */
+  /** The configured address, shown in the banner. */
   readonly address: string;
-  /** Start of this state, epoch ms on the viewer's clock. */
+  /** When the connection entered this state, in epoch ms on the viewer's clock. */
   readonly sinceMs: number;
-  /** Last valid answer, epoch ms on the viewer's clock; 0 = none yet. */
+  /** Time of the last valid response, in epoch ms on the viewer's clock; 0 if there has been none. */
   readonly lastAnswerMs: number;
-  /** Why it is not connected, "" while it is. */
+  /** Why the viewer is disconnected; "" while it is connected. */
   readonly error: string;
 }
 
@@ -45,13 +48,16 @@ export interface AlertCounts {
   readonly info: number;
 }
 
-/** None of the cluster's sources answers, so its hosts are shown in their last known state. */
-export interface Unanswered {
-  /** Names in the configuration. */
+/**
+ * An outage in which none of the cluster's sources is responding. The cluster's hosts are shown in their last known
+ * state.
+ */
+export interface SourceOutage {
+  /** Names of the sources, as configured. */
   readonly sources: readonly string[];
-  /** The last answer, epoch ms; 0 = none yet. */
+  /** Time of the last response, in epoch ms; 0 if there has been none. */
   readonly sinceMs: number;
-  /** Hosts that were up then; their current state is unknown. */
+  /** Number of hosts that were up at the last response. Their current state is unknown. */
   readonly up: number;
 }
 
@@ -59,40 +65,46 @@ export interface ClusterColumns {
   readonly name: string;
   readonly owner: string;
   readonly url: string;
-  /** Changes whenever hosts come or go or metrics are added; positions from an older layout are then invalid. */
+  /**
+   * Layout version. It changes whenever hosts are added or removed or metrics are added. Positions from older layouts
+   * are invalid.
+   */
   readonly layout: number;
-  /** Newest frame, epoch ms; 0 = none yet. */
+  /** Time of the newest frame, in epoch ms; 0 if there has been none. */
   readonly frameTimeMs: number;
   readonly up: number;
   readonly down: number;
-  readonly unanswered?: Unanswered | undefined;
+  readonly unanswered?: SourceOutage | undefined;
   readonly hosts: readonly string[];
   readonly values: readonly (number | null)[];
-  /** One STATE letter per host. */
+  /** One STATE character per host. */
   readonly states: string;
-  /** One ALERT_LETTER per host. */
+  /** One ALERT_LETTER character per host. */
   readonly alerts: string;
 }
 
-/** A grid or cluster known only from a source's summaries: it has no hosts, history or pages here. */
-export interface SummariesAnswer {
+/** A grid or cluster known only from a source's summaries. This viewer has no hosts, history or pages for it. */
+export interface SummariesResponse {
   readonly kind: "grid" | "cluster";
   readonly name: string;
-  /** The collector's source that reports them. */
+  /** The collector source that reports these summaries. */
   readonly source: string;
-  /** Its own web pages, unchecked: pass it through `safeLink` before linking to it. "" = unknown. */
+  /**
+   * URL of the grid's or cluster's own web interface, or "" if unknown. It is not validated, so pass it through
+   * `toSafeLink` before linking to it.
+   */
   readonly url: string;
-  /** Changes with the set of metrics. */
+  /** Layout version. It changes whenever the set of metrics changes. */
   readonly layout: number;
-  /** When they were read, epoch ms. */
+  /** When the summaries were read, in epoch ms. */
   readonly timeMs: number;
-  /** false: the summary is overdue, so all hosts count as down and nothing else is known. */
+  /** False if the summary is overdue. In that case, all hosts count as down and no other data is available. */
   readonly live: boolean;
   readonly up: number;
   readonly down: number;
   readonly cpus: number | null;
   readonly load1: number | null;
-  /** The chosen metric's sum, and the number of hosts in it. */
+  /** The chosen metric's sum, and the number of hosts that contribute to it. */
   readonly sum: number | null;
   readonly num: number;
 }
@@ -100,9 +112,9 @@ export interface SummariesAnswer {
 /** An incident that is firing and neither acknowledged nor silenced. */
 export interface FiringIncident
   extends Pick<TimelineSpan, "id" | "trigger" | "severity" | "cluster" | "place" | "fromMs" | "isQuiet"> {
-  /** "" if there is none, or more than one. */
+  /** The affected host; "" unless there is exactly one. */
   readonly host: string;
-  /** Present if it concerns one metric of one host. */
+  /** The metric reading. Present only if the incident concerns a single metric on a single host. */
   readonly reading?: {
     readonly metric: string;
     readonly units: string;
@@ -111,31 +123,31 @@ export interface FiringIncident
   };
 }
 
-/** Hosts of one cluster, the n-th entry of each array for the n-th host. */
-export interface PlacesAnswer {
+/** The hosts of one cluster. The nth entry of each array belongs to the nth host. */
+export interface HostLocationsResponse {
   readonly hosts: readonly string[];
-  /** From the configuration or gmond's location; "" if unknown. */
+  /** Each host's rack, taken from the configuration or gmond's location; "" if unknown. */
   readonly racks: readonly string[];
   readonly cores: readonly (number | null)[];
 }
 
-export interface OverviewAnswer {
-  /** Identifies this state of the data, for `events?since=`. */
+export interface OverviewResponse {
+  /** Version of the data, to be passed to `events?since=`. */
   readonly version: string;
   readonly collector: CollectorLink;
-  /** Of the machine that the viewer runs on, for example "Europe/Berlin". */
+  /** The time zone of the viewer's machine, such as "Europe/Berlin". */
   readonly timeZone: string;
   /** Links to other systems, as configured. */
   readonly links?: LinkTemplates | undefined;
-  /** Patterns of the head, login and file servers, as configured. */
+  /** The configured name patterns for head, login and file servers. */
   readonly infra?: readonly string[] | undefined;
   /** The chosen metric; null if there are no metrics. */
   readonly metric: string | null;
   readonly metrics: readonly MetricChoice[];
   readonly clusters: readonly ClusterColumns[];
-  readonly summaries: readonly SummariesAnswer[];
+  readonly summaries: readonly SummariesResponse[];
   readonly counts: AlertCounts;
-  /** Quiet ones last, otherwise most severe first, then newest; at most FIRING_MAX. */
+  /** At most FIRING_MAX incidents, sorted by severity and then newest first. Non-urgent (quiet) incidents come last. */
   readonly firing: readonly FiringIncident[];
   /** The collector's failing sources, one line each. */
   readonly faults: readonly string[];
@@ -143,18 +155,18 @@ export interface OverviewAnswer {
   readonly notes: readonly Note[];
 }
 
-/** Event "tick": changes since the previous one. */
+/** The "tick" event, which carries the changes since the previous tick. */
 export interface TickEvent {
   readonly version: string;
   readonly nowMs: number;
   readonly clusters: readonly ClusterTick[];
-  /** Always complete: they are few and short. */
-  readonly summaries: readonly SummariesAnswer[];
+  /** Always sent in full, since summaries are few and small. */
+  readonly summaries: readonly SummariesResponse[];
   readonly counts: AlertCounts;
 }
 
-/** The part of the overview that changes with alerts. It follows a tick, which has their counts. */
-export type AlertsEvent = Pick<OverviewAnswer, "firing" | "faults" | "notes">;
+/** The part of the overview that depends on alerts. It is sent after the tick event that carries the alert counts. */
+export type AlertsEvent = Pick<OverviewResponse, "firing" | "faults" | "notes">;
 
 /** Changed values of a cluster, and the states of all its hosts. */
 export interface ClusterTick extends Omit<ClusterColumns, "owner" | "url" | "hosts"> {
@@ -169,21 +181,24 @@ export interface HostMetric extends MetricChoice, Pick<MetricMeta, "type" | "slo
   readonly stale: boolean;
 }
 
-export interface HostAnswer {
+export interface HostResponse {
   readonly version: string;
   readonly collector: CollectorLink;
   readonly cluster: string;
   readonly layout: number;
   readonly facts: HostFacts;
-  /** left: no longer in the cluster. Its metrics are those of the requested time, without current values. */
+  /**
+   * The host's state. "left" means that the host is no longer in the cluster. Such a host lists the metrics from the
+   * requested time range, without current values.
+   */
   readonly state: HostState | "left";
-  /** When it was last seen, epoch ms; 0 = never, or it has left. */
+  /** When the host was last seen, in epoch ms; 0 if it has never been seen or has left the cluster. */
   readonly reportedMs: number;
   readonly metrics: readonly HostMetric[];
   readonly alerts: readonly HostAlert[];
-  /** The incidents that its alerts belong to. */
+  /** The incidents that the host's alerts belong to. */
   readonly incidents: readonly IncidentStatus[];
-  /** false: no receivers are configured. */
+  /** False if no receivers are configured. */
   readonly hasReceivers: boolean;
 }
 
@@ -192,11 +207,11 @@ export interface HostAlert extends Alert {
   readonly metric?: string;
   /** The limit that the metric is compared with; absent if it is not a number. */
   readonly limit?: number;
-  /** The limit at which the alert clears, if it differs. */
+  /** The threshold at which the alert clears, if it differs from `limit`. */
   readonly recovery?: number;
-  /** How long the condition had to hold, ms. */
+  /** How long the condition had to hold, in ms. */
   readonly forMs: number;
-  /** The runbook: a URL, or the path of a built-in page. */
+  /** Link to the runbook, either a URL or the path of a built-in page. */
   readonly runbook?: string;
 }
 
@@ -224,43 +239,43 @@ export interface BucketHistory extends HistoryBase {
   readonly max: readonly (number | null)[];
 }
 
-export type HistoryAnswer = RawHistory | BucketHistory;
+export type HistoryResponse = RawHistory | BucketHistory;
 
-export interface AlertsAnswer {
+export interface AlertsResponse {
   readonly collector: CollectorLink;
   readonly counts: AlertCounts;
-  /** Most severe first, then newest. */
+  /** Alerts sorted by severity and then newest first. */
   readonly alerts: readonly Alert[];
   readonly incidents: readonly IncidentStatus[];
-  /** Silences and maintenance, including future ones. */
+  /** Silences and maintenance periods, including future ones. */
   readonly silences: readonly SilenceStatus[];
-  /** Open ones first, then the newest of those that are closed or about a point in time. */
+  /** Open notes, followed by the most recent closed and point-in-time notes. */
   readonly notes: readonly Note[];
-  /** Newest first. */
+  /** Events, newest first. */
   readonly events: readonly AlertEvent[];
-  /** There are older events: ask with `before` = the last sequence. */
+  /** Whether there are older events, which can be requested with `before` set to the last sequence number. */
   readonly more: boolean;
 }
 
-/** Active triggers, each with its distance to the limit. */
-export type TriggersAnswer = TriggerList;
+/** The active triggers, including how close each one is to its limit. */
+export type TriggersResponse = TriggerList;
 
-export interface StatusAnswer {
+export interface StatusResponse {
   readonly collector: CollectorLink & {
     readonly version: string;
     readonly instance: string;
     readonly frame: number;
     readonly uptimeMs: number;
-    /** Number of faults and of notes; `grate status` prints them. */
+    /** Number of problems and notes. `grate status` prints the details. */
     readonly faultCount: number;
     readonly noteCount: number;
   };
   readonly viewer: {
-    /** "" if unknown. */
+    /** The version, or "" if unknown. */
     readonly version: string;
     readonly uptimeMs: number;
     readonly listeners: number;
-    /** Valid answers, connection failures and malformed answers since the start. */
+    /** Counts of valid responses, connection failures and malformed responses since startup. */
     readonly answers: number;
     readonly failures: number;
     readonly malformed: number;
@@ -269,29 +284,34 @@ export interface StatusAnswer {
   readonly clusters: readonly (Pick<ClusterColumns, "name" | "up" | "down" | "unanswered" | "frameTimeMs"> & {
     readonly metrics: number;
   })[];
-  readonly summaries: readonly Pick<SummariesAnswer, "kind" | "name" | "source" | "live" | "up" | "down" | "timeMs">[];
+  readonly summaries: readonly Pick<
+    SummariesResponse,
+    "kind" | "name" | "source" | "live" | "up" | "down" | "timeMs"
+  >[];
   readonly stores: readonly StoreStatus[];
-  /** Receivers of notifications. */
+  /** Status of each notification receiver. */
   readonly receivers: readonly ReceiverStatus[];
   /** The last few failed notifications, newest first. */
   readonly undelivered: readonly {
     readonly timeMs: number;
     readonly receiver: string;
     readonly error: string;
-    /** "" if it did not concern one. */
+    /** The incident's id, or "" if the notification was not about an incident. */
     readonly incident: string;
   }[];
-  /** Number of active triggers and of configured receivers; absent until known. */
+  /** Counts of active triggers and configured receivers; absent until they have been loaded. */
   readonly triggers?: number;
   readonly receiverCount?: number;
 }
 
-/** Between schedulers and Ganglia; also empty if the viewer has no token for the control port. */
-export interface DisagreementsAnswer {
+/**
+ * Disagreements between schedulers and Ganglia. The list is also empty if the viewer has no token for the control port.
+ */
+export interface DisagreementsResponse {
   readonly disagreements: readonly Disagreement[];
 }
 
-/** Errors in the format of RFC 9457. */
+/** An error response in RFC 9457 format. */
 export interface Problem {
   readonly type: string;
   readonly title: string;
@@ -301,10 +321,13 @@ export interface Problem {
 
 export const FIRING_MAX = 100;
 
-/** One letter per host: up, not down but without a current value, up without a value, down. */
+/**
+ * One-letter codes for host states: up, stale (not down, but without a current value), none (up, but without a value)
+ * and down.
+ */
 export const STATE = Object.freeze({ up: "u", stale: "s", none: "n", down: "d" });
 
-/** One letter per host: its most severe firing alert. */
+/** One-letter codes for the severity of a host's most severe firing alert. */
 export const ALERT_LETTER: Readonly<Record<Severity | "no", string>> = Object.freeze({
   no: "-",
   info: "i",
@@ -312,7 +335,10 @@ export const ALERT_LETTER: Readonly<Record<Severity | "no", string>> = Object.fr
   critical: "c",
 });
 
-/** With `name=`, that runbook as Markdown, if there is one; otherwise the first sentence of each. */
-export interface RunbooksAnswer {
+/**
+ * Contains the runbook requested with `name=` as Markdown, if it exists. Without `name=`, contains the first sentence
+ * of each runbook.
+ */
+export interface RunbooksResponse {
   readonly runbooks: readonly { readonly name: string; readonly text: string }[];
 }

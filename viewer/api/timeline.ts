@@ -1,36 +1,39 @@
-/** Types of what the time axis shows on all pages. */
+/** Types for the items shown on every page's time axis. */
 import type { Severity } from "../../core/model/alerts/alert.js";
 import type { Note } from "../../core/model/alerts/note.js";
 
-export interface TimelineAnswer {
-  /** Newest first. */
+export interface TimelineResponse {
+  /** Spans, newest first. */
   readonly spans: readonly TimelineSpan[];
-  /** Open notes, and others about this time. */
+  /** Open notes, and other notes that refer to this time range. */
   readonly notes: readonly Note[];
-  /** There were too many events to search, so the oldest alerts are missing. */
+  /** Whether the oldest alerts are missing because there were too many events to search. */
   readonly isCut: boolean;
 }
 
 export interface TimelineSpan {
-  /** alert: an uninterrupted period in which alerts of one incident fired. */
+  /** An "alert" span is an uninterrupted period in which an incident's alerts were firing. */
   readonly kind: "alert" | "silence" | "maintenance";
-  /** For an alert, the incident's id, which several spans may share; otherwise unique. */
+  /** For an alert span, the incident's id, which several spans may share. For other kinds, a unique id. */
   readonly id: string;
-  /** "" except for alerts. */
+  /** The trigger name for an alert span; otherwise "". */
   readonly trigger: string;
   readonly severity: Severity;
-  /** "" if there is none, or more than one. */
+  /** The affected cluster; "" unless there is exactly one. */
   readonly cluster: string;
-  /** For an alert, its hosts if all are in one cluster; otherwise patterns of hosts that are covered completely. */
+  /**
+   * For an alert span, the affected hosts if they are all in one cluster. For a silence or maintenance period, patterns
+   * for the hosts that it covers entirely.
+   */
   readonly hosts: readonly string[];
-  /** "cn042", "40 hosts: cn[121-160]", "rack r1" */
+  /** A description of the location, such as "cn042", "40 hosts: cn[121-160]" or "rack r1". */
   readonly place: string;
-  /** Epoch ms. */
+  /** Start time in epoch ms. */
   readonly fromMs: number;
-  /** Epoch ms; 0: not over yet. */
+  /** End time in epoch ms; 0 if the span is ongoing. */
   readonly toMs: number;
-  /** Acknowledged, or its notifications are held back. */
+  /** Whether the incident is acknowledged or its notifications are suppressed. */
   readonly isHandled: boolean;
-  /** It is still firing, but can wait: see `isQuiet` in core/model/alerts/incident.ts. */
+  /** Set if the incident is still firing but is not urgent. See `isQuiet` in core/model/alerts/incident.ts. */
   readonly isQuiet?: true;
 }

@@ -1,15 +1,16 @@
-/** Tables for spreadsheets, by RFC 4180. */
+/** CSV export for spreadsheets, following RFC 4180. */
 import type { Values } from "../../core/chart/paths.js";
 import type { Steps } from "../api/chart.js";
 
 type Cell = string | number | null;
 
-export function csvOf(rows: readonly (readonly Cell[])[], lineEnd = "\r\n"): string {
-  return rows.map((row) => `${row.map(cellText).join(",")}${lineEnd}`).join("");
+/** Formats rows as CSV. Text that a spreadsheet would interpret as a formula is escaped. */
+export function formatCsv(rows: readonly (readonly Cell[])[], lineEnd = "\r\n"): string {
+  return rows.map((row) => `${row.map(formatCell).join(",")}${lineEnd}`).join("");
 }
 
-/** A row for each step within the span, a column for each list of values. */
-export function valuesCsv(
+/** Formats values as CSV, with a row for each step in the time range and a column for each list of values. */
+export function formatValuesCsv(
   { startMs, stepMs, count }: Steps,
   { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
   columns: readonly { readonly name: string; readonly values: Values }[],
@@ -19,13 +20,13 @@ export function valuesCsv(
     const isShown = timeMs >= fromMs && timeMs <= toMs;
     return isShown ? [[new Date(timeMs).toISOString(), ...columns.map(({ values }) => values[i] ?? null)]] : [];
   });
-  return csvOf([["time", ...columns.map(({ name }) => name)], ...rows.flat()]);
+  return formatCsv([["time", ...columns.map(({ name }) => name)], ...rows.flat()]);
 }
 
-function cellText(cell: Cell): string {
+function formatCell(cell: Cell): string {
   if (cell === null) return "";
   if (typeof cell === "number") return String(cell);
-  // A name from the network must not become a formula.
+  // Prevent untrusted names from being interpreted as formulas.
   const text = /^[=+\-@\t\r]/.test(cell) ? `'${cell}` : cell;
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

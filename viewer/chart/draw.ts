@@ -1,6 +1,6 @@
-/** Converts a strip's layers to SVG paths, for pages and pictures. */
-import { areaPath, linePath, type Values } from "../../core/chart/paths.js";
-import { type ValueAxis, valueAxis } from "../../core/chart/value-axis.js";
+/** Converts a strip's layers to SVG paths, for pages and images. */
+import { buildAreaPath, buildLinePath, type Values } from "../../core/chart/paths.js";
+import { computeValueAxis, type ValueAxis } from "../../core/chart/value-axis.js";
 import type { Steps } from "../api/chart.js";
 import type { Layer } from "./strips.js";
 
@@ -11,44 +11,45 @@ export interface DrawnLayer extends Pick<Layer, "label" | "colour" | "shape"> {
 
 export interface DrawOptions {
   readonly steps: Steps;
-  /** The time range across the width, epoch ms. */
+  /** The time range spanned by the full chart width, in epoch ms. */
   readonly fromMs: number;
   readonly toMs: number;
   readonly nowMs: number;
   readonly widthPx: number;
   readonly heightPx: number;
   readonly units: string;
-  /** The total that is available; the scale always includes it. */
+  /** The total capacity. The value axis always extends to this value. */
   readonly whole?: number | undefined;
-  /** Further values that the scale includes. */
+  /** Additional values that the scale must include. */
   readonly limits?: readonly number[];
 }
 
 export interface Drawing {
   readonly axis: ValueAxis;
   readonly layers: readonly DrawnLayer[];
-  /** Position of a value, px from the top. */
+  /** Returns the vertical position of a value, in px from the top. */
   readonly y: (value: number) => number;
 }
 
+/** Stacks the layers, fits a value axis to their visible values, and converts them to SVG paths. */
 export function drawLayers(layers: readonly Layer[], options: DrawOptions): Drawing {
   const { steps, fromMs, toMs, nowMs, widthPx, heightPx, units, whole, limits = [] } = options;
   const times = Array.from({ length: steps.count }, (_, i) => steps.startMs + i * steps.stepMs);
   // The current value is drawn at the current time.
   const hasNow = layers.some(({ now }) => typeof now === "number") && nowMs > (times.at(-1) ?? 0);
   if (hasNow) times.push(nowMs);
-  const stacked = stack(layers, hasNow);
-  const inView = (values: Values) => valuesWithin(values, times, fromMs, toMs);
+  const stacked = stackLayers(layers, hasNow);
+  const getVisible = (values: Values) => getValuesWithin(values, times, fromMs, toMs);
   const drawn = stacked.flatMap(({ shape, values, lower }) => [
-    ...inView(values),
-    ...(shape === "band" && lower !== undefined ? inView(lower) : []),
+    ...getVisible(values),
+    ...(shape === "band" && lower !== undefined ? getVisible(lower) : []),
   ]);
   drawn.push(...limits);
-  const low = drawn.reduce((least, value) => Math.min(least, value), Number.POSITIVE_INFINITY);
-  const high = drawn.reduce((most, value) => Math.max(most, value), Number.NEGATIVE_INFINITY);
+  const low = drawn.reduce((min, value) => Math.min(min, value), Number.POSITIVE_INFINITY);
+  const high = drawn.reduce((max, value) => Math.max(max, value), Number.NEGATIVE_INFINITY);
   const include = whole === undefined ? [] : [whole];
   const isMirrored = layers.some(({ shape }) => shape === "below");
-  const axis = valueAxis(low, high, {
+  const axis = computeValueAxis(low, high, {
     units,
     steps: Math.min(6, Math.max(2, Math.floor(heightPx / 40))),
     include,
@@ -62,30 +63,30 @@ export function drawLayers(layers: readonly Layer[], options: DrawOptions): Draw
     y,
     layers: stacked.map(({ label, colour, shape, values, lower }) => {
       const isArea = shape === "area" || shape === "below" || shape === "band";
-      const area = isArea ? areaPath(values, lower, zero, x, y) : "";
-      return { label, colour, shape, area, line: shape === "band" ? "" : linePath(values, x, y) };
+      const area = isArea ? buildAreaPath(values, lower, zero, x, y) : "";
+      return { label, colour, shape, area, line: shape === "band" ? "" : buildLinePath(values, x, y) };
     }),
   };
 }
 
-/** @returns the layers to draw: areas stacked on the previous ones, and bands first */
-function stack(layers: readonly Layer[], hasNow: boolean): Layer[] {
+/** Returns the layers in drawing order, with bands first and each area stacked on the previous ones. */
+function stackLayers(layers: readonly Layer[], hasNow: boolean): Layer[] {
   let lower: Values | undefined;
   const stacked = layers.map((layer): Layer => {
     const values = hasNow ? [...layer.values, layer.now ?? null] : layer.values;
     if (layer.shape === "below") return { ...layer, values: values.map((value) => value && -value) };
     if (layer.shape !== "area") return { ...layer, values };
-    const ground = lower;
+    const baseline = lower;
     const top =
-      ground === undefined ? values : values.map((value, i) => (value === null ? null : value + (ground[i] ?? 0)));
+      baseline === undefined ? values : values.map((value, i) => (value === null ? null : value + (baseline[i] ?? 0)));
     // A missing value must not remove the areas below it.
-    lower = top.map((value, i) => value ?? ground?.[i] ?? null);
-    return { ...layer, values: lower, lower: ground };
+    lower = top.map((value, i) => value ?? baseline?.[i] ?? null);
+    return { ...layer, values: lower, lower: baseline };
   });
   return stacked.sort((a, b) => Number(b.shape === "band") - Number(a.shape === "band"));
 }
 
-function valuesWithin(values: Values, times: readonly number[], fromMs: number, toMs: number): number[] {
+function getValuesWithin(values: Values, times: readonly number[], fromMs: number, toMs: number): number[] {
   return values.filter((value, i): value is number => {
     const timeMs = times[i] ?? 0;
     return value !== null && timeMs >= fromMs && timeMs <= toMs;

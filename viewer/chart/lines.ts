@@ -1,14 +1,16 @@
-/** Query results as lines of one chart. */
+/** Converts query results to the lines of one chart. */
 import type { ChartResult, ChartSeries } from "../api/chart.js";
-import { bandOf, mostDifferent } from "./outliers.js";
-import { seriesNames } from "./series-names.js";
+import { createBand, splitByDifference } from "./outliers.js";
+import { nameSeries } from "./series-names.js";
 import type { Colour, Layer, Shape } from "./strips.js";
 
-/** Ordered so that neighbours differ as much as possible. */
+/** Line colours, ordered so that adjacent colours contrast as much as possible. */
 const COLOURS: readonly Colour[] = [1, 3, 5, 4, 6, 8, 2, 7];
 
-/** When colours repeat, lines are dashed. */
-export function lineLook(position: number): { readonly colour: Colour; readonly shape: Shape } {
+/**
+ * Returns the colour and shape of the line at the given position. Lines are dashed once the colours start to repeat.
+ */
+export function getLineStyle(position: number): { readonly colour: Colour; readonly shape: Shape } {
   const colour = COLOURS[position % COLOURS.length] ?? 1;
   return { colour, shape: Math.floor(position / COLOURS.length) % 2 === 0 ? "line" : "most" };
 }
@@ -18,40 +20,45 @@ export interface Line extends Layer {
 }
 
 /** The result of a query. */
-interface Answered extends Pick<ChartResult, "series"> {
+interface QuerySeries extends Pick<ChartResult, "series"> {
   readonly query: string;
-  /** Name of its lines; absent: the labels in which they differ. */
+  /** Name for the query's lines. If absent, the lines are named after their distinguishing labels. */
   readonly name?: string | undefined;
 }
 
-export function linesOf(results: readonly Answered[]): Line[] {
-  const all = results.flatMap(({ series, ...more }) => series.map((one) => ({ series: one, ...more })));
-  const names = seriesNames(all.map(({ series, query }) => ({ labels: series.labels, query })));
+/** Creates a named and styled line for each series in the results. */
+export function createLines(results: readonly QuerySeries[]): Line[] {
+  const all = results.flatMap(({ series, ...result }) => series.map((entry) => ({ series: entry, ...result })));
+  const names = nameSeries(all.map(({ series, query }) => ({ labels: series.labels, query })));
   return all.map(({ series, name }, i) => {
     const { values, now } = series;
-    return { label: name ?? names[i] ?? "", values, now, series, ...lineLook(i) };
+    return { label: name ?? names[i] ?? "", values, now, series, ...getLineStyle(i) };
   });
 }
 
-/** A chart with more lines only draws the most different ones. */
+/** Maximum number of lines to draw. If a chart has more, only those that differ most from the rest are drawn. */
 export const DRAWN_MAX = 100;
 
 /**
- * Applies the limit to a picture, whose legend has room for the first layers only.
- * @returns one layer for all that are left out, then the others, most different first; stacked areas keep their total
+ * Limits an image to DRAWN_MAX layers. Returns one layer that summarizes all omitted layers, followed by the retained
+ * layers. The biggest outliers come first, because the legend only has room for the first few entries. The total of
+ * stacked areas is preserved.
  */
-export function drawnOf(layers: readonly Layer[]): readonly Layer[] {
+export function limitLayers(layers: readonly Layer[]): readonly Layer[] {
   const isStacked = layers[0]?.shape === "area";
-  const [drawn, rest] = mostDifferent(layers, DRAWN_MAX);
-  // The order of stacked areas is chosen by the query.
+  const [drawn, rest] = splitByDifference(layers, DRAWN_MAX);
+  // The query determines the order of stacked areas.
   if (rest.length === 0) return isStacked ? layers : drawn;
-  const band = bandOf(`${rest.length} others, up to`, rest);
+  const band = createBand(`${rest.length} others, up to`, rest);
   if (!isStacked) return [band, ...drawn];
-  const sumOf = (pick: (layer: Layer) => number | null | undefined) =>
+  const sumRest = (pick: (layer: Layer) => number | null | undefined) =>
     rest.reduce<number | null>(
       (sum, layer) => (typeof pick(layer) === "number" ? (sum ?? 0) + (pick(layer) ?? 0) : sum),
       null,
     );
-  const values = band.values.map((_, i) => sumOf((layer) => layer.values[i]));
-  return [{ label: `${rest.length} others`, colour: 7, shape: "area", values, now: sumOf(({ now }) => now) }, ...drawn];
+  const values = band.values.map((_, i) => sumRest((layer) => layer.values[i]));
+  return [
+    { label: `${rest.length} others`, colour: 7, shape: "area", values, now: sumRest(({ now }) => now) },
+    ...drawn,
+  ];
 }

@@ -1,4 +1,4 @@
-/** Decides which of many lines matter: those that differ most from the others. The rest are drawn as a band. Pure. */
+/** Pure functions that select the outliers among many lines. The remaining lines are drawn as a band. */
 
 import type { MetricColumn } from "../../core/chart/column.js";
 import type { Values } from "../../core/chart/paths.js";
@@ -6,24 +6,25 @@ import type { Layer } from "./strips.js";
 
 export interface Ranked<Line> {
   readonly line: Line;
-  /** In the unit of the values; 0 for a line that always equals the median. */
+  /** The line's difference score, in the same unit as its values; 0 if the line always equals the median. */
   readonly difference: number;
 }
 
 /**
- * The difference is the root mean square of a line's distance from the median. At each step, a distance is shared among all lines
- * that are at least half as far away on the same side: one hot host matters more than each of thirty idle ones. Gaps count as 0.
- * @param lines on the same steps
- * @returns all lines, most different first; equal ones keep their order
+ * Ranks lines by their difference score: the root mean square of their distance from the median. At each step, a line's
+ * distance is divided by the number of lines that are at least half as far away on the same side. One hot host
+ * therefore ranks higher than any of thirty idle hosts. Gaps count as 0.
+ * @param lines must all have the same steps
+ * @returns all lines in descending order of difference; ties keep their original order
  */
-export function byDifference<Line extends MetricColumn>(lines: readonly Line[]): Ranked<Line>[] {
+export function rankByDifference<Line extends MetricColumn>(lines: readonly Line[]): Ranked<Line>[] {
   const columns = lines.map(({ values, now }) => [...values, now ?? null]);
   const sums = new Float64Array(lines.length);
-  const steps = sortedSteps(columns);
+  const steps = sortValuesPerStep(columns);
   for (const [step, sorted] of steps.entries()) {
-    // Neither of two lines is the outlier.
+    // With only two lines, neither is an outlier.
     if (sorted.length < 3) continue;
-    const median = quantileOf(sorted, 0.5);
+    const median = computeQuantile(sorted, 0.5);
     for (let i = 0; i < columns.length; i++) {
       const distance = (columns[i]?.[step] ?? median) - median;
       if (distance === 0) continue;
@@ -36,25 +37,26 @@ export function byDifference<Line extends MetricColumn>(lines: readonly Line[]):
     .sort((a, b) => b.difference - a.difference);
 }
 
-/** Applies a drawing limit. @returns the lines to keep, most different first, and the rest */
-export function mostDifferent<Line extends MetricColumn>(lines: readonly Line[], count: number): [Line[], Line[]] {
-  const ranked = byDifference(lines).map(({ line }) => line);
+/** Splits lines into the top `count` outliers, in descending order of difference, and the rest. */
+export function splitByDifference<Line extends MetricColumn>(lines: readonly Line[], count: number): [Line[], Line[]] {
+  const ranked = rankByDifference(lines).map(({ line }) => line);
   return [ranked.slice(0, count), ranked.slice(count)];
 }
 
 /**
- * @param tail share of the lines that is left out at each side: 0 for lowest to highest, 0.25 for the middle half
- * @returns a grey band, with gaps where no line has a value
+ * Creates a grey band that covers the lines, with gaps where no line has a value.
+ * @param tail fraction of the lines to omit on each side: 0 for the full range, 0.25 for the interquartile range
  */
-export function bandOf(label: string, lines: readonly MetricColumn[], tail = 0): Layer {
-  const steps = sortedSteps(lines.map(({ values }) => values));
-  const edge = (share: number) => steps.map((sorted) => (sorted.length === 0 ? null : quantileOf(sorted, share)));
-  return { label, colour: 7, shape: "band", values: edge(1 - tail), lower: edge(tail) };
+export function createBand(label: string, lines: readonly MetricColumn[], tail = 0): Layer {
+  const steps = sortValuesPerStep(lines.map(({ values }) => values));
+  const computeEdge = (quantile: number) =>
+    steps.map((sorted) => (sorted.length === 0 ? null : computeQuantile(sorted, quantile)));
+  return { label, colour: 7, shape: "band", values: computeEdge(1 - tail), lower: computeEdge(tail) };
 }
 
-/** @returns the known values at each step, ascending */
-function sortedSteps(columns: readonly Values[]): Float64Array[] {
-  const length = columns.reduce((most, values) => Math.max(most, values.length), 0);
+/** Returns the known values at each step, in ascending order. */
+function sortValuesPerStep(columns: readonly Values[]): Float64Array[] {
+  const length = columns.reduce((max, values) => Math.max(max, values.length), 0);
   return Array.from({ length }, (_, step) => {
     const known = new Float64Array(columns.length);
     let count = 0;
@@ -66,8 +68,8 @@ function sortedSteps(columns: readonly Values[]): Float64Array[] {
   });
 }
 
-function quantileOf(sorted: Float64Array, share: number): number {
-  const at = share * (sorted.length - 1);
+function computeQuantile(sorted: Float64Array, quantile: number): number {
+  const at = quantile * (sorted.length - 1);
   const lower = sorted[Math.floor(at)] ?? 0;
   return lower + ((sorted[Math.ceil(at)] ?? 0) - lower) * (at % 1);
 }

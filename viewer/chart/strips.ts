@@ -1,17 +1,21 @@
 /**
- * Which metrics belong together in one chart, for hosts, clusters and pictures. Names are gmond's. A chart is shown if its
- * first metric exists.
+ * Defines which metrics are grouped into one chart for hosts, clusters and images. Metric names follow gmond. A chart
+ * is shown if its first metric exists.
  */
-import { type MetricColumn, newestOf } from "../../core/chart/column.js";
+import { findNewest, type MetricColumn } from "../../core/chart/column.js";
 import type { Values } from "../../core/chart/paths.js";
-import type { Merge } from "../../core/model/hosts/cluster-totals.js";
+import type { Aggregation } from "../../core/model/hosts/cluster-totals.js";
 
 /** One of the colours series-0 ... series-8; 0 is the text colour. */
 export type Colour = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
 /**
- * area: stacked on the previous areas. below: below the zero line. line: not stacked. most: a dashed line, such as the
- * available total. band: from `lower` to its values, behind everything else.
+ * How a layer is drawn:
+ * - area: stacked on top of the previous areas
+ * - below: below the zero line
+ * - line: an unstacked line
+ * - most: a dashed line, such as the total capacity
+ * - band: the range from `lower` to the layer's values, behind all other layers
  */
 export type Shape = "area" | "below" | "line" | "most" | "band";
 
@@ -28,12 +32,12 @@ export interface StripKind {
   readonly id: string;
   readonly title: string;
   readonly units: string;
-  /** How the values of hosts are combined for a cluster. */
-  readonly merge: Merge;
+  /** How host values are aggregated for a cluster. */
+  readonly merge: Aggregation;
   readonly parts: readonly Part[];
-  /** The large number: the sum of all areas; absent: only the first part. */
+  /** If set to "sum", the headline value is the sum of all areas; otherwise it is the value of the first part. */
   readonly reading?: "sum";
-  /** A metric or number that the scale always includes. */
+  /** A metric or constant for the total capacity. The value axis always extends to this value. */
   readonly whole?: string | number;
 }
 
@@ -122,47 +126,48 @@ export interface Layer extends MetricColumn, Pick<Part, "label" | "colour" | "sh
 export interface Strip {
   readonly kind: StripKind;
   readonly layers: readonly Layer[];
-  /** The total that is available, in the strip's unit. */
+  /** The total capacity, in the strip's unit. */
   readonly whole: number | undefined;
 }
 
-/** A strip of arbitrary lines, rather than one of STRIPS. */
-export function plainStrip(title: string, units: string, layers: readonly Layer[]): Strip {
+/** Creates a custom strip from arbitrary lines instead of a STRIPS definition. */
+export function createPlainStrip(title: string, units: string, layers: readonly Layer[]): Strip {
   const kind = { id: title, title, units, merge: "avg", parts: [] } as const;
   return { kind, layers, whole: undefined };
 }
 
-export function metricsOf({ parts, whole }: StripKind): string[] {
+/** Lists the distinct names of the metrics that a strip kind needs. */
+export function listStripMetrics({ parts, whole }: StripKind): string[] {
   const names = parts.flatMap(({ plus, minus = [] }) => [...plus, ...minus]);
   return [...new Set(typeof whole === "string" ? [...names, whole] : names)];
 }
 
-/** @returns undefined if the first metric is missing */
-export function stripOf(kind: StripKind, metrics: MetricColumns): Strip | undefined {
+/** Computes the layers of a strip from metric columns. Returns undefined if the first metric is missing. */
+export function createStrip(kind: StripKind, metrics: MetricColumns): Strip | undefined {
   const layers = kind.parts.flatMap(({ label, colour, shape, plus, minus = [] }) => {
     const [first, ...others] = plus;
     const start = metrics.get(first ?? "");
     if (start === undefined) return [];
-    const more = [
+    const terms = [
       ...others.map((name) => [metrics.get(name), 1] as const),
       ...minus.map((name) => [metrics.get(name), -1] as const),
     ];
     const add = (sum: number | null | undefined, pick: (column: MetricColumn) => number | null | undefined) => {
       if (typeof sum !== "number") return null;
       let total = sum;
-      for (const [column, sign] of more) {
+      for (const [column, sign] of terms) {
         const value = column && pick(column);
-        // Used memory is the total minus what is free; without that number all of it would look used.
+        // Used memory is total minus free memory, so a missing free value would make all memory appear to be in use.
         if (column !== undefined && typeof value !== "number" && sign < 0) return null;
         total += sign * (value ?? 0);
       }
       return minus.length > 0 ? Math.max(0, total) : total;
     };
     const values =
-      more.length === 0 ? start.values : start.values.map((value, i) => add(value, (one) => one.values[i]));
-    return [{ label, colour, shape, values, now: add(start.now, (one) => one.now) }];
+      terms.length === 0 ? start.values : start.values.map((value, i) => add(value, (source) => source.values[i]));
+    return [{ label, colour, shape, values, now: add(start.now, (source) => source.now) }];
   });
   if (layers[0]?.label !== kind.parts[0]?.label) return undefined;
-  const whole = typeof kind.whole === "string" ? newestOf(metrics.get(kind.whole)) : kind.whole;
+  const whole = typeof kind.whole === "string" ? findNewest(metrics.get(kind.whole)) : kind.whole;
   return { kind, layers, whole };
 }

@@ -1,6 +1,5 @@
-/** The alerts of the newest answer, with counts and an index by host. */
 import { type Alert, type AlertEvent, bySeverity, type Severity } from "../../core/model/alerts/alert.js";
-import { alertKey } from "../../core/model/alerts/alert-place.js";
+import { alertKey } from "../../core/model/alerts/alert-location.js";
 import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
 import type { Note } from "../../core/model/alerts/note.js";
 import { compareText } from "../../core/model/hosts/host-list.js";
@@ -8,22 +7,29 @@ import { groupBy } from "../../core/model/util/group-by.js";
 import { ALERT_LETTER, type AlertCounts } from "../api/responses.js";
 import type { AlertsResult } from "./client.js";
 
-/** No cluster has this name. */
+/** Wildcard cluster name. No real cluster has an empty name. */
 const ANY_CLUSTER = "";
 
+/** The alerts from the latest response, with counts and an index by host. */
 export class AlertBoard {
-  /** Firing, then unknown, then pending; most severe first, then newest, then by name, so the order is always the same. */
+  /**
+   * All alerts, sorted by state (firing, unknown, pending), then by severity, then newest first, and finally by name so
+   * that the order is deterministic.
+   */
   readonly alerts: readonly Alert[];
   readonly events: readonly AlertEvent[];
   readonly incidents: readonly IncidentStatus[];
   readonly silences: readonly SilenceStatus[];
   readonly notes: readonly Note[];
   readonly counts: AlertCounts;
-  /** An alert without a cluster, as from `avg by (host)`, applies to all hosts of that name. */
+  /**
+   * Alerts indexed by host. An alert without a cluster, such as one from `avg by (host)`, applies to all hosts with
+   * that name.
+   */
   readonly #byHost: ReadonlyMap<string, readonly Alert[]>;
 
   constructor({ alerts = [], events = [], incidents = [], silences = [], notes = [] }: Partial<AlertsResult> = {}) {
-    this.alerts = [...alerts].sort(byImportance);
+    this.alerts = [...alerts].sort(compareByImportance);
     this.events = events;
     this.incidents = incidents;
     this.silences = silences;
@@ -37,24 +43,24 @@ export class AlertBoard {
       warning: count("warning"),
       info: count("info"),
     };
-    const ofHosts = this.alerts.filter(({ labels }) => labels["host"] !== undefined);
-    this.#byHost = groupBy(ofHosts, ({ labels: { cluster = ANY_CLUSTER, host = "" } }) => hostKey(cluster, host));
+    const hostAlerts = this.alerts.filter(({ labels }) => labels["host"] !== undefined);
+    this.#byHost = groupBy(hostAlerts, ({ labels: { cluster = ANY_CLUSTER, host = "" } }) => getHostKey(cluster, host));
   }
 
-  ofHost(cluster: string, host: string): readonly Alert[] {
-    const own = this.#byHost.get(hostKey(cluster, host)) ?? [];
-    const others = this.#byHost.get(hostKey(ANY_CLUSTER, host)) ?? [];
-    return others.length === 0 ? own : [...own, ...others].sort(byImportance);
+  getHostAlerts(cluster: string, host: string): readonly Alert[] {
+    const own = this.#byHost.get(getHostKey(cluster, host)) ?? [];
+    const others = this.#byHost.get(getHostKey(ANY_CLUSTER, host)) ?? [];
+    return others.length === 0 ? own : [...own, ...others].sort(compareByImportance);
   }
 
-  /** @returns the ALERT_LETTER of the host's most severe firing alert */
-  letter(cluster: string, host: string): string {
-    const mostSevere = this.ofHost(cluster, host).find(isFiring);
+  /** Returns the ALERT_LETTER of the host's most severe firing alert. */
+  getLetter(cluster: string, host: string): string {
+    const mostSevere = this.getHostAlerts(cluster, host).find(isFiring);
     return ALERT_LETTER[mostSevere?.severity ?? "no"];
   }
 
-  /** Whether both hold the same alerts, so that no update is needed. */
-  sameAs(other: AlertBoard): boolean {
+  /** Checks whether both boards contain the same alerts. Used to skip unnecessary updates. */
+  equals(other: AlertBoard): boolean {
     return (
       this.events[0]?.sequence === other.events[0]?.sequence &&
       this.incidents.length === other.incidents.length &&
@@ -65,18 +71,19 @@ export class AlertBoard {
       this.notes.length === other.notes.length &&
       this.notes.every(({ id, text }, i) => id === other.notes[i]?.id && text === other.notes[i].text) &&
       this.alerts.length === other.alerts.length &&
-      this.alerts.every((alert, i) => sameAlert(alert, other.alerts[i]))
+      this.alerts.every((alert, i) => isSameAlert(alert, other.alerts[i]))
     );
   }
 }
 
+/** Checks whether an alert is firing, as opposed to pending or unknown. */
 export function isFiring(alert: Alert): boolean {
   return alert.state === "firing";
 }
 
 const STATE_RANK: Readonly<Record<Alert["state"], number>> = Object.freeze({ firing: 2, unknown: 1, pending: 0 });
 
-function byImportance(a: Alert, b: Alert): number {
+function compareByImportance(a: Alert, b: Alert): number {
   return (
     STATE_RANK[b.state] - STATE_RANK[a.state] ||
     bySeverity(a, b) ||
@@ -88,7 +95,7 @@ function byImportance(a: Alert, b: Alert): number {
   );
 }
 
-function sameAlert(a: Alert, b: Alert | undefined): boolean {
+function isSameAlert(a: Alert, b: Alert | undefined): boolean {
   return (
     b !== undefined &&
     a.trigger === b.trigger &&
@@ -101,7 +108,7 @@ function sameAlert(a: Alert, b: Alert | undefined): boolean {
   );
 }
 
-/** No name contains a NUL. */
-function hostKey(cluster: string, host: string): string {
+/** Builds a map key for a host. The separator is safe because names cannot contain NUL. */
+function getHostKey(cluster: string, host: string): string {
   return `${cluster}\0${host}`;
 }

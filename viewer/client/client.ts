@@ -1,8 +1,6 @@
-/**
- * Everything that the viewer needs from a collector. Tests and the demo implement it without a network.
- */
+/** The interface through which the viewer accesses a collector. Tests and the demo implement it without a network. */
 
-import type { DifferenceQuestion } from "../../core/difference/plan.js";
+import type { DifferenceRequest } from "../../core/difference/plan.js";
 import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
 import type { MeasuredDifference } from "../../core/model/history/difference.js";
 import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
@@ -10,18 +8,18 @@ import type { HistorySeries } from "../../core/wire/query-port/history.js";
 import type { Alerts } from "../../core/wire/query-port/index.js";
 import type { Status } from "../../core/wire/query-port/json-responses.js";
 import type { QueryResult } from "../../core/wire/query-port/query.js";
-import type { QueryRequest, SeriesRequest, Since } from "../../core/wire/query-port/request.js";
+import type { QueryRequest, ReaderPosition, SeriesRequest } from "../../core/wire/query-port/request.js";
 import type { SeriesName } from "../../core/wire/query-port/series.js";
 
-/** Of one host. */
+/** A request for the history of one host. */
 export interface HistoryQuery {
   readonly cluster: string;
   readonly host: string;
-  /** Absent: all numeric metrics, which requires a step. */
+  /** The metric to return. If absent, all numeric metrics are returned and a step is required. */
   readonly metric?: string | undefined;
   readonly fromMs: number;
   readonly toMs: number;
-  /** Absent: all samples, not aggregated. */
+  /** If absent, all samples are returned without aggregation. */
   readonly stepMs?: number | undefined;
 }
 
@@ -38,38 +36,53 @@ export interface CollectorStatus
   readonly instance: string;
 }
 
-/** Every call rejects with CollectorUnreachable, MalformedAnswer or CollectorRejected, and when the signal aborts. */
+/**
+ * A client for a collector. Any call may reject with CollectorUnreachable, MalformedResponse or CollectorRejected.
+ * Calls also reject when their signal is aborted.
+ */
 export interface CollectorClient {
-  /** Answers at the next frame after `since`, or when waitMs has passed. */
-  changes(since: Since | undefined, waitMs: number, signal: AbortSignal): Promise<ChangesDocument>;
-  /** @returns a series for each metric that has data in the range, in no particular order */
+  /** Resolves with the changes as soon as there is a frame newer than `since`, or after waitMs. */
+  changes(since: ReaderPosition | undefined, waitMs: number, signal: AbortSignal): Promise<ChangesDocument>;
+  /** Returns a series for each metric that has data in the range, in no particular order. */
   history(query: HistoryQuery, signal: AbortSignal): Promise<readonly HistorySeries[]>;
-  /** @throws QueryError if the expression or its data are at fault */
+  /**
+   * Evaluates a PromQL expression.
+   * @throws QueryError if the expression is invalid or cannot be evaluated
+   */
   query(query: ExpressionQuery, signal: AbortSignal): Promise<QueryResult>;
-  /** @throws QueryError likewise */
+  /**
+   * Lists the matching series.
+   * @throws QueryError if the selector is invalid or cannot be evaluated
+   */
   series(query: SeriesQuery, signal: AbortSignal): Promise<readonly SeriesName[]>;
-  difference(question: DifferenceQuestion, signal: AbortSignal): Promise<MeasuredDifference>;
-  /** @param beforeSequence only events older than this one */
+  difference(request: DifferenceRequest, signal: AbortSignal): Promise<MeasuredDifference>;
+  /**
+   * Returns the current alerts and the latest events.
+   * @param beforeSequence if set, only events with a lower sequence number are returned
+   */
   alerts(events: number, beforeSequence: number | undefined, signal: AbortSignal): Promise<AlertsResult>;
-  /** @param withNearest whether to return how close each trigger is to its limit */
+  /**
+   * Lists the active triggers.
+   * @param withNearest whether to return how close each trigger is to its limit
+   */
   triggers(withNearest: boolean, signal: AbortSignal): Promise<TriggerList>;
   status(signal: AbortSignal): Promise<CollectorStatus>;
 }
 
-/** No connection, or it broke or took too long. */
+/** The connection could not be established, was lost, or timed out. */
 export class CollectorUnreachable extends Error {
   override readonly name = "CollectorUnreachable";
 }
 
-/** The collector has not received the request. */
-export class CollectorUnconnected extends CollectorUnreachable {}
+/** The connection could not be established, so the collector did not receive the request. */
+export class CollectorNotConnected extends CollectorUnreachable {}
 
-/** The answer has a wrong format, or does not match earlier ones. */
-export class MalformedAnswer extends Error {
-  override readonly name = "MalformedAnswer";
+/** The response is malformed or inconsistent with earlier responses. */
+export class MalformedResponse extends Error {
+  override readonly name = "MalformedResponse";
 }
 
-/** The collector understood the request and rejected it. */
+/** The collector understood the request but rejected it. */
 export class CollectorRejected extends Error {
   override readonly name = "CollectorRejected";
   /** The collector's error code, for example "bad-request" or "unavailable". */

@@ -1,7 +1,3 @@
-/**
- * Connects to a port of the collector: through its Unix socket if we may use it, otherwise over TCP. Connections to other
- * machines use TLS if there are certificates; on its own machine, a collector expects plain TCP.
- */
 import { connect, type Socket } from "node:net";
 import { isLoopback } from "../../core/net/access-list.js";
 import type { Address } from "../../core/net/address.js";
@@ -10,20 +6,26 @@ import { dialTls, TLS_READY, type TlsPeer } from "../../core/net/tls-client.js";
 
 export interface Connection {
   readonly socket: Socket;
-  /** Undefined for plain connections. */
+  /** TLS settings; undefined for unencrypted connections. */
   readonly tls: TlsPeer | undefined;
-  /** The socket's event after which it is connected; undefined if it already is. */
-  readonly opens: string | undefined;
-  /** Nobody on the network can read what is sent. */
+  /** Name of the socket event that signals readiness; undefined if the connection is already ready. */
+  readonly readyEvent: string | undefined;
+  /** Whether the traffic is safe from eavesdropping on the network. */
   readonly isPrivate: boolean;
 }
 
-/** @throws GrateError for an invalid certificate file */
+/**
+ * Connects to a collector port, using its Unix socket if accessible and TCP otherwise. Remote connections use TLS if
+ * certificates are configured. Local connections never use TLS, because the collector expects plain TCP from its own
+ * machine.
+ * @throws GrateError if a certificate file is invalid
+ */
 export async function openConnection(address: Address, tls: TlsPeer | undefined): Promise<Connection> {
-  const own = await connectToPrivateSocket(address);
-  if (own !== undefined) return { socket: own, tls: undefined, opens: undefined, isPrivate: true };
+  const unixSocket = await connectToPrivateSocket(address);
+  if (unixSocket !== undefined) return { socket: unixSocket, tls: undefined, readyEvent: undefined, isPrivate: true };
   const isLocal = isLoopback(address.host);
-  if (tls !== undefined && !isLocal) return { socket: dialTls(address, tls), tls, opens: TLS_READY, isPrivate: true };
+  if (tls !== undefined && !isLocal)
+    return { socket: dialTls(address, tls), tls, readyEvent: TLS_READY, isPrivate: true };
   const socket = connect({ host: address.host, port: address.port });
-  return { socket, tls: undefined, opens: "connect", isPrivate: isLocal };
+  return { socket, tls: undefined, readyEvent: "connect", isPrivate: isLocal };
 }

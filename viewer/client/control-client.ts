@@ -1,42 +1,39 @@
-/**
- * Sends requests to the collector's control port. It requires a token, because it carries out changes and has data that the
- * query port does not, such as who runs which job.
- */
 import { once } from "node:events";
 import type { IncomingMessage, RequestOptions } from "node:http";
 import type { Socket } from "node:net";
 import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
 import { withAbort } from "../../core/base/clock.js";
-import { codeOf, messageOf } from "../../core/base/errors.js";
+import { getErrorCode, getErrorMessage } from "../../core/base/errors.js";
 import { type Address, formatAddress } from "../../core/net/address.js";
 import { openRequest, readBody } from "../../core/net/outgoing.js";
-import { closedAfterHandshake, type TlsPeer, tlsFault } from "../../core/net/tls-client.js";
-import { CollectorRejected, CollectorUnconnected, CollectorUnreachable, MalformedAnswer } from "./client.js";
+import { describeCloseAfterHandshake, describeTlsError, type TlsPeer } from "../../core/net/tls-client.js";
+import { CollectorNotConnected, CollectorRejected, CollectorUnreachable, MalformedResponse } from "./client.js";
 import { openConnection } from "./connection.js";
 
-/** From the request to the last byte of the answer. */
-export const ANSWER_LIMIT_MS = 10_000;
-/** 10,000 jobs with their 100,000 hosts take 10 MB, and so do the nodes of a scheduler. */
-export const ANSWER_BYTES_MAX = 32 * 2 ** 20;
-/** Of the collector's reason for rejecting a request. */
+/** Total timeout for a request, including sending it and reading the response. */
+export const RESPONSE_TIMEOUT_MS = 10_000;
+/** Maximum response size. A list of 10,000 jobs on 100,000 hosts takes 10 MB, as does a scheduler's node list. */
+export const RESPONSE_BYTES_MAX = 32 * 2 ** 20;
+/** Maximum length of the collector's reason for rejecting a request. */
 const REASON_LENGTH_MAX = 1_000;
 
-/** The control port as the pages use it. */
+/** The control port operations that the pages use. */
 export interface ControlPort {
   hasToken(): Promise<boolean>;
-  /** @returns the same port, but its requests also have these headers, which identify the sender */
-  as(headers: Headers): ControlPort;
+  /** Returns a client for the same port that identifies the sender by adding the given headers to each request. */
+  withHeaders(headers: Headers): ControlPort;
   /**
    * Forwards a request unchanged.
-   * @returns the collector's answer, whatever its status; undefined without a token
-   * @throws CollectorUnreachable, MalformedAnswer
+   * @returns the collector's response, regardless of its status; undefined if no token is available
+   * @throws CollectorUnreachable, MalformedResponse
    */
-  pass(request: PassedRequest, signal?: AbortSignal): Promise<ControlAnswer | undefined>;
+  forward(request: ForwardedRequest, signal?: AbortSignal): Promise<ControlResponse | undefined>;
   /**
-   * @param path "/jobs"
-   * @returns undefined without a token, or if the collector does not know the path
-   * @throws CollectorUnreachable, CollectorRejected, MalformedAnswer
+   * Sends a GET request and validates the response.
+   * @param path for example "/jobs"
+   * @returns undefined if no token is available or the collector does not recognise the path
+   * @throws CollectorUnreachable, CollectorRejected, MalformedResponse
    */
   read<S extends z.ZodType>(
     path: string,
@@ -49,20 +46,24 @@ export interface ControlPort {
 export type Parameters = Readonly<Record<string, string | number | undefined>>;
 type Headers = Readonly<Record<string, string>>;
 
-export interface PassedRequest {
-  /** Including parameters. */
+export interface ForwardedRequest {
+  /** The path, including query parameters. */
   readonly path: string;
-  /** JSON of a change; absent for reading. */
+  /** The JSON body of a write request; absent for a read request. */
   readonly body?: string | undefined;
 }
 
-export interface ControlAnswer {
+export interface ControlResponse {
   readonly status: number;
   readonly text: string;
-  /** Seconds until another attempt makes sense; "" if the collector does not say. */
+  /** Seconds to wait before retrying; "" if the collector does not specify it. */
   readonly retryAfter: string;
 }
 
+/**
+ * A client for the collector's control port. The port requires a token, because it accepts changes and exposes data
+ * that the query port does not, such as job owners.
+ */
 export class ControlClient implements ControlPort {
   readonly #address: Address;
   readonly #token: () => Promise<string | undefined>;
@@ -71,7 +72,8 @@ export class ControlClient implements ControlPort {
   readonly #headers: Headers;
 
   /**
-   * @param token called for each request, because the collector may create or replace it later
+   * Creates a client without connecting yet.
+   * @param token called for each request, because the collector may create or replace the token later
    * @param tls required for a collector on another machine
    */
   constructor(
@@ -88,11 +90,11 @@ export class ControlClient implements ControlPort {
     this.#headers = headers;
   }
 
-  as(headers: Headers): ControlClient {
+  withHeaders(headers: Headers): ControlClient {
     return new ControlClient(this.#address, this.#token, this.#clock, this.#tls, { ...this.#headers, ...headers });
   }
 
-  async pass({ path, body }: PassedRequest, signal?: AbortSignal): Promise<ControlAnswer | undefined> {
+  async forward({ path, body }: ForwardedRequest, signal?: AbortSignal): Promise<ControlResponse | undefined> {
     const token = await this.#token();
     if (token === undefined) return undefined;
     const change = { method: "POST", headers: { "content-type": "application/json" } };
@@ -103,7 +105,10 @@ export class ControlClient implements ControlPort {
     return (await this.#token()) !== undefined;
   }
 
-  /** @param accepted HTTP statuses whose body is a regular answer */
+  /**
+   * Sends a GET request and validates the response.
+   * @param accepted HTTP status codes whose body is treated as a normal response
+   */
   async read<S extends z.ZodType>(
     path: string,
     parameters: Parameters,
@@ -115,17 +120,17 @@ export class ControlClient implements ControlPort {
     if (token === undefined) return undefined;
     const query = new URLSearchParams();
     for (const [name, value] of Object.entries(parameters)) if (value !== undefined) query.set(name, String(value));
-    const answer = await this.#send({ path: query.size === 0 ? path : `${path}?${query}` }, token, signal);
-    return answer.status === 404 ? undefined : this.#parse(path, answer, schema, accepted);
+    const reply = await this.#send({ path: query.size === 0 ? path : `${path}?${query}` }, token, signal);
+    return reply.status === 404 ? undefined : this.#parse(path, reply, schema, accepted);
   }
 
   /**
-   * Requests a change. It has been made if this resolves.
-   * @param user the person's name, for the audit log
+   * Requests a change. If the promise resolves, the change has been applied.
+   * @param user the user's name, for the audit log
    * @param body sent as JSON
-   * @param requestId stays the same if a request is repeated, which then changes nothing more
-   * @throws CollectorRejected if nothing was changed, with the code "unconfirmed" if the change needs a confirmation;
-   * CollectorUnreachable and MalformedAnswer if that is unknown
+   * @param requestId must stay the same when a request is retried, so that the change is applied only once
+   * @throws CollectorRejected if nothing was changed, with the code "unconfirmed" if the change needs confirmation;
+   *   CollectorUnreachable or MalformedResponse if the outcome is unknown
    */
   async change<S extends z.ZodType>(
     path: string,
@@ -139,96 +144,102 @@ export class ControlClient implements ControlPort {
       "x-grate-user": encodeURIComponent(user),
       ...(requestId !== undefined && { "x-grate-request": requestId }),
     };
-    const answer = await this.#send(
+    const reply = await this.#send(
       { path, method: "POST", headers },
       await this.#token(),
       undefined,
       JSON.stringify(body),
     );
-    return this.#parse(path, answer, schema, [200]);
+    return this.#parse(path, reply, schema, [200]);
   }
 
   #parse<S extends z.ZodType>(
     path: string,
-    { status, text }: ControlAnswer,
+    { status, text }: ControlResponse,
     schema: S,
     accepted: readonly number[],
   ): z.output<S> {
-    const where = `asking ${formatAddress(this.#address)} for ${path}`;
+    const where = `request to ${formatAddress(this.#address)} for ${path}`;
     if (!accepted.includes(status)) {
       const reason = text.trim().slice(0, REASON_LENGTH_MAX) || `status ${status}`;
-      if (status === 500) throw new MalformedAnswer(`${where}: ${reason}`);
-      throw new CollectorRejected(REJECTED[status] ?? "unavailable", reason);
+      if (status === 500) throw new MalformedResponse(`${where}: ${reason}`);
+      throw new CollectorRejected(ERROR_CODES[status] ?? "unavailable", reason);
     }
     try {
       return schema.parse(JSON.parse(text));
     } catch (error) {
-      throw new MalformedAnswer(`${where}: ${faultOf(error)}`, { cause: error });
+      throw new MalformedResponse(`${where}: ${describeParseError(error)}`, { cause: error });
     }
   }
 
-  async #send(options: RequestOptions, token = "", signal?: AbortSignal, body?: string): Promise<ControlAnswer> {
-    const late = new Error(`no whole answer within ${ANSWER_LIMIT_MS} ms`);
-    const limits = { timeoutMs: ANSWER_LIMIT_MS, late, stopped: new Error("stopped"), signal };
+  async #send(options: RequestOptions, token = "", signal?: AbortSignal, body?: string): Promise<ControlResponse> {
+    const late = new Error(`no complete response within ${RESPONSE_TIMEOUT_MS} ms`);
+    const limits = { timeoutMs: RESPONSE_TIMEOUT_MS, late, stopped: new Error("stopped"), signal };
     let isConnected = false;
-    return withAbort(this.#clock, limits, async (ending) => {
+    return withAbort(this.#clock, limits, async (controller) => {
       const headers = { ...this.#headers, ...options.headers, authorization: `Bearer ${token}` };
       const createConnection = await this.#connect(() => {
         isConnected = true;
       });
       const url = `http://${formatAddress(this.#address)}`;
-      const request = openRequest(url, { ...options, createConnection, headers, signal: ending.signal });
+      const request = openRequest(url, { ...options, createConnection, headers, signal: controller.signal });
       const [response] = (await once(request.end(body), "response")) as [IncomingMessage];
-      const answer = { status: response.statusCode ?? 0, text: await textOf(response) };
+      const reply = { status: response.statusCode ?? 0, text: await readText(response) };
       // The viewer's own token is wrong, so signing in would not help.
       if (response.headers["www-authenticate"] !== undefined)
-        throw new CollectorRejected("unavailable", answer.text.trim());
-      return { ...answer, retryAfter: response.headers["retry-after"] ?? "" };
+        throw new CollectorRejected("unavailable", reply.text.trim());
+      return { ...reply, retryAfter: response.headers["retry-after"] ?? "" };
     }).catch((error: unknown) => {
-      if (error instanceof MalformedAnswer || error instanceof CollectorRejected) throw error;
-      const Unreachable = isConnected ? CollectorUnreachable : CollectorUnconnected;
-      throw new Unreachable(`asking ${formatAddress(this.#address)}: ${this.#reasonOf(error)}`);
+      if (error instanceof MalformedResponse || error instanceof CollectorRejected) throw error;
+      const Unreachable = isConnected ? CollectorUnreachable : CollectorNotConnected;
+      throw new Unreachable(`request to ${formatAddress(this.#address)}: ${this.#describeFailure(error)}`);
     });
   }
 
-  /** @throws if others on the network could read the token */
+  /**
+   * Opens a connection and returns a function that supplies its socket.
+   * @throws if the token could be intercepted on the network
+   */
   async #connect(onOpen: () => void): Promise<() => Socket> {
-    const { socket, opens, isPrivate } = await openConnection(this.#address, this.#tls);
+    const { socket, readyEvent, isPrivate } = await openConnection(this.#address, this.#tls);
     if (isPrivate) {
-      if (opens === undefined) onOpen();
-      else socket.once(opens, onOpen);
+      if (readyEvent === undefined) onOpen();
+      else socket.once(readyEvent, onOpen);
       return () => socket;
     }
     socket.on("error", () => {}).destroy();
-    throw new Error("tokens are sent to other machines only with TLS, so viewer.tls is required");
+    throw new Error("viewer.tls is required, because tokens are only sent to other machines over TLS");
   }
 
-  #reasonOf(error: unknown): string {
-    const code = codeOf(error);
-    if (code === "ECONNREFUSED") return "connection refused, nothing listens there; is the collector running?";
-    if (this.#tls === undefined) return messageOf(error);
-    const known = tlsFault(error, this.#address, this.#tls);
-    return known ?? (code === "ECONNRESET" ? closedAfterHandshake(this.#tls) : messageOf(error));
+  #describeFailure(error: unknown): string {
+    const code = getErrorCode(error);
+    if (code === "ECONNREFUSED") return "connection refused; is the collector running?";
+    if (this.#tls === undefined) return getErrorMessage(error);
+    const tlsProblem = describeTlsError(error, this.#address, this.#tls);
+    return tlsProblem ?? (code === "ECONNRESET" ? describeCloseAfterHandshake(this.#tls) : getErrorMessage(error));
   }
 }
 
-/** The query port's error codes, by HTTP status. */
-const REJECTED: Readonly<Record<number, string>> = {
+/** Maps HTTP status codes to the query port's error codes. */
+const ERROR_CODES: Readonly<Record<number, string>> = {
   400: "bad-request",
   401: "unknown",
   403: "forbidden",
   422: "unconfirmed",
 };
 
-/** @throws MalformedAnswer if it is too large */
-async function textOf(response: IncomingMessage): Promise<string> {
-  const { bytes, isCut } = await readBody(response, ANSWER_BYTES_MAX);
-  if (isCut) throw new MalformedAnswer(`the answer has more than ${ANSWER_BYTES_MAX} bytes`);
+/**
+ * Reads the response body as text.
+ * @throws MalformedResponse if it is too large
+ */
+async function readText(response: IncomingMessage): Promise<string> {
+  const { bytes, isCut } = await readBody(response, RESPONSE_BYTES_MAX);
+  if (isCut) throw new MalformedResponse(`response exceeds ${RESPONSE_BYTES_MAX} bytes`);
   return bytes.toString("utf8");
 }
 
-function faultOf(error: unknown): string {
-  if (!(error instanceof z.ZodError)) return "the answer is not JSON";
+function describeParseError(error: unknown): string {
+  if (!(error instanceof z.ZodError)) return "response is not JSON";
   const [issue] = error.issues;
-  return `the answer is not as expected: ${issue?.path.join(".")}: ${issue?.message}`;
+  return `unexpected response: ${issue?.path.join(".")}: ${issue?.message}`;
 }

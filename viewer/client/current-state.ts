@@ -1,6 +1,3 @@
-/**
- * The current state as the viewer knows it: columns, alerts, the collector's own state, and how old all of it is.
- */
 import type { Clock } from "../../core/base/clock.js";
 import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
 import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
@@ -10,31 +7,35 @@ import type { AlertsResult, CollectorStatus } from "./client.js";
 import { Store } from "./store.js";
 
 export interface CurrentStateListener {
-  /** An answer was applied, even if only the time has changed. */
+  /** Called when a response has been applied, even if only the time has changed. */
   readonly changed?: (changes: ChangesDocument) => void;
   readonly alertsChanged?: () => void;
-  /** The connection to the collector was lost or restored. */
+  /** Called when the connection to the collector is lost or restored. */
   readonly linkChanged?: () => void;
 }
 
-/** The hub, and what tests add. */
+/** Maximum number of listeners. This is enough for the hub plus any listeners added by tests. */
 const LISTENERS_MAX = 16;
 
+/** The viewer's copy of the current state: columns, alerts, the collector's own status, and the age of this data. */
 export class CurrentState {
   readonly store = new Store();
   alerts = new AlertBoard();
   status: CollectorStatus | undefined;
-  /** Without the distance to their limits; undefined before the first answer. */
+  /** The triggers, without information on how close they are to their limits; undefined before the first response. */
   triggers: TriggerList | undefined;
   readonly counters = { answers: 0, failures: 0, malformed: 0 };
   readonly #clock: Clock;
   readonly #address: string;
   #link: CollectorLink;
-  /** monotonicMs at the time of store.nowMs. */
-  #answeredAtMs = 0;
+  /** The monotonic time that corresponds to store.nowMs. */
+  #respondedAtMs = 0;
   readonly #listeners = new Set<CurrentStateListener>();
 
-  /** @param address the collector's, for display */
+  /**
+   * Creates an empty, disconnected state.
+   * @param address the collector's address, for display
+   */
   constructor(clock: Clock, address: string) {
     this.#clock = clock;
     this.#address = address;
@@ -51,39 +52,45 @@ export class CurrentState {
     return this.#link;
   }
 
-  /** The collector's time, extrapolated from its newest answer; our own before the first one. Epoch ms. */
+  /**
+   * Returns the collector's time in epoch ms, extrapolated from its latest response. Falls back to the local time
+   * before the first response.
+   */
   nowMs(): number {
     if (this.store.since === undefined) return this.#clock.nowMs();
-    return this.store.nowMs + (this.#clock.monotonicMs() - this.#answeredAtMs);
+    return this.store.nowMs + (this.#clock.monotonicMs() - this.#respondedAtMs);
   }
 
   /**
-   * The time for which hosts are shown as up or down. It stops while the collector is unreachable, because missing data do
-   * not mean that hosts are down.
+   * Returns the reference time for deciding whether hosts are up or down. This time stops advancing while the collector
+   * is unreachable, because missing data does not mean that hosts are down.
    */
   evaluatedAtMs(): number {
     return this.#link.connected ? this.nowMs() : this.store.nowMs;
   }
 
-  /** @throws MalformedAnswer with nothing changed */
+  /**
+   * Applies changes from the collector and notifies the listeners.
+   * @throws MalformedResponse, in which case the state is unchanged
+   */
   apply(changes: ChangesDocument): void {
     this.store.apply(changes);
-    this.#answeredAtMs = this.#clock.monotonicMs();
+    this.#respondedAtMs = this.#clock.monotonicMs();
     this.counters.answers++;
-    this.#connected();
+    this.#markConnected();
     for (const listener of this.#listeners) listener.changed?.(changes);
   }
 
   setAlerts(result: AlertsResult): void {
     const board = new AlertBoard(result);
-    const same = board.sameAs(this.alerts);
+    const isUnchanged = board.equals(this.alerts);
     this.alerts = board;
-    if (same) return;
+    if (isUnchanged) return;
     for (const listener of this.#listeners) listener.alertsChanged?.();
   }
 
-  /** Called for every failed pull. */
-  disconnected(error: string): void {
+  /** Records that the collector is unreachable. Called after every failed pull. */
+  markDisconnected(error: string): void {
     const wasConnected = this.#link.connected;
     if (!wasConnected && this.#link.error === error) return;
     const sinceMs = wasConnected ? this.#clock.nowMs() : this.#link.sinceMs;
@@ -91,14 +98,14 @@ export class CurrentState {
     for (const listener of this.#listeners) listener.linkChanged?.();
   }
 
-  /** @returns stops listening */
+  /** Adds a listener, and returns a function that removes it. */
   listen(listener: CurrentStateListener): () => void {
     if (this.#listeners.size >= LISTENERS_MAX) throw new Error(`BUG: more than ${LISTENERS_MAX} listeners`);
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
-  #connected(): void {
+  #markConnected(): void {
     const nowMs = this.#clock.nowMs();
     const wasConnected = this.#link.connected;
     const sinceMs = wasConnected ? this.#link.sinceMs : nowMs;

@@ -1,53 +1,64 @@
-/** The collector's events, as far back as they have been requested. They never change, so each is read only once. */
 import type { AlertEvent } from "../../core/model/alerts/alert.js";
 import { EVENTS_MAX } from "../../core/wire/query-port/request.js";
 import type { AlertsResult } from "./client.js";
 import type { CurrentState } from "./current-state.js";
 
-/** More could not be distinguished on an axis. Each has up to about 8 kB of output. */
-export const EVENTS_LOOKED_AT_MAX = 5_000;
+/**
+ * Maximum number of events to scan. A time axis cannot usefully show more, and each event can include about 8 kB of
+ * output.
+ */
+export const EVENTS_SCANNED_MAX = 5_000;
 
 export interface Events {
-  /** Newest first, without gaps. */
+  /** A contiguous run of events, newest first. */
   readonly events: readonly AlertEvent[];
-  /** Older events of the requested time are missing. */
+  /** Whether older events in the requested range are missing. */
   readonly isCut: boolean;
 }
 
+/**
+ * Caches the collector's events back to the earliest time requested so far. Events are immutable, so each is read only
+ * once.
+ */
 export class EventHistory {
   readonly #current: Pick<CurrentState, "alerts">;
-  #held: readonly AlertEvent[] = [];
-  /** There are no older events than those held. */
-  #isWhole = false;
+  #cached: readonly AlertEvent[] = [];
+  /** Whether the cache reaches back to the oldest event. */
+  #isComplete = false;
 
   constructor(current: Pick<CurrentState, "alerts">) {
     this.#current = current;
   }
 
-  /** @param read returns up to `count` events before that sequence, newest first; it may reject */
+  /**
+   * Returns the events since `fromMs`, reading older events into the cache as needed.
+   * @param read returns up to `count` events before the given sequence number, newest first; may reject
+   */
   async since(fromMs: number, read: (count: number, before: number) => Promise<AlertsResult>): Promise<Events> {
-    this.#takeNewest();
+    this.#mergeNewest();
     for (;;) {
-      const oldest = this.#held.at(-1);
-      if (oldest === undefined || oldest.timeMs < fromMs || this.#isWhole) return { events: this.#held, isCut: false };
-      if (this.#held.length >= EVENTS_LOOKED_AT_MAX) return { events: this.#held, isCut: true };
+      const oldest = this.#cached.at(-1);
+      if (oldest === undefined || oldest.timeMs < fromMs || this.#isComplete)
+        return { events: this.#cached, isCut: false };
+      if (this.#cached.length >= EVENTS_SCANNED_MAX) return { events: this.#cached, isCut: true };
       const { events } = await read(EVENTS_MAX, oldest.sequence);
-      // Another request may have added them meanwhile.
-      if (this.#held.at(-1) !== oldest) continue;
-      this.#held = [...this.#held, ...events];
-      this.#isWhole = events.length < EVENTS_MAX;
+      // Another request may have cached these events in the meantime.
+      if (this.#cached.at(-1) !== oldest) continue;
+      this.#cached = [...this.#cached, ...events];
+      this.#isComplete = events.length < EVENTS_MAX;
     }
   }
 
-  #takeNewest(): void {
+  #mergeNewest(): void {
     const { events } = this.#current.alerts;
     const oldest = events.at(-1);
-    const at = this.#held.findIndex(({ sequence }) => sequence === oldest?.sequence);
-    // Otherwise it is another collector, or so much has happened that there is a gap.
-    const isContinued = at >= 0 && this.#held[at]?.timeMs === oldest?.timeMs;
-    const older = isContinued ? this.#held.slice(at + 1) : [];
-    const kept = older.slice(0, EVENTS_LOOKED_AT_MAX);
-    this.#isWhole = this.#isWhole && isContinued && kept.length === older.length;
-    this.#held = [...events, ...kept];
+    const at = this.#cached.findIndex(({ sequence }) => sequence === oldest?.sequence);
+    // If the new events do not overlap the cached ones, either the collector has changed or too many events arrived
+    // between polls.
+    const isContiguous = at >= 0 && this.#cached[at]?.timeMs === oldest?.timeMs;
+    const older = isContiguous ? this.#cached.slice(at + 1) : [];
+    const retained = older.slice(0, EVENTS_SCANNED_MAX);
+    this.#isComplete = this.#isComplete && isContiguous && retained.length === older.length;
+    this.#cached = [...events, ...retained];
   }
 }

@@ -1,28 +1,33 @@
-/** Keeps the CurrentState up to date: a long poll for changes, and regular requests for alerts, triggers and status. */
 import { type Clock, sleep } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
-import { messageOf } from "../../core/base/errors.js";
-import { type Logger, type RateLimitedLog, rateLimited } from "../../core/base/log.js";
-import { type CollectorClient, MalformedAnswer } from "./client.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../../core/base/log.js";
+import { type CollectorClient, MalformedResponse } from "./client.js";
 import type { CurrentState } from "./current-state.js";
 
-/** A host that falls silent sends no frame, so states are evaluated again this often. */
+/** Long poll timeout. A host that goes silent produces no frame, so host states are re-evaluated at this interval. */
 export const CHANGES_WAIT_MS = 10_000;
-/** While there is nothing to show: new summaries, unlike frames, do not end a long poll. */
+/**
+ * Long poll timeout while there is no data to show. It is short because new summaries, unlike frames, do not end a long
+ * poll early.
+ */
 export const EMPTY_WAIT_MS = 1_000;
-/** A busy channel sends a frame every second; nobody can read faster than this. */
+/** Pause between long polls. A busy channel sends a frame every second, and users cannot follow faster updates. */
 export const CHANGES_PAUSE_MS = 500;
-/** Alerts are also read regularly, because changes do not include notifications and command results. */
-export const ALERTS_EVERY_MS = 3_000;
-export const STATUS_EVERY_MS = 10_000;
-/** Triggers change only with the configuration. */
-export const TRIGGERS_EVERY_MS = 60_000;
-/** What the alerts page shows first. */
-export const EVENTS_HELD = 200;
+/**
+ * Polling interval for alerts. Polling is needed because the change stream does not include notifications or command
+ * results.
+ */
+export const ALERTS_INTERVAL_MS = 3_000;
+export const STATUS_INTERVAL_MS = 10_000;
+/** Polling interval for triggers, which change only when the configuration does. */
+export const TRIGGERS_INTERVAL_MS = 60_000;
+/** Number of events that the alerts page shows initially. */
+export const EVENTS_CACHED = 200;
 const BACKOFF_FIRST_MS = 500;
 const BACKOFF_MAX_MS = 10_000;
-/** A collector started together with the viewer answers within this time. */
-const STARTUP_MS = 5_000;
+/** Startup grace period, in case the collector is starting at the same time as the viewer. */
+const STARTUP_GRACE_MS = 5_000;
 const STARTUP_RETRY_MS = 50;
 
 type PulledClient = Pick<CollectorClient, "changes" | "alerts" | "triggers" | "status">;
@@ -34,6 +39,10 @@ export interface PullerParts {
   readonly logger: Logger;
 }
 
+/**
+ * Keeps the CurrentState up to date, with a long poll for changes and periodic requests for alerts, triggers and
+ * status.
+ */
 export class Puller implements Component {
   readonly #client: PulledClient;
   readonly #current: CurrentState;
@@ -42,7 +51,7 @@ export class Puller implements Component {
   readonly #log: RateLimitedLog;
   readonly #stopping = new AbortController();
   #running: Promise<unknown> = Promise.resolve();
-  /** Ends the pause before alerts are read again. */
+  /** Interrupts the pause before alerts are read again. */
   #wakeAlerts: () => void = () => {};
 
   constructor(parts: PullerParts) {
@@ -50,11 +59,11 @@ export class Puller implements Component {
     this.#current = parts.current;
     this.#clock = parts.clock;
     this.#logger = parts.logger;
-    this.#log = rateLimited(parts.logger, parts.clock);
+    this.#log = createRateLimitedLog(parts.logger, parts.clock);
   }
 
   start(): Promise<void> {
-    this.#running = this.#firstContact().then(() =>
+    this.#running = this.#makeFirstContact().then(() =>
       Promise.all([this.#pullChanges(), this.#pullAlerts(), this.#pullTriggers(), this.#pullStatus()]),
     );
     return Promise.resolve();
@@ -65,7 +74,7 @@ export class Puller implements Component {
     await this.#running;
   }
 
-  /** Reads the alerts at once, for example because somebody has changed them. */
+  /** Reads the alerts immediately, for example after a user has changed them. */
   readAlerts(): void {
     this.#wakeAlerts();
   }
@@ -79,16 +88,19 @@ export class Puller implements Component {
     return clusters.size + summaries.size === 0 ? EMPTY_WAIT_MS : CHANGES_WAIT_MS;
   }
 
-  /** Asks until there is an answer of any kind. It does not report failures: if they last, regular requests will. */
-  async #firstContact(): Promise<void> {
+  /**
+   * Retries until the collector sends any response. Failures are not reported here; persistent failures are reported by
+   * the regular requests.
+   */
+  async #makeFirstContact(): Promise<void> {
     const { signal } = this.#stopping;
-    const endMs = this.#clock.monotonicMs() + STARTUP_MS;
+    const endMs = this.#clock.monotonicMs() + STARTUP_GRACE_MS;
     while (!this.#stopped && this.#clock.monotonicMs() < endMs) {
       try {
         this.#current.apply(await this.#client.changes(undefined, 0, signal));
         return;
       } catch (error) {
-        if (error instanceof MalformedAnswer) return;
+        if (error instanceof MalformedResponse) return;
         await sleep(this.#clock, STARTUP_RETRY_MS, signal);
       }
     }
@@ -98,12 +110,12 @@ export class Puller implements Component {
     const { signal } = this.#stopping;
     let failures = 0;
     let counts = "";
-    /** The last answer did not fit the data held, so everything is requested again. */
+    /** Set if the last response was inconsistent with the stored data, so that everything is requested again. */
     let needsFullState = false;
     while (!this.#stopped) {
       try {
         const since = needsFullState ? undefined : this.#current.store.since;
-        // Pages should show at once that the collector is back, not at its next frame.
+        // After a failure, skip the wait so that pages show the reconnection immediately rather than at the next frame.
         const changes = await this.#client.changes(since, failures > 0 ? 0 : this.#waitMs(), signal);
         if (this.#stopped) return;
         this.#current.apply(changes);
@@ -117,10 +129,10 @@ export class Puller implements Component {
       } catch (error) {
         if (this.#stopped) return;
         failures++;
-        this.#failed("changes", error);
-        this.#current.disconnected(messageOf(error));
-        needsFullState = error instanceof MalformedAnswer;
-        await sleep(this.#clock, backoffMs(failures), signal);
+        this.#recordFailure("changes", error);
+        this.#current.markDisconnected(getErrorMessage(error));
+        needsFullState = error instanceof MalformedResponse;
+        await sleep(this.#clock, computeBackoffMs(failures), signal);
       }
     }
   }
@@ -128,66 +140,76 @@ export class Puller implements Component {
   async #pullAlerts(): Promise<void> {
     const { signal } = this.#stopping;
     while (!this.#stopped) {
-      // An answer that is on its way may be older than the change.
+      // Set up the wake-up before reading, because a response that is already in flight may predate a user's change.
       const pause = new AbortController();
       const wake = () => pause.abort();
       this.#wakeAlerts = wake;
       signal.addEventListener("abort", wake);
       await this.#attempt("alerts", async () => {
-        this.#current.setAlerts(await this.#client.alerts(EVENTS_HELD, undefined, signal));
+        this.#current.setAlerts(await this.#client.alerts(EVENTS_CACHED, undefined, signal));
       });
-      await sleep(this.#clock, ALERTS_EVERY_MS, pause.signal);
+      await sleep(this.#clock, ALERTS_INTERVAL_MS, pause.signal);
       signal.removeEventListener("abort", wake);
     }
   }
 
-  /** A restarted collector is asked at once, as its configuration may have changed. */
+  /** Polls the triggers. A restarted collector is queried immediately, as its configuration may have changed. */
   #pullTriggers(): Promise<void> {
-    let known: string | undefined;
+    let lastInstance: string | undefined;
     let dueMs = 0;
-    return this.#every(ALERTS_EVERY_MS, "triggers", async (signal) => {
+    return this.#repeat(ALERTS_INTERVAL_MS, "triggers", async (signal) => {
       const instance = this.#current.store.since?.instance ?? "";
       const nowMs = this.#clock.monotonicMs();
-      if (instance === known && nowMs < dueMs) return;
+      if (instance === lastInstance && nowMs < dueMs) return;
       this.#current.triggers = await this.#client.triggers(false, signal);
-      known = instance;
-      dueMs = nowMs + TRIGGERS_EVERY_MS;
+      lastInstance = instance;
+      dueMs = nowMs + TRIGGERS_INTERVAL_MS;
     });
   }
 
   #pullStatus(): Promise<void> {
-    return this.#every(STATUS_EVERY_MS, "status", async (signal) => {
+    return this.#repeat(STATUS_INTERVAL_MS, "status", async (signal) => {
       this.#current.status = await this.#client.status(signal);
     });
   }
 
-  async #every(pauseMs: number, what: string, read: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  async #repeat(pauseMs: number, description: string, read: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { signal } = this.#stopping;
     while (!this.#stopped) {
-      await this.#attempt(what, () => read(signal));
+      await this.#attempt(description, () => read(signal));
       await sleep(this.#clock, pauseMs, signal);
     }
   }
 
-  /** Failures here are only counted: the long poll decides whether there is a collector. */
-  async #attempt(what: string, read: () => Promise<void>): Promise<void> {
+  /**
+   * Runs a read request. Failures are only counted and logged; the long poll alone determines whether the collector is
+   * reachable.
+   */
+  async #attempt(description: string, read: () => Promise<void>): Promise<void> {
     try {
       await read();
     } catch (error) {
-      if (!this.#stopped) this.#failed(what, error);
+      if (!this.#stopped) this.#recordFailure(description, error);
     }
   }
 
-  #failed(what: string, error: unknown): void {
-    const malformed = error instanceof MalformedAnswer;
+  #recordFailure(description: string, error: unknown): void {
+    const malformed = error instanceof MalformedResponse;
     if (malformed) this.#current.counters.malformed++;
     else this.#current.counters.failures++;
-    const kind = malformed ? "malformed answer" : "no answer";
-    this.#log.warn(`${what} ${kind}`, { what, error: messageOf(error) }, `${kind} of the collector`);
+    const kind = malformed ? "malformed response" : "no response";
+    this.#log.warn(
+      `${description} ${kind}`,
+      { what: description, error: getErrorMessage(error) },
+      `${kind} from the collector`,
+    );
   }
 }
 
-/** @param failures in a row, from 1 */
-export function backoffMs(failures: number): number {
+/**
+ * Computes the exponential backoff before the next attempt, in ms.
+ * @param failures number of consecutive failures, starting at 1
+ */
+export function computeBackoffMs(failures: number): number {
   return Math.min(BACKOFF_MAX_MS, BACKOFF_FIRST_MS * 2 ** (failures - 1));
 }

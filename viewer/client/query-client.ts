@@ -1,7 +1,6 @@
-/** A CollectorClient for a collector's query port. */
 import type { Clock } from "../../core/base/clock.js";
-import { messageOf } from "../../core/base/errors.js";
-import type { DifferenceQuestion } from "../../core/difference/plan.js";
+import { getErrorMessage } from "../../core/base/errors.js";
+import type { DifferenceRequest } from "../../core/difference/plan.js";
 import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
 import type { MeasuredDifference } from "../../core/model/history/difference.js";
 import type { Address } from "../../core/net/address.js";
@@ -9,24 +8,24 @@ import type { TlsPeer } from "../../core/net/tls-client.js";
 import { QueryError } from "../../core/promql/error.js";
 import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
 import { readChanges } from "../../core/wire/query-port/changes-reader.js";
-import { differenceAnswer } from "../../core/wire/query-port/difference-response.js";
-import { type ExpressionFault, RejectedError } from "../../core/wire/query-port/errors.js";
+import { differenceResponse } from "../../core/wire/query-port/difference-response.js";
+import { type ExpressionProblem, RejectedError } from "../../core/wire/query-port/errors.js";
 import { type HistorySeries, readHistory } from "../../core/wire/query-port/history.js";
 import {
-  alertsAnswer,
+  alertsResponse,
   type ClusterMetadata,
-  metadataAnswer,
+  metadataResponse,
   type Status,
-  statusAnswer,
-  triggersAnswer,
+  statusResponse,
+  triggersResponse,
 } from "../../core/wire/query-port/json-responses.js";
-import { type PickAnswer, pickAnswer } from "../../core/wire/query-port/pick-response.js";
+import { type PickResponse, pickResponse } from "../../core/wire/query-port/pick-response.js";
 import { type QueryResult, readQuery } from "../../core/wire/query-port/query.js";
 import {
-  type ExtensionRequest,
   formatRequest,
   type PickRequest,
-  type Since,
+  type QueryPortRequest,
+  type ReaderPosition,
 } from "../../core/wire/query-port/request.js";
 import { readSeriesNames, type SeriesName } from "../../core/wire/query-port/series.js";
 import {
@@ -36,108 +35,129 @@ import {
   type CollectorStatus,
   type ExpressionQuery,
   type HistoryQuery,
-  MalformedAnswer,
+  MalformedResponse,
   type SeriesQuery,
 } from "./client.js";
-import { askLine } from "./line-client.js";
+import { sendLine } from "./line-client.js";
 
-/** From the request to the last byte of the answer, in addition to the waiting time of a long poll. */
-const ANSWER_LIMIT_MS = 15_000;
-/** The collector gives up after 30 s, and its error says more than our own timeout. */
-const HISTORY_LIMIT_MS = 40_000;
-/** Likewise for queries, for which the collector can be configured to take up to 10 min. */
-const QUERY_LIMIT_MS = 610_000;
-/** Somebody is waiting to log in. */
-const PICK_LIMIT_MS = 8_000;
+/**
+ * Total timeout for a request, including reading the response. For long polls, the wait time is added to this value.
+ */
+const RESPONSE_TIMEOUT_MS = 15_000;
+/**
+ * Timeout for history requests. It is longer than the collector's 30 s limit, so that the collector's more informative
+ * error arrives first.
+ */
+const HISTORY_TIMEOUT_MS = 40_000;
+/** Timeout for queries. It exceeds the collector's limit, which can be configured up to 10 min. */
+const QUERY_TIMEOUT_MS = 610_000;
+/** Timeout for pick requests. It is short because a user is waiting to log in. */
+const PICK_TIMEOUT_MS = 8_000;
 
-/** Others, from later versions, count as "evaluation". */
-const REASONS: readonly QueryError["reason"][] = ["syntax", "limit", "timeout", "canceled"];
+/** Recognised error reasons. Any other reason, such as one from a newer version, is treated as "evaluation". */
+const QUERY_ERROR_REASONS: readonly QueryError["reason"][] = ["syntax", "limit", "timeout", "canceled"];
 
+/** A CollectorClient that sends its requests to a collector's query port. */
 export class QueryClient implements CollectorClient {
   readonly #address: Address;
   readonly #clock: Clock;
   readonly #tls: TlsPeer | undefined;
 
-  /** @param tls certificates for a query port that requires them */
+  /**
+   * Creates a client without connecting yet.
+   * @param tls certificates for a query port that requires them
+   */
   constructor(address: Address, clock: Clock, tls?: TlsPeer) {
     this.#address = address;
     this.#clock = clock;
     this.#tls = tls;
   }
 
-  changes(since: Since | undefined, waitMs: number, signal: AbortSignal): Promise<ChangesDocument> {
-    return this.#ask({ verb: "changes", since, waitMs }, waitMs + ANSWER_LIMIT_MS, signal, readChanges);
+  changes(since: ReaderPosition | undefined, waitMs: number, signal: AbortSignal): Promise<ChangesDocument> {
+    return this.#send({ verb: "changes", since, waitMs }, waitMs + RESPONSE_TIMEOUT_MS, signal, readChanges);
   }
 
-  async history({ fromMs, toMs, ...asked }: HistoryQuery, signal: AbortSignal): Promise<readonly HistorySeries[]> {
-    const request = { verb: "history", ...asked, from: { atMs: fromMs }, to: { atMs: toMs } } as const;
-    return (await this.#ask(request, HISTORY_LIMIT_MS, signal, readHistory)).series;
+  async history({ fromMs, toMs, ...parameters }: HistoryQuery, signal: AbortSignal): Promise<readonly HistorySeries[]> {
+    const request = { verb: "history", ...parameters, from: { atMs: fromMs }, to: { atMs: toMs } } as const;
+    return (await this.#send(request, HISTORY_TIMEOUT_MS, signal, readHistory)).series;
   }
 
-  /** @param cluster only this one; undefined for all @param hosts whether to return the names of hosts */
+  /**
+   * Fetches the metadata of clusters.
+   * @param cluster a single cluster, or undefined for all
+   * @param hosts whether to return host names
+   */
   async metadata(
     cluster: string | undefined,
     hosts: boolean,
     signal: AbortSignal,
   ): Promise<readonly ClusterMetadata[]> {
-    return (await this.#ask({ verb: "metadata", cluster, hosts }, ANSWER_LIMIT_MS, signal, metadataAnswer.read))
+    return (await this.#send({ verb: "metadata", cluster, hosts }, RESPONSE_TIMEOUT_MS, signal, metadataResponse.read))
       .clusters;
   }
 
   query(query: ExpressionQuery, signal: AbortSignal): Promise<QueryResult> {
-    return this.#ask({ verb: "query", ...query }, QUERY_LIMIT_MS, signal, readQuery);
+    return this.#send({ verb: "query", ...query }, QUERY_TIMEOUT_MS, signal, readQuery);
   }
 
   async series(query: SeriesQuery, signal: AbortSignal): Promise<readonly SeriesName[]> {
-    return (await this.#ask({ verb: "series", ...query }, HISTORY_LIMIT_MS, signal, readSeriesNames)).series;
+    return (await this.#send({ verb: "series", ...query }, HISTORY_TIMEOUT_MS, signal, readSeriesNames)).series;
   }
 
-  async difference({ fromMs, toMs, ...asked }: DifferenceQuestion, signal: AbortSignal): Promise<MeasuredDifference> {
-    const request = { verb: "difference", ...asked, from: { atMs: fromMs }, to: { atMs: toMs } } as const;
-    const answer = await this.#ask(request, QUERY_LIMIT_MS, signal, differenceAnswer.read);
-    const { instance: _instance, nowMs: _nowMs, ...difference } = answer;
+  async difference(
+    { fromMs, toMs, ...parameters }: DifferenceRequest,
+    signal: AbortSignal,
+  ): Promise<MeasuredDifference> {
+    const request = { verb: "difference", ...parameters, from: { atMs: fromMs }, to: { atMs: toMs } } as const;
+    const response = await this.#send(request, QUERY_TIMEOUT_MS, signal, differenceResponse.read);
+    const { instance: _instance, nowMs: _nowMs, ...difference } = response;
     return difference;
   }
 
-  pick(asked: Omit<PickRequest, "verb">, signal: AbortSignal): Promise<PickAnswer> {
-    const limitMs = asked.where === undefined ? PICK_LIMIT_MS : HISTORY_LIMIT_MS;
-    return this.#ask({ verb: "pick", ...asked }, limitMs, signal, pickAnswer.read);
+  pick(parameters: Omit<PickRequest, "verb">, signal: AbortSignal): Promise<PickResponse> {
+    const limitMs = parameters.where === undefined ? PICK_TIMEOUT_MS : HISTORY_TIMEOUT_MS;
+    return this.#send({ verb: "pick", ...parameters }, limitMs, signal, pickResponse.read);
   }
 
   alerts(events: number, beforeSequence: number | undefined, signal: AbortSignal): Promise<AlertsResult> {
-    return this.#ask({ verb: "alerts", events, before: beforeSequence }, ANSWER_LIMIT_MS, signal, alertsAnswer.read);
+    return this.#send(
+      { verb: "alerts", events, before: beforeSequence },
+      RESPONSE_TIMEOUT_MS,
+      signal,
+      alertsResponse.read,
+    );
   }
 
   triggers(withNearest: boolean, signal: AbortSignal): Promise<TriggerList> {
-    return this.#ask({ verb: "triggers", nearest: withNearest }, ANSWER_LIMIT_MS, signal, triggersAnswer.read);
+    return this.#send({ verb: "triggers", nearest: withNearest }, RESPONSE_TIMEOUT_MS, signal, triggersResponse.read);
   }
 
   status(signal: AbortSignal): Promise<Status & CollectorStatus> {
-    return this.#ask({ verb: "status" }, ANSWER_LIMIT_MS, signal, statusAnswer.read);
+    return this.#send({ verb: "status" }, RESPONSE_TIMEOUT_MS, signal, statusResponse.read);
   }
 
-  async #ask<T>(
-    request: ExtensionRequest,
+  async #send<T>(
+    request: QueryPortRequest,
     totalLimitMs: number,
     signal: AbortSignal,
     read: (document: string) => T,
   ): Promise<T> {
     const options = { address: this.#address, clock: this.#clock, tls: this.#tls, totalLimitMs, signal };
-    const document = await askLine(formatRequest(request), options);
+    const document = await sendLine(formatRequest(request), options);
     try {
       return read(document);
     } catch (error) {
       if (error instanceof RejectedError) {
-        throw error.fault === undefined
+        throw error.problem === undefined
           ? new CollectorRejected(error.code, error.message)
-          : queryError(error.message, error.fault);
+          : toQueryError(error.message, error.problem);
       }
-      // Everything else that a reader throws says what is wrong with the document.
-      throw new MalformedAnswer(`${request.verb}: ${messageOf(error)}`, { cause: error });
+      // Any other reader error indicates a malformed document.
+      throw new MalformedResponse(`${request.verb}: ${getErrorMessage(error)}`, { cause: error });
     }
   }
 }
 
-function queryError(message: string, { reason, offset }: ExpressionFault): QueryError {
-  return new QueryError(REASONS.find((known) => known === reason) ?? "evaluation", message, offset);
+function toQueryError(message: string, { reason, offset }: ExpressionProblem): QueryError {
+  return new QueryError(QUERY_ERROR_REASONS.find((known) => known === reason) ?? "evaluation", message, offset);
 }

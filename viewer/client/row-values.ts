@@ -1,30 +1,30 @@
-/**
- * Values by row: an array once many hosts have one, until then a map, so that a metric of a single host takes no memory for
- * all others.
- */
-import { FEW_ROWS } from "../../core/model/hosts/cluster-index.js";
+import { NARROW_COLUMN_ROWS } from "../../core/model/hosts/cluster-index.js";
 
+/**
+ * Stores values by row. Storage starts as a map and switches to an array once many hosts have a value, so that a metric
+ * sent by a single host uses no memory for the other hosts.
+ */
 export class RowValues<T> {
-  #few: Map<number, T> | undefined = new Map();
-  #all: T[] = [];
+  #sparse: Map<number, T> | undefined = new Map();
+  #dense: T[] = [];
 
   get(row: number): T | undefined {
-    return this.#few === undefined ? this.#all[row] : this.#few.get(row);
+    return this.#sparse === undefined ? this.#dense[row] : this.#sparse.get(row);
   }
 
   /** Number of rows that have ever had a value. */
   get size(): number {
-    return this.#few?.size ?? this.#all.filter(() => true).length;
+    return this.#sparse?.size ?? this.#dense.filter(() => true).length;
   }
 
   set(row: number, value: T): void {
-    if (this.#few === undefined) {
-      this.#all[row] = value;
+    if (this.#sparse === undefined) {
+      this.#dense[row] = value;
       return;
     }
-    this.#few.set(row, value);
-    if (this.#few.size <= FEW_ROWS) return;
-    for (const [known, one] of this.#few) this.#all[known] = one;
-    this.#few = undefined;
+    this.#sparse.set(row, value);
+    if (this.#sparse.size <= NARROW_COLUMN_ROWS) return;
+    for (const [storedRow, storedValue] of this.#sparse) this.#dense[storedRow] = storedValue;
+    this.#sparse = undefined;
   }
 }

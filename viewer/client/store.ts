@@ -1,51 +1,52 @@
-/** The viewer's own copy of the collector's columns. */
 import { quoteName } from "../../core/model/hosts/names.js";
 import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
-import type { Since } from "../../core/wire/query-port/request.js";
-import { MalformedAnswer } from "./client.js";
+import type { ReaderPosition } from "../../core/wire/query-port/request.js";
+import { MalformedResponse } from "./client.js";
 import { StoredCluster } from "./stored-cluster.js";
 import { applySummaries, type SummariesByKey } from "./stored-summaries.js";
 
-/** No real collector has more clusters. */
+/** Maximum number of clusters. The limit is higher than any real deployment needs. */
 const CLUSTERS_MAX = 1_024;
 
+/** The viewer's own copy of the collector's columns and summaries. */
 export class Store {
-  /** In the collector's order. */
+  /** Clusters by name, in the collector's order. */
   clusters: ReadonlyMap<string, StoredCluster> = new Map();
-  /** Grids and clusters known only by summaries, in the collector's order. */
+  /** Grids and clusters known only from summaries, in the collector's order. */
   summaries: SummariesByKey = new Map();
-  /** undefined before the first answer. */
-  since: Since | undefined;
-  /** The collector's clock in the newest answer, epoch ms. */
+  /** The position from which to request changes; undefined before the first response. */
+  since: ReaderPosition | undefined;
+  /** The collector's time in the latest response, in epoch ms. */
   nowMs = 0;
-  /** Highest layout ever used: a cluster that returns must not get an earlier one again. */
+  /** The highest layout number used so far. A cluster that reappears must not reuse an earlier number. */
   #layoutMax = 0;
 
-  /** Identifies the data held; "0-0" before the first answer. */
+  /** Version of the stored data; "0-0" before the first response. */
   get version(): string {
     return this.since === undefined ? "0-0" : `${this.since.instance}-${this.since.frame}`;
   }
 
   /**
-   * Each answer lists all clusters and summaries, completely or with their changes; those missing no longer exist.
-   * @throws MalformedAnswer with nothing changed
+   * Applies a response. The response lists all clusters and summaries, either in full or as deltas, so unlisted entries
+   * are removed.
+   * @throws MalformedResponse, in which case the store is unchanged
    */
   apply(changes: ChangesDocument): void {
     if (!changes.full && changes.instance !== this.since?.instance) {
-      const held = quoteName(this.since?.instance ?? "none");
-      throw new MalformedAnswer(
-        `changes of instance ${quoteName(changes.instance)} were received, expected those of ${held}`,
+      const previous = quoteName(this.since?.instance ?? "none");
+      throw new MalformedResponse(
+        `received changes from instance ${quoteName(changes.instance)}, expected ${previous}`,
       );
     }
     if (changes.clusters.length > CLUSTERS_MAX) {
-      throw new MalformedAnswer(`${changes.clusters.length} clusters were received, at most ${CLUSTERS_MAX} are held`);
+      throw new MalformedResponse(`received ${changes.clusters.length} clusters, but the limit is ${CLUSTERS_MAX}`);
     }
     const layout = this.#layoutMax + 1;
     const next = new Map<string, StoredCluster>();
     for (const delta of changes.clusters) {
-      if (next.has(delta.name)) throw new MalformedAnswer(`cluster ${quoteName(delta.name)} was received twice`);
-      const held = changes.full || delta.full ? undefined : this.clusters.get(delta.name);
-      const cluster = held ?? new StoredCluster(delta, layout);
+      if (next.has(delta.name)) throw new MalformedResponse(`cluster ${quoteName(delta.name)} was received twice`);
+      const previous = changes.full || delta.full ? undefined : this.clusters.get(delta.name);
+      const cluster = previous ?? new StoredCluster(delta, layout);
       cluster.check(delta);
       next.set(delta.name, cluster);
     }

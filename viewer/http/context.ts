@@ -1,20 +1,20 @@
-/** What all routes need. */
+/** The dependencies shared by all routes. */
 import type { Clock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import type { LinkTemplates } from "../../core/model/alerts/links.js";
 import type { CollectorClient } from "../client/client.js";
 import type { CurrentState } from "../client/current-state.js";
 import type { Hub } from "./hub.js";
-import type { Asker } from "./request-limiter.js";
+import type { RequestLimiter } from "./request-limiter.js";
 import type { Visitors } from "./visitors.js";
 
 export interface RouteContext {
   readonly current: CurrentState;
   readonly client: CollectorClient;
-  /** For requests whose answers may be large; shared by all routes. */
-  readonly asker: Asker;
-  /** For requests about alerts, so that they do not wait for charts. */
-  readonly alertAsker: Asker;
+  /** Limiter for requests whose responses may be large. It is shared by all routes. */
+  readonly limiter: RequestLimiter;
+  /** Separate limiter for alert requests, so that they are not queued behind charts. */
+  readonly alertLimiter: RequestLimiter;
   readonly visitors: Visitors;
   readonly hub: Hub;
   readonly clock: Clock;
@@ -24,12 +24,12 @@ export interface RouteContext {
   /** Links to other systems, as configured. */
   readonly links?: LinkTemplates | undefined;
   readonly infra?: readonly string[] | undefined;
-  /** Pages do not show who is using a host. */
+  /** If set, pages do not show who is using a host. */
   readonly hidesProcesses?: boolean;
-  /** Called after each change by people, so that pages show it at once. */
+  /** Called after each user-initiated change, so that pages can show it immediately. */
   readonly onChange?: () => void;
-  /** monotonicMs at the start of the viewer. */
+  /** Monotonic time at which the viewer started. */
   readonly startedAtMs: number;
-  /** Aborts requests to the collector when the viewer stops. */
+  /** Signal that aborts requests to the collector when the viewer shuts down. */
   readonly stopping: AbortSignal;
 }

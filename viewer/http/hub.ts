@@ -1,55 +1,58 @@
-/**
- * Live updates for all open pages. Events are serialised once for each metric, not
- * once for each page.
- */
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import { ClientLimit } from "../../core/net/client-limit.js";
 import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
 import type { CurrentState } from "../client/current-state.js";
-import { alertsEventOf, tickOf } from "./views/overview.js";
+import { buildAlertsEvent, buildTick } from "./views/overview.js";
 
-/** One cluster's staff with a few tabs each; a browser holds one stream for each visible tab. */
+/**
+ * Maximum number of event streams. A browser opens one stream per visible tab, so this allows a few tabs for each staff
+ * member.
+ */
 export const LISTENERS_MAX = 256;
-/** Some 25 ticks of 1,000 hosts (20 kB each). A browser that is further behind is disconnected, and reconnects. */
+/**
+ * Maximum backlog per stream, equivalent to about 25 ticks for 1,000 hosts (20 kB each). A browser that falls further
+ * behind is disconnected and then reconnects.
+ */
 export const PENDING_BYTES_MAX = 512 * 1_024;
-/** Proxies close streams that are silent for 30 to 60 s. */
+/** Heartbeat interval. Proxies close streams that have been idle for 30 to 60 s. */
 export const HEARTBEAT_MS = 15_000;
 
-/** Where a page's stream goes. */
+/** The destination of a page's event stream. */
 export interface EventSink {
-  /** The browser's, from its socket. */
+  /** The browser's address, taken from its socket. */
   readonly address?: string | undefined;
   /** Bytes written but not yet sent. */
   readonly pendingBytes: number;
   write(text: string): void;
-  /** Ends the connection at once. */
+  /** Closes the connection immediately. */
   drop(): void;
 }
 
-/** What a page wants to receive. */
-export interface Interest {
-  /** null: ticks carry no values. */
+/** Describes the updates that a page wants to receive. */
+export interface Subscription {
+  /** The metric whose values are included in ticks, or null for none. */
   readonly metric: string | null;
-  /** Version of the data that the page has, "" if none. */
+  /** Version of the data that the page already has, or "" if it has none. */
   readonly version: string;
 }
 
 interface Listener {
   readonly sink: EventSink;
-  readonly interest: Interest;
+  readonly interest: Subscription;
 }
 
+/** Sends live updates to all open pages. Events are serialised once per metric, not once per page. */
 export class Hub implements Component {
   readonly #current: CurrentState;
   readonly #clock: Clock;
   readonly #listeners = new Set<Listener>();
-  /** A page that loses its place reconnects and misses nothing. */
-  readonly #places = new ClientLimit(LISTENERS_MAX);
+  /** Connection slots. A page that loses its slot reconnects without missing any updates. */
+  readonly #slots = new ClientLimit(LISTENERS_MAX);
   #heartbeat: Timer | undefined;
-  #unlisten: () => void = () => {};
+  #unsubscribe: () => void = () => {};
   #stopped = false;
-  /** Pages dropped because they read too slowly, since the start. */
+  /** Number of pages disconnected since startup for reading too slowly. */
   dropped = 0;
 
   constructor(current: CurrentState, clock: Clock) {
@@ -62,41 +65,44 @@ export class Hub implements Component {
   }
 
   start(): Promise<void> {
-    this.#unlisten = this.#current.listen({
-      changed: (changes) => this.#tick(changes),
-      alertsChanged: () => this.#tick(undefined, eventText("alerts", alertsEventOf(this.#current))),
-      linkChanged: () => this.#broadcast(() => eventText("link", this.#current.link)),
+    this.#unsubscribe = this.#current.listen({
+      changed: (changes) => this.#broadcastTick(changes),
+      alertsChanged: () => this.#broadcastTick(undefined, formatEvent("alerts", buildAlertsEvent(this.#current))),
+      linkChanged: () => this.#broadcast(() => formatEvent("link", this.#current.link)),
     });
-    this.#beat();
+    this.#scheduleHeartbeat();
     return Promise.resolve();
   }
 
   stop(): Promise<void> {
     this.#stopped = true;
-    this.#unlisten();
+    this.#unsubscribe();
     this.#heartbeat?.cancel();
     for (const listener of this.#listeners) listener.sink.drop();
     this.#listeners.clear();
     return Promise.resolve();
   }
 
-  /** @returns removes the page; undefined if the hub has stopped */
-  add(sink: EventSink, interest: Interest): (() => void) | undefined {
+  /** Subscribes a page. Returns a function that unsubscribes it, or undefined if the hub has stopped. */
+  add(sink: EventSink, subscription: Subscription): (() => void) | undefined {
     if (this.#stopped) return undefined;
-    const listener = { sink, interest };
-    const place = this.#places.take(sink.address, () => this.#drop(listener));
+    const listener = { sink, interest: subscription };
+    const slot = this.#slots.take(sink.address, () => this.#drop(listener));
     this.#listeners.add(listener);
-    this.#send(listener, eventText("link", this.#current.link));
-    // Something may have changed between the page's first request and this stream.
-    if (interest.version !== this.#current.store.version) {
-      this.#send(listener, eventText("resync", { version: this.#current.store.version }));
+    this.#send(listener, formatEvent("link", this.#current.link));
+    // The data may have changed between the page's initial request and the start of this stream.
+    if (subscription.version !== this.#current.store.version) {
+      this.#send(listener, formatEvent("resync", { version: this.#current.store.version }));
     } else if (this.#current.store.summaries.size > 0) {
-      // Summaries come without a frame, so the version does not say whether the page has them.
-      this.#send(listener, eventText("tick", tickOf(this.#current, undefined, interest.metric), interest.version));
+      // Summary updates do not change the version, so the page's summaries may be stale even if the versions match.
+      this.#send(
+        listener,
+        formatEvent("tick", buildTick(this.#current, undefined, subscription.metric), subscription.version),
+      );
     }
     return () => {
       this.#listeners.delete(listener);
-      place?.leave();
+      slot?.leave();
     };
   }
 
@@ -105,19 +111,22 @@ export class Hub implements Component {
     listener.sink.drop();
   }
 
-  /** @param also an event that follows */
-  #tick(changes: ChangesDocument | undefined, also = ""): void {
+  /**
+   * Broadcasts a tick to all pages.
+   * @param nextEvent an event to send immediately after the tick
+   */
+  #broadcastTick(changes: ChangesDocument | undefined, nextEvent = ""): void {
     const version = this.#current.store.version;
     const ticks = new Map<string | null, string>();
     this.#broadcast(({ metric }) => {
-      const tick = ticks.get(metric) ?? eventText("tick", tickOf(this.#current, changes, metric), version);
+      const tick = ticks.get(metric) ?? formatEvent("tick", buildTick(this.#current, changes, metric), version);
       ticks.set(metric, tick);
-      return tick + also;
+      return tick + nextEvent;
     });
   }
 
-  #broadcast(textFor: (interest: Interest) => string): void {
-    for (const listener of [...this.#listeners]) this.#send(listener, textFor(listener.interest));
+  #broadcast(getText: (subscription: Subscription) => string): void {
+    for (const listener of [...this.#listeners]) this.#send(listener, getText(listener.interest));
   }
 
   #send(listener: Listener, text: string): void {
@@ -129,16 +138,16 @@ export class Hub implements Component {
     listener.sink.write(text);
   }
 
-  #beat(): void {
+  #scheduleHeartbeat(): void {
     this.#heartbeat = this.#clock.setTimer(() => {
       this.#broadcast(() => ": alive\n\n");
-      this.#beat();
+      this.#scheduleHeartbeat();
     }, HEARTBEAT_MS);
   }
 }
 
-/** JSON contains no line breaks, so one data line is enough. */
-export function eventText(event: string, data: unknown, id?: string): string {
+/** Formats a server-sent event. JSON contains no line breaks, so one data line is enough. */
+export function formatEvent(event: string, data: unknown, id?: string): string {
   const idLine = id === undefined ? "" : `id: ${id}\n`;
   return `${idLine}event: ${event}\ndata: ${JSON.stringify(data)}\n\n`;
 }

@@ -1,4 +1,7 @@
-/** Sends text, usually JSON, with an ETag and gzip if that pays. Caches must revalidate it. */
+/**
+ * Sends text responses, usually JSON, with an ETag and with compression where worthwhile. Caches must revalidate these
+ * responses.
+ */
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
@@ -6,16 +9,19 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 
 const gzipAsync = promisify(gzip);
 
-/** Compressing less than one packet gains nothing. */
+/** Minimum response size for compression. There is no benefit for a response that fits in one packet. */
 const GZIP_BYTES_MIN = 1_400;
-/** For our columns, level 1 is within 10% of level 6, in a quarter of the time. */
+/**
+ * Gzip compression level. For our columnar data, level 1 compresses to within 10% of level 6 in a quarter of the time.
+ */
 const GZIP_LEVEL = 1;
 
+/** Sends a value as JSON, with the caching and compression of `sendText`. */
 export function sendJson(request: FastifyRequest, reply: FastifyReply, body: unknown): Promise<FastifyReply> {
   return sendText(request, reply, "application/json", JSON.stringify(body));
 }
 
-/** Sends 304 without a body if the client already has this text. */
+/** Sends text with an ETag, or 304 without a body if the client already has it. */
 export async function sendText(
   request: FastifyRequest,
   reply: FastifyReply,
@@ -23,26 +29,25 @@ export async function sendText(
   text: string,
 ): Promise<FastifyReply> {
   reply.header("cache-control", "no-cache").header("vary", "accept-encoding");
-  if (isKnown(request, reply, text)) return reply.code(304).send();
+  if (checkEtag(request, reply, text)) return reply.code(304).send();
   reply.type(`${type}; charset=utf-8`);
   if (text.length < GZIP_BYTES_MIN || !acceptsGzip(request.headers["accept-encoding"])) return reply.send(text);
-  const packed = await gzipAsync(text, { level: GZIP_LEVEL });
-  return reply.header("content-encoding", "gzip").send(packed);
+  const compressed = await gzipAsync(text, { level: GZIP_LEVEL });
+  return reply.header("content-encoding", "gzip").send(compressed);
 }
 
 /**
- * Gives the answer an ETag.
- * @param text everything that the answer depends on
- * @returns whether the client already has it
+ * Sets the response's ETag, and returns whether the client already has that version.
+ * @param text everything that the response depends on
  */
-export function isKnown(request: FastifyRequest, reply: FastifyReply, text: string): boolean {
+export function checkEtag(request: FastifyRequest, reply: FastifyReply, text: string): boolean {
   const etag = `W/"${createHash("sha1").update(text).digest("base64url")}"`;
   reply.header("etag", etag);
-  const known = request.headers["if-none-match"]?.split(",").map((one) => one.trim()) ?? [];
-  return known.includes(etag) || known.includes("*");
+  const clientEtags = request.headers["if-none-match"]?.split(",").map((tag) => tag.trim()) ?? [];
+  return clientEtags.includes(etag) || clientEtags.includes("*");
 }
 
-/** Browsers send "gzip, deflate, br"; "gzip;q=0" excludes it. */
+/** Checks whether an Accept-Encoding header allows gzip. Browsers send "gzip, deflate, br"; "gzip;q=0" excludes it. */
 export function acceptsGzip(header: string | string[] | undefined): boolean {
   return String(header ?? "")
     .split(",")
@@ -52,23 +57,28 @@ export function acceptsGzip(header: string | string[] | undefined): boolean {
     });
 }
 
-/** JSON has no NaN, so gaps become null. */
-export function nullForNaN(values: Float64Array): (number | null)[] {
+/** Converts values to an array with null for gaps, because JSON has no NaN. */
+export function replaceNaNWithNull(values: Float64Array): (number | null)[] {
   return Array.from(values, (value) => (Number.isFinite(value) ? value : null));
 }
 
 /**
- * Like nullForNaN, but with five digits, which is more than a screen can show and half as many bytes.
- * @param present 0: no value; absent: there are no gaps
+ * Converts values like replaceNaNWithNull, but also rounds them to five significant digits. That halves the size and is
+ * still more precise than a screen can show.
+ * @param present 0 where there is no value; absent if there are no gaps
  */
-export function forScreen(values: Float64Array, present?: Uint8Array): (number | null)[] {
-  const shown = new Array<number | null>(values.length);
-  for (let i = 0; i < values.length; i++) shown[i] = present?.[i] === 0 ? null : fiveDigits(values[i] as number);
-  return shown;
+export function roundForDisplay(values: Float64Array, present?: Uint8Array): (number | null)[] {
+  const rounded = new Array<number | null>(values.length);
+  for (let i = 0; i < values.length; i++)
+    rounded[i] = present?.[i] === 0 ? null : roundToFiveDigits(values[i] as number);
+  return rounded;
 }
 
-/** Avoids toPrecision for usual values, because there may be a million of them. */
-function fiveDigits(value: number): number | null {
+/**
+ * Rounds to five significant digits. A response may contain a million values, so common cases avoid the slow
+ * toPrecision.
+ */
+function roundToFiveDigits(value: number): number | null {
   const size = Math.abs(value);
   if (size >= 0.01 && size < 1e4) {
     const unit = size < 0.1 ? 1e6 : size < 1 ? 1e5 : size < 10 ? 1e4 : size < 100 ? 1e3 : size < 1e3 ? 100 : 10;

@@ -1,11 +1,11 @@
-/** Errors as problem+json (RFC 9457): what was wrong, and what was expected. */
+/** Error responses in problem+json format (RFC 9457), which state what was wrong and what was expected. */
 import { STATUS_CODES } from "node:http";
 import type { FastifyReply } from "fastify";
 import type { ZodType, z } from "zod";
 import type { Problem } from "../api/responses.js";
-import { CollectorRejected, CollectorUnreachable, MalformedAnswer } from "../client/client.js";
+import { CollectorRejected, CollectorUnreachable, MalformedResponse } from "../client/client.js";
 
-/** An error that the client can do something about. */
+/** An error that the client can act on. */
 export class HttpProblem extends Error {
   override readonly name = "HttpProblem";
   readonly status: number;
@@ -18,11 +18,12 @@ export class HttpProblem extends Error {
   }
 }
 
-/** Too many requests of one client are waiting. */
-export function tooManyWaiting(waitingMax: number): HttpProblem {
+/** Creates the 503 error for a client that has too many queued requests. */
+export function createQueueFullProblem(waitingMax: number): HttpProblem {
   return new HttpProblem(503, `too many requests are waiting (${waitingMax}), try again later`, { "retry-after": "1" });
 }
 
+/** Sends an error as an uncacheable problem+json response. */
 export function sendProblem(reply: FastifyReply, problem: HttpProblem): FastifyReply {
   const body: Problem = {
     type: "about:blank",
@@ -38,21 +39,27 @@ export function sendProblem(reply: FastifyReply, problem: HttpProblem): FastifyR
     .send(JSON.stringify(body));
 }
 
-/** HTTP statuses for the collector's codes of rejected requests. */
-const REJECTED_STATUS: Readonly<Record<string, number>> = Object.freeze({
+/** Maps the collector's rejection codes to HTTP status codes. */
+const STATUS_BY_REJECTION_CODE: Readonly<Record<string, number>> = Object.freeze({
   "bad-request": 400,
   unknown: 401,
   forbidden: 403,
   unavailable: 503,
 });
 
-/** @returns the problem to send; undefined for faults of the viewer itself, whose text must not be shown */
-export function problemOf(error: unknown): HttpProblem | undefined {
+/**
+ * Converts an error to an HttpProblem. Returns undefined for the viewer's internal errors, whose messages must not be
+ * exposed.
+ */
+export function toProblem(error: unknown): HttpProblem | undefined {
   if (error instanceof HttpProblem) return error;
   if (error instanceof CollectorUnreachable) return new HttpProblem(504, error.message);
-  if (error instanceof MalformedAnswer) return new HttpProblem(502, error.message);
+  if (error instanceof MalformedResponse) return new HttpProblem(502, error.message);
   if (error instanceof CollectorRejected) {
-    return new HttpProblem(REJECTED_STATUS[error.code] ?? 502, `the collector rejected the request: ${error.message}`);
+    return new HttpProblem(
+      STATUS_BY_REJECTION_CODE[error.code] ?? 502,
+      `the collector rejected the request: ${error.message}`,
+    );
   }
   const status = (error as { statusCode?: unknown } | null)?.statusCode;
   if (typeof status === "number" && status >= 400 && status < 500) {
@@ -61,10 +68,13 @@ export function problemOf(error: unknown): HttpProblem | undefined {
   return undefined;
 }
 
-/** @throws HttpProblem 400 naming every invalid field */
+/**
+ * Validates the parameters of a request against a schema.
+ * @throws HttpProblem 400 naming every invalid field
+ */
 export function parseQuery<T extends ZodType>(schema: T, query: unknown): z.output<T> {
   const result = schema.safeParse(query);
   if (result.success) return result.data;
-  const faults = result.error.issues.map((issue) => `${issue.path.join(".") || "query"}: ${issue.message}`);
-  throw new HttpProblem(400, faults.join("; "));
+  const messages = result.error.issues.map((issue) => `${issue.path.join(".") || "query"}: ${issue.message}`);
+  throw new HttpProblem(400, messages.join("; "));
 }

@@ -1,106 +1,111 @@
-/**
- * Limits requests whose answers may be large: queries, lists of series, history. A request has a place from its first question
- * to the collector until its answer is sent, because it takes memory for that long. Clients share the places fairly.
- */
 import type { FastifyReply } from "fastify";
 import pLimit, { type LimitFunction } from "p-limit";
 import { type Clock, type Timer, withDeadline } from "../../core/base/clock.js";
 import { FairLimit } from "../../core/base/fair-limit.js";
-import { clientOf } from "../../core/net/client-limit.js";
+import { getClientKey } from "../../core/net/client-limit.js";
 import { QueryError } from "../../core/promql/error.js";
-import { tooManyWaiting } from "./problem.js";
+import { createQueueFullProblem } from "./problem.js";
 
-/** Each may take 150 MB for a moment. */
-export const REQUESTS_AT_ONCE = 2;
-/** Per client: a dashboard requests all its charts at once. */
+/** Maximum number of concurrent requests. Each one may briefly use 150 MB. */
+export const CONCURRENT_REQUESTS_MAX = 2;
+/** Maximum number of queued requests per client. A dashboard requests all of its charts at once. */
 export const WAITING_MAX = 256;
-/** After the collector's last answer; clients that read more slowly are disconnected. */
+/**
+ * Time allowed for sending a response, measured from the collector's last response. Clients that read too slowly are
+ * disconnected.
+ */
 export const SENDING_MS_MAX = 60_000;
 
-export interface AskerOptions {
+export interface RequestLimiterOptions {
   readonly clock: Clock;
-  /** Aborts requests to the collector when the viewer stops. */
+  /** Aborts requests to the collector when the viewer shuts down. */
   readonly stopping: AbortSignal;
 }
 
-/** The place of one request. */
-interface Place {
-  /** Runs its questions one after another. */
-  readonly inTurn: LimitFunction;
-  sending: Timer | undefined;
-  isOver: boolean;
+/** A concurrency slot held by one request. */
+interface Slot {
+  /** Runs the request's collector calls sequentially. */
+  readonly enqueue: LimitFunction;
+  sendTimer: Timer | undefined;
+  isReleased: boolean;
 }
 
-export class Asker {
-  readonly #options: AskerOptions;
-  readonly #places: FairLimit;
-  readonly #requests = new WeakMap<FastifyReply, Promise<Place>>();
+/**
+ * Limits the concurrency of requests whose responses may be large: queries, series lists and history. A request holds a
+ * slot from its first collector call until its response has been sent, because it uses memory throughout that time.
+ * Slots are shared fairly among clients.
+ */
+export class RequestLimiter {
+  readonly #options: RequestLimiterOptions;
+  readonly #slots: FairLimit;
+  readonly #requests = new WeakMap<FastifyReply, Promise<Slot>>();
 
-  constructor(options: AskerOptions, atOnce = REQUESTS_AT_ONCE) {
+  constructor(options: RequestLimiterOptions, atOnce = CONCURRENT_REQUESTS_MAX) {
     this.#options = options;
-    this.#places = new FairLimit({ atOnce, waitingMax: WAITING_MAX, tooMany: tooManyWaiting });
+    this.#slots = new FairLimit({ concurrency: atOnce, waitingMax: WAITING_MAX, tooMany: createQueueFullProblem });
   }
 
   /**
-   * @param question aborted when the client disconnects, the time is up, or the viewer stops
-   * @throws QueryError after timeoutMs, HttpProblem if too many are waiting
+   * Runs a collector call in the request's slot, waiting for a slot if necessary.
+   * @param call aborted when the client disconnects, the timeout expires, or the viewer shuts down
+   * @throws QueryError after timeoutMs; HttpProblem if too many requests are queued
    */
-  async ask<T>(reply: FastifyReply, question: (signal: AbortSignal) => Promise<T>, timeoutMs?: number): Promise<T> {
-    const place = await this.#placeOf(reply);
-    return place.inTurn(async () => {
-      place.sending?.cancel();
+  async run<T>(reply: FastifyReply, call: (signal: AbortSignal) => Promise<T>, timeoutMs?: number): Promise<T> {
+    const slot = await this.#acquireSlot(reply);
+    return slot.enqueue(async () => {
+      slot.sendTimer?.cancel();
       try {
-        return await this.#ask(reply, question, timeoutMs);
+        return await this.#runWithDeadline(reply, call, timeoutMs);
       } finally {
-        place.sending = this.#options.clock.setTimer(() => reply.raw.destroy(), SENDING_MS_MAX);
-        if (place.isOver) place.sending.cancel();
+        slot.sendTimer = this.#options.clock.setTimer(() => reply.raw.destroy(), SENDING_MS_MAX);
+        if (slot.isReleased) slot.sendTimer.cancel();
       }
     });
   }
 
-  /** Whether the request has a place, so that its memory is already limited. */
-  hasPlace(reply: FastifyReply): boolean {
+  /** Checks whether the request has claimed a slot, which means that this limiter already bounds its memory use. */
+  hasSlot(reply: FastifyReply): boolean {
     return this.#requests.has(reply);
   }
 
-  #placeOf(reply: FastifyReply): Promise<Place> {
-    const known = this.#requests.get(reply);
-    if (known !== undefined) return known;
-    const place = new Promise<Place>((resolve, reject) => {
-      const untilSent = () =>
+  #acquireSlot(reply: FastifyReply): Promise<Slot> {
+    const existing = this.#requests.get(reply);
+    if (existing !== undefined) return existing;
+    const slot = new Promise<Slot>((resolve, reject) => {
+      const holdUntilSent = () =>
         new Promise<void>((release) => {
-          const taken: Place = { inTurn: pLimit(1), sending: undefined, isOver: false };
-          const end = () => {
-            taken.isOver = true;
-            taken.sending?.cancel();
+          const acquired: Slot = { enqueue: pLimit(1), sendTimer: undefined, isReleased: false };
+          const releaseSlot = () => {
+            acquired.isReleased = true;
+            acquired.sendTimer?.cancel();
             release();
           };
-          if (reply.raw.destroyed) end();
-          else reply.raw.once("finish", end).once("close", end);
-          resolve(taken);
+          if (reply.raw.destroyed) releaseSlot();
+          else reply.raw.once("finish", releaseSlot).once("close", releaseSlot);
+          resolve(acquired);
         });
-      this.#places.run(clientOf(reply.request.ip), untilSent).catch(reject);
+      this.#slots.run(getClientKey(reply.request.ip), holdUntilSent).catch(reject);
     });
-    this.#requests.set(reply, place);
-    return place;
+    this.#requests.set(reply, slot);
+    return slot;
   }
 
-  async #ask<T>(
+  async #runWithDeadline<T>(
     reply: FastifyReply,
-    question: (signal: AbortSignal) => Promise<T>,
+    call: (signal: AbortSignal) => Promise<T>,
     timeoutMs: number | undefined,
   ): Promise<T> {
     const { clock, stopping } = this.#options;
-    const asking = new AbortController();
-    const stop = () => asking.abort();
+    const controller = new AbortController();
+    const stop = () => controller.abort();
     if (reply.raw.destroyed || stopping.aborted) stop();
     reply.raw.once("close", stop);
     stopping.addEventListener("abort", stop);
     try {
-      const answer = question(asking.signal);
-      if (timeoutMs === undefined) return await answer;
-      const late = () => new QueryError("timeout", `the query took longer than ${timeoutMs / 1_000} s`);
-      return await withDeadline(clock, answer, timeoutMs, late);
+      const response = call(controller.signal);
+      if (timeoutMs === undefined) return await response;
+      const createTimeoutError = () => new QueryError("timeout", `the query took longer than ${timeoutMs / 1_000} s`);
+      return await withDeadline(clock, response, timeoutMs, createTimeoutError);
     } finally {
       stop();
       reply.raw.off("close", stop);

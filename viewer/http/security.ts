@@ -1,34 +1,42 @@
 /**
- * Security headers of all answers, and which requests are rejected. Only routes with `isChange` change anything, and they
- * accept only requests that pages of other sites cannot send. Prometheus clients send long queries with POST, which changes
- * nothing.
+ * Sets the security headers on all responses and decides which requests to reject. Only routes marked `isChange` modify
+ * state, and they accept only requests that cannot be sent cross-site. Prometheus clients use POST for long queries,
+ * but those requests are read-only.
  */
 import helmet from "@fastify/helmet";
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { isAllowedHost, isFromOtherSite } from "../../core/net/browser-guard.js";
+import { isAllowedHost, isCrossSiteRequest } from "../../core/net/browser-guard.js";
 import { HttpProblem } from "./problem.js";
 
 declare module "fastify" {
   interface FastifyContextConfig {
-    /** Pages of other sites may request it too. Only for pages and pictures. */
+    /** Whether cross-site requests are allowed. Set this only for pages and images. */
     isForOtherSites?: boolean;
-    /** Signs somebody in or out, or forwards a change to the collector. */
+    /** Whether the route signs a user in or out, or forwards a change to the collector. */
     isChange?: boolean;
-    /** Sent by programs in a terminal, with POST. Changes nothing for a browser that sends it. */
+    /**
+     * Whether the route accepts POST requests from command-line tools. Such a request has no effect if a browser sends
+     * it.
+     */
     isForTerminals?: boolean;
   }
 }
 
-/** Values of sec-fetch-dest for links and embedded pictures; scripts send "empty". */
-const SHOWN = new Set(["document", "iframe", "frame", "image"]);
+/** Values of sec-fetch-dest for links and embedded images; scripts send "empty". */
+const DISPLAY_DESTINATIONS = new Set(["document", "iframe", "frame", "image"]);
 
 const SAFE_METHODS = new Set(["GET", "HEAD"]);
 
 /**
- * @param names under which the viewer may be reached, besides addresses and localhost; lower case
- * @param postPrefix path below which POST is accepted too
+ * Installs the security headers and the checks on each request's method, host and origin.
+ * @param names lowercase host names by which the viewer may be reached, in addition to IP addresses and localhost
+ * @param postPrefix path prefix under which POST is also accepted
  */
-export async function secure(app: FastifyInstance, names: ReadonlySet<string>, postPrefix: string): Promise<void> {
+export async function installSecurity(
+  app: FastifyInstance,
+  names: ReadonlySet<string>,
+  postPrefix: string,
+): Promise<void> {
   app.addHook("onRequest", async (request, reply) => {
     const isQuery = request.method === "POST" && request.url.startsWith(`${postPrefix}/`);
     const { isChange = false, isForTerminals = false } = request.routeOptions.config;
@@ -39,16 +47,16 @@ export async function secure(app: FastifyInstance, names: ReadonlySet<string>, p
     if (!isAllowedHost(host, names)) {
       throw new HttpProblem(
         421,
-        `the name ${JSON.stringify(host.slice(0, 100))} is not one of this viewer's: add it to viewer.names`,
+        `the host name ${JSON.stringify(host.slice(0, 100))} is not allowed for this viewer: add it to viewer.names`,
       );
     }
     if (isChange) checkChange(request);
-    // A 404 reveals nothing.
-    if (!isFromOtherSite(request.headers["sec-fetch-site"]) || request.is404) return;
-    const isShown = SHOWN.has(String(request.headers["sec-fetch-dest"]));
-    if (!isShown || request.routeOptions.config.isForOtherSites !== true) {
-      // Plain text, because browsers hide the status of a JSON answer from the embedding page.
-      return reply.code(403).type("text/plain").send("pages of other sites can only request pages and images\n");
+    // A 404 response does not reveal any information.
+    if (!isCrossSiteRequest(request.headers["sec-fetch-site"]) || request.is404) return;
+    const isDisplayed = DISPLAY_DESTINATIONS.has(String(request.headers["sec-fetch-dest"]));
+    if (!isDisplayed || request.routeOptions.config.isForOtherSites !== true) {
+      // The error is plain text, because browsers hide the status of a JSON response from the embedding page.
+      return reply.code(403).type("text/plain").send("cross-site requests are only allowed for pages and images\n");
     }
   });
   await app.register(helmet, {
@@ -67,10 +75,10 @@ export async function secure(app: FastifyInstance, names: ReadonlySet<string>, p
         frameAncestors: ["'none'"],
         requireTrustedTypesFor: ["'script'"],
         trustedTypes: ["'none'"],
-        // No upgrade-insecure-requests: over plain HTTP the page would load nothing.
+        // Omit upgrade-insecure-requests, which would prevent the page from loading anything over plain HTTP.
       },
     },
-    // Only the proxy that terminates TLS can set it.
+    // HSTS can only be set by the proxy that terminates TLS.
     strictTransportSecurity: false,
     referrerPolicy: { policy: "same-origin" },
     xFrameOptions: { action: "deny" },
@@ -78,7 +86,8 @@ export async function secure(app: FastifyInstance, names: ReadonlySet<string>, p
 }
 
 /**
- * A page of another site can submit a form here, in old browsers even with the cookie. It cannot set headers or send JSON.
+ * Rejects cross-site changes. A page on another site can submit a form to the viewer, and old browsers even include the
+ * cookie, but it cannot set headers or send JSON.
  * @throws HttpProblem
  */
 function checkChange(request: FastifyRequest): void {
@@ -87,14 +96,14 @@ function checkChange(request: FastifyRequest): void {
     const [from, to] = [origin, request.host].map((text) => JSON.stringify(text.slice(0, 100)));
     throw new HttpProblem(
       403,
-      `a page of ${from} cannot change anything at ${to}; a proxy must pass on the Host header`,
+      `a page from ${from} cannot change anything at ${to}; a proxy must forward the Host header`,
     );
   }
-  if (id === undefined) throw new HttpProblem(403, "expected the header x-grate-request");
-  if (!/^application\/json\b/i.test(type)) throw new HttpProblem(415, "expected content-type: application/json");
+  if (id === undefined) throw new HttpProblem(403, "the x-grate-request header is required");
+  if (!/^application\/json\b/i.test(type)) throw new HttpProblem(415, "content-type must be application/json");
 }
 
-/** Only one of them may include the default port. */
+/** Checks whether an origin refers to a host, even if only one of the two includes the default port. */
 function isSameHost(origin: string, host: string): boolean {
   if (!URL.canParse(origin)) return false;
   const { protocol, host: from } = new URL(origin);

@@ -1,19 +1,22 @@
-/**
- * Limits answers that clients do not read, because they stay in memory: 400 connections that each requested all of 40,000
- * hosts four times took 1.3 GB, and take 0.2 GB with this limit.
- */
 import type { FastifyInstance, FastifyReply } from "fastify";
-import { clientOf } from "../../core/net/client-limit.js";
+import { getClientKey } from "../../core/net/client-limit.js";
 import { SharedBytes } from "../../core/net/shared-bytes.js";
 import { HttpProblem } from "./problem.js";
 
-/** A hundred compressed answers with all values of 10,000 hosts. */
+/**
+ * Maximum total size of unread responses. It allows a hundred compressed responses that each contain all values for
+ * 10,000 hosts.
+ */
 export const UNREAD_BYTES_MAX = 32 * 2 ** 20;
-/** Smaller answers are sent at once, so they are not counted. */
-const FREE_BYTES = 16 * 1_024;
+/** Responses up to this size are sent immediately, so they do not count towards the limit. */
+const UNCOUNTED_BYTES_MAX = 16 * 1_024;
 
-/** @param isCounted whether an answer's memory is already limited elsewhere */
-export function limitUnread(
+/**
+ * Limits the total size of responses that clients have not read yet, because these stay in memory. Without this limit,
+ * 400 connections that each requested all 40,000 hosts four times used 1.3 GB; with it, they use 0.2 GB.
+ * @param isCounted whether a response's memory is already limited elsewhere
+ */
+export function limitUnreadResponses(
   app: FastifyInstance,
   isCounted: (reply: FastifyReply) => boolean,
   bytesMax = UNREAD_BYTES_MAX,
@@ -21,11 +24,11 @@ export function limitUnread(
   const unread = new SharedBytes(bytesMax);
   app.addHook("onSend", async (request, reply, payload) => {
     const bytes = typeof payload === "string" || Buffer.isBuffer(payload) ? payload.length : 0;
-    if (bytes <= FREE_BYTES || isCounted(reply)) return;
-    const giveBack = unread.take(clientOf(request.ip), bytes);
-    if (giveBack === undefined) {
-      throw new HttpProblem(503, "earlier answers have not been read yet, try again later", { "retry-after": "1" });
+    if (bytes <= UNCOUNTED_BYTES_MAX || isCounted(reply)) return;
+    const release = unread.take(getClientKey(request.ip), bytes);
+    if (release === undefined) {
+      throw new HttpProblem(503, "earlier responses have not been read yet, try again later", { "retry-after": "1" });
     }
-    reply.raw.once("close", giveBack);
+    reply.raw.once("close", release);
   });
 }

@@ -1,56 +1,55 @@
-/** The header, the banner, and the page for the current address. */
-
 import { computed, useSignalEffect } from "@preact/signals";
 import type { ComponentType } from "preact";
 import { useEffect } from "preact/hooks";
 import { allHosts, machine, shownCluster } from "./data/clusters.js";
-import { isClosed, watch } from "./data/live.js";
+import { isSignInRequired, watchMetric } from "./data/live.js";
 import { isPageLoading, isPageOutdated } from "./data/use-request.js";
-import { address, go, parameter } from "./frame/address.js";
+import { address, getParameter, navigate } from "./frame/address.js";
 import { Banner } from "./frame/banner.jsx";
-import { Done } from "./frame/done.jsx";
 import { Header } from "./frame/header.jsx";
 import { NotFoundPage } from "./frame/not-found.jsx";
 import { PAGE_TITLES } from "./frame/page-titles.js";
-import { signInLink } from "./frame/user-menu.jsx";
+import { Toast } from "./frame/toast.jsx";
+import { linkToSignIn } from "./frame/user-menu.jsx";
 import { ClusterPage } from "./pages/cluster/cluster-page.jsx";
 import { lazy } from "./parts/lazy.jsx";
-import { knownHosts, shownHosts } from "./text/shown-hosts.js";
-import { dropStrayPin } from "./time/time.js";
+import { knownHosts, shortenHosts } from "./text/shown-hosts.js";
+import { removeOutOfRangePin } from "./time/time.js";
 
-// As signals, so that only the attributes change and the page is not rendered again.
+// These values are signals, so a change updates only the DOM attributes without re-rendering the page.
 const busy = computed(() => isPageLoading.value || undefined);
 const outdated = computed(() => (isPageOutdated.value ? "" : undefined));
 
+/** Renders the header, the banner and the page for the current URL. */
 export function App() {
   const { path } = address.value;
   const [page = ""] = path;
-  const metric = page === "" ? parameter("metric") : undefined;
-  useEffect(() => watch(metric, page === ""), [metric, page === ""]);
+  const metric = page === "" ? getParameter("metric") : undefined;
+  useEffect(() => watchMetric(metric, page === ""), [metric, page === ""]);
   useSignalEffect(() => {
     knownHosts.value = allHosts.value;
   });
   useSignalEffect(() => {
-    if (isClosed.value && address.value.path[0] !== "sign-in") go(signInLink(), false);
+    if (isSignInRequired.value && address.value.path[0] !== "sign-in") navigate(linkToSignIn(), false);
   });
-  useSignalEffect(dropStrayPin);
-  // In an effect, so that a tick of the live data does not render the page again.
+  useSignalEffect(removeOutOfRangePin);
+  // Set the title in an effect so that live ticks do not re-render the page.
   useSignalEffect(() => {
-    document.title = pageTitle();
+    document.title = formatPageTitle();
   });
   if (page === "" && address.value.query["wall"] !== undefined) return <Wall />;
   return (
     <>
       <a class="skip" href="#main">
-        Skip to the content
+        Skip to content
       </a>
       <Header />
       <Banner />
       <main id="main" tabIndex={-1} aria-busy={busy} data-outdated={outdated}>
         <Page page={page} />
       </main>
-      <Done />
-      {parameter("keys") !== undefined && <Shortcuts />}
+      <Toast />
+      {getParameter("keys") !== undefined && <Shortcuts />}
     </>
   );
 }
@@ -59,7 +58,7 @@ const MachinePage = lazy(async () => (await import("./pages/machine/machine-page
 const Shortcuts = lazy(async () => (await import("./frame/shortcuts.jsx")).Shortcuts);
 const Wall = lazy(async () => (await import("./pages/cluster/wall/wall.jsx")).Wall);
 
-/** By the first part of the path. The server has the same list, see http/routes/pages.ts. */
+/** Page components keyed by the first path segment. The server has the same list; see http/routes/pages.ts. */
 const PAGES: Readonly<Record<string, ComponentType>> = {
   "": () => (machine.value === undefined ? <ClusterPage /> : <MachinePage />),
   host: lazy(async () => (await import("./pages/host/host-page.jsx")).HostPage),
@@ -77,18 +76,18 @@ const PAGES: Readonly<Record<string, ComponentType>> = {
 };
 
 function Page({ page }: { page: string }) {
-  const Known = Object.hasOwn(PAGES, page) ? PAGES[page] : undefined;
-  return Known === undefined ? <NotFoundPage what="page" /> : <Known />;
+  const Component = Object.hasOwn(PAGES, page) ? PAGES[page] : undefined;
+  return Component === undefined ? <NotFoundPage what="page" /> : <Component />;
 }
 
-/** The title for tabs, history and bookmarks: "cn116 · khab · Grate". */
-function pageTitle(): string {
+/** Formats the title for tabs, history and bookmarks: "cn116 · khab · Grate". */
+function formatPageTitle(): string {
   const [page = "", cluster = "", host = ""] = address.value.path;
-  if (page === "status") return "Status of Grate";
+  if (page === "status") return "Grate status";
   if (page === "runbooks" && cluster !== "") return `${cluster} · Grate`;
   const title = PAGE_TITLES[page];
   if (page === "job") return `Job ${(host || cluster).replace(/@.*/, "")} · Grate`;
-  const about = machine.value?.host ?? shownCluster.value?.name;
-  const parts = page === "host" ? [shownHosts(host), cluster] : [title && title, about];
+  const subject = machine.value?.host ?? shownCluster.value?.name;
+  const parts = page === "host" ? [shortenHosts(host), cluster] : [title && title, subject];
   return [...parts, "Grate"].filter(Boolean).join(" · ");
 }

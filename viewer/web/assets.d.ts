@@ -1,2 +1,2 @@
-/** What Vite makes of a style sheet that is imported for its effect. */
+/** Allows side-effect imports of style sheets, which Vite handles. */
 declare module "*.css";

@@ -1,27 +1,35 @@
-/** The part of the collector that watches all others, and reports on them in series, on its ports and to a watchdog. */
+/**
+ * The collector's self-monitoring. Its health is reported as time series, on the collector's ports, and to a watchdog.
+ */
 import { hostname } from "node:os";
 import { OwnSeries } from "../../../collector/ingest/own-series.js";
 import type { Pools } from "../../../collector/pick/pools.js";
 import type { SelfPort } from "../../../collector/serve/ports.js";
 import type { Matcher } from "../../../core/promql/ast.js";
 import { METRIC_NAME } from "../../../core/promql/labels.js";
-import { NameWatch } from "../../config/name-watch.js";
+import { NameWatcher } from "../../config/name-watch.js";
 import { ReloadReport } from "../../config/reload-report.js";
 import { readVersion } from "../../process/version.js";
 import { Watchdog } from "../../process/watchdog.js";
 import type { QueryProcess } from "../../query-process/parent.js";
 import type { ScheduledBackup } from "../../state/scheduled-backup.js";
-import { watchSetAside } from "../../state/unreadable-state.js";
-import { upgradeFailure } from "../../state/upgrade-failure.js";
+import { watchQuarantined } from "../../state/unreadable-state.js";
+import { readUpgradeFailure } from "../../state/upgrade-failure.js";
 import type { CollectorContext } from "../context.js";
 import type { Jobs } from "../jobs.js";
 import type { Samples } from "../samples.js";
 import type { Sources } from "../sources/sources.js";
 import type { TriggerHost } from "../trigger-host.js";
-import { collectorSamples, discardedSamples, missingSamples, sourceSamples, summarySamples } from "./own-samples.js";
-import { selfPort } from "./self-port.js";
+import {
+  createCollectorSamples,
+  createDiscardSamples,
+  createMissingHostSamples,
+  createSourceSamples,
+  createSummarySamples,
+} from "./own-samples.js";
+import { createSelfPort } from "./self-port.js";
 
-/** The parts that are watched. */
+/** The monitored components. */
 export interface HealthDependencies {
   readonly samples: Samples;
   readonly jobs: Jobs;
@@ -32,28 +40,31 @@ export interface HealthDependencies {
   readonly backup: ScheduledBackup;
 }
 
-/** The components that report on the collector. */
+/** The components that report the collector's health. */
 export interface Health {
   readonly ownSeries: OwnSeries;
-  readonly names: NameWatch;
+  readonly names: NameWatcher;
   readonly watchdog: Watchdog;
   readonly reloadReport: ReloadReport;
-  /** What the servers show in `grate status`, /readyz and /metrics. */
+  /** Provides the data that the servers expose through `grate status`, /readyz and /metrics. */
   readonly self: SelfPort;
 }
 
-/** Every known host has this series. */
-const UP: Matcher = { label: METRIC_NAME, operator: "=", value: "up" };
+/** Matches the `up` series, which every known host has. */
+const UP_MATCHER: Matcher = { label: METRIC_NAME, operator: "=", value: "up" };
 
-/** Creates the components that report on the collector. */
+/** Creates the components that report the collector's health. */
 export function createHealth(context: CollectorContext, dependencies: HealthDependencies): Health {
   const { config, live, files, stateDir, storage, clock, logger } = context;
   const { samples, sources, alerting, queryProcess, pools, backup } = dependencies;
   const { collector, recorder } = samples;
-  const listSetAside = watchSetAside(stateDir, config.storage.sqlite.file);
+  const listQuarantined = watchQuarantined(stateDir, config.storage.sqlite.file);
   const reloadReport = new ReloadReport(files);
-  const names = new NameWatch({
-    hosts: () => [...collector.series.names([UP])].flatMap((one) => (one === undefined ? [] : [one.labels.toObject()])),
+  const names = new NameWatcher({
+    hosts: () =>
+      [...collector.series.names([UP_MATCHER])].flatMap((series) =>
+        series === undefined ? [] : [series.labels.toObject()],
+      ),
     sources: sources.health,
     clock,
     logger,
@@ -65,62 +76,66 @@ export function createHealth(context: CollectorContext, dependencies: HealthDepe
     clock,
     logger,
   });
-  const self = selfPort({
+  const self = createSelfPort({
     version: readVersion(),
     sources: sources.health,
     collector: () => collector.health(),
     triggers: () => alerting.current.health(),
     storage: () => [...storage.health(), ...(recorder === undefined ? [] : [recorder.health()])],
-    triggersFault: () => alerting.fault,
+    triggersError: () => alerting.problem,
     queries: () => queryProcess.messages,
     reload: {
       messages: () => [
         ...reloadReport.messages(),
         ...names.messages(),
         ...backup.messages(),
-        ...listSetAside(),
-        ...upgradeFailure(),
+        ...listQuarantined(),
+        ...readUpgradeFailure(),
         ...pools.messages(),
       ],
       families: () => reloadReport.families(),
     },
     nowMs: () => clock.nowMs(),
   });
-  return { ownSeries: createOwnSeries(context, dependencies, listSetAside), names, watchdog, reloadReport, self };
+  return { ownSeries: createOwnSeries(context, dependencies, listQuarantined), names, watchdog, reloadReport, self };
 }
 
-/** @param listSetAside returns one line for each unreadable state file that was moved aside */
+/**
+ * Creates the component that writes the collector's own series.
+ * @param listQuarantined returns one line for each unreadable state file that was moved aside
+ */
 function createOwnSeries(
   { config, storage, clock }: CollectorContext,
   { samples, jobs, sources, alerting, pools }: HealthDependencies,
-  listSetAside: () => readonly string[],
+  listQuarantined: () => readonly string[],
 ): OwnSeries {
   const { collector } = samples;
-  const listClusters = (source: string) => collector.clustersOf(source);
+  const listClusters = (source: string) => collector.listSourceClusters(source);
   const collectSamples = () => [
-    ...collectorSamples(hostname(), {
+    ...createCollectorSamples(hostname(), {
       ...collector.problems,
       stores: storage.health(),
       isJournalOk: alerting.current.store.health().ok,
-      unreadableFiles: listSetAside().length,
-      hasUpgradeFailed: upgradeFailure().length > 0,
+      unreadableFiles: listQuarantined().length,
+      hasUpgradeFailed: readUpgradeFailure().length > 0,
     }),
-    ...sourceSamples(sources.running.health()),
-    ...discardedSamples(collector.views()),
-    ...missingSamples(sources.running.configs, listClusters, collector.views(), config["host-names"]),
-    ...summarySamples(collector.reportedSummaries(), clock.nowMs()),
-    // The last results of recording rules must not be written as new values while nothing evaluates them.
-    ...(alerting.isStopped ? [] : alerting.current.recorded()),
+    ...createSourceSamples(sources.running.health()),
+    ...createDiscardSamples(collector.views()),
+    ...createMissingHostSamples(sources.running.configs, listClusters, collector.views(), config["host-names"]),
+    ...createSummarySamples(collector.reportedSummaries(), clock.nowMs()),
+    // While alerting is stopped, recording rules are not being evaluated, so their last results must not be written as
+    // new values.
+    ...(alerting.isStopped ? [] : alerting.current.recordedSamples()),
     ...jobs.scheduler.samples(),
     ...pools.samples(),
   ];
   return new OwnSeries({
     sink: collector,
     views: () => collector.allViews(),
-    answerOf: (view) => collector.answerOf(view),
-    isBeingAsked: (view, row) => collector.isBeingAsked(view, row),
+    getReachability: (view) => collector.getReachability(view),
+    isBeingProbed: (view, row) => collector.isBeingProbed(view, row),
     others: collectSamples,
-    end: (names) => collector.endOwn(names),
+    end: (names) => collector.endOwnSeries(names),
     onTimer: () => alerting.current.engine.evaluateSoon(),
     clock,
   });

@@ -1,13 +1,13 @@
-/** Samples about the collector itself, its sources, and clusters without data about their hosts. */
+/** Builds samples for the collector itself, its sources, and clusters that have no per-host data. */
 import type { OwnSample } from "../../../collector/ingest/own-series.js";
 import { HostNames, type HostNamesConfig, PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
 import { SERIES_DISCARDED } from "../../../core/model/hosts/cluster-index.js";
 import type { ClusterView } from "../../../core/model/hosts/columns.js";
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
-import { type ReportedSummary, summaryAt } from "../../../core/model/hosts/summary.js";
+import { getSummaryAt, type ReportedSummary } from "../../../core/model/hosts/summary.js";
 import type { SourceConfig } from "../../../sensors/config.js";
-import { targetsOf } from "../../../sensors/openmetrics/targets.js";
-import { type StoreHealth, storesBehind } from "../../../storage/health.js";
+import { listTargets } from "../../../sensors/openmetrics/targets.js";
+import { countLaggingStores, type StoreHealth } from "../../../storage/health.js";
 
 export interface CollectorState {
   readonly logFailing: boolean;
@@ -20,20 +20,23 @@ export interface CollectorState {
   readonly hasUpgradeFailed?: boolean;
 }
 
-/** 0 means that there is no problem. The triggers for these metrics are in triggers/definition/built-in.ts. */
-export function collectorSamples(collector: string, state: CollectorState): OwnSample[] {
+/**
+ * Returns the collector's own health samples. A value of 0 means healthy. The triggers for these metrics are in
+ * triggers/definition/built-in.ts.
+ */
+export function createCollectorSamples(collector: string, state: CollectorState): OwnSample[] {
   const { logFailing, archiveFailing, framesLost, stores, isJournalOk, unreadableFiles = 0 } = state;
   const gmetad = stores.find(({ store }) => store === "rrd");
   const values = {
     frame_log_failing: Number(logFailing),
-    archive_failing: Number(archiveFailing) + storesBehind(stores),
+    archive_failing: Number(archiveFailing) + countLaggingStores(stores),
     frames_lost: framesLost,
     alert_journal_failing: Number(!isJournalOk),
     gmetad_silent: gmetad?.counters["gmetadSilent"] ?? 0,
     history_damaged: stores.reduce((sum, { counters }) => sum + (counters["damagedFiles"] ?? 0), unreadableFiles),
     upgrade_failed: Number(state.hasUpgradeFailed === true),
   };
-  // After a start, it is unknown at first whether gmetad still writes; until then, the previous state holds.
+  // Just after startup, it is not yet known whether gmetad is still writing, so the previous state is assumed.
   const isUnknown = gmetad !== undefined && gmetad.counters["gmetadSilent"] === undefined;
   return Object.entries(values).map(([name, value]) => {
     const metric = name as keyof typeof values;
@@ -41,26 +44,30 @@ export function collectorSamples(collector: string, state: CollectorState): OwnS
   });
 }
 
-export function sourceSamples(sources: readonly SourceHealth[]): OwnSample[] {
+/** Returns `source_up` and `source_error` samples for each source. */
+export function createSourceSamples(sources: readonly SourceHealth[]): OwnSample[] {
   return sources.flatMap(({ name, state, message }) => {
     const isUp = state !== "failing";
-    // A source that is starting, or was replaced by a reload, has not been queried yet.
+    // A source that is starting, or was replaced by a reload, has not been polled yet.
     const common = { labels: { source: name }, isAssumed: state === "starting" || state === "stopped" };
     return [
       { ...common, metric: "source_up", value: Number(isUp) },
-      { ...common, metric: "source_error", value: isUp ? "" : message || "it is failing" },
+      { ...common, metric: "source_error", value: isUp ? "" : message || "the source is failing" },
     ];
   });
 }
 
-export function discardedSamples(views: readonly ClusterView[]): OwnSample[] {
+/**
+ * Returns one sample per cluster with the number of discarded series. Clusters with no discarded series are omitted.
+ */
+export function createDiscardSamples(views: readonly ClusterView[]): OwnSample[] {
   return views
     .filter(({ index }) => index.discarded > 0)
     .map(({ index }) => ({ labels: { cluster: index.name }, metric: SERIES_DISCARDED, value: index.discarded }));
 }
 
-/** Names of the hosts that are part of the current state. */
-export function currentHosts({ index, reportedMs, rowCount }: ClusterView): string[] {
+/** Lists the names of the hosts that are part of the current state. */
+export function listCurrentHosts({ index, reportedMs, rowCount }: ClusterView): string[] {
   const hosts: string[] = [];
   for (let row = 0; row < rowCount; row++) {
     const host = (reportedMs[row] ?? 0) > 0 ? index.host(row) : undefined;
@@ -70,54 +77,60 @@ export function currentHosts({ index, reportedMs, rowCount }: ClusterView): stri
 }
 
 /**
- * Hosts that a source should list but does not are down. If the source has several clusters, the host's cluster is unknown.
- * Sources that have not answered yet are skipped.
- * @param names how host names of exporters are matched with those of the cluster
+ * Returns an `up` sample with value 0 for each expected host that is missing from its source. If the source reports
+ * several clusters, the sample is labelled with the source, because the host's cluster is unknown. Sources that have
+ * not responded yet are skipped.
+ * @param names rules for matching exporter host names to cluster host names
  */
-export function missingSamples(
+export function createMissingHostSamples(
   sources: readonly SourceConfig[],
-  clustersOf: (source: string) => readonly string[],
+  listClusters: (source: string) => readonly string[],
   views: readonly ClusterView[],
   names: HostNamesConfig = PLAIN_HOST_NAMES,
 ): OwnSample[] {
   return sources.flatMap((source) => {
-    const clusters = clustersOf(source.name);
-    const others = sources.filter(
-      ({ name, type }) => type !== "openmetrics" && clustersOf(name).includes(clusters[0] ?? ""),
+    const clusters = listClusters(source.name);
+    const otherSources = sources.filter(
+      ({ name, type }) => type !== "openmetrics" && listClusters(name).includes(clusters[0] ?? ""),
     );
-    const expected = expectedOf(source, others.length > 0);
+    const expected = listExpectedHosts(source, otherSources.length > 0);
     if (expected.length === 0) return [];
     if (clusters.length === 0) return [];
-    const listed = new Set<string>();
+    const reportedHosts = new Set<string>();
     for (const view of views) {
-      if (clusters.includes(view.index.name)) for (const host of currentHosts(view)) listed.add(host);
+      if (clusters.includes(view.index.name)) for (const host of listCurrentHosts(view)) reportedHosts.add(host);
     }
     const [cluster] = clusters;
-    const place = clusters.length === 1 && cluster !== undefined ? { cluster } : { source: source.name };
-    const missing = expected.filter((host) => !listed.has(host));
-    const found = missing.length > 0 && source.type === "openmetrics" ? new HostNames(listed, names) : undefined;
+    const scope = clusters.length === 1 && cluster !== undefined ? { cluster } : { source: source.name };
+    const missing = expected.filter((host) => !reportedHosts.has(host));
+    const matcher =
+      missing.length > 0 && source.type === "openmetrics" ? new HostNames(reportedHosts, names) : undefined;
     return missing
-      .filter((host) => !listed.has(found?.find(host) ?? host))
-      .map((host) => ({ labels: { ...place, host }, metric: "up", value: 0 }));
+      .filter((host) => !reportedHosts.has(matcher?.find(host) ?? host))
+      .map((host) => ({ labels: { ...scope, host }, metric: "up", value: 0 }));
   });
 }
 
 /**
- * @param isKnown another source lists the hosts of this cluster. An exporter that does not answer is then not a missing host:
- * the host may be listed under another name.
+ * Lists the hosts that a source is expected to report.
+ * @param hasOtherSource whether another source lists the hosts of this cluster. If so, an exporter that does not
+ *   respond is not a missing host, because the host may be listed under another name.
  */
-function expectedOf(source: SourceConfig, isKnown: boolean): readonly string[] {
+function listExpectedHosts(source: SourceConfig, hasOtherSource: boolean): readonly string[] {
   if (source.type === "openmetrics") {
-    return source["up-while-answering"] && !isKnown ? targetsOf(source).map(({ host }) => host) : [];
+    return source["up-while-answering"] && !hasOtherSource ? listTargets(source).map(({ host }) => host) : [];
   }
   return "expected" in source ? (source.expected ?? []) : [];
 }
 
-/** A cluster or grid of which only a summary is known is up while at least one of its hosts is. */
-export function summarySamples(summaries: readonly ReportedSummary[], nowMs: number): OwnSample[] {
+/**
+ * Returns an `up` sample for each summary-only cluster or grid. A cluster or grid is up if at least one of its hosts is
+ * up.
+ */
+export function createSummarySamples(summaries: readonly ReportedSummary[], nowMs: number): OwnSample[] {
   return summaries.flatMap((reported) => {
-    const { hostsUp, hostsDown } = summaryAt(reported, nowMs);
-    // Without hosts, its state is unknown.
+    const { hostsUp, hostsDown } = getSummaryAt(reported, nowMs);
+    // The state of a cluster with no hosts is unknown.
     if (hostsUp + hostsDown === 0) return [];
     return [{ labels: { cluster: reported.name }, metric: "up", value: Number(hostsUp > 0) }];
   });

@@ -1,13 +1,12 @@
-/** Combines the health of all parts of the collector. */
 import type { CollectorHealth } from "../../../collector/health.js";
 import type { MetricFamily } from "../../../collector/serve/control-port/prometheus.js";
-import { family, single } from "../../../collector/serve/control-port/prometheus.js";
+import { createFamily, createSingleSampleFamily } from "../../../collector/serve/control-port/prometheus.js";
 import type { SelfPort } from "../../../collector/serve/ports.js";
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
 import type { StoreHealth } from "../../../storage/health.js";
 import type { TriggerHealth } from "../../../triggers/alerting.js";
 import type { ReloadReport } from "../../config/reload-report.js";
-import { storageFamilies } from "./storage-families.js";
+import { createStorageFamilies } from "./storage-families.js";
 
 export interface SelfParts {
   readonly version: string;
@@ -15,41 +14,44 @@ export interface SelfParts {
   readonly collector: () => CollectorHealth;
   readonly triggers: () => TriggerHealth;
   readonly storage: () => readonly StoreHealth[];
-  /** Why triggers are not evaluated; "" if they are. */
-  readonly triggersFault: () => string;
-  /** Faults that affect answers to queries. */
+  /** Returns the reason why triggers are not being evaluated, or "" if evaluation is running. */
+  readonly triggersError: () => string;
+  /** Lists problems that affect query results. */
   readonly queries: () => readonly string[];
   readonly reload: Pick<ReloadReport, "messages" | "families">;
   readonly nowMs: () => number;
 }
 
-export function selfPort(parts: SelfParts): SelfPort {
-  const { version, sources, collector, triggers, storage, triggersFault, queries, reload, nowMs } = parts;
+/** Combines the health of all parts of the collector into the status and metrics that the servers report. */
+export function createSelfPort(parts: SelfParts): SelfPort {
+  const { version, sources, collector, triggers, storage, triggersError, queries, reload, nowMs } = parts;
   return {
     version,
     sources,
     health() {
       const frames = collector();
       const { journal, receivers, blindSpots, notes } = triggers();
-      const fatal = [triggersFault(), journal.ok ? "" : `alerts: ${journal.message}; changes are only in memory`];
+      const fatal = [triggersError(), journal.ok ? "" : `alerts: ${journal.message}; changes exist only in memory`];
       // Notifications stay queued and are sent later, so the collector remains ready.
       const warnings = receivers
         .filter(({ message }) => message !== "")
         .map(({ receiver, queued, message }) => `receiver ${receiver}: ${message}; ${queued} notifications queued`);
-      // Data that a store cannot accept waits on disk; if that fails too, the collector reports it.
+      // Store errors are only warnings, because data that a store cannot accept is buffered on disk. The collector
+      // reports buffering failures separately.
       const stores = storage().filter(({ message }) => message !== "");
       warnings.push(...stores.map(({ store, message }) => `storage ${store}: ${message}`));
-      const faults = fatal.filter((message) => message !== "");
+      const errors = fatal.filter((message) => message !== "");
       warnings.push(...blindSpots, ...notes, ...queries());
       return {
-        ready: frames.ready && faults.length === 0,
-        messages: [...frames.messages, ...faults, ...warnings, ...reload.messages()],
+        ready: frames.ready && errors.length === 0,
+        messages: [...frames.messages, ...errors, ...warnings, ...reload.messages()],
         counters: frames.counters,
       };
     },
     stores() {
       const { unarchivedSinceMs = 0, archiveFailing = 0 } = collector().counters;
-      // The first store gets samples as they leave the window; the others follow it.
+      // The first store receives samples as they leave the window. The other stores copy their samples from the first
+      // store.
       return storage().map(({ store, message, counters }, i) => ({
         name: store,
         isFailing: message !== "" || (i === 0 && archiveFailing > 0),
@@ -60,19 +62,23 @@ export function selfPort(parts: SelfParts): SelfPort {
       triggers().receivers.map(({ receiver, queued, message }) => {
         return { name: receiver, isFailing: message !== "", queued };
       }),
-    families: () => [...triggerFamilies(triggers()), ...storageFamilies(storage()), ...reload.families()],
+    families: () => [...createTriggerFamilies(triggers()), ...createStorageFamilies(storage()), ...reload.families()],
   };
 }
 
-function triggerFamilies(health: TriggerHealth): MetricFamily[] {
+function createTriggerFamilies(health: TriggerHealth): MetricFamily[] {
   const queued = health.receivers.map(({ receiver, queued }) => ({ labels: { receiver }, value: queued }));
   return [
-    single("triggers", "Active triggers.", health.triggers),
-    single("trigger_evaluations_total", "Evaluations of all triggers.", health.evaluations),
-    single("trigger_failures_total", "Failed trigger evaluations.", health.failures),
-    single("trigger_evaluation_seconds", "Duration of the last evaluation.", health.lastEvaluationMs / 1_000),
-    single("commands_running", "Running commands.", health.commands.running),
-    single("commands_waiting", "Queued commands.", health.commands.waiting),
-    family("notifications_queued", "Queued notifications by receiver.", queued),
+    createSingleSampleFamily("triggers", "Active triggers.", health.triggers),
+    createSingleSampleFamily("trigger_evaluations_total", "Total number of trigger evaluations.", health.evaluations),
+    createSingleSampleFamily("trigger_failures_total", "Failed trigger evaluations.", health.failures),
+    createSingleSampleFamily(
+      "trigger_evaluation_seconds",
+      "Duration of the last evaluation.",
+      health.lastEvaluationMs / 1_000,
+    ),
+    createSingleSampleFamily("commands_running", "Running commands.", health.commands.running),
+    createSingleSampleFamily("commands_waiting", "Queued commands.", health.commands.waiting),
+    createFamily("notifications_queued", "Queued notifications by receiver.", queued),
   ];
 }

@@ -1,9 +1,8 @@
-/** The running sources: started together, replaced one by one when the configuration changes. */
 import { isDeepStrictEqual } from "node:util";
 import pLimit from "p-limit";
 import type { Clock, Timer } from "../../../core/base/clock.js";
 import type { Component } from "../../../core/base/component.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import type { Logger } from "../../../core/base/log.js";
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
 import type { HostProcesses } from "../../../core/model/jobs/host-processes.js";
@@ -13,45 +12,48 @@ import type { Source } from "../../../sensors/source.js";
 interface Entry {
   readonly config: SourceConfig;
   readonly source: Source;
-  /** Why it did not start; "" if it did. */
-  readonly fault: string;
+  /** The reason the source failed to start, or "" if it started successfully. */
+  readonly startError: string;
 }
 
 export interface SourceSetOptions {
   readonly configs: readonly SourceConfig[];
-  /** Must not start the source. The source calls `onStateChange` when its health changes to another state. */
+  /** Creates a source without starting it. The source calls `onStateChange` whenever its health state changes. */
   readonly create: (config: SourceConfig, onStateChange: () => void) => Source;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** After a reload, a source's address may be unavailable for a while, so failed sources are started again. */
+/**
+ * Retry interval for sources that failed to start. After a reload, a source's address may be temporarily unavailable.
+ */
 const RETRY_MS = 60_000;
 
+/** Manages the running sources. They are started together and replaced individually when the configuration changes. */
 export class SourceSet implements Component {
   readonly #options: SourceSetOptions;
-  /** By name, in the order of the configuration. */
+  /** The sources by name, in configuration order. */
   #entries = new Map<string, Entry>();
   #stopped = false;
   #retry: Timer | undefined;
-  /** One change at a time. */
-  readonly #inTurn = pLimit(1);
+  /** Serializes changes so that only one runs at a time. */
+  readonly #serialize = pLimit(1);
   readonly #listeners: (() => void)[] = [];
 
   constructor(options: SourceSetOptions) {
     this.#options = options;
   }
 
-  /** Calls the listener whenever a source changes its state, for example when it begins to fail. */
+  /** Registers a listener that is called whenever a source changes state, for example when it starts failing. */
   onStateChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Rejects with the first error, after stopping all sources. */
+  /** Starts all sources. If any source fails to start, stops them all and rejects with that source's error. */
   async start(): Promise<void> {
     for (const config of this.#options.configs) {
       const source = this.#create(config);
-      this.#entries.set(config.name, { config, source, fault: "" });
+      this.#entries.set(config.name, { config, source, startError: "" });
       try {
         await source.start();
       } catch (error) {
@@ -67,80 +69,83 @@ export class SourceSet implements Component {
     await Promise.all([...this.#entries.values()].map(({ source }) => source.stop()));
   }
 
-  /** As they are configured now. */
+  /** The current configuration of each source. */
   get configs(): SourceConfig[] {
     return [...this.#entries.values()].map(({ config }) => config);
   }
 
   health(): SourceHealth[] {
-    return [...this.#entries.values()].map(({ source, fault }) => {
+    return [...this.#entries.values()].map(({ source, startError }) => {
       const health = source.health();
-      return fault === "" ? health : { ...health, state: "failing", message: fault };
+      return startError === "" ? health : { ...health, state: "failing", message: startError };
     });
   }
 
-  /** @returns undefined if no source can tell; rejects if the host does not answer */
-  processesOf(cluster: string, host: string): Promise<HostProcesses> | undefined {
+  /**
+   * Fetches a host's processes from the first source that can list them. Returns undefined if there is no such source,
+   * and rejects if the host does not respond.
+   */
+  fetchProcesses(cluster: string, host: string): Promise<HostProcesses> | undefined {
     for (const { source } of this.#entries.values()) {
-      const processes = source.processesOf?.(cluster, host);
+      const processes = source.fetchProcesses?.(cluster, host);
       if (processes !== undefined) return processes;
     }
     return undefined;
   }
 
   /**
-   * Sources whose configuration is unchanged keep running. If a new one cannot start, its health and the log say so, and it is
-   * tried again every minute; this does not affect the others.
-   * @returns one line for each change
+   * Applies new source configurations and returns one line describing each change. Unchanged sources keep running. If a
+   * new source fails to start, the failure is logged and shown in its health, and the source is retried every minute.
+   * Other sources are unaffected.
    */
   replace(configs: readonly SourceConfig[]): Promise<string[]> {
-    return this.#inTurn(() => this.#replace(configs));
+    return this.#serialize(() => this.#replace(configs));
   }
 
   async #replace(configs: readonly SourceConfig[]): Promise<string[]> {
-    const before = this.#entries;
+    const previous = this.#entries;
     const next = new Map<string, Entry>();
     const changes: string[] = [];
-    for (const [name, entry] of before) {
-      const wanted = configs.find((config) => config.name === name);
-      if (wanted !== undefined && isDeepStrictEqual(wanted, entry.config) && entry.fault === "") continue;
-      // Stopped before new ones start, because they may need its port.
+    for (const [name, entry] of previous) {
+      const newConfig = configs.find((config) => config.name === name);
+      if (newConfig !== undefined && isDeepStrictEqual(newConfig, entry.config) && entry.startError === "") continue;
+      // Old sources are stopped before new ones start, because the new ones may need their ports.
       await entry.source.stop();
-      if (wanted === undefined) changes.push(`source ${name} removed`);
+      if (newConfig === undefined) changes.push(`source ${name} removed`);
     }
     for (const config of configs) {
-      const known = before.get(config.name);
-      if (known !== undefined && isDeepStrictEqual(config, known.config) && known.fault === "") {
-        next.set(config.name, known);
+      const existing = previous.get(config.name);
+      if (existing !== undefined && isDeepStrictEqual(config, existing.config) && existing.startError === "") {
+        next.set(config.name, existing);
       } else {
-        changes.push(`source ${config.name} ${known === undefined ? "added" : "started again"}`);
-        next.set(config.name, await this.#begin(config));
+        changes.push(`source ${config.name} ${existing === undefined ? "added" : "restarted"}`);
+        next.set(config.name, await this.#tryStart(config));
       }
     }
     this.#entries = next;
-    this.#retryLater();
-    // If stop() was called in the meantime, it stopped only the old sources.
+    this.#scheduleRetry();
+    // If stop() was called during the replacement, the new sources are still running and must be stopped too.
     if (this.#stopped) await this.stop();
     return changes;
   }
 
-  #retryLater(): void {
+  #scheduleRetry(): void {
     this.#retry?.cancel();
     this.#retry = undefined;
-    if (this.#stopped || [...this.#entries.values()].every(({ fault }) => fault === "")) return;
-    this.#retry = this.#options.clock.setTimer(() => void this.#inTurn(() => this.#tryAgain()), RETRY_MS);
+    if (this.#stopped || [...this.#entries.values()].every(({ startError }) => startError === "")) return;
+    this.#retry = this.#options.clock.setTimer(() => void this.#serialize(() => this.#retryFailed()), RETRY_MS);
   }
 
-  /** Retries sources that could not start. */
-  async #tryAgain(): Promise<void> {
-    for (const [name, { config, source, fault }] of this.#entries) {
-      if (fault === "" || this.#stopped) continue;
+  /** Retries sources that failed to start. */
+  async #retryFailed(): Promise<void> {
+    for (const [name, { config, source, startError }] of this.#entries) {
+      if (startError === "" || this.#stopped) continue;
       await source.stop();
-      const entry = await this.#begin(config);
+      const entry = await this.#tryStart(config);
       this.#entries.set(name, entry);
-      if (entry.fault === "") this.#options.logger.info({ source: name }, `source ${name} started`);
+      if (entry.startError === "") this.#options.logger.info({ source: name }, `source ${name} started`);
     }
-    this.#retryLater();
+    this.#scheduleRetry();
     if (this.#stopped) await this.stop();
   }
 
@@ -150,16 +155,16 @@ export class SourceSet implements Component {
     });
   }
 
-  async #begin(config: SourceConfig): Promise<Entry> {
+  async #tryStart(config: SourceConfig): Promise<Entry> {
     const source = this.#create(config);
-    if (this.#stopped) return { config, source, fault: "" };
+    if (this.#stopped) return { config, source, startError: "" };
     try {
       await source.start();
-      return { config, source, fault: "" };
+      return { config, source, startError: "" };
     } catch (error) {
-      const fault = messageOf(error);
-      this.#options.logger.error({ source: config.name }, `source ${config.name} cannot start: ${fault}`);
-      return { config, source, fault };
+      const startError = getErrorMessage(error);
+      this.#options.logger.error({ source: config.name }, `source ${config.name} failed to start: ${startError}`);
+      return { config, source, startError };
     }
   }
 }

@@ -6,19 +6,19 @@ import { createSource } from "../../../sensors/list.js";
 import type { CollectorContext } from "../context.js";
 import type { Jobs } from "../jobs.js";
 import type { Samples } from "../samples.js";
-import { claimsOf } from "./source-claims.js";
+import { toSourceClaims } from "./source-claims.js";
 import { SourceSet } from "./source-set.js";
 
-/** The running sources, and what other parts need to know about them. */
+/** The running sources and the information that other components need about them. */
 export interface Sources {
-  /** When it starts, removes the clusters that no source lists any more. */
+  /** On startup, removes clusters that are no longer listed by any source. */
   readonly claims: Component;
   readonly running: SourceSet;
-  /** Lists the sources that are schedulers. */
+  /** Lists the scheduler sources. */
   readonly listSchedulers: () => Extract<SourceConfig, { type: "scheduler" }>[];
-  /** Returns the health of each source, with the number of hosts that it reports. */
+  /** Returns the health and host count of each source. */
   readonly health: () => SourceHealth[];
-  /** Switches to the sources of a new configuration, and returns one line for each change. */
+  /** Applies new source configurations and returns one line describing each change. */
   readonly replace: (configs: readonly SourceConfig[]) => Promise<string[]>;
 }
 
@@ -36,18 +36,18 @@ export function createSources(context: CollectorContext, samples: Samples, jobs:
     logger,
   });
   const countHosts = (source: string) => {
-    const summaries = collector.clustersOf(source).map((cluster) => collector.summary(cluster));
+    const summaries = collector.listSourceClusters(source).map((cluster) => collector.summary(cluster));
     return summaries.reduce((sum, summary) => sum + (summary?.hostsUp ?? 0) + (summary?.hostsDown ?? 0), 0);
   };
   return {
-    claims: { start: async () => collector.setSources(claimsOf(config.sources)), stop: async () => {} },
+    claims: { start: async () => collector.setSources(toSourceClaims(config.sources)), stop: async () => {} },
     running,
     listSchedulers: () => running.configs.filter((source) => source.type === "scheduler"),
     health: () => running.health().map((health) => ({ ...health, hosts: countHosts(health.name) })),
     async replace(configs) {
       const changes = await running.replace(configs);
       const names = configs.map(({ name }) => name);
-      collector.setSources(claimsOf(configs));
+      collector.setSources(toSourceClaims(configs));
       scheduler.setSources(names);
       history.setSources(names);
       return changes;

@@ -1,37 +1,37 @@
-/** Settings of gmetad.conf that a collector can use. */
+/** Extracts the settings relevant to a collector from gmetad.conf. */
 import { isIP } from "node:net";
 import { type Address, parseAddress } from "../../../core/net/address.js";
-import { type PassedOver, type PlacedSetting, placeOf, settingOf } from "../setting.js";
+import { findSetting, formatLocation, type LocatedSetting, type SkippedLine } from "../setting.js";
 
 export interface DataSource {
-  /** Its name in gmetad.conf. */
+  /** The data source's name in gmetad.conf. */
   readonly label: string;
-  /** In the order in which gmetad tries them; at least one. */
+  /** The addresses in the order that gmetad tries them. Never empty. */
   readonly addresses: readonly Address[];
   readonly everyS: number;
-  /** File and line that name it. */
-  readonly place: string;
+  /** The file and line where the data source is defined. */
+  readonly location: string;
 }
 
 export interface GmetadFacts {
   readonly dataSources: readonly DataSource[];
   readonly grid: string | undefined;
   readonly authority: string | undefined;
-  /** undefined: gmetad's own default. */
+  /** The RRD directory; undefined if gmetad uses its default. */
   readonly rrdDir: string | undefined;
   readonly rrdcached: string | undefined;
   readonly isCaseSensitive: boolean;
   /** Ports on which gmetad listens. */
   readonly ports: readonly number[];
-  readonly passedOver: readonly PassedOver[];
+  readonly skipped: readonly SkippedLine[];
 }
 
 const GMOND_PORT = 8649;
 const STEP_S = 15;
-/** Limit of a source. */
+/** Maximum number of addresses that a source accepts. */
 const ADDRESSES_MAX = 16;
 
-const USED = new Set([
+const USED_SETTINGS = new Set([
   "data_source",
   "gridname",
   "authority",
@@ -41,8 +41,8 @@ const USED = new Set([
   "xml_port",
   "interactive_port",
 ]);
-/** Settings about gmetad's own process, files and clients, which do not change. */
-const GMETADS_OWN = new Set([
+/** Settings that can be ignored because they concern only gmetad's own process, files and clients. */
+const GMETAD_ONLY_SETTINGS = new Set([
   "debug_level",
   "setuid",
   "setuid_username",
@@ -58,48 +58,52 @@ const GMETADS_OWN = new Set([
   "summarized_metrics",
 ]);
 
-export function gmetadFacts(settings: readonly PlacedSetting[]): GmetadFacts {
-  const passedOver = settings
-    .filter(({ name }) => !USED.has(name) && !GMETADS_OWN.has(name))
-    .map(({ file, line, name }): PassedOver => ({ file, line, why: `${name} has no counterpart` }));
+/** Extracts data sources, grid, RRD settings and ports, and lists the lines that had to be skipped. */
+export function extractGmetadFacts(settings: readonly LocatedSetting[]): GmetadFacts {
+  const skipped = settings
+    .filter(({ name }) => !USED_SETTINGS.has(name) && !GMETAD_ONLY_SETTINGS.has(name))
+    .map(({ file, line, name }): SkippedLine => ({ file, line, why: `${name} has no equivalent in Grate` }));
   const dataSources: DataSource[] = [];
   for (const setting of settings) {
     if (setting.name !== "data_source") continue;
-    const { source, faults } = dataSourceOf(setting);
+    const { source, problems } = parseDataSource(setting);
     if (source !== undefined) dataSources.push(source);
-    passedOver.push(...faults.map((why) => ({ file: setting.file, line: setting.line, why })));
+    skipped.push(...problems.map((why) => ({ file: setting.file, line: setting.line, why })));
   }
-  const port = (name: string, standard: number) => Number(settingOf(settings, name)) || standard;
+  const getPort = (name: string, fallback: number) => Number(findSetting(settings, name)) || fallback;
   return {
     dataSources,
-    grid: settingOf(settings, "gridname"),
-    authority: settingOf(settings, "authority"),
-    rrdDir: settingOf(settings, "rrd_rootdir"),
-    rrdcached: settingOf(settings, "rrdcached_address"),
-    isCaseSensitive: settingOf(settings, "case_sensitive_hostnames") !== "0",
-    ports: [port("xml_port", 8651), port("interactive_port", 8652)],
-    passedOver,
+    grid: findSetting(settings, "gridname"),
+    authority: findSetting(settings, "authority"),
+    rrdDir: findSetting(settings, "rrd_rootdir"),
+    rrdcached: findSetting(settings, "rrdcached_address"),
+    isCaseSensitive: findSetting(settings, "case_sensitive_hostnames") !== "0",
+    ports: [getPort("xml_port", 8651), getPort("interactive_port", 8652)],
+    skipped,
   };
 }
 
-/** "label" [seconds] host[:port] ... */
-function dataSourceOf(setting: PlacedSetting): { source?: DataSource; faults: string[] } {
+/** Parses a data_source setting, which has the form `"label" [seconds] host[:port] ...`. */
+function parseDataSource(setting: LocatedSetting): { source?: DataSource; problems: string[] } {
   const [label = "", ...words] = setting.values;
   const hasStep = /^\d+$/.test(words[0] ?? "");
   const everyS = hasStep ? Number(words.shift()) : STEP_S;
-  const faults: string[] = [];
+  const problems: string[] = [];
   const addresses = words.flatMap((word) => {
-    const address = addressOf(word);
-    if (address === undefined) faults.push(`${word} is not an address`);
+    const address = parseSourceAddress(word);
+    if (address === undefined) problems.push(`${word} is not a valid address`);
     return address ?? [];
   });
   if (addresses.length > ADDRESSES_MAX)
-    faults.push(`of ${addresses.length} addresses the first ${ADDRESSES_MAX} are used`);
-  if (addresses.length === 0) return { faults: [...faults, `the data source ${label} has no address`] };
-  return { source: { label, addresses: addresses.slice(0, ADDRESSES_MAX), everyS, place: placeOf(setting) }, faults };
+    problems.push(`only the first ${ADDRESSES_MAX} of ${addresses.length} addresses are used`);
+  if (addresses.length === 0) return { problems: [...problems, `the data source ${label} has no address`] };
+  return {
+    source: { label, addresses: addresses.slice(0, ADDRESSES_MAX), everyS, location: formatLocation(setting) },
+    problems,
+  };
 }
 
-function addressOf(word: string): Address | undefined {
+function parseSourceAddress(word: string): Address | undefined {
   if (isIP(word) !== 0) return { host: word, port: GMOND_PORT };
   const address = parseAddress(/:\d+$/.test(word) ? word : `${word}:${GMOND_PORT}`);
   return address !== undefined && address.port > 0 ? address : undefined;

@@ -1,22 +1,22 @@
-/** Facts from gmond.conf: the cluster, and where its gmond listens. */
 import { groupBy } from "../../../core/model/util/group-by.js";
 import type { Address } from "../../../core/net/address.js";
-import { type Setting, settingOf } from "../setting.js";
+import { findSetting, type Setting } from "../setting.js";
 
 export interface GmondFacts {
-  /** "unspecified" by default. */
+  /** The cluster name; "unspecified" by default. */
   readonly cluster: string;
-  /** Where it serves its XML document; empty if it only sends. */
+  /** Addresses at which gmond serves its XML document; empty if gmond is send-only. */
   readonly addresses: readonly Address[];
 }
 
-const PORT = 8649;
+const DEFAULT_PORT = 8649;
 
-export function gmondFacts(settings: readonly Setting[]): GmondFacts {
-  const accepting = settings.filter(({ name }) => /^tcp_accept_channel\.(?:port|bind)$/.test(name));
-  const addresses = [...groupBy(accepting, ({ group }) => group).values()].map((channel) => ({
-    host: settingOf(channel, "tcp_accept_channel.bind") ?? "127.0.0.1",
-    port: Number(settingOf(channel, "tcp_accept_channel.port")) || PORT,
+/** Extracts the cluster name and listen addresses from the gmond.conf settings. */
+export function extractGmondFacts(settings: readonly Setting[]): GmondFacts {
+  const channelSettings = settings.filter(({ name }) => /^tcp_accept_channel\.(?:port|bind)$/.test(name));
+  const addresses = [...groupBy(channelSettings, ({ group }) => group).values()].map((channel) => ({
+    host: findSetting(channel, "tcp_accept_channel.bind") ?? "127.0.0.1",
+    port: Number(findSetting(channel, "tcp_accept_channel.port")) || DEFAULT_PORT,
   }));
-  return { cluster: settingOf(settings, "cluster.name") ?? "unspecified", addresses };
+  return { cluster: findSetting(settings, "cluster.name") ?? "unspecified", addresses };
 }

@@ -1,6 +1,5 @@
-/** Facts about the cluster from slurm.conf. */
 import { expandHosts } from "../../../core/config/host-pattern.js";
-import { type Setting, settingOf } from "../setting.js";
+import { findSetting, type Setting } from "../setting.js";
 
 export interface SlurmFacts {
   readonly cluster: string;
@@ -9,18 +8,21 @@ export interface SlurmFacts {
   readonly controllers: readonly string[];
 }
 
-/** Slurm's own limit. */
+/** Maximum number of nodes that Slurm supports. */
 const NODES_MAX = 65_536;
 const HOST = /^[A-Za-z0-9][A-Za-z0-9.-]*$/;
 
-export function slurmFacts(settings: readonly Setting[]): SlurmFacts {
-  const valuesOf = (...names: string[]) => settings.flatMap(({ name, values }) => (names.includes(name) ? values : []));
-  const nodes = valuesOf("nodename").filter((list) => list.toUpperCase() !== "DEFAULT");
+/** Extracts the cluster name, node count and controllers from the slurm.conf settings. */
+export function extractSlurmFacts(settings: readonly Setting[]): SlurmFacts {
+  const getValues = (...names: string[]) =>
+    settings.flatMap(({ name, values }) => (names.includes(name) ? values : []));
+  const nodes = getValues("nodename").filter((list) => list.toUpperCase() !== "DEFAULT");
   return {
-    cluster: settingOf(settings, "clustername") ?? "",
+    cluster: findSetting(settings, "clustername") ?? "",
     nodeCount: nodes.reduce((sum, list) => sum + (expandHosts(list, NODES_MAX)?.length ?? 0), 0),
-    // The last two names are from versions before 18.08. An address may follow in parentheses.
-    controllers: valuesOf("slurmctldhost", "controlmachine", "backupcontroller")
+    // ControlMachine and BackupController are the names used before Slurm 18.08. The host name may be followed by an
+    // address in parentheses.
+    controllers: getValues("slurmctldhost", "controlmachine", "backupcontroller")
       .map((host) => host.replace(/\(.*$/, ""))
       .filter((host) => HOST.test(host)),
   };

@@ -1,11 +1,11 @@
 export interface LogicalLine {
-  /** Number of its first line, from 1. */
+  /** The 1-based number of the first physical line. */
   readonly line: number;
   readonly text: string;
 }
 
-/** @returns lines; those that end with a backslash are joined with the next one */
-export function logicalLines(text: string): LogicalLine[] {
+/** Splits text into lines, joining each line that ends with a backslash to the next one. */
+export function splitLogicalLines(text: string): LogicalLine[] {
   const lines: LogicalLine[] = [];
   let parts: string[] = [];
   let first = 1;

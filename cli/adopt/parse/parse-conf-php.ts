@@ -1,10 +1,6 @@
-/**
- * Parses conf.php of ganglia-web. It is a program, but the settings used here are plain assignments to $conf, made of strings,
- * numbers and earlier settings. Everything else concerns only the web pages.
- */
 import type { ParsedSettings, Setting } from "../setting.js";
 
-const USED: ReadonlySet<string> = new Set([
+const USED_SETTINGS: ReadonlySet<string> = new Set([
   "gmetad_root",
   "rrds",
   "rrdcached_socket",
@@ -13,58 +9,62 @@ const USED: ReadonlySet<string> = new Set([
   "case_sensitive_hostnames",
 ]);
 
-/** The default in conf_default.php, on which other settings are based. */
+/** The default value of gmetad_root in conf_default.php. Other settings are derived from it. */
 const GMETAD_ROOT = "/var/lib/ganglia";
 
 const ASSIGNMENT = /^\s*\$conf\[\s*['"](\w+)['"]\s*\]\s*=\s*/;
-const PART = /"([^"]*)"|'([^']*)'|\$conf\[\s*['"]?(\w+)['"]?\s*\]|(\d+|true|false)\b/iy;
-const JOINT = /\s*([.;])\s*/y;
-const INSERTED = /\$\{conf\[\s*['"]?(\w+)['"]?\s*\]\}|\{\$conf\[\s*['"]?(\w+)['"]?\s*\]\}|\$conf\[(\w+)\]/g;
+const OPERAND = /"([^"]*)"|'([^']*)'|\$conf\[\s*['"]?(\w+)['"]?\s*\]|(\d+|true|false)\b/iy;
+const SEPARATOR = /\s*([.;])\s*/y;
+const INTERPOLATION = /\$\{conf\[\s*['"]?(\w+)['"]?\s*\]\}|\{\$conf\[\s*['"]?(\w+)['"]?\s*\]\}|\$conf\[(\w+)\]/g;
 
+/**
+ * Parses ganglia-web's conf.php. The file is PHP code, but the settings used here are plain assignments to $conf that
+ * consist of strings, numbers and earlier settings. Everything else applies only to the web frontend.
+ */
 export function parseConfPhp(text: string): ParsedSettings {
-  const known = new Map([["gmetad_root", GMETAD_ROOT]]);
+  const variables = new Map([["gmetad_root", GMETAD_ROOT]]);
   const settings: Setting[] = [];
-  const strange: number[] = [];
+  const invalidLines: number[] = [];
   let isComment = false;
   for (const [i, line] of text.split(/\r?\n/).entries()) {
     if (isComment || /^\s*\/\*/.test(line)) {
       isComment = !line.includes("*/");
       continue;
     }
-    const [beginning = "", name = ""] = ASSIGNMENT.exec(line) ?? [];
-    if (!USED.has(name)) continue;
-    const value = valueAt(line, beginning.length, known);
-    if (value === undefined) strange.push(i + 1);
+    const [prefix = "", name = ""] = ASSIGNMENT.exec(line) ?? [];
+    if (!USED_SETTINGS.has(name)) continue;
+    const value = parseValue(line, prefix.length, variables);
+    if (value === undefined) invalidLines.push(i + 1);
     else {
-      known.set(name, value);
+      variables.set(name, value);
       settings.push({ name, values: [value], line: i + 1, group: 0 });
     }
   }
-  return { settings, includes: [], strange };
+  return { settings, includes: [], invalidLines };
 }
 
-/** Strings joined by dots, up to the semicolon. @returns undefined for other expressions */
-function valueAt(line: string, start: number, known: ReadonlyMap<string, string>): string | undefined {
+/** Parses strings concatenated with dots, up to the semicolon. Returns undefined for any other expression. */
+function parseValue(line: string, start: number, variables: ReadonlyMap<string, string>): string | undefined {
   let value = "";
   let at = start;
   for (;;) {
-    PART.lastIndex = at;
-    const [whole = "", double, single, name = "", plain] = PART.exec(line) ?? [];
-    const text = double === undefined ? (single ?? plain ?? known.get(name)) : withInserted(double, known);
-    if (whole === "" || text === undefined) return undefined;
+    OPERAND.lastIndex = at;
+    const [match = "", double, single, name = "", plain] = OPERAND.exec(line) ?? [];
+    const text = double === undefined ? (single ?? plain ?? variables.get(name)) : interpolate(double, variables);
+    if (match === "" || text === undefined) return undefined;
     value += text;
-    JOINT.lastIndex = at + whole.length;
-    const joint = JOINT.exec(line);
-    if (joint === null) return undefined;
-    if (joint[1] === ";") return value;
-    at = JOINT.lastIndex;
+    SEPARATOR.lastIndex = at + match.length;
+    const separator = SEPARATOR.exec(line);
+    if (separator === null) return undefined;
+    if (separator[1] === ";") return value;
+    at = SEPARATOR.lastIndex;
   }
 }
 
-function withInserted(text: string, known: ReadonlyMap<string, string>): string | undefined {
-  const filled = text.replace(INSERTED, (whole, ...names: (string | undefined)[]) => {
-    const name = names.slice(0, 3).find((one) => one !== undefined) ?? "";
-    return known.get(name) ?? whole;
+function interpolate(text: string, variables: ReadonlyMap<string, string>): string | undefined {
+  const interpolated = text.replace(INTERPOLATION, (match, ...names: (string | undefined)[]) => {
+    const name = names.slice(0, 3).find((group) => group !== undefined) ?? "";
+    return variables.get(name) ?? match;
   });
-  return filled.includes("$") ? undefined : filled;
+  return interpolated.includes("$") ? undefined : interpolated;
 }

@@ -1,4 +1,4 @@
-/** `grate ack`: acknowledges an incident; alerts that join it later are still reported. */
+/** `grate ack`: acknowledges an incident. Alerts that join the incident later still cause notifications. */
 import { Option } from "commander";
 import { z } from "zod";
 import { systemClock } from "../../../core/base/clock.js";
@@ -6,20 +6,22 @@ import { GrateError } from "../../../core/base/errors.js";
 import type { IncidentStatus } from "../../../core/model/alerts/incident.js";
 import { CollectorRejected } from "../../../viewer/client/client.js";
 import { formatIncidents } from "../../terminal/incidents.js";
-import { count } from "../../terminal/output.js";
+import { pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { formatEnd } from "../../terminal/silences.js";
-import { askControl } from "../control-access.js";
-import { asDuration, type CommandDefinition, terminalOptions } from "../options.js";
-import { ask, printLines, printList, type TerminalOptions } from "../terminal.js";
+import { withControlClient } from "../control-access.js";
+import { addTerminalOptions, type CommandDefinition, parseDurationArgument } from "../options.js";
+import { printLines, printList, type TerminalOptions, withQueryClient } from "../terminal.js";
 
 export const command: CommandDefinition = {
   define: (command) =>
-    terminalOptions(command)
-      .argument("[incident]", "its id, the beginning of it, or its trigger; without one, list the incidents")
-      .option("--note <text>", "shown to everybody")
-      .addOption(new Option("--for <duration>", "stop reminders only for this long").argParser(asDuration))
-      .option("--replace", "take over from somebody else who has acknowledged it")
+    addTerminalOptions(command)
+      .argument("[incident]", "incident ID, ID prefix or trigger name; omit to list incidents")
+      .option("--note <text>", "a note that is visible to all users")
+      .addOption(
+        new Option("--for <duration>", "pause reminders for this duration only").argParser(parseDurationArgument),
+      )
+      .option("--replace", "take over an incident that another user has acknowledged")
       .option("--undo", "withdraw the acknowledgement"),
   examples: [
     "grate ack                                              list the incidents",
@@ -32,7 +34,10 @@ export const command: CommandDefinition = {
 
 export interface AcknowledgeOptions extends TerminalOptions {
   readonly note?: string;
-  /** ms; by default, a day for critical incidents, otherwise until the incident is over. */
+  /**
+   * Duration in ms. Defaults to one day for critical incidents; other incidents stay acknowledged until they are
+   * resolved.
+   */
   readonly for?: number;
   readonly replace?: true;
   readonly undo?: true;
@@ -40,31 +45,32 @@ export interface AcknowledgeOptions extends TerminalOptions {
 
 const acknowledgedSchema = z.object({
   incident: z.object({
-    /** Absent after it was withdrawn. */
+    /** Absent once the acknowledgement has been withdrawn. */
     acknowledgement: z.object({ untilMs: z.number(), covered: z.number() }).optional(),
   }),
   joined: z.number().default(0),
 });
 
+/** Acknowledges an incident or withdraws the acknowledgement. If no ID is given, lists the firing incidents. */
 export async function acknowledge(id: string | undefined, options: AcknowledgeOptions): Promise<void> {
-  const { incidents } = await ask(options, (client, signal) => client.alerts(0, undefined, signal));
+  const { incidents } = await withQueryClient(options, (client, signal) => client.alerts(0, undefined, signal));
   const firing = incidents.filter((incident) => incident.firing > 0);
   if (id === undefined) return printList(firing, options, formatIncidents, "no incidents");
-  const [, name = id, seen] = REFERENCE.exec(id) ?? [];
-  const incident = find(firing, name);
+  const [, name = id, seenVersion] = REFERENCE_PATTERN.exec(id) ?? [];
+  const incident = findIncident(firing, name);
   const { note, undo, replace } = options;
-  const version = seen === undefined ? incident.version : Number(seen);
+  const version = seenVersion === undefined ? incident.version : Number(seenVersion);
   const acknowledgedMs = replace && incident.acknowledgement?.atMs;
-  const acknowledged = { incident: incident.id, version, note, forMs: options.for, acknowledgedMs };
-  const [path, body] = undo ? ["/acknowledge/end", { incident: incident.id }] : ["/acknowledge", acknowledged];
-  const answer = await askControl("ack", options, ({ client, user }) =>
+  const request = { incident: incident.id, version, note, forMs: options.for, acknowledgedMs };
+  const [path, body] = undo ? ["/acknowledge/end", { incident: incident.id }] : ["/acknowledge", request];
+  const response = await withControlClient("ack", options, ({ client, user }) =>
     client.change(path, user, body, acknowledgedSchema).catch((error: unknown) => {
       if (!(error instanceof CollectorRejected) || !error.message.startsWith("acknowledged by")) throw error;
-      const advice = 'take over with --replace, or add something with "grate note --incident"';
+      const advice = 'take over with --replace, or add a note with "grate note --incident"';
       throw new CollectorRejected(error.code, `${error.message}; ${advice}`);
     }),
   );
-  const { acknowledgement } = answer.incident;
+  const { acknowledgement } = response.incident;
   const { trigger, place } = incident;
   if (options.json) {
     printLines([
@@ -77,33 +83,35 @@ export async function acknowledge(id: string | undefined, options: AcknowledgeOp
     return;
   }
   const { covered } = acknowledgement;
-  const since = answer.joined;
-  const what = since === 0 ? `${trigger} on ${place}` : `${count(covered, "alert")} of ${trigger}`;
+  const joinedCount = response.joined;
+  const subject = joinedCount === 0 ? `${trigger} on ${place}` : `${pluralize(covered, "alert")} of ${trigger}`;
   printLines([
-    printable(`acknowledged: ${what}; no reminders are sent ${endOf(acknowledgement)}`),
-    ...(since === 0 ? [] : [`not covered: ${count(since, "alert")} that fired since; "grate ack" lists them all`]),
+    printable(`acknowledged: ${subject}; no reminders will be sent ${formatExpiry(acknowledgement)}`),
+    ...(joinedCount === 0
+      ? []
+      : [`not covered: ${pluralize(joinedCount, "alert")} that fired in the meantime; "grate ack" lists them all`]),
   ]);
 }
 
-/** The incident's id, and the version that the user has seen. */
-const REFERENCE = /^(.+):(\d{1,15})$/;
+/** Matches an incident reference of the form ID:VERSION, where VERSION is the incident version shown to the user. */
+const REFERENCE_PATTERN = /^(.+):(\d{1,15})$/;
 
-function endOf({ untilMs }: { readonly untilMs: number }): string {
-  return untilMs === 0 ? "until it is over" : formatEnd(untilMs, systemClock.nowMs());
+function formatExpiry({ untilMs }: { readonly untilMs: number }): string {
+  return untilMs === 0 ? "until it is resolved" : formatEnd(untilMs, systemClock.nowMs());
 }
 
-/** Finds an incident by its id, the beginning of it, or its trigger. */
-function find(incidents: readonly IncidentStatus[], text: string): IncidentStatus {
+/** Finds an incident by ID, ID prefix or trigger name. */
+function findIncident(incidents: readonly IncidentStatus[], text: string): IncidentStatus {
   const exact = incidents.filter(({ id }) => id === text);
-  const near =
+  const matches =
     exact.length > 0 ? exact : incidents.filter(({ id, trigger }) => id.startsWith(text) || trigger === text);
-  const [found, other] = near;
+  const [found, other] = matches;
   if (found === undefined) {
     throw new GrateError(`ack: no incident ${printable(text)} is firing; "grate ack" lists them`);
   }
   if (other !== undefined) {
-    const ids = near.map(({ id }) => id).join(", ");
-    throw new GrateError(`ack: ${printable(text)} matches several incidents, expected one of ${printable(ids)}`);
+    const ids = matches.map(({ id }) => id).join(", ");
+    throw new GrateError(`ack: ${printable(text)} matches multiple incidents; specify one of ${printable(ids)}`);
   }
   return found;
 }

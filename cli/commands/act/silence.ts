@@ -1,4 +1,4 @@
-/** `grate silence` and `grate maintenance`: hold back notifications about matching alerts for a time. */
+/** `grate silence` and `grate maintenance`: temporarily suppress notifications about matching alerts. */
 import { type Command, Option } from "commander";
 import { z } from "zod";
 import { systemClock } from "../../../core/base/clock.js";
@@ -8,53 +8,53 @@ import type { SilenceStatus } from "../../../core/model/alerts/incident.js";
 import { CollectorRejected } from "../../../viewer/client/client.js";
 import { withTimes } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
-import { formatBeginning, formatEnd, formatPreview, formatSilences } from "../../terminal/silences.js";
-import { askControl, change } from "../control-access.js";
-import { asDuration, type CommandDefinition, terminalOptions } from "../options.js";
-import { ask, outputOptions, printLines, printList, type TerminalOptions } from "../terminal.js";
+import { formatEnd, formatPreview, formatSilences, formatStart } from "../../terminal/silences.js";
+import { requestChange, withControlClient } from "../control-access.js";
+import { addTerminalOptions, type CommandDefinition, parseDurationArgument } from "../options.js";
+import { getOutputOptions, printLines, printList, type TerminalOptions, withQueryClient } from "../terminal.js";
 
 export const command: CommandDefinition = {
-  define: (command) => silenceOptions(command),
+  define: (command) => addSilenceOptions(command),
   examples: [
     "grate silence 'node[01-40]' --for 2h --why 'BIOS update'",
     "grate silence --trigger swapping --cluster khab --for 1d --why 'known, being worked on'",
     "grate silence 'node[01-40]' --for 2h --why 'BIOS update' --dry-run",
-    "grate silence                                          list them",
+    "grate silence                                          list silences",
     "grate silence --end s1-4f1c09a2",
   ],
-  run: (hosts: string[], options: SilenceOptions) => silence("silence", hosts, options),
+  run: (hosts: string[], options: SilenceOptions) => runSilence("silence", hosts, options),
 };
 
-/** Options of both commands. */
-export function silenceOptions(command: Command): Command {
-  return terminalOptions(command)
-    .argument("[host...]", "names or lists as hosts are shown: node07, node[01-04]")
-    .addOption(severalOption("--cluster <name>", "only alerts of this cluster; * matches anything"))
-    .addOption(severalOption("--trigger <name>", "only alerts of this trigger"))
-    .addOption(severalOption("--label <name=value>", "only alerts with this label, such as rack=r3"))
-    .addOption(new Option("--for <duration>", "how long it lasts").argParser(asDuration))
-    .option("--why <reason>", "shown to everybody")
-    .option("--dry-run", "only show what it matches and which notifications it holds back")
-    .option("--yes", "confirm names that match nothing, or more than usual")
-    .option("--end <id>", "end it now");
+/** Adds the arguments and options that `grate silence` and `grate maintenance` share. */
+export function addSilenceOptions(command: Command): Command {
+  return addTerminalOptions(command)
+    .argument("[host...]", "host names (as displayed) or host lists, such as node07 or node[01-04]")
+    .addOption(createRepeatableOption("--cluster <name>", "only alerts in this cluster; * matches anything"))
+    .addOption(createRepeatableOption("--trigger <name>", "only alerts from this trigger"))
+    .addOption(createRepeatableOption("--label <name=value>", "only alerts with this label, such as rack=r3"))
+    .addOption(new Option("--for <duration>", "how long to silence the alerts").argParser(parseDurationArgument))
+    .option("--why <reason>", "the reason for silencing the alerts; shown to all users")
+    .option("--dry-run", "only show what would match and which notifications would be suppressed")
+    .option("--yes", "proceed even if a name matches nothing or the selection is unusually broad")
+    .option("--end <id>", "cancel the silence or maintenance with this ID");
 }
 
-/** An option that may be repeated. */
-const severalOption = (flags: string, what: string) =>
-  new Option(flags, what).argParser((value: string, before: readonly string[] = []) => [...before, value]);
+/** Creates an option that may be repeated. */
+const createRepeatableOption = (flags: string, description: string) =>
+  new Option(flags, description).argParser((value: string, previous: readonly string[] = []) => [...previous, value]);
 
 export interface SilenceOptions extends TerminalOptions {
   readonly cluster?: readonly string[];
   readonly trigger?: readonly string[];
   readonly label?: readonly string[];
-  /** Epoch ms; absent: now. */
+  /** Start time in epoch ms. Defaults to now. */
   readonly from?: number;
-  /** ms */
+  /** Duration in ms. */
   readonly for?: number;
   readonly why?: string;
   readonly dryRun?: true;
   readonly yes?: true;
-  /** Id of the silence to end. */
+  /** ID of the silence to cancel. */
   readonly end?: string;
 }
 
@@ -80,72 +80,71 @@ const silenceSchema = previewSchema.extend({
 });
 const endedSchema = z.object({ ended: z.string() });
 
-export async function silence(
+/** Creates, previews, cancels or lists silences, depending on the options. */
+export async function runSilence(
   kind: SilenceStatus["kind"],
   hosts: readonly string[],
   options: SilenceOptions,
 ): Promise<void> {
-  if (options.end !== undefined) return end(kind, options.end, options);
+  if (options.end !== undefined) return cancelSilence(kind, options.end, options);
   const { cluster, trigger, label } = options;
   if (hosts.length === 0 && cluster === undefined && trigger === undefined && label === undefined) {
     if (options.for !== undefined) {
-      throw new UsageError(
-        `${kind}: expected hosts, --cluster, --trigger or --label: a silence needs at least one of them`,
-      );
+      throw new UsageError(`${kind}: at least one host, --cluster, --trigger or --label is required`);
     }
-    return list(options);
+    return listSilences(options);
   }
-  if (options.for === undefined) throw new UsageError(`${kind}: expected --for with a duration such as 2h`);
-  if (options.why === undefined) throw new UsageError(`${kind}: expected --why with a reason`);
+  if (options.for === undefined) throw new UsageError(`${kind}: --for <duration> is required, for example --for 2h`);
+  if (options.why === undefined) throw new UsageError(`${kind}: --why <reason> is required`);
   const body = {
     kind,
     hosts: hosts.length === 0 ? undefined : hosts,
     clusters: cluster,
     triggers: trigger,
-    labels: label === undefined ? undefined : labelsOf(kind, label),
+    labels: label === undefined ? undefined : parseLabels(kind, label),
     fromMs: options.from,
     forMs: options.for,
     why: options.why,
     isConfirmed: options.yes === true,
   };
-  const { json, width } = outputOptions(options);
+  const { json, width } = getOutputOptions(options);
   const nowMs = systemClock.nowMs();
   if (options.dryRun) {
-    const preview = await change(kind, options, "/silence/preview", body, previewSchema);
+    const preview = await requestChange(kind, options, "/silence/preview", body, previewSchema);
     printLines(
-      json ? [printableJson(withTimes(preview))] : ["it would match:", ...formatPreview(preview, nowMs, width)],
+      json ? [printableJson(withTimes(preview))] : ["this would match:", ...formatPreview(preview, nowMs, width)],
     );
     return;
   }
-  const made = await askControl(kind, options, ({ client, user }) =>
-    client.change("/silence", user, body, silenceSchema).catch(explainDoubt),
+  const created = await withControlClient(kind, options, ({ client, user }) =>
+    client.change("/silence", user, body, silenceSchema).catch(rethrowWithAdvice),
   );
-  const { id, what, fromMs, untilMs } = made.silence;
+  const { id, what, fromMs, untilMs } = created.silence;
   // The collector replaces a start time in the past with the current time.
-  const times = [...(fromMs === options.from ? [formatBeginning(fromMs, nowMs)] : []), formatEnd(untilMs, nowMs)];
-  const head = `${kind === "silence" ? "silenced" : "maintenance"}: ${[printable(what), ...times].join(", ")}`;
-  const foot = `to end it earlier: grate ${kind} --end ${id}`;
-  printLines(json ? [printableJson(withTimes(made))] : [head, ...formatPreview(made, nowMs, width), foot]);
+  const times = [...(fromMs === options.from ? [formatStart(fromMs, nowMs)] : []), formatEnd(untilMs, nowMs)];
+  const header = `${kind === "silence" ? "silenced" : "maintenance"}: ${[printable(what), ...times].join(", ")}`;
+  const footer = `to cancel it: grate ${kind} --end ${id}`;
+  printLines(json ? [printableJson(withTimes(created))] : [header, ...formatPreview(created, nowMs, width), footer]);
 }
 
-function explainDoubt(error: unknown): never {
+function rethrowWithAdvice(error: unknown): never {
   if (!(error instanceof CollectorRejected) || error.code !== "unconfirmed") throw error;
   const { code, message } = error;
-  const advice = "look with --dry-run, then confirm with --yes";
+  const advice = "check with --dry-run, then confirm with --yes";
   throw new CollectorRejected(code, `nothing was silenced: ${message}; ${advice}`);
 }
 
-async function end(kind: SilenceStatus["kind"], id: string, options: SilenceOptions): Promise<void> {
-  const answer = await change(kind, options, "/silence/end", { id }, endedSchema);
-  printLines([options.json ? printableJson(answer) : `ended: ${printable(answer.ended)}`]);
+async function cancelSilence(kind: SilenceStatus["kind"], id: string, options: SilenceOptions): Promise<void> {
+  const response = await requestChange(kind, options, "/silence/end", { id }, endedSchema);
+  printLines([options.json ? printableJson(response) : `cancelled: ${printable(response.ended)}`]);
 }
 
-async function list(options: SilenceOptions): Promise<void> {
-  const { silences } = await ask(options, (client, signal) => client.alerts(0, undefined, signal));
+async function listSilences(options: SilenceOptions): Promise<void> {
+  const { silences } = await withQueryClient(options, (client, signal) => client.alerts(0, undefined, signal));
   printList(silences, options, formatSilences, "nothing is silenced");
 }
 
-function labelsOf(kind: string, pairs: readonly string[]): Record<string, string> {
+function parseLabels(kind: string, pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     pairs.map((pair) => {
       const at = pair.indexOf("=");

@@ -1,27 +1,30 @@
-/** `grate backup`: copies a collector's state to a separate directory, even while it is running. */
+/** `grate backup`: copies a collector's state to a separate directory, even while the collector is running. */
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { Option } from "commander";
 import { loadConfiguration } from "../../../app/config/configuration.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { UsageError } from "../../../core/base/errors.js";
-import { stateDirPath } from "../../../core/base/state-dir.js";
-import { placeOf, removeOldest } from "../../../storage/backup/by-time.js";
+import { resolveStateDir } from "../../../core/base/state-dir.js";
+import { getBackupPath, removeOldest } from "../../../storage/backup/by-time.js";
 import { makeBackup } from "../../../storage/backup/make-backup.js";
-import { asCount, type CommandDefinition, configOption, stateOption } from "../options.js";
-import { note } from "../terminal.js";
+import { type CommandDefinition, createConfigOption, createStateOption, parseCount } from "../options.js";
+import { printNote } from "../terminal.js";
 
 export const command: CommandDefinition = {
-  details: "The collector may keep running.",
+  details: "The collector does not need to be stopped.",
   define: (command) =>
     command
-      .addOption(configOption().makeOptionMandatory())
-      .addOption(stateOption())
+      .addOption(createConfigOption().makeOptionMandatory())
+      .addOption(createStateOption())
       .requiredOption("--to <path>", "the directory to create")
-      .option("--force", "replace an existing backup")
+      .option("--force", "delete the --to directory even if it is not a backup")
       .addOption(
-        new Option("--keep <count>", "create a backup named by time in that directory, and keep the newest <count>")
-          .argParser(asCount)
+        new Option(
+          "--keep <count>",
+          "create a timestamped backup in the --to directory and keep the newest <count> backups",
+        )
+          .argParser(parseCount)
           .conflicts("force"),
       ),
   examples: [
@@ -30,7 +33,7 @@ export const command: CommandDefinition = {
     "grate backup -c grate.yaml --to /backup/grate --keep 14",
     "grate restore --from /backup/grate --dry-run     verify the backup",
   ],
-  run: backup,
+  run: runBackup,
 };
 
 export interface BackupCommandOptions {
@@ -38,20 +41,26 @@ export interface BackupCommandOptions {
   readonly state?: string;
   readonly to: string;
   readonly force?: true;
-  /** Number of backups to keep in `to`, each in a directory named by its time; if absent, `to` becomes the backup. */
+  /**
+   * Number of backups to keep under `to`, each in a timestamped subdirectory. If absent, the backup is written directly
+   * to `to`.
+   */
   readonly keep?: number;
 }
 
-/** A progress line on a terminal is printed no more often than this. */
-const PROGRESS_EVERY_MS = 1_000;
+/** Minimum interval between progress lines on a terminal. */
+const PROGRESS_INTERVAL_MS = 1_000;
 
-/** @throws GrateError */
-export async function backup(options: BackupCommandOptions): Promise<void> {
+/**
+ * Creates and verifies a backup, then removes the oldest backups if --keep is given.
+ * @throws GrateError
+ */
+export async function runBackup(options: BackupCommandOptions): Promise<void> {
   const { config, files: configuration } = loadConfiguration(options.config);
-  const stateDir = stateDirPath(options.state, process.env);
+  const stateDir = resolveStateDir(options.state, process.env);
   const { keep } = options;
-  if (keep === 0) throw new UsageError("backup: --keep 0 would keep none, expected 1 or more");
-  const to = keep === undefined ? resolve(options.to) : placeOf(resolve(options.to), systemClock.nowMs());
+  if (keep === 0) throw new UsageError("backup: --keep must be at least 1");
+  const to = keep === undefined ? resolve(options.to) : getBackupPath(resolve(options.to), systemClock.nowMs());
   const interrupt = new AbortController();
   const stop = () => interrupt.abort();
   process.once("SIGINT", stop).once("SIGTERM", stop);
@@ -69,20 +78,20 @@ export async function backup(options: BackupCommandOptions): Promise<void> {
       signal: interrupt.signal,
       progress(done, total) {
         const nowMs = systemClock.monotonicMs();
-        if (!process.stderr.isTTY || nowMs - progressMs < PROGRESS_EVERY_MS) return;
+        if (!process.stderr.isTTY || nowMs - progressMs < PROGRESS_INTERVAL_MS) return;
         progressMs = nowMs;
-        note(`history: ${Math.floor(done * 100)} % of ${sizeText(total)}`);
+        printNote(`history: ${Math.floor(done * 100)} % of ${formatSize(total)}`);
       },
     });
     const seconds = ((systemClock.monotonicMs() - startedMs) / 1_000).toFixed(1);
-    note(`${to}: ${sizeText(bytes)} in ${files} files, created and verified in ${seconds} s`);
+    printNote(`${to}: ${formatSize(bytes)} in ${files} files, created and verified in ${seconds} s`);
     const removed = keep === undefined ? [] : await removeOldest(dirname(to), keep);
-    if (removed.length > 0) note(`removed: ${removed.join(", ")}`);
+    if (removed.length > 0) printNote(`removed: ${removed.join(", ")}`);
   } finally {
     process.off("SIGINT", stop).off("SIGTERM", stop);
   }
 }
 
-function sizeText(bytes: number): string {
+function formatSize(bytes: number): string {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }

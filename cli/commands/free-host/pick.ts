@@ -1,19 +1,26 @@
-/** `grate pick`: hosts with free capacity. */
+/** `grate pick`: finds hosts with free capacity. */
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { Option } from "commander";
 import { systemClock, withDeadline } from "../../../core/base/clock.js";
-import { EXIT, GrateError, messageOf } from "../../../core/base/errors.js";
+import { EXIT, GrateError, getErrorMessage } from "../../../core/base/errors.js";
 import type { PickedHost } from "../../../core/wire/query-port/pick-response.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { formatTable, type TableColumn } from "../../terminal/table.js";
 import type { CommandDefinition } from "../options.js";
-import { note, outputOptions, printLines } from "../terminal.js";
-import { askPick, asNumberUpTo, type NeedOptions, needOptions, tooFew, withBestHost } from "./pick-request.js";
+import { getOutputOptions, printLines, printNote } from "../terminal.js";
+import {
+  addRequirementOptions,
+  createIntegerParser,
+  createShortageError,
+  type RequirementOptions,
+  requestHosts,
+  withBestHost,
+} from "./pick-request.js";
 
-/** Allows for two lost SYNs. */
-export const CONNECT_LIMIT_MS = 5_000;
+/** Connection timeout, long enough to allow for two lost SYN packets. */
+export const CONNECT_TIMEOUT_MS = 5_000;
 
 const FORMATS = {
   names: (hosts) => hosts.map(({ name }) => name),
@@ -25,20 +32,25 @@ const FORMATS = {
 export const command: CommandDefinition = {
   details: "Exits with 1 if too few hosts are suitable, and with 3 if no collector responds.",
   define: (command) =>
-    needOptions(command)
-      .argument("[hosts...]", "only these: names, lists or patterns; hosts in infra are offered only if named here")
-      .addOption(new Option("-n, --count <number>", "how many hosts").argParser(asNumberUpTo(1_000)).default(1))
+    addRequirementOptions(command)
+      .argument(
+        "[hosts...]",
+        "candidate hosts (names, lists or patterns); infra hosts are considered only if named here",
+      )
       .addOption(
-        new Option("--format <format>", "what to print (default: names); mpi is for mpirun --host")
+        new Option("-n, --count <number>", "number of hosts to pick").argParser(createIntegerParser(1_000)).default(1),
+      )
+      .addOption(
+        new Option("--format <format>", "output format (default: names); mpi is for mpirun --host")
           .choices([...Object.keys(FORMATS), "json"])
           .conflicts("json"),
       )
-      .option("--json", "the same as --format json")
-      .option("-v, --verbose", "print a table, and what ruled out the other hosts")
-      .option("--no-header", "omit the header of the table")
+      .option("--json", "same as --format json")
+      .option("-v, --verbose", "print a table and explain why other hosts were excluded")
+      .option("--no-header", "omit the table header")
       .addOption(
         new Option("--connect <port>", "connect stdin and stdout to this port of the best host, for ssh's ProxyCommand")
-          .argParser(asNumberUpTo(65_535))
+          .argParser(createIntegerParser(65_535))
           .conflicts(["count", "format", "json"]),
       ),
   examples: [
@@ -52,7 +64,7 @@ export const command: CommandDefinition = {
   run: pick,
 };
 
-interface PickOptions extends NeedOptions {
+interface PickOptions extends RequirementOptions {
   readonly count: number;
   readonly format?: keyof typeof FORMATS | "json";
   readonly json?: true;
@@ -64,51 +76,59 @@ interface PickOptions extends NeedOptions {
 async function pick(patterns: readonly string[], options: PickOptions): Promise<number> {
   const { count, format = options.json && "json", verbose, connect: port } = options;
   if (port !== undefined) return withBestHost(patterns, options, (host) => forward(host, port, verbose));
-  const answer = await askPick(patterns, options, { count, isWhole: format === "mpi" || format === "hostfile" });
-  const { hosts, summary, excluded } = answer;
+  const response = await requestHosts(patterns, options, { count, isWhole: format === "mpi" || format === "hostfile" });
+  const { hosts, summary, excluded } = response;
   if (format === "json") printLines([printableJson({ hosts, summary, excluded })]);
   else if (format !== undefined || !verbose) printLines(FORMATS[format ?? "names"](hosts));
   if (verbose && hosts.length > 0) {
-    const table = formatTable(columnsOf(hosts), hosts, outputOptions(options));
-    // A format is for a program, so the table must stay out of its way.
+    const table = formatTable(createColumns(hosts), hosts, getOutputOptions(options));
+    // With --format, stdout is meant for other programs, so the table goes to stderr.
     if (format === undefined) printLines(table);
-    else note(table.join("\n"));
+    else printNote(table.join("\n"));
   }
-  if (hosts.length < count) throw tooFew(answer, count);
-  if (verbose) note(printable(summary));
+  if (hosts.length < count) throw createShortageError(response, count);
+  if (verbose) printNote(printable(summary));
   return EXIT.ok;
 }
 
-function columnsOf(hosts: readonly PickedHost[]): TableColumn<PickedHost>[] {
-  const size = (mb: number) => (mb < 10_240 ? `${(mb / 1_024).toFixed(1)} G` : `${Math.floor(mb / 1_024)} G`);
+function createColumns(hosts: readonly PickedHost[]): TableColumn<PickedHost>[] {
+  const formatSize = (mb: number) => (mb < 10_240 ? `${(mb / 1_024).toFixed(1)} G` : `${Math.floor(mb / 1_024)} G`);
   const hasGpus = hosts.some(({ freeGpus }) => freeGpus !== undefined);
   return [
     { title: "HOST", of: ({ name }) => name },
     { title: "LOAD", of: ({ load }) => load.toFixed(1), align: "right" },
     { title: "CORES", of: ({ cores }) => cores, align: "right" },
-    { title: "FREE MEM", of: ({ freeMemoryMb: mb }) => (mb === undefined ? "-" : size(mb)), align: "right" },
+    { title: "FREE MEM", of: ({ freeMemoryMb: mb }) => (mb === undefined ? "-" : formatSize(mb)), align: "right" },
     { title: "FREE GPUS", of: ({ freeGpus = "-" }) => freeGpus, align: "right", isShown: hasGpus },
   ];
 }
 
-/** @returns the exit code when the host has closed the connection; undefined if it could not be opened */
+/**
+ * Connects stdin and stdout to a port on the host. Returns the exit code once the host closes the connection, or
+ * undefined if the connection could not be opened.
+ */
 async function forward({ name, address }: PickedHost, port: number, isVerbose = false): Promise<number | undefined> {
-  const inTime = <T>(work: Promise<T>) =>
-    withDeadline(systemClock, work, CONNECT_LIMIT_MS, () => new Error(`timed out after ${CONNECT_LIMIT_MS / 1_000} s`));
-  // The name is preferred, because monitoring often uses a network that users cannot reach.
-  const isKnown = await inTime(lookup(name)).catch(() => false);
-  const socket = connect({ host: isKnown ? name : address, port }).on("error", () => {});
+  const withTimeout = <T>(promise: Promise<T>) =>
+    withDeadline(
+      systemClock,
+      promise,
+      CONNECT_TIMEOUT_MS,
+      () => new Error(`timed out after ${CONNECT_TIMEOUT_MS / 1_000} s`),
+    );
+  // Prefer the host name to the address, because monitoring often uses a network that users cannot reach.
+  const isResolvable = await withTimeout(lookup(name)).catch(() => false);
+  const socket = connect({ host: isResolvable ? name : address, port }).on("error", () => {});
   try {
-    await inTime(once(socket, "connect"));
+    await withTimeout(once(socket, "connect"));
   } catch (error) {
     socket.destroy();
-    note(`grate: cannot connect to ${name}: ${messageOf(error)}`);
+    printNote(`grate: cannot connect to ${name}: ${getErrorMessage(error)}`);
     return undefined;
   }
-  if (isVerbose) note(`grate: connected to ${name}`);
+  if (isVerbose) printNote(`grate: connected to ${name}`);
   process.stdin.pipe(socket.setNoDelay(true)).pipe(process.stdout, { end: false });
   await once(socket, "end").catch((error: unknown) => {
-    throw new GrateError(`lost the connection to ${name}: ${messageOf(error)}`);
+    throw new GrateError(`lost the connection to ${name}: ${getErrorMessage(error)}`);
   });
   return EXIT.ok;
 }

@@ -1,54 +1,62 @@
-/** `grate ssh`: ssh to the best host, by its real name, so that known_hosts and ssh_config apply as usual. */
+/** `grate ssh`: connects to the best host by its real name, so that known_hosts and ssh_config apply as usual. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants } from "node:os";
 import type { Command } from "commander";
-import { GrateError, messageOf } from "../../../core/base/errors.js";
+import { GrateError, getErrorMessage } from "../../../core/base/errors.js";
 import type { CommandDefinition } from "../options.js";
-import { note } from "../terminal.js";
-import { type NeedOptions, needOptions, withBestHost } from "./pick-request.js";
+import { printNote } from "../terminal.js";
+import { addRequirementOptions, type RequirementOptions, withBestHost } from "./pick-request.js";
 
 export const command: CommandDefinition = {
-  details: "The host is the one that grate pick recommends.",
+  details: "Connects to the host that grate pick recommends.",
   define: (command) =>
-    needOptions(command)
-      .usage("[options] [hosts...] [-- [options of ssh] [command]]")
-      .argument("[hosts...]", "only these: names, lists or patterns; hosts in infra are offered only if named here"),
+    addRequirementOptions(command)
+      .usage("[options] [hosts...] [-- [ssh options] [command]]")
+      .argument(
+        "[hosts...]",
+        "candidate hosts (names, lists or patterns); infra hosts are considered only if named here",
+      ),
   examples: ["grate ssh", "grate ssh --gpus 1 -- python train.py", "grate ssh --memory 64G 'lab*' -- -t -l eva htop"],
-  run(words: readonly string[], options: NeedOptions, { parent }: Command) {
-    // Commander drops the "--".
+  run(words: readonly string[], options: RequirementOptions, { parent }: Command) {
+    // Use the raw arguments, because Commander drops the "--".
     const { rawArgs } = parent as Command & { readonly rawArgs: readonly string[] };
-    const forSsh = rawArgs.includes("--") ? rawArgs.slice(rawArgs.indexOf("--") + 1) : [];
-    return withBestHost(words.slice(0, words.length - forSsh.length), options, ({ name }) => ssh(name, forSsh));
+    const sshArgs = rawArgs.includes("--") ? rawArgs.slice(rawArgs.indexOf("--") + 1) : [];
+    return withBestHost(words.slice(0, words.length - sshArgs.length), options, ({ name }) => runSsh(name, sshArgs));
   },
 };
 
-/** ssh's exit code for its own errors. */
-const SSH_FAILED = 255;
+/** The exit code that ssh uses for its own errors. */
+const SSH_ERROR_EXIT_CODE = 255;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** @returns the exit code of ssh; undefined if it never reached the host, so that the command has certainly not run */
-async function ssh(host: string, args: readonly string[]): Promise<number | undefined> {
-  if (process.stderr.isTTY) note(`grate: connecting to ${host}`);
-  // ssh would wait two minutes for a dead host. Of two values it takes the first, so ours gives way to the user's.
+/**
+ * Runs ssh and returns its exit code. Returns undefined if ssh never reached the host, in which case the remote command
+ * definitely did not run.
+ */
+async function runSsh(host: string, args: readonly string[]): Promise<number | undefined> {
+  if (process.stderr.isTTY) printNote(`grate: connecting to ${host}`);
+  // By default, ssh waits two minutes for an unreachable host. ssh uses the first value given for an option, so omit
+  // our timeout if the user specifies ConnectTimeout.
   const timeout = args.some((word) => /^(?:-o)?ConnectTimeout\b/i.test(word)) ? [] : ["-o", "ConnectTimeout=10"];
   const child = spawn("ssh", [...timeout, host, ...args], { stdio: ["inherit", "inherit", "pipe"] });
-  let start = "";
+  let firstOutput = "";
   child.stderr.on("data", (chunk: Buffer) => {
-    start ||= chunk.toString();
+    firstOutput ||= chunk.toString();
   });
   child.stderr.pipe(process.stderr, { end: false });
-  const pass = (signal: NodeJS.Signals) => child.kill(signal);
-  for (const signal of SIGNALS) process.on(signal, pass);
+  const forwardSignal = (signal: NodeJS.Signals) => child.kill(signal);
+  for (const signal of SIGNALS) process.on(signal, forwardSignal);
   try {
     const [exitCode, signal] = (await once(child, "close")) as [number | null, NodeJS.Signals];
     const failures = [`ssh: connect to host ${host} `, `ssh: Could not resolve hostname ${host}:`];
     const isUnreachable =
-      exitCode === SSH_FAILED && failures.some((text) => start.toLowerCase().startsWith(text.toLowerCase()));
+      exitCode === SSH_ERROR_EXIT_CODE &&
+      failures.some((text) => firstOutput.toLowerCase().startsWith(text.toLowerCase()));
     return isUnreachable ? undefined : (exitCode ?? 128 + constants.signals[signal]);
   } catch (error) {
-    throw new GrateError(`cannot run ssh: ${messageOf(error)}`);
+    throw new GrateError(`cannot run ssh: ${getErrorMessage(error)}`);
   } finally {
-    for (const signal of SIGNALS) process.off(signal, pass);
+    for (const signal of SIGNALS) process.off(signal, forwardSignal);
   }
 }

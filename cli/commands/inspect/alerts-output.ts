@@ -1,32 +1,36 @@
-/** `grate alerts`: active alerts, grouped by hosts in the same state; incidents, silences, notes and the newest events. */
+/** Output of `grate alerts`. */
 import type { Alert, AlertEvent } from "../../../core/model/alerts/alert.js";
-import { subjectOf } from "../../../core/model/alerts/alert-place.js";
+import { formatAlertSubject } from "../../../core/model/alerts/alert-location.js";
 import { isOpen } from "../../../core/model/alerts/note.js";
-import { foldedParts } from "../../../core/model/hosts/host-list.js";
+import { foldHostGroups } from "../../../core/model/hosts/host-list.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
 import { AlertBoard } from "../../../viewer/client/alert-board.js";
 import type { AlertsResult } from "../../../viewer/client/client.js";
 import { formatIncidents, SEVERITY_TONES } from "../../terminal/incidents.js";
 import { formatNotes } from "../../terminal/notes.js";
 import { formatAge, formatTime, type OutputOptions, withTimes } from "../../terminal/output.js";
-import { cut, printable, printableJson } from "../../terminal/printable.js";
+import { printable, printableJson, truncate } from "../../terminal/printable.js";
 import { formatSilences } from "../../terminal/silences.js";
 import { formatTable, type TableColumn } from "../../terminal/table.js";
 
-/** Conditions of grouped alerts are cut to this width; `grate triggers` shows them in full. */
+/** Maximum width of the condition shown for grouped alerts. `grate triggers` shows conditions in full. */
 const CONDITION_WIDTH_MAX = 80;
 
-/** @param nowMs for ages, epoch ms */
+/**
+ * Formats active alerts, grouping hosts in the same state, followed by incidents, silences, notes and recent events.
+ * @param nowMs current time in epoch ms, for computing ages
+ */
 export function formatAlerts(result: AlertsResult, nowMs: number, options: OutputOptions): string[] {
   const { alerts, events } = new AlertBoard(result);
   const { incidents, silences, notes } = result;
-  // Cleared incidents are kept for a while; they are shown until the notification of their end has been sent.
+  // Resolved incidents are retained for some time. Show an incident only until its final notification has been sent.
   const open = incidents.filter(({ firing, next }) => firing > 0 || next !== undefined);
   const openNotes = notes.filter(isOpen);
   if (options.json) return [printableJson(withTimes({ alerts, incidents, silences, notes, events }))];
   const blocks = [
     alerts.length === 0 && options.header ? ["no alerts"] : formatCurrent(alerts, nowMs, options),
-    // Programs that read lines get these from `grate ack`, `grate silence` and `grate note`.
+    // Omit these sections from machine-readable output. Scripts can get them from `grate ack`, `grate silence` and
+    // `grate note`.
     open.length === 0 || !options.header ? [] : formatIncidents(open, nowMs, options),
     silences.length === 0 || !options.header ? [] : formatSilences(silences, nowMs, options),
     openNotes.length === 0 || !options.header ? [] : formatNotes(openNotes, nowMs, options),
@@ -35,38 +39,41 @@ export function formatAlerts(result: AlertsResult, nowMs: number, options: Outpu
   return blocks.flatMap((block, i) => (i > 0 && options.header ? ["", ...block] : block));
 }
 
-/** Alerts that share a line. */
+/** A group of alerts shown on one line. */
 type Group = readonly [Alert, ...Alert[]];
 
 function formatCurrent(alerts: readonly Alert[], nowMs: number, options: OutputOptions): string[] {
   const groups = groupBy(alerts, (alert) =>
-    JSON.stringify([alert.trigger, alert.labels["cluster"], alert.state, audienceKey(alert)]),
+    JSON.stringify([alert.trigger, alert.labels["cluster"], alert.state, getAudienceKey(alert)]),
   );
-  const several = new Set(alerts.flatMap((alert) => alert.labels["cluster"] ?? [])).size > 1;
-  const isAsked = alerts.some(({ audience }) => audience !== undefined);
-  const oldestMs = (group: Group) => Math.min(...group.map((alert) => alert.firedAtMs || alert.activeAtMs));
-  const evidenceOf = ([first, ...others]: Group) =>
-    others.length === 0 ? first.evidence : cut(printable(first.condition), CONDITION_WIDTH_MAX);
+  const hasSeveralClusters = new Set(alerts.flatMap((alert) => alert.labels["cluster"] ?? [])).size > 1;
+  const hasAudience = alerts.some(({ audience }) => audience !== undefined);
+  const getOldestMs = (group: Group) => Math.min(...group.map((alert) => alert.firedAtMs || alert.activeAtMs));
+  const formatEvidence = ([first, ...others]: Group) =>
+    others.length === 0 ? first.evidence : truncate(printable(first.condition), CONDITION_WIDTH_MAX);
   const columns: TableColumn<Group>[] = [
     { title: "SEVERITY", of: ([{ severity }]) => ({ text: severity, tone: SEVERITY_TONES[severity] }) },
     { title: "STATE", of: ([{ state }]) => state },
-    { title: "SINCE", align: "right", of: (group) => formatAge(nowMs, oldestMs(group)) },
+    { title: "SINCE", align: "right", of: (group) => formatAge(nowMs, getOldestMs(group)) },
     { title: "TRIGGER", fit: "cut", of: ([{ trigger }]) => trigger },
-    { title: "CLUSTER", fit: "cut", isShown: several, of: ([{ labels }]) => labels["cluster"] ?? "" },
-    { title: "HOSTS", fit: "wrap", of: subjectsOf },
-    { title: "EVIDENCE", fit: "wrap", of: evidenceOf },
-    { title: "NOTIFIED", fit: "wrap", isShown: isAsked, of: (group) => audienceText(group, nowMs) },
+    { title: "CLUSTER", fit: "cut", isShown: hasSeveralClusters, of: ([{ labels }]) => labels["cluster"] ?? "" },
+    { title: "HOSTS", fit: "wrap", of: formatSubjects },
+    { title: "EVIDENCE", fit: "wrap", of: formatEvidence },
+    { title: "NOTIFIED", fit: "wrap", isShown: hasAudience, of: (group) => formatAudience(group, nowMs) },
   ];
   return formatTable(columns, [...groups.values()], options);
 }
 
-/** Equal for alerts with the same receivers in the same state. */
-function audienceKey({ audience }: Alert): unknown {
+/** Returns a key for grouping alerts that have the same receivers and the same notification state. */
+function getAudienceKey({ audience }: Alert): unknown {
   return [audience?.held, audience?.notices.map(({ receiver, state }) => [receiver, state])];
 }
 
-/** Who is notified of them, and when: "ops 5m ago, gpu-team in 25s"; "nobody: caused by host-down"; "ops 5m ago: acknowledged by eva". */
-function audienceText(alerts: Group, nowMs: number): string {
+/**
+ * Describes who is notified of the alerts, and when: "ops 5m ago, gpu-team in 25s", "nobody: caused by host-down" or
+ * "ops 5m ago: acknowledged by eva".
+ */
+function formatAudience(alerts: Group, nowMs: number): string {
   const [{ audience }] = alerts;
   if (audience === undefined) return "";
   const { held } = audience;
@@ -81,15 +88,17 @@ function audienceText(alerts: Group, nowMs: number): string {
   return `${notices.length === 0 ? "nobody" : notices.join(", ")}: ${held}`;
 }
 
-/** Names of hosts, racks or sources, folded as in node[01-04]. */
-function subjectsOf(alerts: readonly Alert[]): string {
-  const parts = foldedParts(alerts.map(({ labels }) => printable(subjectOf(labels))));
-  // Subjects with several labels contain commas.
+/** Formats host, rack or source names, compressed into ranges such as node[01-04]. */
+function formatSubjects(alerts: readonly Alert[]): string {
+  const parts = foldHostGroups(alerts.map(({ labels }) => printable(formatAlertSubject(labels))));
+  // Use semicolons if any subject contains a comma, which happens when a subject has several labels.
   return parts.join(parts.some((part) => part.includes(", ")) ? "; " : ",");
 }
 
-/** `argv` is present only for users who may see it. */
-function messageWithCommand({ message, details: { argv } }: AlertEvent): string {
+/**
+ * Returns an event's message, followed by the command line if `argv` is present. Only authorized users receive `argv`.
+ */
+function formatEventMessage({ message, details: { argv } }: AlertEvent): string {
   return argv === undefined ? message : `${message}: ${(JSON.parse(argv) as string[]).join(" ")}`;
 }
 
@@ -97,7 +106,7 @@ function formatEvents(events: readonly AlertEvent[], options: OutputOptions): st
   const columns: TableColumn<AlertEvent>[] = [
     { title: "TIME", of: ({ timeMs }) => formatTime(timeMs) },
     { title: "EVENT", of: ({ kind }) => kind },
-    { title: "MESSAGE", fit: "wrap", of: messageWithCommand },
+    { title: "MESSAGE", fit: "wrap", of: formatEventMessage },
   ];
   return formatTable(columns, events, options);
 }

@@ -1,81 +1,94 @@
-/** `grate doctor`: what needs a look, in sentences, each with what to do. */
-import type { ForgeryAnswer } from "../../../core/control-port/forgery-response.js";
-import { isClockOff } from "../../../core/model/hosts/source.js";
+/** Formats the output of `grate doctor`, which describes each problem that needs attention and suggests a fix. */
+import type { ForgeryResponse } from "../../../core/control-port/forgery-response.js";
+import { isClockSkewed } from "../../../core/model/hosts/source.js";
 import type { Disagreement, ScheduledNodes } from "../../../core/model/jobs/disagreements.js";
 import { formatDuration } from "../../../core/model/util/duration.js";
 import type { CollectorReport } from "../../terminal/collector-report.js";
-import { type Finding, findingOf } from "../../terminal/disagreements.js";
-import { count, type OutputOptions } from "../../terminal/output.js";
+import { describeDisagreement, type Finding } from "../../terminal/disagreements.js";
+import { type OutputOptions, pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
-import { paint } from "../../terminal/style.js";
+import { colorize } from "../../terminal/style.js";
 import { wrap } from "../../terminal/table.js";
 
-export interface Examination {
+export interface Diagnosis {
   readonly report: CollectorReport;
   readonly schedulers: readonly ScheduledNodes[];
   readonly disagreements: readonly Disagreement[];
-  readonly forgery: ForgeryAnswer | undefined;
+  readonly forgery: ForgeryResponse | undefined;
 }
 
-/** @returns problems of Grate itself */
-export function ownFindings({ faults = [], notes = [], sources }: CollectorReport): Finding[] {
+/** Lists problems with Grate itself: errors, notes, failing sources and skewed clocks. */
+export function findGrateProblems({ faults = [], notes = [], sources }: CollectorReport): Finding[] {
   const findings = [...faults, ...notes].map((what) => ({ what, advice: "" }));
   for (const { name, state, message, skewMs } of sources) {
     if (state === "failing") findings.push({ what: `${name} is failing: ${message}`, advice: "" });
-    if (!isClockOff(skewMs)) continue;
-    const off = `${formatDuration(Math.abs(skewMs))} ${skewMs > 0 ? "ahead" : "behind"}`;
+    if (!isClockSkewed(skewMs)) continue;
+    const skew = `${formatDuration(Math.abs(skewMs))} ${skewMs > 0 ? "ahead" : "behind"}`;
     findings.push({
-      what: `the clock of ${name} is ${off}`,
-      advice: "Values are not affected, but its logs are: set the clock by NTP.",
+      what: `the clock of ${name} is ${skew}`,
+      advice: "This affects log timestamps but not metric values. Synchronize the clock with NTP.",
     });
   }
   return findings.map(({ what, advice }) => ({ what: printable(what), advice }));
 }
 
-/** Nothing is wrong, but a person should decide. @returns what users of nodes could do */
-function risks({ sources, triggers }: ForgeryAnswer = { sources: [], triggers: [] }): Finding[] {
+/**
+ * Lists the ways in which users on the nodes could abuse the setup. These are not errors, but an administrator should
+ * review them.
+ */
+function findRisks({ sources, triggers }: ForgeryResponse = { sources: [], triggers: [] }): Finding[] {
   if (sources.length === 0 || triggers.length === 0) return [];
-  const [from, run] = [sources, triggers].map((names) => printable(names.join(", ")));
+  const [sourceNames, triggerNames] = [sources, triggers].map((names) => printable(names.join(", ")));
   return [
     {
-      what: `Any user of a node can send values for other hosts to ${from}, and so make ${run} run commands on them.`,
+      what: `Any user on a node can send forged values for other hosts to ${sourceNames}, causing ${triggerNames} to run commands on those hosts.`,
       advice:
         'If all packets come from grate-sensor, set "require-privileged-port: true" for the source. gmond and gmetric do not work ' +
-        'with it: then let "only-if" of the commands check the host itself.',
+        'with that setting; if you use them, have the commands\' "only-if" check the host itself.',
     },
   ];
 }
 
-/** @returns lines */
+/** Formats the findings and risks as text or JSON, or reports that no problems were found. */
 export function formatDoctor(
-  { report, schedulers, disagreements, forgery }: Examination,
+  { report, schedulers, disagreements, forgery }: Diagnosis,
   options: OutputOptions,
 ): string[] {
-  const own = ownFindings(report);
+  const grateProblems = findGrateProblems(report);
   if (options.json) {
-    const about = disagreements.map((one) => ({ ...one, ...findingOf(one) }));
-    const agrees = own.length + about.length === 0;
-    return [printableJson({ agrees, disagreements: about, grate: own, risks: risks(forgery) })];
+    const schedulerFindings = disagreements.map((disagreement) => ({
+      ...disagreement,
+      ...describeDisagreement(disagreement),
+    }));
+    const isHealthy = grateProblems.length + schedulerFindings.length === 0;
+    return [
+      printableJson({
+        agrees: isHealthy,
+        disagreements: schedulerFindings,
+        grate: grateProblems,
+        risks: findRisks(forgery),
+      }),
+    ];
   }
-  const findings = [...disagreements.map(findingOf), ...own];
-  const well = findings.length === 0 ? wrap(healthyText(schedulers), options.width) : [];
-  const lines = formatFindings([...findings, ...risks(forgery)], options);
-  return well.length > 0 && lines.length > 0 ? [...well, "", ...lines] : [...well, ...lines];
+  const findings = [...disagreements.map(describeDisagreement), ...grateProblems];
+  const healthyLines = findings.length === 0 ? wrap(formatHealthy(schedulers), options.width) : [];
+  const lines = formatFindings([...findings, ...findRisks(forgery)], options);
+  return healthyLines.length > 0 && lines.length > 0 ? [...healthyLines, "", ...lines] : [...healthyLines, ...lines];
 }
 
 function formatFindings(findings: readonly Finding[], options: OutputOptions): string[] {
   return findings.flatMap(({ what, advice }, i) => [
     ...(i > 0 ? [""] : []),
-    ...wrap(what, options.width).map((line) => paint(line, "warning", options.color)),
+    ...wrap(what, options.width).map((line) => colorize(line, "warning", options.color)),
     ...(advice === "" ? [] : wrap(advice, options.width - INDENT.length).map((line) => `${INDENT}${line}`)),
   ]);
 }
 
 const INDENT = "  ";
 
-function healthyText(schedulers: readonly ScheduledNodes[]): string {
+function formatHealthy(schedulers: readonly ScheduledNodes[]): string {
   if (schedulers.length === 0)
-    return "Grate works. No scheduler is configured, so there is nothing to compare Ganglia with.";
-  const about = schedulers.map(({ source, nodes }) => `${printable(source)} (${count(nodes.length, "node")})`);
-  return `Grate works, and Ganglia agrees with ${about.join(", ")}.`;
+    return "Grate is working. No scheduler is configured, so there is nothing to compare Ganglia with.";
+  const names = schedulers.map(({ source, nodes }) => `${printable(source)} (${pluralize(nodes.length, "node")})`);
+  return `Grate is working, and Ganglia agrees with ${names.join(", ")}.`;
 }

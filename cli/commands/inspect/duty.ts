@@ -1,16 +1,16 @@
-/** `grate duty`. */
+/** `grate duty`: shows who is on duty now and next. */
 import { systemClock } from "../../../core/base/clock.js";
-import { dutyAnswerSchema } from "../../../core/control-port/duty-response.js";
+import { dutyResponseSchema } from "../../../core/control-port/duty-response.js";
 import { readControl } from "../control-access.js";
-import { type CommandDefinition, terminalOptions } from "../options.js";
-import { outputOptions, printLines, type TerminalOptions } from "../terminal.js";
+import { addTerminalOptions, type CommandDefinition } from "../options.js";
+import { getOutputOptions, printLines, type TerminalOptions } from "../terminal.js";
 import { formatDuty } from "./duty-output.js";
 
 export const command: CommandDefinition = {
-  define: terminalOptions,
+  define: addTerminalOptions,
   examples: ["grate duty", "grate duty --json | jq -r '.rosters[0].turns[0].receivers[]'"],
   async run(options: TerminalOptions): Promise<void> {
-    const answer = await readControl("duty", options, "/duty", {}, dutyAnswerSchema);
-    printLines(formatDuty(answer, systemClock.nowMs(), outputOptions(options)));
+    const response = await readControl("duty", options, "/duty", {}, dutyResponseSchema);
+    printLines(formatDuty(response, systemClock.nowMs(), getOutputOptions(options)));
   },
 };

@@ -1,22 +1,26 @@
-/** `grate explain`. */
+/** `grate explain`: shows a host's jobs, their resource usage, and the host's alerts. */
 import { systemClock } from "../../../core/base/clock.js";
 import { GrateError } from "../../../core/base/errors.js";
-import { explainAnswerSchema } from "../../../core/control-port/idle-response.js";
+import { explainResponseSchema } from "../../../core/control-port/idle-response.js";
 import { printable } from "../../terminal/printable.js";
 import { readControl } from "../control-access.js";
-import { type CommandDefinition, terminalOptions } from "../options.js";
-import { outputOptions, printLines, type TerminalOptions } from "../terminal.js";
+import { addTerminalOptions, type CommandDefinition } from "../options.js";
+import { getOutputOptions, printLines, type TerminalOptions } from "../terminal.js";
 import { formatExplanation } from "./explain-output.js";
 
 export const command: CommandDefinition = {
-  define: (command) => terminalOptions(command).argument("<host>", "its name in Ganglia or in the scheduler"),
+  define: (command) => addTerminalOptions(command).argument("<host>", "the host's name in Ganglia or in the scheduler"),
   examples: ["grate explain node07", "grate explain node07 --state /var/lib/grate --json"],
   run: explain,
 };
 
+/**
+ * Prints the state of every host with the given name.
+ * @throws GrateError if there is no such host
+ */
 export async function explain(host: string, options: TerminalOptions): Promise<void> {
-  const { hosts } = await readControl("explain", options, "/explain", { host }, explainAnswerSchema);
+  const { hosts } = await readControl("explain", options, "/explain", { host }, explainResponseSchema);
   if (hosts.length === 0)
-    throw new GrateError(`explain: no host is called ${printable(host)}; "grate hosts" lists them`);
-  printLines(formatExplanation(hosts, systemClock.nowMs(), outputOptions(options)));
+    throw new GrateError(`explain: there is no host named ${printable(host)}; "grate hosts" lists them`);
+  printLines(formatExplanation(hosts, systemClock.nowMs(), getOutputOptions(options)));
 }

@@ -1,36 +1,45 @@
-/** `grate jobs`: current and past jobs, and how much of their hosts they use. */
+/** `grate jobs`: lists current and past jobs and their host utilization. */
 import { Option } from "commander";
 import { z } from "zod";
 import { systemClock } from "../../../core/base/clock.js";
 import { UsageError } from "../../../core/base/errors.js";
 import { expandHosts } from "../../../core/config/host-pattern.js";
-import { idleAnswerSchema } from "../../../core/control-port/idle-response.js";
-import { type JobsAnswer, jobsAnswerSchema } from "../../../core/control-port/jobs-response.js";
+import { idleResponseSchema } from "../../../core/control-port/idle-response.js";
+import { type JobsResponse, jobsResponseSchema } from "../../../core/control-port/jobs-response.js";
 import type { JobRecord } from "../../../core/model/jobs/scheduler.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { ControlClient } from "../../../viewer/client/control-client.js";
 import { formatIdle } from "../../terminal/idle.js";
-import { count } from "../../terminal/output.js";
+import { pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
-import { askControl, change, readControl } from "../control-access.js";
-import { asCount, asDuration, type CommandDefinition, terminalOptions } from "../options.js";
-import { outputOptions, printLines, type TerminalOptions } from "../terminal.js";
+import { readControl, requestChange, withControlClient } from "../control-access.js";
+import { addTerminalOptions, type CommandDefinition, parseCount, parseDurationArgument } from "../options.js";
+import { getOutputOptions, printLines, type TerminalOptions } from "../terminal.js";
 import { formatJobs } from "./jobs-output.js";
 
 export const command: CommandDefinition = {
-  details: "By default, it lists the jobs of the last day.",
+  details: "By default, lists jobs from the last 24 hours.",
   define: (command) =>
-    terminalOptions(command)
-      .argument("[host...]", "only jobs on these hosts, names or lists: node07, node[01-04]")
-      .option("--user <name>", "only jobs of this user")
-      .option("--id <id>", "one job, or all jobs of an array, however old; with several schedulers: pbs/48213")
-      .option("--cluster <name>", "only jobs of this cluster")
-      .addOption(new Option("--since <duration>", "jobs that ran within this time (default: 1d)").argParser(asDuration))
+    addTerminalOptions(command)
+      .argument("[host...]", "only jobs on these hosts, such as node07 or node[01-04]")
+      .option("--user <name>", "only this user's jobs")
+      .option(
+        "--id <id>",
+        "show this job or job array, regardless of age; with multiple schedulers, prefix the ID with the source, as in pbs/48213",
+      )
+      .option("--cluster <name>", "only jobs in this cluster")
+      .addOption(
+        new Option("--since <duration>", "only jobs that ran within this period (default: 1d)").argParser(
+          parseDurationArgument,
+        ),
+      )
       .addOption(new Option("--running", "only running jobs").conflicts(["ended", "since"]))
       .option("--ended", "only jobs that have ended")
-      .addOption(new Option("--limit <count>", "at most this many, newest first").argParser(asCount).default(50))
       .addOption(
-        new Option("--idle", "list the allocated hosts that are hardly used instead, with the likely cause").conflicts([
+        new Option("--limit <count>", "maximum number of jobs to list, newest first").argParser(parseCount).default(50),
+      )
+      .addOption(
+        new Option("--idle", "list allocated but mostly idle hosts and the likely cause, instead of jobs").conflicts([
           "user",
           "id",
           "cluster",
@@ -44,7 +53,7 @@ export const command: CommandDefinition = {
       .addOption(
         new Option(
           "--erase-user <name>",
-          "erase a user's name, accounts and names of jobs in all records; the audit log keeps the request",
+          "erase a user's name, accounts and job names from all records; the request itself remains in the audit log",
         ).conflicts(["user", "id", "cluster", "since", "running", "ended"]),
       ),
   examples: [
@@ -54,16 +63,16 @@ export const command: CommandDefinition = {
     "grate jobs --id 48213 --json",
     "grate jobs --idle",
     "grate jobs --idle --json | jq '.idle[] | select(.cause == \"paging\").host'",
-    "grate jobs --erase-user eva                            she has left",
+    "grate jobs --erase-user eva                            after the user has left",
   ],
-  run: jobs,
+  run: listJobs,
 };
 
 export interface JobsOptions extends TerminalOptions {
   readonly user?: string;
   readonly id?: string;
   readonly cluster?: string;
-  /** How far back, ms. */
+  /** How far back to look, in ms. */
   readonly since?: number;
   readonly ended?: true;
   readonly running?: true;
@@ -72,71 +81,76 @@ export interface JobsOptions extends TerminalOptions {
   readonly eraseUser?: string;
 }
 
-/** Each host takes a separate request. */
+/** Maximum number of hosts to filter by. Each host requires a separate request. */
 const HOSTS_MAX = 200;
 
-export async function jobs(hosts: readonly string[], options: JobsOptions): Promise<void> {
+/** Lists the matching jobs or the idle hosts, or erases a user's data, depending on the options. */
+export async function listJobs(hosts: readonly string[], options: JobsOptions): Promise<void> {
   if (options.eraseUser !== undefined) return eraseUser(options.eraseUser, options);
   if (options.idle) {
     if (hosts.length > 0)
       throw new UsageError("jobs: --idle cannot be used with hosts; for one host, use grate explain HOST");
     return listIdleHosts(options);
   }
-  const named = expandHosts(hosts.join(","), HOSTS_MAX);
-  if (named === undefined) {
-    throw new UsageError(`jobs: expected names or lists of hosts such as node[01-04], at most ${HOSTS_MAX} hosts`);
+  const hostNames = expandHosts(hosts.join(","), HOSTS_MAX);
+  if (hostNames === undefined) {
+    throw new UsageError(`jobs: expected host names or host lists such as node[01-04] (at most ${HOSTS_MAX} hosts)`);
   }
   const nowMs = systemClock.nowMs();
-  const answers: JobsAnswer[] = [];
-  for (const host of named.length === 0 ? [""] : named) {
-    answers.push(await askControl("jobs", options, ({ client }) => askJobs(client, host, nowMs, options)));
+  const responses: JobsResponse[] = [];
+  for (const host of hostNames.length === 0 ? [""] : hostNames) {
+    responses.push(await withControlClient("jobs", options, ({ client }) => fetchJobs(client, host, nowMs, options)));
   }
-  const answer = joined(answers, options);
+  const response = mergeResponses(responses, options);
   const { id, user, cluster, ended } = options;
-  // Numbers of waiting jobs cover all jobs, so they are omitted if only some were requested.
-  const isOfSome = named.length > 0 || [id, user, cluster, ended].some((one) => one !== undefined);
-  const schedulers = isOfSome ? answer.schedulers.map(({ waiting: _, ...known }) => known) : answer.schedulers;
-  printLines(formatJobs({ ...answer, schedulers }, nowMs, outputOptions(options)));
+  // The waiting job counts cannot be filtered, so they are omitted if a filter is set.
+  const isFiltered = hostNames.length > 0 || [id, user, cluster, ended].some((filter) => filter !== undefined);
+  const schedulers = isFiltered
+    ? response.schedulers.map(({ waiting: _, ...scheduler }) => scheduler)
+    : response.schedulers;
+  printLines(formatJobs({ ...response, schedulers }, nowMs, getOutputOptions(options)));
 }
 
-/** By default, asks for jobs of the last day; with an id, of any age. */
-function askJobs(
+/** Fetches the jobs that match the options. By default, only the last day is searched, unless a job ID is given. */
+function fetchJobs(
   client: ControlClient,
   host: string,
   nowMs: number,
   options: JobsOptions,
-): Promise<JobsAnswer | undefined> {
+): Promise<JobsResponse | undefined> {
   const { id = "", user = "", cluster = "", since = id === "" ? DAY_MS : nowMs, running, ended, limit } = options;
   const fromMs = running ? nowMs : nowMs - since;
   const state = running ? "running" : ended ? "ended" : "";
   const parameters = { from: Math.max(0, fromMs) / 1_000, limit, id, user, cluster, host, state };
-  return client.read("/jobs", parameters, jobsAnswerSchema);
+  return client.read("/jobs", parameters, jobsResponseSchema);
 }
 
-/** A job that runs on several of the hosts appears only once. */
-function joined(answers: readonly JobsAnswer[], { limit }: JobsOptions): Omit<JobsAnswer, "running"> {
-  const keyOf = ({ source, id, startMs }: JobRecord) => [source, id, startMs].join("\0");
-  const byKey = new Map(answers.flatMap((answer) => answer.jobs).map((job) => [keyOf(job), job]));
-  const wanted = [...byKey.values()].sort((a, b) => b.startMs - a.startMs);
+/**
+ * Merges the responses for several hosts, newest job first. A job that runs on several of the hosts appears only once.
+ */
+function mergeResponses(responses: readonly JobsResponse[], { limit }: JobsOptions): Omit<JobsResponse, "running"> {
+  const getKey = ({ source, id, startMs }: JobRecord) => [source, id, startMs].join("\0");
+  const byKey = new Map(responses.flatMap((response) => response.jobs).map((job) => [getKey(job), job]));
+  const sorted = [...byKey.values()].sort((a, b) => b.startMs - a.startMs);
   return {
-    jobs: wanted.slice(0, limit),
-    schedulers: answers[0]?.schedulers ?? [],
-    more: wanted.length > limit || answers.some(({ more }) => more),
+    jobs: sorted.slice(0, limit),
+    schedulers: responses[0]?.schedulers ?? [],
+    more: sorted.length > limit || responses.some(({ more }) => more),
   };
 }
 
 async function listIdleHosts(options: TerminalOptions): Promise<void> {
-  const response = await readControl("jobs", options, "/idle", {}, idleAnswerSchema);
-  printLines(formatIdle(response, systemClock.nowMs(), outputOptions(options)));
+  const response = await readControl("jobs", options, "/idle", {}, idleResponseSchema);
+  printLines(formatIdle(response, systemClock.nowMs(), getOutputOptions(options)));
 }
 
 const erasedSchema = z.object({ jobs: z.number(), damagedFiles: z.array(z.string()) });
 
 async function eraseUser(user: string, options: JobsOptions): Promise<void> {
-  const erased = await change("jobs", options, "/jobs/erase-user", { user }, erasedSchema);
+  const erased = await requestChange("jobs", options, "/jobs/erase-user", { user }, erasedSchema);
   if (options.json) printLines([printableJson(erased)]);
-  else printLines([`erased: user, account and name of ${count(erased.jobs, "job")}`]);
+  else printLines([`erased the user, account and job name from ${pluralize(erased.jobs, "job")}`]);
   for (const file of erased.damagedFiles) {
-    process.stderr.write(`grate: ${printable(file)} is damaged and may still have the name; delete it\n`);
+    process.stderr.write(`grate: ${printable(file)} is damaged and may still contain the name; delete it\n`);
   }
 }

@@ -1,38 +1,48 @@
-/** `grate runbook`: what to do about a built-in trigger. It needs no collector and no network. */
+/** `grate runbook`: prints the runbook for a built-in trigger. It works offline and without a collector. */
 import { UsageError } from "../../../core/base/errors.js";
-import { closest } from "../../../core/config/suggest.js";
-import { aboutHost, isPlainHost } from "../../../core/model/alerts/runbook.js";
-import { meaningOf, RUNBOOKS } from "../../../core/runbooks/texts.js";
+import { findClosest } from "../../../core/config/suggest.js";
+import { isPlainHost, substituteHost } from "../../../core/model/alerts/runbook.js";
+import { getRunbookSummary, RUNBOOKS } from "../../../core/runbooks/texts.js";
 import { formatTable, type TableColumn } from "../../terminal/table.js";
 import type { CommandDefinition } from "../options.js";
-import { outputOptions, printLines } from "../terminal.js";
+import { getOutputOptions, printLines } from "../terminal.js";
 
 export const command: CommandDefinition = {
-  details: "Without a name, it lists the runbooks. It needs no collector.",
+  details: "With no name, lists the runbooks. Does not require a running collector.",
   define: (command) =>
-    command.argument("[trigger]", "its name").argument("[host]", "the host to insert into its commands"),
-  examples: ["grate runbook", "grate runbook host-down", "grate runbook cpu-too-hot cn042            ready to paste"],
-  run: runbook,
+    command
+      .argument("[trigger]", "the trigger name")
+      .argument("[host]", "the host name to substitute into the runbook's commands"),
+  examples: [
+    "grate runbook",
+    "grate runbook host-down",
+    "grate runbook cpu-too-hot cn042            with the host name filled in",
+  ],
+  run: printRunbook,
 };
 
-/** @param name of the trigger; undefined lists all runbooks @param host to insert into the commands */
-export function runbook(name: string | undefined, host: string | undefined): void {
+/**
+ * Prints a trigger's runbook, or lists all runbooks.
+ * @param name the trigger's name; undefined lists all runbooks
+ * @param host the host to insert into the commands
+ */
+export function printRunbook(name: string | undefined, host: string | undefined): void {
   if (name === undefined) {
     const columns: TableColumn<[trigger: string, text: string]>[] = [
       { title: "RUNBOOK", of: ([trigger]) => trigger },
-      { title: "MEANING", fit: "wrap", of: ([, text]) => meaningOf(text) },
+      { title: "MEANING", fit: "wrap", of: ([, text]) => getRunbookSummary(text) },
     ];
-    printLines(formatTable(columns, [...RUNBOOKS], outputOptions({ header: true })));
+    printLines(formatTable(columns, [...RUNBOOKS], getOutputOptions({ header: true })));
     return;
   }
   const text = RUNBOOKS.get(name);
   if (text === undefined) {
-    const near = closest(name, RUNBOOKS.keys());
-    const hint = near === undefined ? '"grate runbook" lists them' : `did you mean ${near}?`;
+    const suggestion = findClosest(name, RUNBOOKS.keys());
+    const hint = suggestion === undefined ? '"grate runbook" lists them' : `did you mean ${suggestion}?`;
     throw new UsageError(`runbook: there is no runbook for ${JSON.stringify(name)}; ${hint}`);
   }
   if (host !== undefined && !isPlainHost(host)) {
-    throw new UsageError(`runbook: expected the name of one host, found ${JSON.stringify(host)}`);
+    throw new UsageError(`runbook: expected a single host name, found ${JSON.stringify(host)}`);
   }
-  printLines([aboutHost(text, host ?? "").trimEnd()]);
+  printLines([substituteHost(text, host ?? "").trimEnd()]);
 }

@@ -3,12 +3,12 @@
 import type { ReceiverStatus, SourceHealth, SourceState, StoreStatus } from "../../../core/model/hosts/source.js";
 import { formatDuration } from "../../../core/model/util/duration.js";
 import type { CollectorReport } from "../../terminal/collector-report.js";
+import { formatOutage } from "../../terminal/outage.js";
 import { formatAge, formatTime, type OutputOptions } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import type { Tone } from "../../terminal/style.js";
-import { downCell, summariesTable } from "../../terminal/summaries.js";
+import { formatDownCell, formatSummariesTable } from "../../terminal/summaries.js";
 import { type Cell, formatTable, type TableColumn, wrap } from "../../terminal/table.js";
-import { unansweredText } from "../../terminal/unresponsive.js";
 
 const TONES: Readonly<Record<SourceState, Tone>> = Object.freeze({
   starting: "warning",
@@ -17,40 +17,43 @@ const TONES: Readonly<Record<SourceState, Tone>> = Object.freeze({
   stopped: "quiet",
 });
 
-/** Without this note, missing errors would look like a healthy collector. */
-const WITHOUT_TOKEN =
+/**
+ * The note shown when no control token is available. Errors are hidden in that case, so the collector could otherwise
+ * appear healthy.
+ */
+const NO_TOKEN_NOTE =
   "NOTE: errors are shown only to users who can read the token in the collector's state directory (--state)";
 
-/** @returns lines */
+/** Formats the collector's report as lines of text or JSON. */
 export function formatStatus(report: CollectorReport, options: OutputOptions): string[] {
-  if (options.json) return [printableJson(plain(report))];
-  // Uses the collector's clock, which may differ from ours.
+  if (options.json) return [printableJson(toPlainReport(report))];
+  // Use the collector's clock, which may differ from ours.
   const nowMs = report.startedMs + report.uptimeMs;
   const blocks = [
-    options.header ? facts(report, options.width) : [],
-    sources(report, nowMs, options),
-    clusters(report, nowMs, options),
-    summariesTable(report.summaries ?? [], nowMs, options),
-    options.header ? stores(report, options) : [],
-    options.header ? receivers(report, options) : [],
+    options.header ? formatOverview(report, options.width) : [],
+    formatSources(report, nowMs, options),
+    formatClusters(report, nowMs, options),
+    formatSummariesTable(report.summaries ?? [], nowMs, options),
+    options.header ? formatStores(report, options) : [],
+    options.header ? formatReceivers(report, options) : [],
   ].filter((block) => block.length > 0);
   return blocks.flatMap((block, i) => (i > 0 && options.header ? ["", ...block] : block));
 }
 
-function facts(report: CollectorReport, width: number): string[] {
-  const up = formatDuration(Math.floor(report.uptimeMs / 1_000) * 1_000).replace(/^0ms$/, "0s");
+function formatOverview(report: CollectorReport, width: number): string[] {
+  const uptime = formatDuration(Math.floor(report.uptimeMs / 1_000) * 1_000).replace(/^0ms$/, "0s");
   return [
-    printable(`grate ${report.version}, up ${up}, frame ${report.frame}`),
-    ...(report.faults === undefined ? [WITHOUT_TOKEN] : []),
-    ...(report.faults ?? []).map((fault) => printable(`FAULT: ${fault}`)),
+    printable(`grate ${report.version}, up ${uptime}, frame ${report.frame}`),
+    ...(report.faults === undefined ? [NO_TOKEN_NOTE] : []),
+    ...(report.faults ?? []).map((problem) => printable(`ERROR: ${problem}`)),
     ...(report.notes ?? []).map((note) => printable(`NOTE: ${note}`)),
   ].flatMap((line) => wrap(line, width));
 }
 
-function sources(report: CollectorReport, nowMs: number, options: OutputOptions): string[] {
+function formatSources(report: CollectorReport, nowMs: number, options: OutputOptions): string[] {
   if (report.sources.length === 0) return options.header ? ["no sources"] : [];
-  const messageOf = ({ message, address, skewMs }: SourceHealth) =>
-    [message || address, skewOf(skewMs)].filter((part) => part !== "").join("; ");
+  const formatMessage = ({ message, address, skewMs }: SourceHealth) =>
+    [message || address, formatSkew(skewMs)].filter((part) => part !== "").join("; ");
   const columns: TableColumn<SourceHealth>[] = [
     { title: "SOURCE", of: ({ name }) => name },
     { title: "STATE", of: ({ state }) => ({ text: state, tone: TONES[state] }) },
@@ -58,69 +61,78 @@ function sources(report: CollectorReport, nowMs: number, options: OutputOptions)
     { title: "FRAMES", align: "right", of: ({ frames }) => frames },
     { title: "FAILED", align: "right", of: ({ failures }) => failures },
     { title: "BAD", align: "right", of: ({ malformed }) => malformed },
-    { title: "MESSAGE", fit: "wrap", of: messageOf },
+    { title: "MESSAGE", fit: "wrap", of: formatMessage },
   ];
   return formatTable(columns, report.sources, options);
 }
 
-/** A wrong clock does not affect stored times, but it does affect the logs of that machine. */
-function skewOf(skewMs: number): string {
+/**
+ * Describes a source's clock skew. Skew does not affect stored timestamps, but it does affect the logs on the source's
+ * machine.
+ */
+function formatSkew(skewMs: number): string {
   if (skewMs === 0) return "";
   return `its clock is ${formatDuration(Math.abs(skewMs))} ${skewMs > 0 ? "ahead" : "behind"}`;
 }
 
-function clusters(report: CollectorReport, nowMs: number, options: OutputOptions): string[] {
+function formatClusters(report: CollectorReport, nowMs: number, options: OutputOptions): string[] {
   if (report.clusters.length === 0) {
-    const isBare = (report.summaries ?? []).length === 0;
-    return options.header && isBare ? ["no clusters yet"] : [];
+    const hasNoSummaries = (report.summaries ?? []).length === 0;
+    return options.header && hasNoSummaries ? ["no clusters yet"] : [];
   }
   const hasUnknown = report.clusters.some(({ hostsUnknown }) => hostsUnknown > 0);
   const columns: TableColumn<CollectorReport["clusters"][number]>[] = [
     { title: "CLUSTER", fit: "wrap", of: ({ name }) => name },
     { title: "UP", align: "right", of: ({ hostsUp }) => hostsUp },
-    { title: "DOWN", align: "right", of: downCell },
+    { title: "DOWN", align: "right", of: formatDownCell },
     { title: "UNKNOWN", align: "right", isShown: hasUnknown, of: ({ hostsUnknown }) => hostsUnknown },
     { title: "METRICS", align: "right", of: ({ metrics }) => metrics },
     { title: "LAST", align: "right", of: ({ frameTimeMs }) => formatAge(nowMs, frameTimeMs) },
   ];
-  const unanswered = report.clusters.flatMap((cluster) => {
-    const text = options.header ? unansweredText(cluster, nowMs) : undefined;
+  const outages = report.clusters.flatMap((cluster) => {
+    const text = options.header ? formatOutage(cluster, nowMs) : undefined;
     return text === undefined ? [] : wrap(printable(`${cluster.name}: ${text}`), options.width);
   });
-  return [...formatTable(columns, report.clusters, options), ...unanswered];
+  return [...formatTable(columns, report.clusters, options), ...outages];
 }
 
-/** Samples usually wait in memory for up to ten minutes before they are stored. */
-const USUALLY_BEHIND_MS = 15 * 60_000;
+/**
+ * Maximum storage lag that is considered normal. Samples usually stay in memory for up to ten minutes before they are
+ * stored.
+ */
+const NORMAL_LAG_MS = 15 * 60_000;
 
-/** Omitted with --no-header, like the receivers: programs that need them use --json. */
-function stores({ stores }: CollectorReport, options: OutputOptions): string[] {
+/**
+ * Formats the table of stores. Like the table of receivers, it is omitted with --no-header; scripts that need this data
+ * should use --json.
+ */
+function formatStores({ stores }: CollectorReport, options: OutputOptions): string[] {
   if (stores.length === 0) return [];
-  const behindText = ({ isFailing, behindMs }: StoreStatus) =>
-    behindMs <= (isFailing ? 0 : USUALLY_BEHIND_MS) ? "-" : formatDuration(Math.ceil(behindMs / 1_000) * 1_000);
+  const formatLag = ({ isFailing, behindMs }: StoreStatus) =>
+    behindMs <= (isFailing ? 0 : NORMAL_LAG_MS) ? "-" : formatDuration(Math.ceil(behindMs / 1_000) * 1_000);
   const columns: TableColumn<StoreStatus>[] = [
     { title: "STORE", of: ({ name }) => name },
-    { title: "STATE", of: stateOf },
-    { title: "BEHIND", align: "right", of: behindText },
+    { title: "STATE", of: formatState },
+    { title: "BEHIND", align: "right", of: formatLag },
   ];
   return formatTable(columns, stores, options);
 }
 
-function receivers({ receivers }: CollectorReport, options: OutputOptions): string[] {
+function formatReceivers({ receivers }: CollectorReport, options: OutputOptions): string[] {
   if (receivers.length === 0) return [];
   const columns: TableColumn<ReceiverStatus>[] = [
     { title: "RECEIVER", of: ({ name }) => name },
-    { title: "STATE", of: stateOf },
+    { title: "STATE", of: formatState },
     { title: "QUEUED", align: "right", of: ({ queued }) => queued },
   ];
   return formatTable(columns, receivers, options);
 }
 
-function stateOf({ isFailing }: { readonly isFailing: boolean }): Cell {
+function formatState({ isFailing }: { readonly isFailing: boolean }): Cell {
   return isFailing ? { text: "failing", tone: TONES.failing } : { text: "ok", tone: TONES.ok };
 }
 
-function plain(report: CollectorReport): Record<string, unknown> {
+function toPlainReport(report: CollectorReport): Record<string, unknown> {
   const { startedMs, uptimeMs, sources, clusters, summaries = [], ...rest } = report;
   return {
     ...rest,
@@ -132,6 +144,6 @@ function plain(report: CollectorReport): Record<string, unknown> {
       frameTime: formatTime(frameTimeMs),
       ...(answeredMs !== undefined && { answered: formatTime(answeredMs) }),
     })),
-    summaries: summaries.map(({ timeMs, ...one }) => ({ ...one, lastReported: formatTime(timeMs) })),
+    summaries: summaries.map(({ timeMs, ...summary }) => ({ ...summary, lastReported: formatTime(timeMs) })),
   };
 }

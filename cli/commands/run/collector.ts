@@ -1,55 +1,55 @@
-/** `grate collector`. */
+/** `grate collector`: collects metrics, stores history and evaluates triggers. */
 
 import { startCollector } from "../../../app/collector/collector.js";
+import { ConfigFileTracker } from "../../../app/config/config-file-tracker.js";
 import { loadCollectorConfiguration } from "../../../app/config/configuration.js";
-import { FilesAsRead } from "../../../app/config/files-as-read.js";
 import { runService } from "../../../app/process/service.js";
 import { lockStateDir } from "../../../app/state/state-lock.js";
-import { setUnreadableAside } from "../../../app/state/unreadable-state.js";
+import { quarantineUnreadable } from "../../../app/state/unreadable-state.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
-import { claimStateDir, stateDirPath } from "../../../core/base/state-dir.js";
+import { claimStateDir, resolveStateDir } from "../../../core/base/state-dir.js";
 import { openStorage } from "../../../storage/open.js";
 import {
   type CommandDefinition,
-  configOption,
-  levelOption,
-  listenOption,
+  createConfigOption,
+  createListenOption,
+  createLogLevelOption,
+  createStateOption,
   type ServiceOptions,
-  stateOption,
 } from "../options.js";
 
 export const command: CommandDefinition = {
-  details: "It also serves the XML ports of gmetad, the query port and the control port.",
+  details: "Also serves the gmetad-compatible XML ports, the query port and the control port.",
   define: (command) =>
     command
-      .addOption(stateOption())
-      .addOption(levelOption())
-      .addOption(configOption().makeOptionMandatory())
-      // Passed by "grate start", for links that sign in.
-      .addOption(listenOption("address of the web pages, if not as configured").hideHelp()),
+      .addOption(createStateOption())
+      .addOption(createLogLevelOption())
+      .addOption(createConfigOption().makeOptionMandatory())
+      // `grate start` passes this option so that sign-in links use the right address.
+      .addOption(createListenOption("address of the web pages (overrides the configuration)").hideHelp()),
   examples: [
     "grate collector -c /etc/grate/grate.yaml",
     "grate collector -c grate.yaml --state /var/lib/grate --log-level debug",
-    "kill -HUP PID                          read the configuration again",
+    "kill -HUP PID                          reload the configuration",
   ],
-  run: collector,
+  run: runCollector,
 };
 
-/** @returns the exit code, once it has stopped */
-export async function collector(options: ServiceOptions & { readonly config: string }): Promise<number> {
+/** Locks the state directory and runs a collector until it is stopped. Returns the exit code. */
+export async function runCollector(options: ServiceOptions & { readonly config: string }): Promise<number> {
   const clock = systemClock;
-  const files = new FilesAsRead();
+  const files = new ConfigFileTracker();
   const loaded = loadCollectorConfiguration(options.config, { files });
   const { viewer, ...others } = loaded.config;
   const config = { ...others, viewer: { ...viewer, ...(options.listen && { listen: options.listen }) } };
   const logger = createLogger("collector", options.logLevel);
-  const stateDir = stateDirPath(options.state, process.env);
+  const stateDir = resolveStateDir(options.state, process.env);
   claimStateDir(stateDir);
   const lock = lockStateDir(stateDir, `grate collector -c ${options.config}`, clock.nowMs());
   try {
-    await setUnreadableAside(stateDir, config.storage.sqlite.file, clock.nowMs(), logger);
-    // Rejects a network file system, before anything is written there.
+    await quarantineUnreadable(stateDir, config.storage.sqlite.file, clock.nowMs(), logger);
+    // Opening the storage rejects network file systems before anything is written to them.
     const storage = await openStorage({ stateDir, config: config.storage, logger, clock });
     const parts = { config, loaded, file: options.config, files, stateDir, storage, clock, logger };
     const service = await startCollector(parts);

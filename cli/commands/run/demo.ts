@@ -1,4 +1,4 @@
-/** `grate demo`: an emulated cluster with a day of history. */
+/** `grate demo`: runs an emulated cluster with a day of history. */
 import { InvalidArgumentError, Option } from "commander";
 import { Demo } from "../../../app/demo/demo.js";
 import { reservePorts } from "../../../app/demo/demo-ports.js";
@@ -8,20 +8,22 @@ import { createLogger } from "../../../core/base/log.js";
 import type { LogLevel } from "../../../core/base/log-levels.js";
 import { type Address, formatAddress } from "../../../core/net/address.js";
 import { createLinks } from "../administer/sign-in.js";
-import { type CommandDefinition, levelOption, listenOption } from "../options.js";
+import { type CommandDefinition, createListenOption, createLogLevelOption } from "../options.js";
 import { ProgressLine } from "./progress-line.js";
 import { PUBLIC_DIR } from "./viewer.js";
 
 export const command: CommandDefinition = {
-  details: "The cluster has a day of history. The demo reads nothing from this machine and keeps nothing.",
+  details: "The cluster has a day of history. The demo does not monitor this machine or leave files behind.",
   define: (command) =>
     command
-      .addOption(new Option("--hosts <count>", "hosts of the cluster, 8 to 2000").argParser(asHostCount).default(200))
-      .option("--short-jobs", "small jobs run for minutes: about ten jobs per host and day", false)
-      .addOption(listenOption("address of the web pages (default: 127.0.0.1:8660, or another port if it is in use)"))
-      .addOption(levelOption("warn")),
+      .addOption(new Option("--hosts <count>", "number of hosts, 8 to 2000").argParser(parseHostCount).default(200))
+      .option("--short-jobs", "make small jobs last only minutes (about ten jobs per host per day)", false)
+      .addOption(
+        createListenOption("address of the web pages (default: 127.0.0.1:8660, or another port if it is in use)"),
+      )
+      .addOption(createLogLevelOption("warn")),
   examples: ["grate demo", "grate demo --hosts 40 --listen 127.0.0.1:8080", "grate demo --hosts 1000 --short-jobs"],
-  run: demo,
+  run: runDemo,
 };
 
 export interface DemoCommandOptions {
@@ -31,15 +33,15 @@ export interface DemoCommandOptions {
   readonly logLevel: LogLevel;
 }
 
-/** mbauer has jobs in the emulated cluster. */
-const PEOPLE = [
+/** The demo users. mbauer owns jobs in the emulated cluster. */
+const DEMO_USERS = [
   ["admin", "root"],
   ["operator", "support"],
   ["user", "mbauer"],
 ] as const;
 
-/** @returns the exit code, once it has stopped */
-export async function demo({ hosts, shortJobs, listen, logLevel }: DemoCommandOptions): Promise<number> {
+/** Runs the demo until it is stopped, printing its address and sign-in links. Returns the exit code. */
+export async function runDemo({ hosts, shortJobs, listen, logLevel }: DemoCommandOptions): Promise<number> {
   const logger = createLogger("demo", logLevel);
   const progress = new ProgressLine(process.stderr);
   const print = (line: string) => progress.print(line);
@@ -49,44 +51,44 @@ export async function demo({ hosts, shortJobs, listen, logLevel }: DemoCommandOp
     publicDir: PUBLIC_DIR,
     logger,
     print,
-    onProgress: (part) => progress.show(`${Math.floor(100 * part)} % of the day`),
+    onProgress: (fraction) => progress.show(`${Math.floor(100 * fraction)} % of the day simulated`),
   });
   process.once("exit", () => service.remove());
-  const ended = new AbortController();
-  // The terminal was closed.
-  process.once("SIGHUP", () => ended.abort());
-  const exitCode = runService(service, { clock: systemClock, logger, process, ended: ended.signal });
+  const shutdown = new AbortController();
+  // SIGHUP means that the terminal was closed.
+  process.once("SIGHUP", () => shutdown.abort());
+  const exitCode = runService(service, { clock: systemClock, logger, process, ended: shutdown.signal });
 
   let failure: unknown;
   try {
-    const reserved = await reservePorts(listen, (port, instead) =>
-      print(`Port ${port} is in use, using ${formatAddress(instead)} instead.`),
+    const reserved = await reservePorts(listen, (port, fallback) =>
+      print(`Port ${port} is in use, using ${formatAddress(fallback)} instead.`),
     );
-    print(`A day passes in an emulated cluster of ${hosts} hosts. Its administrators are notified of:`);
+    print(`Simulating a day in an emulated cluster of ${hosts} hosts. Its administrators are notified of:`);
     await service.start(reserved);
     progress.show("");
     if (service.isRunning) {
       print(`\nFull notifications:  ${service.notificationsFile}`);
       print(`In a terminal:       grate alerts -c ${service.configurationFile} --state ${service.directory}`);
       const { ports } = reserved;
-      const place = { state: service.directory, control: ports.control, header: true };
-      for (const [role, name] of PEOPLE) {
-        const { links } = await createLinks("demo", place, { name, role });
+      const target = { state: service.directory, control: ports.control, header: true };
+      for (const [role, name] of DEMO_USERS) {
+        const { links } = await createLinks("demo", target, { name, role });
         if (links[0] !== undefined) print(`Sign in as ${`${role}:`.padEnd(10)}${links[0]}`);
       }
-      print("Ctrl-C ends the demo and deletes its files.\n");
+      print("Ctrl-C stops the demo and deletes its files.\n");
       process.stdout.write(`http://${formatAddress(ports.pages)}/\n`);
     }
   } catch (error) {
     failure = error;
-    ended.abort();
+    shutdown.abort();
   }
   const code = await exitCode;
   if (failure !== undefined) throw failure;
   return code;
 }
 
-function asHostCount(text: string): number {
+function parseHostCount(text: string): number {
   const count = /^\d{1,4}$/.test(text) ? Number(text) : 0;
   if (count < 8 || count > 2_000) throw new InvalidArgumentError("Expected a number from 8 to 2000.");
   return count;

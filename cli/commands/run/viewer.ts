@@ -1,49 +1,56 @@
-/** `grate viewer`: serves the web pages of a collector. */
+/** `grate viewer`: serves a collector's web pages. */
 import { fileURLToPath } from "node:url";
 import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
 import { findChangedKeys } from "../../../app/config/reload-table.js";
 import { rereadConfiguration } from "../../../app/config/reread.js";
 import { runService } from "../../../app/process/service.js";
 import { readVersion } from "../../../app/process/version.js";
-import { viewerTokenOf } from "../../../app/state/control-token.js";
+import { createViewerTokenReader } from "../../../app/state/control-token.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
-import { stateDirPath } from "../../../core/base/state-dir.js";
+import { resolveStateDir } from "../../../core/base/state-dir.js";
 import { Viewer } from "../../../viewer/viewer.js";
 import {
   type CommandDefinition,
-  configOption,
-  levelOption,
-  listenOption,
+  createConfigOption,
+  createListenOption,
+  createLogLevelOption,
+  createStateOption,
   type ServiceOptions,
-  stateOption,
 } from "../options.js";
 
 export const command: CommandDefinition = {
   define: (command) =>
     command
-      .addOption(stateOption())
-      .addOption(levelOption())
-      .addOption(configOption().makeOptionMandatory())
-      .addOption(listenOption("address to listen on, instead of viewer.listen")),
+      .addOption(createStateOption())
+      .addOption(createLogLevelOption())
+      .addOption(createConfigOption().makeOptionMandatory())
+      .addOption(createListenOption("address to listen on (overrides viewer.listen)")),
   examples: ["grate viewer -c /etc/grate/grate.yaml", "grate viewer -c grate.yaml --listen 0.0.0.0:8660"],
-  run: viewer,
+  run: runViewer,
 };
 
-/** The output of `vite build`, relative to dist/cli. */
+/** The `vite build` output directory, relative to dist/cli. */
 export const PUBLIC_DIR = fileURLToPath(new URL("../viewer/public/", import.meta.url));
 
-/** Links in notifications must work, so their host name is accepted too. */
-function namesOf({ viewer, notifications: { link } }: Configuration): string[] {
-  return [...viewer.names, ...(link === undefined ? [] : [new URL(link).hostname])];
+/**
+ * Lists the host names that the viewer accepts. The host name used in notification links is included so that those
+ * links work.
+ */
+function listAcceptedNames({ viewer: { names }, notifications: { link } }: Configuration): string[] {
+  return [...names, ...(link === undefined ? [] : [new URL(link).hostname])];
 }
 
-/** @returns the exit code, once it has stopped */
-export async function viewer(options: ServiceOptions & { readonly config: string }): Promise<number> {
+/** Runs the web server until it is stopped, and returns the exit code. */
+export async function runViewer(options: ServiceOptions & { readonly config: string }): Promise<number> {
   const { config } = loadConfiguration(options.config);
   const logger = createLogger("viewer", options.logLevel);
-  const own = { ...config.viewer, names: namesOf(config), ...(options.listen && { listen: options.listen }) };
-  const token = viewerTokenOf(stateDirPath(options.state, process.env), logger);
+  const viewerConfig = {
+    ...config.viewer,
+    names: listAcceptedNames(config),
+    ...(options.listen && { listen: options.listen }),
+  };
+  const token = createViewerTokenReader(resolveStateDir(options.state, process.env), logger);
   const parts = {
     clock: systemClock,
     logger,
@@ -54,7 +61,7 @@ export async function viewer(options: ServiceOptions & { readonly config: string
     infra: config.infra,
     people: config,
   };
-  const server = new Viewer(own, parts);
+  const server = new Viewer(viewerConfig, parts);
   await server.start();
   const service = {
     stop: () => server.stop(),
@@ -63,7 +70,7 @@ export async function viewer(options: ServiceOptions & { readonly config: string
       if (next === undefined) return;
       const keys = findChangedKeys(config, next, "viewer", "restart");
       if (keys.length === 0) logger.info("configuration reloaded, nothing changed for the viewer");
-      else logger.warn({ keys }, `configuration reloaded; ${keys.join(", ")} needs a restart`);
+      else logger.warn({ keys }, `configuration reloaded; restart to apply changes to ${keys.join(", ")}`);
     },
   };
   return runService(service, { clock: systemClock, logger, process });

@@ -1,19 +1,19 @@
-/** `grate adopt`: writes a configuration for the Ganglia that this machine runs. */
+/** `grate adopt`: generates a configuration from this machine's Ganglia installation. */
 import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { GrateError, messageOf } from "../../../core/base/errors.js";
-import { configurationText } from "../../adopt/configuration-text.js";
+import { GrateError, getErrorMessage } from "../../../core/base/errors.js";
+import { generateConfiguration } from "../../adopt/configuration-text.js";
 import { findGanglia } from "../../adopt/find-ganglia.js";
-import { foundLines } from "../../adopt/found-lines.js";
-import { placeOf } from "../../adopt/setting.js";
+import { formatSetup } from "../../adopt/format-setup.js";
+import { formatLocation } from "../../adopt/setting.js";
 import { printable } from "../../terminal/printable.js";
 import type { CommandDefinition } from "../options.js";
 import { printLines } from "../terminal.js";
 
 export const command: CommandDefinition = {
-  details: "Ganglia itself is not changed.",
+  details: "Does not modify the Ganglia installation.",
   define: (command) =>
     command
-      .option("--gmetad <file>", "gmetad.conf, if it is not in a usual place")
+      .option("--gmetad <file>", "path to gmetad.conf, if it is not in a standard location")
       .option("--rrds <dir>", "directory of gmetad's RRD files, if it is not in gmetad.conf")
       .option("-o, --output <file>", "the file to write", "grate.yaml")
       .option("--force", "replace an existing file"),
@@ -26,35 +26,38 @@ export const command: CommandDefinition = {
 };
 
 export interface AdoptOptions {
-  /** gmetad.conf, if it is not in a usual place. */
+  /** Path of gmetad.conf, if it is not in a standard location. */
   readonly gmetad?: string;
-  /** Directory of RRD files, if it is not in gmetad.conf. */
+  /** The RRD directory, if it is not specified in gmetad.conf. */
   readonly rrds?: string;
   readonly output: string;
   readonly force?: true;
 }
 
-/** @throws GrateError if no Ganglia is found, or the output file already exists */
+/**
+ * Detects Ganglia, writes a matching configuration, and prints what was found and what was skipped.
+ * @throws GrateError if Ganglia is not found or the output file already exists
+ */
 export async function adopt({ gmetad, rrds, output, force }: AdoptOptions): Promise<void> {
   if (force === undefined && existsSync(output)) {
     throw new GrateError(`adopt: ${output} already exists; choose another file with -o, or replace it with --force`);
   }
-  const found = await findGanglia({ gmetad, rrds });
-  write(output, configurationText(found, output));
-  for (const { why, ...place } of found.passedOver) {
-    process.stderr.write(`${printable(`${placeOf(place)}: skipped: ${why}`)}\n`);
+  const setup = await findGanglia({ gmetad, rrds });
+  writeAtomically(output, generateConfiguration(setup, output));
+  for (const { why, ...location } of setup.skipped) {
+    process.stderr.write(`${printable(`${formatLocation(location)}: skipped: ${why}`)}\n`);
   }
-  printLines([...foundLines(found), "", `${output} is written. Check it, then run:`, `  grate start -c ${output}`]);
+  printLines([...formatSetup(setup), "", `Wrote ${output}. Check it, then run:`, `  grate start -c ${output}`]);
 }
 
-/** Writes the file atomically. */
-function write(file: string, text: string): void {
-  const draft = `${file}.${process.pid}.new`;
+/** Writes a file via a temporary file, so that it is never left incomplete. */
+function writeAtomically(file: string, text: string): void {
+  const temporaryPath = `${file}.${process.pid}.new`;
   try {
-    writeFileSync(draft, text, { flag: "wx" });
-    renameSync(draft, file);
+    writeFileSync(temporaryPath, text, { flag: "wx" });
+    renameSync(temporaryPath, file);
   } catch (error) {
-    rmSync(draft, { force: true });
-    throw new GrateError(`adopt: cannot write ${file}: ${messageOf(error)}`);
+    rmSync(temporaryPath, { force: true });
+    throw new GrateError(`adopt: cannot write ${file}: ${getErrorMessage(error)}`);
   }
 }

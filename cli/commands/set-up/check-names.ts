@@ -1,36 +1,43 @@
-/** The part of `grate check --live` that compares names in the configuration with those that the running collector knows. */
+/** The part of `grate check --live` that checks names. */
 
 import { loadConfiguration } from "../../../app/config/configuration.js";
-import { silentSources } from "../../../app/config/name-watch.js";
-import { takenPoolNames } from "../../../app/config/pool-warnings.js";
-import { takenRecords } from "../../../app/config/trigger-warnings.js";
-import { unmatchedNames } from "../../../app/config/written-names.js";
+import { listSilentSources } from "../../../app/config/name-watch.js";
+import { findPoolNameConflicts } from "../../../app/config/pool-warnings.js";
+import { findRecordNameConflicts } from "../../../app/config/trigger-warnings.js";
+import { findUnmatchedNames } from "../../../app/config/unmatched-names.js";
 import type { AlertLabels } from "../../../core/model/alerts/alert.js";
 import { NOW } from "../../../core/wire/query-port/request.js";
-import { ask } from "../terminal.js";
+import { withQueryClient } from "../terminal.js";
 import { printWarnings } from "./check-warnings.js";
 
-/** @throws GrateError if the collector cannot be reached, after the warnings that need only the file */
+/**
+ * Compares the names in a configuration with the names known to the running collector, and prints warnings.
+ * @throws GrateError if the collector cannot be reached; warnings that depend only on the file are printed first
+ */
 export async function checkNames(file: string): Promise<void> {
   const loaded = loadConfiguration(file);
   let hosts: AlertLabels[] | undefined;
-  let sent: string[] | undefined;
+  let metricNames: string[] | undefined;
   try {
-    await ask({ config: file }, async (client, signal) => {
+    await withQueryClient({ config: file }, async (client, signal) => {
       const { sources } = await client.status(signal);
-      const silent = silentSources(loaded.config.sources, sources);
-      if (silent.length > 0) {
-        const why = `the running collector has no data yet from ${silent.join(", ")}`;
-        process.stderr.write(`${file}: warning: names of clusters and hosts were not checked: ${why}\n`);
+      const silentSources = listSilentSources(loaded.config.sources, sources);
+      if (silentSources.length > 0) {
+        const why = `the running collector has no data yet from ${silentSources.join(", ")}`;
+        process.stderr.write(`${file}: warning: cluster and host names were not checked: ${why}\n`);
         return;
       }
       const clusters = await client.metadata(undefined, false, signal);
-      sent = clusters.flatMap(({ metrics }) => metrics.map(({ name }) => name));
+      metricNames = clusters.flatMap(({ metrics }) => metrics.map(({ name }) => name));
       const series = await client.series({ match: "up", from: NOW, to: NOW }, signal);
       hosts = series.map(({ labels }) => Object.fromEntries(labels));
     });
   } finally {
     const names = hosts?.flatMap(({ host }) => host ?? []) ?? [];
-    printWarnings([...unmatchedNames(loaded, hosts), ...takenRecords(loaded, sent), ...takenPoolNames(loaded, names)]);
+    printWarnings([
+      ...findUnmatchedNames(loaded, hosts),
+      ...findRecordNameConflicts(loaded, metricNames),
+      ...findPoolNameConflicts(loaded, names),
+    ]);
   }
 }

@@ -1,9 +1,12 @@
-/** The part of `grate check --live` about schedulers: finds nodes that match no host, before the file is in use. */
+/**
+ * The part of `grate check --live` that checks schedulers. It finds nodes without a matching host before the
+ * configuration is deployed.
+ */
 
 import { loadConfiguration } from "../../../app/config/configuration.js";
 import { SchedulerState } from "../../../collector/jobs/scheduler-state.js";
 import { systemClock } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { HostNames, type HostNamesConfig } from "../../../core/config/host-names.js";
 import { foldHosts } from "../../../core/model/hosts/host-list.js";
 import type { SeenHost } from "../../../core/model/jobs/disagreements.js";
@@ -11,22 +14,25 @@ import type { SchedulerReport } from "../../../core/model/jobs/scheduler.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
 import type { SchedulerConfig } from "../../../sensors/scheduler/config.js";
 import { createReader } from "../../../sensors/scheduler/scheduler-source.js";
-import { seenHosts } from "../../../viewer/client/seen-hosts.js";
-import { type Finding, findingOf } from "../../terminal/disagreements.js";
-import { count } from "../../terminal/output.js";
+import { fetchSeenHosts } from "../../../viewer/client/seen-hosts.js";
+import { describeDisagreement, type Finding } from "../../terminal/disagreements.js";
+import { pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
-import { ask, printLines } from "../terminal.js";
+import { printLines, withQueryClient } from "../terminal.js";
 
-/** Asks each scheduler in the file, and the running collector. @throws GrateError if the collector cannot be reached */
+/**
+ * Compares the nodes of each configured scheduler with the running collector's hosts.
+ * @throws GrateError if the collector cannot be reached
+ */
 export async function checkSchedulers(file: string): Promise<void> {
   const { config } = loadConfiguration(file);
   const sources = config.sources.filter((source) => source.type === "scheduler");
   if (sources.length === 0) return;
-  const hosts = await ask({ config: file }, seenHosts);
-  for (const source of sources) printLines(await linesAbout(source, hosts, config["host-names"]));
+  const hosts = await withQueryClient({ config: file }, fetchSeenHosts);
+  for (const source of sources) printLines(await checkScheduler(source, hosts, config["host-names"]));
 }
 
-async function linesAbout(
+async function checkScheduler(
   source: SchedulerConfig,
   hosts: readonly SeenHost[],
   names: HostNamesConfig,
@@ -35,42 +41,48 @@ async function linesAbout(
   try {
     const { nodes } = await createReader(source, systemClock).read(new AbortController().signal);
     const report = { source: name, clusters, timeMs: systemClock.nowMs(), everyMs: every, nodes, jobs: [] };
-    const found = nodeFindings(report, hosts, names);
-    if (found.length === 0) return [`${name}: ${count(nodes.length, "node")}, all known to Ganglia`];
-    return found.flatMap(({ what, advice }) => [what, `  ${advice}`]);
+    const findings = checkNodes(report, hosts, names);
+    if (findings.length === 0) return [`${name}: ${pluralize(nodes.length, "node")}, all known to Ganglia`];
+    return findings.flatMap(({ what, advice }) => [what, `  ${advice}`]);
   } catch (error) {
-    return [printable(`${name} cannot be queried from here: ${messageOf(error)}`)];
+    return [printable(`${name} cannot be queried from here: ${getErrorMessage(error)}`)];
   }
 }
 
-/** @returns advice about nodes that match no host in Ganglia, or hosts in several clusters */
-export function nodeFindings(report: SchedulerReport, hosts: readonly SeenHost[], names: HostNamesConfig): Finding[] {
+/** Returns advice for nodes that do not match any Ganglia host or that match hosts in several clusters. */
+export function checkNodes(report: SchedulerReport, hosts: readonly SeenHost[], names: HostNamesConfig): Finding[] {
   const byCluster = groupBy(hosts, ({ cluster }) => cluster);
-  const known = new Map(Array.from(byCluster, ([cluster, all]) => [cluster, all.map(({ host }) => host)]));
-  const state = new SchedulerState({ hosts: () => known, names, clock: systemClock });
+  const hostsByCluster = new Map(
+    Array.from(byCluster, ([cluster, clusterHosts]) => [cluster, clusterHosts.map(({ host }) => host)]),
+  );
+  const state = new SchedulerState({ hosts: () => hostsByCluster, names, clock: systemClock });
   state.accept(report);
   const unmatched = state.views().flatMap((view) => view.unmatched);
-  const clusters = [...known]
+  const clusters = [...hostsByCluster]
     .filter(([cluster]) => report.clusters.length === 0 || report.clusters.includes(cluster))
-    .map(([cluster, ofCluster]) => ({ cluster, names: new HostNames(ofCluster, names) }));
-  const having = (node: string) => clusters.filter((one) => one.names.find(node) !== undefined);
-  const shared = unmatched.filter((node) => having(node).length > 1);
-  const unknown = unmatched.filter((node) => !shared.includes(node));
+    .map(([cluster, hostNames]) => ({ cluster, names: new HostNames(hostNames, names) }));
+  const findClusters = (node: string) => clusters.filter((entry) => entry.names.find(node) !== undefined);
+  const ambiguous = unmatched.filter((node) => findClusters(node).length > 1);
+  const unknown = unmatched.filter((node) => !ambiguous.includes(node));
   return [
-    ...(shared.length === 0 ? [] : [sharedNodes(report.source, shared, new Set(shared.flatMap(having)))]),
-    ...(unknown.length === 0 ? [] : [findingOf({ kind: "unknown-to-ganglia", source: report.source, hosts: unknown })]),
+    ...(ambiguous.length === 0
+      ? []
+      : [describeAmbiguousNodes(report.source, ambiguous, new Set(ambiguous.flatMap(findClusters)))]),
+    ...(unknown.length === 0
+      ? []
+      : [describeDisagreement({ kind: "unknown-to-ganglia", source: report.source, hosts: unknown })]),
   ];
 }
 
-/** Only the user can tell which cluster is meant. */
-function sharedNodes(
+/** Describes nodes that match hosts in several clusters. Only the user can decide which cluster is intended. */
+function describeAmbiguousNodes(
   source: string,
   nodes: readonly string[],
   clusters: Iterable<{ readonly cluster: string }>,
 ): Finding {
   const lines = Array.from(clusters, ({ cluster }) => `clusters: [${printableJson(cluster)}]`);
   return {
-    what: `${count(nodes.length, "node")} of ${source} could be in several clusters: ${foldHosts(nodes.map(printable))}`,
-    advice: `Add a line with its own clusters to this source: ${lines.join(" or ")}`,
+    what: `${pluralize(nodes.length, "node")} of ${source} could be in several clusters: ${foldHosts(nodes.map(printable))}`,
+    advice: `Add one of these lines to the source: ${lines.join(" or ")}`,
   };
 }

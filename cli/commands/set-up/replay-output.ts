@@ -1,11 +1,11 @@
-/** Output of `grate replay`: incidents and totals for each trigger, or the differences between two files. */
+/** Output of `grate replay`. */
 
-import { alertKey, placeOf } from "../../../core/model/alerts/alert-place.js";
+import { alertKey, formatAlertLocation } from "../../../core/model/alerts/alert-location.js";
 import { DAY_MS, formatDuration } from "../../../core/model/util/duration.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
-import type { Sent } from "../../../triggers/replay/notifications.js";
+import type { NotificationCounts } from "../../../triggers/replay/notifications.js";
 import type { ReplayedTrigger, ReplayRange } from "../../../triggers/replay/replay.js";
-import { count, formatTime, type OutputOptions } from "../../terminal/output.js";
+import { formatTime, type OutputOptions, pluralize } from "../../terminal/output.js";
 import { printableJson } from "../../terminal/printable.js";
 import { type Cell, formatTable, type TableColumn } from "../../terminal/table.js";
 
@@ -15,7 +15,7 @@ type Incident = ReplayedTrigger["incidents"][number];
 
 export interface ReplayedFile {
   readonly triggers: readonly ReplayedTrigger[];
-  readonly sent: Sent;
+  readonly sent: NotificationCounts;
 }
 
 export interface Replay extends ReplayRange, ReplayedFile {
@@ -31,102 +31,118 @@ const SIGNS: Readonly<Record<Change, Cell>> = {
   removed: { text: "-", tone: "good" },
 };
 
+/** Formats the incidents and the totals for each trigger, or the differences between two files. */
 export function formatReplay(replay: Replay, options: OutputOptions): string[] {
   const { triggers, against, fromMs, toMs, stepMs } = replay;
-  const listed = against === undefined ? allOf(triggers, "same") : differences(triggers, against.triggers);
+  const rows = against === undefined ? listIncidents(triggers, "same") : findDifferences(triggers, against.triggers);
   if (options.json) {
-    const incidents = listed.map(({ incident, change }) => ({
-      ...plainIncident(incident),
+    const incidents = rows.map(({ incident, change }) => ({
+      ...toPlainIncident(incident),
       ...(against === undefined ? {} : { change }),
     }));
-    const summary = { triggers: plainTriggers(replay), ...(against && { against: plainTriggers(against) }) };
+    const summary = { triggers: toPlainTriggers(replay), ...(against && { against: toPlainTriggers(against) }) };
     return [printableJson({ from: formatTime(fromMs), to: formatTime(toMs), stepMs, incidents, ...summary })];
   }
-  const lines = listed.length === 0 ? [] : [...incidentTable(listed, against !== undefined, replay, options), ""];
-  if (listed.length === 0 && options.header) lines.push(against === undefined ? "no incidents" : "no differences", "");
-  return [...lines, ...summaryTable(replay, options)];
+  const lines = rows.length === 0 ? [] : [...formatIncidentTable(rows, against !== undefined, replay, options), ""];
+  if (rows.length === 0 && options.header) lines.push(against === undefined ? "no incidents" : "no differences", "");
+  return [...lines, ...formatSummaryTable(replay, options)];
 }
 
-interface Listed {
+interface IncidentRow {
   readonly incident: Incident;
   readonly change: Change;
 }
 
-function allOf(triggers: readonly ReplayedTrigger[], change: Change): Listed[] {
+function listIncidents(triggers: readonly ReplayedTrigger[], change: Change): IncidentRow[] {
   return triggers.flatMap(({ incidents }) => incidents.map((incident) => ({ incident, change }))).sort(byTime);
 }
 
-const byTime = (a: Listed, b: Listed) => a.incident.fromMs - b.incident.fromMs;
+const byTime = (a: IncidentRow, b: IncidentRow) => a.incident.fromMs - b.incident.fromMs;
 
-/** Incidents for which the other file has none with the same trigger and subject at an overlapping time. */
-function differences(triggers: readonly ReplayedTrigger[], against: readonly ReplayedTrigger[]): Listed[] {
-  const [now, before] = [allOf(triggers, "added"), allOf(against, "removed")];
-  const missingIn = (others: readonly Listed[]) => {
-    const bySubject = groupBy(others, subjectKey);
-    return (one: Listed) => !bySubject.get(subjectKey(one))?.some(({ incident }) => overlap(one.incident, incident));
+/**
+ * Finds the incidents that have no counterpart in the other file. A counterpart is an overlapping incident with the
+ * same trigger and subject.
+ */
+function findDifferences(triggers: readonly ReplayedTrigger[], against: readonly ReplayedTrigger[]): IncidentRow[] {
+  const [current, before] = [listIncidents(triggers, "added"), listIncidents(against, "removed")];
+  const isMissingFrom = (others: readonly IncidentRow[]) => {
+    const bySubject = groupBy(others, getSubjectKey);
+    return (row: IncidentRow) =>
+      !bySubject.get(getSubjectKey(row))?.some(({ incident }) => overlap(row.incident, incident));
   };
-  return [...now.filter(missingIn(before)), ...before.filter(missingIn(now))].sort(byTime);
+  return [...current.filter(isMissingFrom(before)), ...before.filter(isMissingFrom(current))].sort(byTime);
 }
 
-const subjectKey = ({ incident: { trigger, labels } }: Listed) => `${trigger} ${alertKey(labels)}`;
+const getSubjectKey = ({ incident: { trigger, labels } }: IncidentRow) => `${trigger} ${alertKey(labels)}`;
 
 function overlap(a: Incident, b: Incident): boolean {
   return a.fromMs <= (b.toMs ?? Number.POSITIVE_INFINITY) && b.fromMs <= (a.toMs ?? Number.POSITIVE_INFINITY);
 }
 
-function incidentTable(listed: readonly Listed[], hasSigns: boolean, { toMs }: Replay, options: OutputOptions) {
-  const lengthOf = (incident: Incident) => formatDuration((incident.toMs ?? toMs) - incident.fromMs);
-  const endOf = (incident: Incident) => (incident.toMs === undefined ? "still firing" : formatTime(incident.toMs));
-  const columns: TableColumn<Listed>[] = [
+function formatIncidentTable(
+  rows: readonly IncidentRow[],
+  hasSigns: boolean,
+  { toMs }: Replay,
+  options: OutputOptions,
+) {
+  const formatLength = (incident: Incident) => formatDuration((incident.toMs ?? toMs) - incident.fromMs);
+  const formatEnd = (incident: Incident) => (incident.toMs === undefined ? "still firing" : formatTime(incident.toMs));
+  const columns: TableColumn<IncidentRow>[] = [
     { title: "", isShown: hasSigns, of: ({ change }) => SIGNS[change] },
     { title: "TRIGGER", fit: "cut", of: ({ incident }) => incident.trigger },
-    { title: "ABOUT", fit: "wrap", of: ({ incident }) => placeOf(incident.labels) },
+    { title: "ABOUT", fit: "wrap", of: ({ incident }) => formatAlertLocation(incident.labels) },
     { title: "FROM", of: ({ incident }) => formatTime(incident.fromMs) },
-    { title: "TO", of: ({ incident }) => endOf(incident) },
-    { title: "LASTED", align: "right", of: ({ incident }) => lengthOf(incident) },
+    { title: "TO", of: ({ incident }) => formatEnd(incident) },
+    { title: "LASTED", align: "right", of: ({ incident }) => formatLength(incident) },
   ];
-  return formatTable(columns, listed, options);
+  return formatTable(columns, rows, options);
 }
 
-function summaryTable(replay: Replay, options: OutputOptions): string[] {
+function formatSummaryTable(replay: Replay, options: OutputOptions): string[] {
   const { triggers, against, fromMs, toMs } = replay;
   const names = new Set([...triggers, ...(against?.triggers ?? [])].map(({ trigger }) => trigger.name));
   const byName = new Map(triggers.map((replayed) => [replayed.trigger.name, replayed]));
-  const counts = (countOf: (file: ReplayedFile) => number | undefined) => {
-    const [now = 0, then = 0] = [countOf(replay), against && countOf(against)];
-    return against === undefined || now === then ? `${now}` : `${then} -> ${now}`;
+  const formatCounts = (getCount: (file: ReplayedFile) => number | undefined) => {
+    const [current = 0, previous = 0] = [getCount(replay), against && getCount(against)];
+    return against === undefined || current === previous ? `${current}` : `${previous} -> ${current}`;
   };
-  const incidentsOf = (name: string) =>
-    counts((file) => file.triggers.find(({ trigger }) => trigger.name === name)?.incidents.length);
-  const total = ({ triggers: all, sent }: ReplayedFile) => {
-    const weeks = (toMs - Math.min(toMs, ...all.map(({ knownFromMs = toMs }) => knownFromMs))) / WEEK_MS;
-    // Less than a day is too short for a weekly rate.
+  const formatIncidentCount = (name: string) =>
+    formatCounts((file) => file.triggers.find(({ trigger }) => trigger.name === name)?.incidents.length);
+  const formatTotal = ({ triggers: replayed, sent }: ReplayedFile) => {
+    const weeks = (toMs - Math.min(toMs, ...replayed.map(({ knownFromMs = toMs }) => knownFromMs))) / WEEK_MS;
+    // A range of less than a day is too short to extrapolate a weekly rate.
     const rate = weeks < 1 / 7 ? "" : `, ${(sent.total / weeks).toFixed(1)} a week`;
-    return count(sent.total, "notification") + rate;
+    return pluralize(sent.total, "notification") + rate;
   };
   const columns: TableColumn<string>[] = [
     { title: "TRIGGER", fit: "cut", of: (name) => name },
-    { title: "INCIDENTS", align: "right", of: incidentsOf },
-    { title: "NOTIFICATIONS", align: "right", of: (name) => counts(({ sent }) => sent.byTrigger.get(name)) },
-    { title: "DATA", fit: "wrap", of: (name) => noteOf(byName.get(name), fromMs) },
+    { title: "INCIDENTS", align: "right", of: formatIncidentCount },
+    { title: "NOTIFICATIONS", align: "right", of: (name) => formatCounts(({ sent }) => sent.byTrigger.get(name)) },
+    { title: "DATA", fit: "wrap", of: (name) => describeCoverage(byName.get(name), fromMs) },
   ];
-  const was = against === undefined ? "" : `; with the other file: ${total(against)}`;
-  return [...formatTable(columns, [...names], options), ...(options.header ? ["", total(replay) + was] : [])];
+  const comparison = against === undefined ? "" : `; with the other file: ${formatTotal(against)}`;
+  return [
+    ...formatTable(columns, [...names], options),
+    ...(options.header ? ["", formatTotal(replay) + comparison] : []),
+  ];
 }
 
-/** Without data, it is unknown whether a trigger would have fired. */
-function noteOf(replayed: ReplayedTrigger | undefined, fromMs: number): string {
+/**
+ * Describes how much of the range has data. Where data is missing, there is no way to tell whether a trigger would have
+ * fired.
+ */
+function describeCoverage(replayed: ReplayedTrigger | undefined, fromMs: number): string {
   if (replayed === undefined) return "";
   const { knownFromMs } = replayed;
   if (knownFromMs === undefined) return "not recorded";
   return knownFromMs > fromMs ? `since ${formatTime(knownFromMs)}` : "";
 }
 
-function plainIncident({ trigger, labels, fromMs, toMs }: Incident) {
+function toPlainIncident({ trigger, labels, fromMs, toMs }: Incident) {
   return { trigger, labels, from: formatTime(fromMs), to: toMs === undefined ? null : formatTime(toMs) };
 }
 
-function plainTriggers({ triggers, sent }: ReplayedFile) {
+function toPlainTriggers({ triggers, sent }: ReplayedFile) {
   return triggers.map(({ trigger, incidents, knownFromMs }) => ({
     name: trigger.name,
     incidents: incidents.length,

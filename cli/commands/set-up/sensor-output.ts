@@ -1,47 +1,50 @@
-/** `grate sensor`: one reading of this machine, printed. */
+/** Measures this machine once for `grate sensor` and formats the result. */
 import { type Clock, sleep } from "../../../core/base/clock.js";
-import { GrateError, messageOf } from "../../../core/base/errors.js";
+import { GrateError, getErrorMessage } from "../../../core/base/errors.js";
 import type { Probe, Reading } from "../../../sensors/probes/probe.js";
 import type { Machine } from "../../../sensors/runner.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { formatTable, type TableColumn } from "../../terminal/table.js";
 
-/** Rates need two measurements; a longer interval would keep users waiting. */
-const BETWEEN_MS = 1_000;
+/** Time between the two measurements needed to compute rates. A longer interval would keep users waiting. */
+const INTERVAL_MS = 1_000;
 
-export interface OnceResult {
+export interface Measurement {
   readonly readings: readonly Reading[];
-  /** "probe: why", one for each that failed. */
-  readonly faults: readonly string[];
-  /** Epoch ms. */
+  /** One "probe: reason" entry for each probe that failed. */
+  readonly errors: readonly string[];
+  /** Time of the measurement in epoch ms. */
   readonly timeMs: number;
 }
 
-/** Measures twice and returns the second result. */
-export async function readOnce(probes: readonly Probe[], clock: Clock): Promise<OnceResult> {
+/** Runs the probes twice, because rates require two readings, and returns the second measurement. */
+export async function readOnce(probes: readonly Probe[], clock: Clock): Promise<Measurement> {
   await measure(probes, clock);
-  await sleep(clock, BETWEEN_MS);
+  await sleep(clock, INTERVAL_MS);
   return measure(probes, clock);
 }
 
-async function measure(probes: readonly Probe[], clock: Clock): Promise<OnceResult> {
+async function measure(probes: readonly Probe[], clock: Clock): Promise<Measurement> {
   const at = { wallMs: clock.nowMs(), monotonicMs: clock.monotonicMs() };
-  const faults: string[] = [];
+  const errors: string[] = [];
   const readings = await Promise.all(
     probes.map((probe) =>
       probe.measure(at).catch((error: unknown): readonly Reading[] => {
-        faults.push(`${probe.name}: ${messageOf(error)}`);
+        errors.push(`${probe.name}: ${getErrorMessage(error)}`);
         return [];
       }),
     ),
   );
-  if (faults.length === probes.length) throw new GrateError(`nothing could be measured: ${faults.join("; ")}`);
-  return { readings: readings.flat(), faults, timeMs: at.wallMs };
+  if (errors.length === probes.length) throw new GrateError(`nothing could be measured: ${errors.join("; ")}`);
+  return { readings: readings.flat(), errors, timeMs: at.wallMs };
 }
 
-/** @returns lines; numbers in the table are rounded to meaningful decimals */
-export function formatOnce(
-  result: OnceResult,
+/**
+ * Formats the readings as JSON or as a table and returns the lines. Numbers in the table are rounded to a meaningful
+ * precision.
+ */
+export function formatMeasurement(
+  result: Measurement,
   machine: Machine,
   options: { readonly json: boolean; readonly width: number; readonly color: boolean },
 ): string[] {
@@ -49,25 +52,25 @@ export function formatOnce(
   if (options.json) {
     const metrics = readings.map(({ spec, value }) => ({
       name: spec.name,
-      value: typeof value === "number" ? rounded(value, spec.decimals) : value,
+      value: typeof value === "number" ? round(value, spec.decimals) : value,
       type: spec.type,
       units: spec.units,
       group: spec.group,
     }));
     return [printableJson({ host: machine.hostName, ip: machine.ip, time: new Date(timeMs).toISOString(), metrics })];
   }
-  const valueText = ({ spec: { decimals }, value }: Reading) =>
-    typeof value === "number" ? rounded(value, decimals).toFixed(decimals) : value;
+  const formatValue = ({ spec: { decimals }, value }: Reading) =>
+    typeof value === "number" ? round(value, decimals).toFixed(decimals) : value;
   const columns: TableColumn<Reading>[] = [
     { title: "GROUP", of: ({ spec }) => spec.group },
     { title: "METRIC", fit: "wrap", of: ({ spec }) => spec.name },
-    { title: "VALUE", align: "right", fit: "wrap", of: valueText },
+    { title: "VALUE", align: "right", fit: "wrap", of: formatValue },
     { title: "UNITS", fit: "cut", of: ({ spec }) => spec.units },
   ];
   const table = formatTable(columns, readings, { ...options, header: true });
   return [printable(`${machine.hostName} (${machine.ip})`), ...table];
 }
 
-function rounded(value: number, decimals: number): number {
+function round(value: number, decimals: number): number {
   return Number(value.toFixed(decimals));
 }

@@ -1,20 +1,23 @@
-/** `grate sensor`: what this machine reports, measured once. sensors/node is the service for compute nodes. */
+/**
+ * `grate sensor`: measures once and prints what this machine would report. The service for compute nodes is in
+ * sensors/node.
+ */
 import { loadConfiguration } from "../../../app/config/configuration.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { ConfigError } from "../../../core/base/errors.js";
 import { type SensorConfig, sourcesSchema } from "../../../sensors/config.js";
 import { PROBES } from "../../../sensors/list.js";
-import { thisMachine } from "../../../sensors/runner.js";
+import { getLocalMachine } from "../../../sensors/runner.js";
 import { DEFAULT_WIDTH } from "../../terminal/output.js";
 import { printable } from "../../terminal/printable.js";
-import { wantsColor } from "../../terminal/style.js";
-import { type CommandDefinition, configOption, jsonOption } from "../options.js";
-import { formatOnce, readOnce } from "./sensor-output.js";
+import { shouldUseColor } from "../../terminal/style.js";
+import { type CommandDefinition, createConfigOption, createJsonOption } from "../options.js";
+import { formatMeasurement, readOnce } from "./sensor-output.js";
 
 export const command: CommandDefinition = {
-  define: (command) => command.addOption(configOption()).addOption(jsonOption()),
+  define: (command) => command.addOption(createConfigOption()).addOption(createJsonOption()),
   examples: ["grate sensor", "grate sensor --json"],
-  run: sensor,
+  run: runSensor,
 };
 
 export interface SensorOptions {
@@ -22,34 +25,39 @@ export interface SensorOptions {
   readonly json?: true;
 }
 
-/** The first source of type sensor; without a file, one like that of `grate start`. */
-function sensorConfig(file: string | undefined): SensorConfig {
+/**
+ * Returns the first sensor source in the configuration. If no file is given, returns a default source similar to that
+ * of `grate start`.
+ */
+function loadSensorConfig(file: string | undefined): SensorConfig {
   const sources =
     file === undefined
       ? sourcesSchema.parse([{ name: "self", type: "sensor", cluster: "local" }])
       : loadConfiguration(file).config.sources;
   const found = sources.find((source) => source.type === "sensor");
   if (found !== undefined) return found;
-  const message = 'no source of type sensor, expected one such as { name: self, type: sensor, cluster: "servers" }';
+  const message =
+    'no source of type sensor is configured; add one such as { name: self, type: sensor, cluster: "servers" }';
   throw new ConfigError([{ file: file ?? "", line: 1, column: 1, message }]);
 }
 
-export async function sensor(options: SensorOptions): Promise<void> {
-  const config = sensorConfig(options.config);
+/** Measures this machine once, printing the values to stdout and any probe errors to stderr. */
+export async function runSensor(options: SensorOptions): Promise<void> {
+  const config = loadSensorConfig(options.config);
   const roots = { procfs: config.procfs, sysfs: config.sysfs };
   const probes = PROBES.map((create) => create(roots, systemClock));
   const result = await readOnce(probes, systemClock);
-  const machine = thisMachine();
+  const machine = getLocalMachine();
   const isTerminal = process.stdout.isTTY === true;
-  const lines = formatOnce(
+  const lines = formatMeasurement(
     result,
     { ...machine, hostName: config.host ?? machine.hostName },
     {
       json: options.json === true,
       width: isTerminal ? process.stdout.columns : DEFAULT_WIDTH,
-      color: wantsColor(process.env, isTerminal),
+      color: shouldUseColor(process.env, isTerminal),
     },
   );
   process.stdout.write(`${lines.join("\n")}\n`);
-  for (const fault of result.faults) process.stderr.write(`grate: ${printable(fault)}\n`);
+  for (const error of result.errors) process.stderr.write(`grate: ${printable(error)}\n`);
 }

@@ -1,15 +1,22 @@
-/** `grate test`: unit tests of alerting and recording rules. */
+/** `grate test`: runs unit tests for alerting and recording rules. */
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { systemClock } from "../../../core/base/clock.js";
-import { ConfigError, type ConfigFault, codeOf, EXIT, GrateError, messageOf } from "../../../core/base/errors.js";
+import {
+  ConfigError,
+  type ConfigProblem,
+  EXIT,
+  GrateError,
+  getErrorCode,
+  getErrorMessage,
+} from "../../../core/base/errors.js";
 import { expandGlob } from "../../../core/config/config-files.js";
 import { loadSingleFile } from "../../../core/config/load.js";
 import { ruleFileSchema } from "../../../triggers/rules/rule-group.js";
 import { runRuleTests, type TestFailure } from "../../../triggers/unit-test/run-tests.js";
 import { testFileSchema } from "../../../triggers/unit-test/test-file.js";
-import { count } from "../../terminal/output.js";
-import { paint, wantsColor } from "../../terminal/style.js";
+import { pluralize } from "../../terminal/output.js";
+import { colorize, shouldUseColor } from "../../terminal/style.js";
 import type { CommandDefinition } from "../options.js";
 import { printLines } from "../terminal.js";
 
@@ -19,33 +26,34 @@ export const command: CommandDefinition = {
     "grate test rules/tests.yaml",
     "grate test rules/*.test.yaml && kill -HUP PID     reload the rules only if all tests pass",
   ],
-  run: test,
+  run: runTests,
 };
 
 /**
+ * Runs the tests in each file and prints the results.
  * @returns EXIT.runtime if a test failed
- * @throws ConfigError with the faults of all invalid files, after testing the others
+ * @throws ConfigError with the problems in all invalid files; the valid files are tested first
  */
-export async function test(files: readonly string[]): Promise<number> {
+export async function runTests(files: readonly string[]): Promise<number> {
   let failed = 0;
-  const faults: ConfigFault[] = [];
+  const problems: ConfigProblem[] = [];
   for (const file of files) {
     try {
       failed += await testFile(file);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      faults.push(...error.faults);
+      problems.push(...error.problems);
     }
   }
-  if (faults.length > 0) throw new ConfigError(faults);
+  if (problems.length > 0) throw new ConfigError(problems);
   return failed === 0 ? EXIT.ok : EXIT.runtime;
 }
 
-/** @returns how many checks failed */
+/** Runs the tests in one file and returns the number of failed checks. */
 async function testFile(file: string): Promise<number> {
-  const { config: tests, faultAt } = loadSingleFile(file, testFileSchema);
+  const { config: tests, createProblemAt: faultAt } = loadSingleFile(file, testFileSchema);
   const paths = tests.rule_files.flatMap((pattern, i) => {
-    const found = filesOf(dirname(file), pattern);
+    const found = findFiles(dirname(file), pattern);
     if (found.length > 0) return found;
     throw new ConfigError([faultAt(["rule_files", i], `no file matches ${JSON.stringify(pattern)}`)]);
   });
@@ -53,31 +61,36 @@ async function testFile(file: string): Promise<number> {
   const failures = await runRuleTests(tests, groups, systemClock);
   for (const failure of failures) {
     const { line, column } = faultAt(failure.path, "");
-    printLines([`${file}:${line}:${column}: ${failure.what}`, ...differenceLines(failure)]);
+    printLines([`${file}:${line}:${column}: ${failure.what}`, ...formatDifference(failure)]);
   }
-  const checks = tests.tests.reduce((sum, one) => sum + one.alert_rule_test.length + one.promql_expr_test.length, 0);
-  printLines([`${file}: ${failures.length === 0 ? "good" : `${failures.length} failed`}: ${count(checks, "check")}`]);
+  const checks = tests.tests.reduce(
+    (sum, testCase) => sum + testCase.alert_rule_test.length + testCase.promql_expr_test.length,
+    0,
+  );
+  printLines([
+    `${file}: ${failures.length === 0 ? "good" : `${failures.length} failed`}: ${pluralize(checks, "check")}`,
+  ]);
   return failures.length;
 }
 
-function filesOf(folder: string, pattern: string): string[] {
+function findFiles(directory: string, pattern: string): string[] {
   try {
-    return expandGlob(folder, pattern, (path) => readdirSync(path));
+    return expandGlob(directory, pattern, (path) => readdirSync(path));
   } catch (error) {
-    if (["ENOENT", "ENOTDIR"].includes(codeOf(error))) return [];
-    throw new GrateError(`cannot list the files that ${JSON.stringify(pattern)} names: ${messageOf(error)}`);
+    if (["ENOENT", "ENOTDIR"].includes(getErrorCode(error))) return [];
+    throw new GrateError(`cannot list the files that match ${JSON.stringify(pattern)}: ${getErrorMessage(error)}`);
   }
 }
 
-/** "-" marks expected lines that are missing, "+" marks unexpected ones. */
-function differenceLines({ difference }: TestFailure): string[] {
+/** Formats the diff for a failed check: "-" marks missing lines and "+" marks unexpected lines. */
+function formatDifference({ difference }: TestFailure): string[] {
   if (difference === undefined) return [];
-  const color = wantsColor(process.env, process.stdout.isTTY === true);
-  const left = [...difference.found];
+  const color = shouldUseColor(process.env, process.stdout.isTTY === true);
+  const unexpected = [...difference.found];
   const expected = difference.expected.map((line) => {
-    const at = left.indexOf(line);
-    if (at >= 0) left.splice(at, 1);
-    return at >= 0 ? `    ${line}` : paint(`  - ${line}`, "bad", color);
+    const at = unexpected.indexOf(line);
+    if (at >= 0) unexpected.splice(at, 1);
+    return at >= 0 ? `    ${line}` : colorize(`  - ${line}`, "bad", color);
   });
-  return [...expected, ...left.map((line) => paint(`  + ${line}`, "good", color))];
+  return [...expected, ...unexpected.map((line) => colorize(`  + ${line}`, "good", color))];
 }

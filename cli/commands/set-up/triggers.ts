@@ -1,61 +1,64 @@
-/** `grate triggers`: what the triggers of a configuration match now. */
+/** `grate triggers`: shows what the configured triggers currently match. */
 import { existsSync } from "node:fs";
 import { loadConfiguration } from "../../../app/config/configuration.js";
 import { NOW } from "../../../core/wire/query-port/request.js";
-import { type TriggerConfig, triggersInForce } from "../../../triggers/config.js";
-import { type AskNow, previewTrigger, type TriggerPreview } from "../../../triggers/replay/preview.js";
+import { listEnabledTriggers, type TriggerConfig } from "../../../triggers/config.js";
+import { type InstantQuery, previewTrigger, type TriggerPreview } from "../../../triggers/replay/preview.js";
 import type { QueryClient } from "../../../viewer/client/query-client.js";
-import { metricsSent } from "../metrics-sent.js";
-import { type CommandDefinition, configOption, jsonOption, queryOption } from "../options.js";
-import { ask, outputOptions, printLines, type TerminalOptions } from "../terminal.js";
+import { fetchMetricNames } from "../metric-names.js";
+import { type CommandDefinition, createConfigOption, createJsonOption, createQueryOption } from "../options.js";
+import { getOutputOptions, printLines, type TerminalOptions, withQueryClient } from "../terminal.js";
 import { formatTriggers } from "./triggers-output.js";
 
 export const command: CommandDefinition = {
-  details: "Lists their hosts, where they would fire, and the metrics that no host sends.",
+  details: "Lists each trigger's hosts, where it would fire, and any metrics that no host reports.",
   define: (command) =>
     command
-      .addOption(configOption().default(undefined, "/etc/grate/grate.yaml, else the built-in triggers"))
-      .addOption(queryOption())
-      .addOption(jsonOption())
+      .addOption(createConfigOption().default(undefined, "/etc/grate/grate.yaml, otherwise the built-in triggers"))
+      .addOption(createQueryOption())
+      .addOption(createJsonOption())
       .option("--no-header", "omit the header"),
   examples: [
     "grate triggers",
-    "grate triggers -c new.yaml             before you use it",
+    "grate triggers -c new.yaml             preview a new configuration",
     "grate triggers --json | jq '.triggers[] | select(.known == 0).name'",
   ],
-  run: triggers,
+  run: showTriggers,
 };
 
-/** The path that the systemd services use. */
-const USUAL_FILE = "/etc/grate/grate.yaml";
+/** The configuration file that the systemd services use. */
+const DEFAULT_FILE = "/etc/grate/grate.yaml";
 
-/** @throws GrateError if the collector cannot be reached; ConfigError for a bad file */
-export async function triggers(options: TerminalOptions): Promise<void> {
+/**
+ * Evaluates the active triggers against the collector's current values and prints the result.
+ * @throws GrateError if the collector cannot be reached; ConfigError for an invalid file
+ */
+export async function showTriggers(options: TerminalOptions): Promise<void> {
   const { query } = options;
-  const file = options.config ?? (existsSync(USUAL_FILE) ? USUAL_FILE : undefined);
-  const inForce = triggersInForce(file === undefined ? { triggers: [] } : loadConfiguration(file).config);
+  const file = options.config ?? (existsSync(DEFAULT_FILE) ? DEFAULT_FILE : undefined);
+  const active = listEnabledTriggers(file === undefined ? { triggers: [] } : loadConfiguration(file).config);
   const { config: _, ...others } = options;
-  const place = query !== undefined || file === undefined ? others : { ...options, config: file };
-  const previews = await ask(place, (client, signal) => previewAll(inForce, client, signal));
+  const target = query !== undefined || file === undefined ? others : { ...options, config: file };
+  const previews = await withQueryClient(target, (client, signal) => previewAll(active, client, signal));
   if (file === undefined) {
-    process.stderr.write("triggers: these are the built-in ones; -c FILE shows yours\n");
+    process.stderr.write("triggers: showing the built-in triggers; use -c FILE to show your own\n");
   }
-  printLines(formatTriggers(previews, outputOptions(options)));
+  printLines(formatTriggers(previews, getOutputOptions(options)));
 }
 
 async function previewAll(
-  triggers: readonly TriggerConfig[],
+  configs: readonly TriggerConfig[],
   client: QueryClient,
   signal: AbortSignal,
 ): Promise<TriggerPreview[]> {
-  const conditions = triggers.flatMap(({ when, recover }) => (recover ? [when, recover] : [when]));
+  const conditions = configs.flatMap(({ when, recover }) => (recover ? [when, recover] : [when]));
   const expressions = conditions.map(({ expression }) => expression);
-  const metrics = await metricsSent(expressions, client, signal);
-  const askNow: AskNow = async (expression) => {
+  const metrics = await fetchMetricNames(expressions, client, signal);
+  const queryNow: InstantQuery = async (expression) => {
     const { value } = await client.query({ expression, end: NOW }, signal);
     return value.kind === "vector" ? value.series.map(({ labels, values }) => ({ labels, value: values[0] ?? 0 })) : [];
   };
   const previews: TriggerPreview[] = [];
-  for (const trigger of triggers) previews.push(await previewTrigger(trigger, metrics, askNow));
+  for (const trigger of configs) previews.push(await previewTrigger(trigger, metrics, queryNow));
   return previews;
 }

@@ -1,59 +1,66 @@
-/** Limits the checks of one way to sign in: a program or service that hangs must not hold up the collector. */
 import type { Clock } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
-import { type Logger, type RateLimitedLog, rateLimited } from "../../../core/base/log.js";
+import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
-import { clientOf } from "../../../core/net/client-limit.js";
+import { getClientKey } from "../../../core/net/client-limit.js";
 
-export const CHECKS_AT_ONCE = 4;
+export const CONCURRENT_CHECKS_MAX = 4;
 export const WAITING_MAX = 16;
-/** Includes waiting for a turn. The viewer waits 10 s for an answer. */
+/** Time limit for a check, including time spent in the queue. The viewer waits 10 s for a response. */
 export const TIME_LIMIT_MS = 8_000;
 
-/** The service was asked, and has not answered in time. */
-export class Unanswered extends Rejection {
+/** Thrown when the service received a request but did not respond in time. */
+export class CheckTimeoutError extends Rejection {
   constructor(message: string) {
     super("unavailable", message);
   }
 }
 
+/**
+ * Limits the concurrency and duration of one sign-in method's checks, so that a hung process or service cannot stall
+ * the collector.
+ */
 export class Checks {
-  readonly #way: string;
+  readonly #method: string;
   readonly #clock: Clock;
   readonly #log: RateLimitedLog;
-  readonly #turns = new FairLimit({
-    atOnce: CHECKS_AT_ONCE,
+  readonly #limiter = new FairLimit({
+    concurrency: CONCURRENT_CHECKS_MAX,
     waitingMax: WAITING_MAX,
-    tooMany: () => new Rejection("unavailable", "too many people are signing in; try again in a few seconds"),
+    tooMany: () => new Rejection("unavailable", "too many concurrent sign-in attempts; try again in a few seconds"),
   });
 
-  /** @param way "with a password" */
-  constructor(way: string, clock: Clock, logger: Logger) {
-    this.#way = way;
+  /**
+   * Creates the limiter for one sign-in method.
+   * @param method describes the method in messages, such as "with a password"
+   */
+  constructor(method: string, clock: Clock, logger: Logger) {
+    this.#method = method;
     this.#clock = clock;
-    this.#log = rateLimited(logger, clock);
+    this.#log = createRateLimitedLog(logger, clock);
   }
 
   /**
-   * @param from address of the browser
-   * @param check must end within the given time; rejects if it cannot tell
+   * Runs a check as soon as a slot is free.
+   * @param from the browser's address
+   * @param check must finish within the given time, and rejects if it cannot determine a result
    * @throws Rejection
    */
   async run<T>(from: string, check: (limitMs: number) => Promise<T>): Promise<T> {
-    const endMs = this.#clock.monotonicMs() + TIME_LIMIT_MS;
+    const deadlineMs = this.#clock.monotonicMs() + TIME_LIMIT_MS;
     try {
-      return await this.#turns.run(clientOf(from), () => {
-        const limitMs = endMs - this.#clock.monotonicMs();
-        if (limitMs <= 0) throw new Error("earlier checks have not ended");
+      return await this.#limiter.run(getClientKey(from), () => {
+        const limitMs = deadlineMs - this.#clock.monotonicMs();
+        if (limitMs <= 0) throw new Error("earlier checks have not finished");
         return check(limitMs);
       });
     } catch (error) {
-      const isUnanswered = error instanceof Unanswered;
-      if (error instanceof Rejection && !isUnanswered) throw error;
-      this.#log.warn("check", { error: messageOf(error) }, `signing in ${this.#way} does not work`);
-      const message = `signing in ${this.#way} does not work at the moment; try another way`;
-      throw isUnanswered ? new Unanswered(message) : new Rejection("unavailable", message);
+      const isTimeout = error instanceof CheckTimeoutError;
+      if (error instanceof Rejection && !isTimeout) throw error;
+      this.#log.warn("check", { error: getErrorMessage(error) }, `signing in ${this.#method} is not working`);
+      const message = `signing in ${this.#method} is currently unavailable; try another method`;
+      throw isTimeout ? new CheckTimeoutError(message) : new Rejection("unavailable", message);
     }
   }
 }

@@ -1,33 +1,35 @@
-/** Ways to sign in with the cluster's own means: the keys `munge` and `pam`. */
+/** Settings for signing in with the cluster's own authentication: the keys `munge` and `pam`. */
 import { z } from "zod";
 
-const socketPath = () => z.string().regex(/^\//, "expected the absolute path of a Unix socket");
+const createSocketPathSchema = () => z.string().regex(/^\//, "expected the absolute path of a Unix socket");
 
 const mungeSchema = z
   .union(
     [
       z.literal(false),
       z.strictObject({
-        socket: socketPath().default("/run/munge/munge.socket.2").describe("Where munged listens"),
+        socket: createSocketPathSchema().default("/run/munge/munge.socket.2").describe("Path of the munged socket"),
         roles: z
           .boolean()
           .default(false)
           .describe(
-            "Also sign in operators and admins; up to munge 0.5.17, any local user can forge credentials (CVE-2026-25506)",
+            "Also allow operators and admins to sign in; in munge 0.5.17 and earlier, any local user can forge credentials (CVE-2026-25506)",
           ),
       }),
     ],
     "expected false, or settings such as { roles: true }",
   )
   .prefault({})
-  .describe("Lets users sign in from login nodes if munged is running; `false` turns this off");
+  .describe("Lets users sign in from login nodes if munged is running; `false` disables this");
 
-/** Spread into the schema of the whole file. */
+/** The sign-in keys, which are spread into the top-level schema. */
 export const signInShape = {
   munge: mungeSchema,
-  pam: socketPath()
+  pam: createSocketPathSchema()
     .optional()
-    .describe("Socket of saslauthd, such as /run/saslauthd/mux: people sign in with their password on the cluster"),
+    .describe(
+      "Path of the saslauthd socket, such as /run/saslauthd/mux; lets users sign in with their cluster password",
+    ),
 };
 
 export type SignInConfig = z.output<z.ZodObject<typeof signInShape>>;

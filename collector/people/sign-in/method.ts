@@ -1,25 +1,31 @@
-/** A way to prove who one is with the cluster's own means, such as a password. */
+/** The interface for sign-in methods that use the cluster's own authentication, such as passwords. */
 import type { Role } from "../../../core/model/people/people.js";
 
 export interface SignInAttempt {
-  /** JSON from the request. If it has a `name`, failures are counted for this name and address. */
+  /** The JSON request body. If it has a `name`, failures are counted against that name and the client's address. */
   readonly body: unknown;
-  /** Address of the browser. */
+  /** The browser's address. */
   readonly from: string;
-  /** Of the pages, as the browser sees it: "https://grate.example.org". */
+  /** The origin of the web UI as seen by the browser, such as "https://grate.example.org". */
   readonly origin: string;
 }
 
 export interface SignInMethod {
-  /** People who sign in this way get no higher role. Read for each request, so a reload can change it. */
+  /**
+   * The highest role available to users who sign in with this method. It is read on each request, so a reload can
+   * change it.
+   */
   readonly highestRole: Role;
-  /** false: it does not work on this machine at the moment. People who are signed in stay so. */
+  /** False if the method does not currently work on this machine. Existing sessions are unaffected. */
   readonly isAvailable?: boolean;
-  /** The proof comes from a terminal, so the answer is a link to open in a browser. */
+  /** Whether the credentials come from a terminal, in which case the response is a link to open in a browser. */
   readonly isInTerminal?: boolean;
-  /** @returns the user's name @throws Rejection; of kind "unknown" if the proof is wrong */
+  /**
+   * Verifies an attempt and returns the user's name.
+   * @throws Rejection; its kind is "unknown" if the credentials are wrong
+   */
   verify(attempt: SignInAttempt): Promise<string>;
 }
 
-/** Those that are configured. */
+/** The configured sign-in methods. */
 export type SignInMethods = Readonly<Partial<Record<"munge" | "password", SignInMethod>>>;

@@ -1,33 +1,37 @@
-/**
- * Checks names and passwords of the cluster with saslauthd, which asks PAM as root so that we need no privileges. A request
- * has four texts and the answer has one, "OK ..." or "NO ...", each preceded by its length.
- */
 import { connect } from "node:net";
 import { z } from "zod";
 import type { Clock } from "../../../core/base/clock.js";
 import type { Logger } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
-import { Checks, Unanswered } from "./checks.js";
+import { Checks, CheckTimeoutError } from "./checks.js";
 import { isAccountName } from "./groups.js";
 import type { SignInAttempt, SignInMethod } from "./method.js";
 
-/** PAM's name for us: the file in /etc/pam.d. */
-const SERVICE = "grate";
-/** saslauthd reads no more. */
-const TEXT_BYTES_MAX = 255;
-const ANSWER_BYTES_MAX = 1_024;
+/** Grate's PAM service name, which is also the name of its file in /etc/pam.d. */
+const PAM_SERVICE = "grate";
+/** Maximum string length that saslauthd accepts. */
+const STRING_BYTES_MAX = 255;
+const RESPONSE_BYTES_MAX = 1_024;
 
-const text = z.string().refine((one) => Buffer.byteLength(one) <= TEXT_BYTES_MAX);
-/** Some directories accept an empty password for everybody. saslauthd reads texts up to a NUL. */
+const text = z.string().refine((value) => Buffer.byteLength(value) <= STRING_BYTES_MAX);
+/**
+ * Schema for the request body. Empty passwords are rejected because some directory services accept them for any user.
+ * NULs are rejected because saslauthd reads strings only up to the first NUL.
+ */
 const bodySchema = z.object({ name: text.refine(isAccountName), password: text.regex(/^[^\0]+$/) });
 
 export interface PasswordOptions {
-  /** Where saslauthd listens; undefined if the configuration does not say. */
+  /** The socket on which saslauthd listens; undefined if none is configured. */
   readonly socket: () => string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
+/**
+ * Checks cluster user names and passwords with saslauthd, which calls PAM as root so that the collector needs no
+ * privileges. A request consists of four strings, and the response is a single string, "OK ..." or "NO ...". Each
+ * string is prefixed with its length.
+ */
 export class PasswordSignIn implements SignInMethod {
   readonly highestRole = "admin";
   readonly #options: PasswordOptions;
@@ -40,31 +44,34 @@ export class PasswordSignIn implements SignInMethod {
 
   async verify({ body, from }: SignInAttempt): Promise<string> {
     const { data } = bodySchema.safeParse(body);
-    // The same for unknown names, so that nobody can find out which exist.
-    const wrong = "the name or the password is wrong";
-    if (data === undefined) throw new Rejection("invalid", wrong);
-    const answer = await this.#checks.run(from, (limitMs) => this.#ask(data, limitMs));
-    if (!answer.startsWith("OK")) throw new Rejection("unknown", wrong);
+    // Unknown users get the same message, to prevent user name enumeration.
+    const message = "incorrect user name or password";
+    if (data === undefined) throw new Rejection("invalid", message);
+    const response = await this.#checks.run(from, (limitMs) => this.#sendRequest(data, limitMs));
+    if (!response.startsWith("OK")) throw new Rejection("unknown", message);
     return data.name;
   }
 
-  /** @throws if there is no complete answer */
-  async #ask({ name, password }: z.output<typeof bodySchema>, limitMs: number): Promise<string> {
-    const { socket: where, clock } = this.#options;
-    const path = where();
-    if (path === undefined) throw new Error("passwords are disabled");
+  /**
+   * Sends a request to saslauthd and returns its response.
+   * @throws if there is no complete response
+   */
+  async #sendRequest({ name, password }: z.output<typeof bodySchema>, limitMs: number): Promise<string> {
+    const { socket: getSocketPath, clock } = this.#options;
+    const path = getSocketPath();
+    if (path === undefined) throw new Error("password sign-in is disabled");
     const socket = connect({ path });
-    const timer = clock.setTimer(() => socket.destroy(new Unanswered(`no answer from ${path} in time`)), limitMs);
+    const timer = clock.setTimer(() => socket.destroy(new CheckTimeoutError(`timed out waiting for ${path}`)), limitMs);
     try {
-      socket.write(Buffer.concat([name, password, SERVICE, ""].map(withLength)));
-      let answer = Buffer.alloc(0);
+      socket.write(Buffer.concat([name, password, PAM_SERVICE, ""].map(withLength)));
+      let response = Buffer.alloc(0);
       for await (const chunk of socket as AsyncIterable<Buffer>) {
-        answer = Buffer.concat([answer, chunk]);
-        const length = answer.length < 2 ? ANSWER_BYTES_MAX : answer.readUInt16BE();
-        if (answer.length >= length + 2) return answer.toString("latin1", 2, length + 2);
-        if (answer.length > ANSWER_BYTES_MAX) break;
+        response = Buffer.concat([response, chunk]);
+        const length = response.length < 2 ? RESPONSE_BYTES_MAX : response.readUInt16BE();
+        if (response.length >= length + 2) return response.toString("latin1", 2, length + 2);
+        if (response.length > RESPONSE_BYTES_MAX) break;
       }
-      throw new Error(`${path} does not answer like saslauthd`);
+      throw new Error(`${path} did not send a valid saslauthd response`);
     } finally {
       timer.cancel();
       socket.destroy();

@@ -1,18 +1,18 @@
-/**
- * Writes records as in the frame log (LOG-FORMAT.md) for another process: the frames that are not archived yet, the current
- * state, and then each new frame. Records are created on demand, so a slow reader needs no buffer: its frames are still in the
- * window.
- */
 import type { Clusters } from "../../state/clusters.js";
 import type { RecentWindow } from "../window/recent-window.js";
 import { type RecordSink, SegmentWriter } from "./segment-writer.js";
 
+/**
+ * Streams records to another process in the frame log format (see LOG-FORMAT.md): first the unarchived frames, then the
+ * current state, and then each new frame. Records are generated on demand from the window, so no buffering is needed
+ * for a slow reader.
+ */
 export class FrameFeed {
   readonly #clusters: Clusters;
   readonly #window: RecentWindow;
   readonly #writer: SegmentWriter;
-  /** undefined before the first record. */
-  #pieces: Iterator<void> | undefined;
+  /** Iterator that writes one chunk of the state per step; undefined before the first record. */
+  #stateChunks: Iterator<void> | undefined;
   #archivedThrough = 0;
   #writtenThrough = 0;
 
@@ -22,18 +22,21 @@ export class FrameFeed {
     this.#writer = new SegmentWriter(sink);
   }
 
-  /** Writes the next records. @returns false if there are none at the moment */
+  /**
+   * Writes the next records.
+   * @returns false if no records are currently available
+   */
   next(): boolean {
     const { archivedThrough } = this.#window;
-    // Starts over after each spill, so that the reader drops archived frames and removed hosts.
-    if (this.#pieces === undefined || archivedThrough !== this.#archivedThrough) {
+    // Start over after each spill, so that the reader drops archived frames and removed hosts.
+    if (this.#stateChunks === undefined || archivedThrough !== this.#archivedThrough) {
       this.#archivedThrough = archivedThrough;
       this.#writtenThrough = 0;
       this.#writer.begin(this.#clusters.frameNumber);
-      this.#pieces = this.#writer.state(this.#clusters.tables());
+      this.#stateChunks = this.#writer.writeState(this.#clusters.tables());
     }
     const next = this.#window.nextFrame(this.#writtenThrough);
-    if (next === undefined) return this.#pieces.next().done !== true;
+    if (next === undefined) return this.#stateChunks.next().done !== true;
     this.#writer.appendFrame(next.index, next.frame);
     this.#writtenThrough = next.frame.number;
     return true;

@@ -1,4 +1,3 @@
-/** Restores tables and window from the frame log. */
 import type { Frame } from "../../../core/model/hosts/frame.js";
 import type { ClusterTable } from "../../state/cluster-table.js";
 import type { Clusters } from "../../state/clusters.js";
@@ -6,51 +5,53 @@ import { AllChanges } from "../../state/frame-changes.js";
 import type { RecentWindow } from "../window/recent-window.js";
 import type { ReplayTarget } from "./log-replay.js";
 
+/** Restores the tables and the window from the frame log. */
 export class Replay implements ReplayTarget {
   readonly #clusters: Clusters;
   readonly #window: RecentWindow;
-  /** The log contains only new cells. */
-  readonly #all = new AllChanges();
-  readonly #ownerOf: (cluster: string) => string;
-  readonly #onTaken: (table: ClusterTable, frame: Frame) => void;
+  /** The log contains only new cells, so every cell is a change. */
+  readonly #allChanges = new AllChanges();
+  readonly #findOwner: (cluster: string) => string;
+  readonly #onFrame: (table: ClusterTable, frame: Frame) => void;
 
   /**
-   * @param ownerOf returns the source whose share of the limits a cluster counts towards
-   * @param onTaken called after each frame, with the table as it was then
+   * Creates a replay target for the given clusters and window.
+   * @param findOwner returns the source whose quota a cluster counts towards
+   * @param onFrame called after each frame, with the table as it was at that point
    */
   constructor(
     clusters: Clusters,
     window: RecentWindow,
-    ownerOf: (cluster: string) => string,
-    onTaken: (table: ClusterTable, frame: Frame) => void = () => {},
+    findOwner: (cluster: string) => string,
+    onFrame: (table: ClusterTable, frame: Frame) => void = () => {},
   ) {
-    this.#ownerOf = ownerOf;
+    this.#findOwner = findOwner;
     this.#clusters = clusters;
     this.#window = window;
-    this.#onTaken = onTaken;
+    this.#onFrame = onFrame;
   }
 
   index(clusterName: string) {
-    return this.#clusters.index(clusterName, this.#ownerOf(clusterName));
+    return this.#clusters.index(clusterName, this.#findOwner(clusterName));
   }
 
   state(frame: Frame, number: number): void {
-    this.#table(frame)?.restore(frame, number);
+    this.#getTable(frame)?.restore(frame, number);
   }
 
   frame(frame: Frame, number: number): void {
-    const table = this.#table(frame);
+    const table = this.#getTable(frame);
     table?.replay(frame, number);
-    this.#window.add(frame, this.#all.of(frame), number);
-    if (table !== undefined) this.#onTaken(table, frame);
+    this.#window.add(frame, this.#allChanges.forFrame(frame), number);
+    if (table !== undefined) this.#onFrame(table, frame);
   }
 
-  /** Call after the last record. */
+  /** Completes the replay. Must be called after the last record. */
   finish(): void {
-    for (const table of this.#clusters.tables()) table.restoreGone();
+    for (const table of this.#clusters.tables()) table.markDepartedHosts();
   }
 
-  #table(frame: Frame): ClusterTable | undefined {
+  #getTable(frame: Frame): ClusterTable | undefined {
     return this.#clusters.get(frame.index.name);
   }
 }

@@ -1,10 +1,6 @@
-/**
- * Writes segments. Each contains the current state, and defines the numbers that its frames use. Errors of the log are
- * passed on and handled in wal.ts.
- */
 import { getOrInsert } from "../../../core/base/maps.js";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
-import { type ClusterView, rowsOf, slotOf } from "../../../core/model/hosts/columns.js";
+import { type ClusterView, findSlot, listColumnRows } from "../../../core/model/hosts/columns.js";
 import { Frame } from "../../../core/model/hosts/frame.js";
 import type { RecordLog } from "../../../core/record-log/record-log.js";
 import { AllChanges } from "../../state/frame-changes.js";
@@ -13,16 +9,20 @@ import type { PackedFrame } from "../window/packed-frame.js";
 import { IndexChanges } from "./index-changes.js";
 import { encodeJson, LOG_VERSION, RECORD } from "./log-records.js";
 
-/** Cells of the current state in one record: half a millisecond to write, about 8 KB. */
+/** Maximum number of state cells in one record: about 8 KB, which takes half a millisecond to write. */
 const STATE_CELLS_MAX = 2 ** 11;
 
 export type RecordSink = Pick<RecordLog, "append">;
 
+/**
+ * Writes log segments. Each segment contains the current state and defines the numbering that its frames use. Errors
+ * from the log propagate to the caller and are handled in frame-log.ts.
+ */
 export class SegmentWriter {
   readonly #log: RecordSink;
   readonly #packer = new FramePacker();
-  readonly #all = new AllChanges();
-  /** What has been logged of each cluster in this segment, in the order of their numbers. */
+  readonly #allChanges = new AllChanges();
+  /** What has been logged for each cluster in this segment, in order of cluster number. */
   #indexChanges = new Map<string, IndexChanges>();
   #framesInSegment = 0;
 
@@ -35,8 +35,8 @@ export class SegmentWriter {
   }
 
   /**
-   * Call after the log has begun a segment.
-   * @param frameNumber of the newest frame
+   * Writes the checkpoint. Must be called after the log has started a segment.
+   * @param frameNumber number of the newest frame
    */
   begin(frameNumber: number): void {
     this.#framesInSegment = 0;
@@ -45,13 +45,14 @@ export class SegmentWriter {
   }
 
   /**
-   * Writes a part of the current state with each step. Frames may be logged between two steps; the next part includes them.
+   * Writes the current state, one chunk per iteration. Frames may be logged between iterations, and later chunks
+   * include their changes.
    */
-  *state(views: Iterable<ClusterView>): Generator<void, void> {
+  *writeState(views: Iterable<ClusterView>): Generator<void, void> {
     for (const view of views) {
-      const changes = this.#changesOf(view.index);
+      const changes = this.#getChanges(view.index);
       while (this.#appendNext(changes)) yield;
-      yield* this.#statePieces(view);
+      yield* this.#writeStateChunks(view);
     }
   }
 
@@ -61,17 +62,17 @@ export class SegmentWriter {
   }
 
   /** Logs that hosts have left the current state. */
-  appendLeft(view: ClusterView, rows: readonly number[], number: number): void {
+  appendDepartures(view: ClusterView, rows: readonly number[], number: number): void {
     const frame = new Frame(view.index, "left");
-    for (const row of rows) frame.seen(row, 0);
+    for (const row of rows) frame.markSeen(row, 0);
     this.#appendState(view, frame, number);
   }
 
-  #changesOf(index: ClusterView["index"]): IndexChanges {
+  #getChanges(index: ClusterView["index"]): IndexChanges {
     return getOrInsert(this.#indexChanges, index.name, () => new IndexChanges(this.#indexChanges.size, index));
   }
 
-  /** @returns false when everything has been logged */
+  /** Appends the next index record. Returns false when everything has been logged. */
   #appendNext(changes: IndexChanges): boolean {
     const record = changes.next();
     if (record !== undefined) this.#log.append(RECORD.index, encodeJson(record));
@@ -79,30 +80,30 @@ export class SegmentWriter {
   }
 
   #append(type: number, index: ClusterIndex, frame: PackedFrame): void {
-    const changes = this.#changesOf(index);
+    const changes = this.#getChanges(index);
     while (this.#appendNext(changes));
-    frame.numbering = { cluster: changes.id, indexRecords: changes.records };
+    frame.numbering = { cluster: changes.id, indexRecords: changes.recordCount };
     this.#log.append(type, frame.bytes);
   }
 
   #appendState(view: ClusterView, frame: Frame, number = view.frameNumber): void {
     frame.timeMs = view.frameTimeMs;
-    this.#append(RECORD.state, view.index, this.#packer.pack(frame, this.#all.of(frame), number));
+    this.#append(RECORD.state, view.index, this.#packer.pack(frame, this.#allChanges.forFrame(frame), number));
     frame.clear();
   }
 
-  *#statePieces(view: ClusterView): Generator<void, void> {
+  *#writeStateChunks(view: ClusterView): Generator<void, void> {
     const { index } = view;
     const frame = new Frame(index, "state");
-    // Hosts that have left are written with time 0, because older segments may contain a later one.
+    // Write removed hosts with a timestamp of 0 to override any timestamps in older segments.
     for (let row = 0; row < view.rowCount; row++) {
-      if (index.host(row) !== undefined) frame.seen(row, view.reportedMs[row] as number);
+      if (index.host(row) !== undefined) frame.markSeen(row, view.reportedMs[row] as number);
     }
     this.#appendState(view, frame);
     yield;
     for (const column of view.columns()) {
-      for (const row of rowsOf(column, view.rowCount)) {
-        const slot = slotOf(column, row);
+      for (const row of listColumnRows(column, view.rowCount)) {
+        const slot = findSlot(column, row);
         const timeMs = column.timesMs[slot] as number;
         if (timeMs === 0 || index.host(row) === undefined) continue;
         const text = column.kind === "text" ? column.texts[slot] : undefined;

@@ -1,47 +1,52 @@
-/**
- * Moves recent frames to the archive when the oldest has waited for ten minutes (by default), or earlier if memory fills. The
- * main loop only builds the parts; the archive works elsewhere, and others have their turn between two parts.
- *
- * The order ensures that a crash at any point neither loses nor duplicates anything:
- * 1. the log begins a new segment for further frames;
- * 2. the archive takes all frames up to now; repeating this does no harm;
- * 3. when the frames can be read from the archive, the window may remove them, and the log deletes the older segments.
- */
 import { type Clock, sleep } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import type { Logger } from "../../../core/base/log.js";
 import type { Archive, SeriesBatch, SummaryTable } from "../../../core/model/history/archive.js";
 import type { RecentWindow } from "../window/recent-window.js";
 import { SampleMemory } from "../window/sample-memory.js";
 
-/** One append, and one transaction of the archive. 1,000 hosts with 39 metrics need 80 of them in ten minutes. */
+/**
+ * Number of samples per append, which is one archive transaction. 1,000 hosts with 39 metrics need 80 appends every ten
+ * minutes.
+ */
 export const SAMPLES_PER_PART = 20_000;
 
-/** Samples taken from the window in one turn, in less than a millisecond; several slices make a part. */
+/**
+ * Number of samples read from the window per event-loop turn, which takes less than a millisecond. Several slices make
+ * up a part.
+ */
 export const SAMPLES_PER_SLICE = 4_000;
 
-/** How often dueInMs asks for a tick during a spill; the end of the spill sets the next time. */
+/**
+ * Tick interval that dueInMs returns while a spill is running. The actual due time is not known until the spill ends.
+ */
 const POLL_WHILE_RUNNING_MS = 1_000;
 
-/** The first pause after a failure, doubled with each further one. */
+/** Delay before the first retry. It doubles after each additional failure. */
 const RETRY_FIRST_MS = 1_000;
 const RETRY_MAX_MS = 60_000;
 
 export interface SpillOptions {
   readonly archive: Archive;
   readonly window: Pick<RecentWindow, "batches" | "needsSpill">;
-  /** Time from the oldest waiting frame to its spill. Without new frames, spills still run at this interval, for summaries. */
+  /**
+   * How long the oldest pending frame waits before it is spilled. Even without new frames, spills run at this interval
+   * to write summaries.
+   */
   readonly everyMs: number;
   /** Approximate number of samples passed to the archive at a time. */
   readonly samplesPerPart: number;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Begins a new segment of the log for further frames. */
+  /** Starts a new log segment for subsequent frames. */
   readonly endSegment: () => void;
-  /** Summaries that the archive does not have yet, for endSpill; onSummariesTaken is called when it has them. */
+  /**
+   * Returns the summaries that have not been archived yet, to be passed to endSpill. onSummariesTaken is called once
+   * the archive has accepted them.
+   */
   readonly takeSummaries: () => readonly SummaryTable[];
   readonly onSummariesTaken: (summaries: readonly SummaryTable[]) => void;
-  /** Frames up to this number are archived and can be read there. */
+  /** Called once all frames up to the given sequence number are readable from the archive. */
   readonly onArchived: (through: number) => void;
 }
 
@@ -51,31 +56,40 @@ export interface SpillFailure {
   readonly message: string;
 }
 
+/**
+ * Moves recent frames to the archive when the oldest frame has waited for ten minutes (by default), or earlier if
+ * memory fills up. The main loop only builds the parts, yielding between them; the archive does its work elsewhere.
+ *
+ * The order of the steps ensures that a crash at any point does not lose or duplicate data:
+ * 1. The log starts a new segment for subsequent frames.
+ * 2. The archive stores all frames so far; this step is idempotent.
+ * 3. Once the frames can be read from the archive, the window may remove them, and the log deletes the older segments.
+ */
 export class Spill {
   readonly #options: SpillOptions;
   readonly #stopped = new AbortController();
-  /** Frames that are archived but cannot be read there yet. Ascending. */
+  /** Frames that are archived but cannot be read from the archive yet, in ascending order. */
   readonly #settling: { readonly through: number; readonly visibleAtMs: number }[] = [];
   #dueAtMs: number;
-  /** The last spill took frames up to this one. */
+  /** Number of the last frame included in the previous spill. */
   #takenThrough = 0;
-  /** Since when a frame has been waiting that the last spill did not take; Infinity: none. */
+  /** Time at which the oldest frame not included in the last spill arrived; Infinity if there is no such frame. */
   #waitingSinceMs = Number.POSITIVE_INFINITY;
   #running: Promise<void> | undefined;
-  /** The archive rejected the summaries of the last spill; logged once. */
-  #endFailed = false;
-  /** The current attempts take frames up to this one; 0: none. */
+  /** Whether the archive rejected the summaries of the last spill. This is logged only once. */
+  #summariesFailed = false;
+  /** Number of the last frame included in the current spill and its retries; 0 if no spill is in progress. */
   #through = 0;
   #retryMs = RETRY_FIRST_MS;
-  /** undefined while all is well. */
+  /** The current failure, or undefined if there is none. */
   failure: SpillFailure | undefined;
-  /** Spills done since the start. */
+  /** Number of spills completed since startup. */
   spills = 0;
-  /** How many in a row began before they were due, because memory filled. */
+  /** Number of consecutive spills that started early because memory filled up. */
   earlySpills = 0;
-  /** Attempts that failed since the start. */
+  /** Number of failed attempts since startup. */
   failures = 0;
-  /** Samples handed to the archive since the start, repetitions included. */
+  /** Number of samples passed to the archive since startup, including retries. */
   samples = 0;
 
   constructor(options: SpillOptions) {
@@ -87,7 +101,7 @@ export class Spill {
     return this.#running !== undefined;
   }
 
-  /** Time until the next tick has something to do, apart from new frames; Infinity after the stop. */
+  /** Time until the next tick has work to do, not counting new frames; Infinity once stopped. */
   get dueInMs(): number {
     if (this.#stopped.signal.aborted) return Number.POSITIVE_INFINITY;
     if (this.running) return POLL_WHILE_RUNNING_MS;
@@ -95,28 +109,32 @@ export class Spill {
     return Math.max(0, Math.min(this.#dueAtMs, visibleAtMs) - this.#options.clock.monotonicMs());
   }
 
-  /** For frames restored from the log. @param waitedMs how long the oldest has waited */
+  /**
+   * Schedules the spill of frames restored from the log.
+   * @param waitedMs how long the oldest frame has been waiting
+   */
   resume(waitedMs: number): void {
     this.#waitingSinceMs = this.#options.clock.monotonicMs() - Math.max(0, waitedMs);
     this.#dueAtMs = this.#waitingSinceMs + this.#options.everyMs;
   }
 
-  /** The next tick spills. */
+  /** Makes the next tick start a spill. */
   request(): void {
     const { clock, everyMs } = this.#options;
     this.#dueAtMs = Math.min(this.#dueAtMs, clock.monotonicMs());
-    // If a spill is running, its end uses this to schedule the next one.
+    // Backdate the wait so that a spill is due immediately. If a spill is already running, the next one starts as soon
+    // as it ends.
     this.#waitingSinceMs = Math.min(this.#waitingSinceMs, clock.monotonicMs() - everyMs);
   }
 
   /**
-   * Checks whether there is something to do; call it some time after each frame, and when dueInMs has passed.
-   * @param frameNumber of the newest frame
+   * Performs any work that is due. Should be called soon after each frame, and when dueInMs has elapsed.
+   * @param frameNumber number of the newest frame
    */
   tick(frameNumber: number): void {
     const nowMs = this.#options.clock.monotonicMs();
     this.#settle(nowMs);
-    this.#noteWaiting(frameNumber, nowMs);
+    this.#recordWaitStart(frameNumber, nowMs);
     if (this.running || this.#stopped.signal.aborted) return;
     const isDue = nowMs >= this.#dueAtMs;
     const isEarly = this.failure === undefined && this.#settling.length === 0 && this.#options.window.needsSpill;
@@ -125,32 +143,35 @@ export class Spill {
     void this.#begin(frameNumber);
   }
 
-  /** During a spill, or before it is repeated, its end decides when the next one is due. */
-  #noteWaiting(frameNumber: number, nowMs: number): void {
+  /**
+   * Records when a new frame started waiting. If a spill is running or awaiting a retry, the next spill is scheduled
+   * after it ends.
+   */
+  #recordWaitStart(frameNumber: number, nowMs: number): void {
     if (frameNumber <= this.#takenThrough || this.#waitingSinceMs !== Number.POSITIVE_INFINITY) return;
     this.#waitingSinceMs = nowMs;
     if (this.#through === 0 && this.#dueAtMs > nowMs) this.#dueAtMs = nowMs + this.#options.everyMs;
   }
 
   /**
-   * Spills once more, up to this frame, and stops.
-   * @param limitMs resolves after this time, even if it is not finished
+   * Runs a final spill of all frames up to `frameNumber`, then stops.
+   * @param limitMs the promise resolves after this time, even if the spill has not finished
    */
   async finish(frameNumber: number, limitMs: number): Promise<void> {
     const { clock } = this.#options;
     const limit = sleep(clock, limitMs, this.#stopped.signal);
-    const last = async () => {
+    const runFinalSpill = async () => {
       await this.#running;
-      // After a failure, the same frames are tried once more first.
+      // After a failure, the same frames are retried first.
       if (this.#through !== 0 && !this.#stopped.signal.aborted) await this.#begin(frameNumber);
       if (this.failure === undefined && !this.#stopped.signal.aborted) await this.#begin(frameNumber);
     };
-    await Promise.race([last(), limit]);
+    await Promise.race([runFinalSpill(), limit]);
     this.stop();
   }
 
   #begin(frameNumber: number): Promise<void> {
-    // A retry takes the same frames, because the log was split after them.
+    // A retry must cover the same frames as the failed attempt, because the log segment ends after those frames.
     if (this.#through === 0) {
       this.#through = frameNumber;
       this.#takenThrough = frameNumber;
@@ -158,14 +179,14 @@ export class Spill {
       this.#options.endSegment();
     }
     this.#running = this.#run(this.#through)
-      .catch((error: unknown) => this.#failed(error))
+      .catch((error: unknown) => this.#recordFailure(error))
       .finally(() => {
         this.#running = undefined;
       });
     return this.#running;
   }
 
-  /** Starts no further part; the archive still completes the current one. Idempotent. */
+  /** Prevents additional parts from starting. The archive still completes the current part. Idempotent. */
   stop(): void {
     this.#stopped.abort();
   }
@@ -175,13 +196,13 @@ export class Spill {
     const { signal } = this.#stopped;
     const samplesBefore = this.samples;
     try {
-      // New for each attempt: after a failure, the memory may still be in use.
+      // Allocate new buffers for each attempt, because the old buffers may still be in use after a failure.
       const memory = new SampleMemory();
       let part: SeriesBatch[] = [];
       let samples = 0;
       const append = async () => {
         await archive.append(part);
-        memory.takeBack();
+        memory.markReturned();
         this.samples += samples;
         part = [];
         samples = 0;
@@ -189,7 +210,7 @@ export class Spill {
       for (const slice of window.batches(through, Math.min(samplesPerPart, SAMPLES_PER_SLICE), memory)) {
         for (const batch of slice) samples += batch.series.timesMs.length;
         part.push(...slice);
-        // Passing on a part also takes time, so it gets a turn of its own.
+        // Sending a part also takes time, so it gets its own event-loop turn.
         await sleep(clock, 0, signal);
         if (signal.aborted) return;
         if (samples >= samplesPerPart) await append();
@@ -197,14 +218,15 @@ export class Spill {
       }
       if (samples > 0) await append();
     } catch (error) {
-      if (!signal.aborted) this.#failed(error);
+      if (!signal.aborted) this.#recordFailure(error);
       return;
     }
-    await this.#end();
+    await this.#sendSummaries();
     this.spills++;
     this.#through = 0;
-    // If a full memory has dropped the frames of a failed attempt, nothing was sent, and the archive still counts as failing.
-    if (this.samples > samplesBefore) this.#recovered();
+    // Clear the failure only if samples were sent. If the failed attempt's frames were dropped for lack of memory,
+    // there is no evidence that the archive has recovered.
+    if (this.samples > samplesBefore) this.#clearFailure();
     this.#dueAtMs =
       this.failure === undefined
         ? Math.min(this.#waitingSinceMs, clock.monotonicMs()) + everyMs
@@ -213,18 +235,20 @@ export class Spill {
     this.#settle(clock.monotonicMs());
   }
 
-  /** Rejected summaries are sent again with the next ones; samples do not wait for them. */
-  async #end(): Promise<void> {
+  /**
+   * Sends the summaries to the archive. Rejected summaries are resent with the next batch and do not hold up samples.
+   */
+  async #sendSummaries(): Promise<void> {
     const { archive, takeSummaries, onSummariesTaken, logger } = this.#options;
     if (archive.endSpill === undefined) return;
     const summaries = takeSummaries();
     try {
       await archive.endSpill(summaries);
       onSummariesTaken(summaries);
-      this.#endFailed = false;
+      this.#summariesFailed = false;
     } catch (error) {
-      if (!this.#endFailed) logger.warn({ err: error }, "summaries of clusters wait for the next spill");
-      this.#endFailed = true;
+      if (!this.#summariesFailed) logger.warn({ err: error }, "cluster summaries deferred to the next spill");
+      this.#summariesFailed = true;
     }
   }
 
@@ -236,9 +260,9 @@ export class Spill {
     }
   }
 
-  #failed(error: unknown): void {
+  #recordFailure(error: unknown): void {
     const { archive, clock, logger } = this.#options;
-    const message = `archive ${archive.traits.name}: ${messageOf(error)}`;
+    const message = `archive ${archive.traits.name}: ${getErrorMessage(error)}`;
     this.failures++;
     if (this.failure?.message !== message) logger.error({ err: error }, "storing history failed, will retry");
     this.failure = { sinceMs: this.failure?.sinceMs ?? clock.nowMs(), message };
@@ -246,7 +270,7 @@ export class Spill {
     this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MAX_MS);
   }
 
-  #recovered(): void {
+  #clearFailure(): void {
     if (this.failure !== undefined) this.#options.logger.info("history is being stored again");
     this.failure = undefined;
     this.#retryMs = RETRY_FIRST_MS;

@@ -1,26 +1,29 @@
-/**
- * Summaries of one cluster or grid that are not written yet: a row for each step, with a number for each metric. 40 rows of 40
- * metrics take 26 kB.
- */
 import { getOrInsert } from "../../../core/base/maps.js";
 import type { SummaryTable, SummedMetric } from "../../../core/model/history/archive.js";
 import type { MetricSum } from "../../../core/model/hosts/summary.js";
 
 interface SummaryRow {
   readonly timeMs: number;
-  /** By position of the metric; shorter if metrics were added later. NaN: no host had it. */
+  /**
+   * The sum of each metric, indexed by metric position; NaN if no host had the metric. Metrics added after this row was
+   * created have no entry.
+   */
   readonly sums: Float64Array;
   readonly hosts: Float64Array;
 }
 
+/**
+ * Buffers the unwritten summaries of one cluster or grid, with one row per step and one value per metric. 40 rows of 40
+ * metrics take 26 kB.
+ */
 export class SummaryLog {
   readonly kind: SummaryTable["kind"];
   readonly name: string;
   readonly metrics: SummedMetric[] = [];
-  readonly #places = new Map<string, number>();
+  readonly #positions = new Map<string, number>();
   readonly #rows: SummaryRow[] = [];
-  /** The newest written row: the summary of the whole grid still needs it for later steps. */
-  #before: SummaryRow | undefined;
+  /** The most recently written row, which is still needed for later steps of the grid-wide summary. */
+  #lastWritten: SummaryRow | undefined;
 
   constructor(kind: SummaryTable["kind"], name: string) {
     this.kind = kind;
@@ -29,33 +32,36 @@ export class SummaryLog {
 
   /** Time of the newest row ever added, epoch ms. */
   get lastMs(): number {
-    return (this.#rows.at(-1) ?? this.#before)?.timeMs ?? Number.NEGATIVE_INFINITY;
+    return (this.#rows.at(-1) ?? this.#lastWritten)?.timeMs ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** Numbers held in rows that are not written. */
+  /** Number of values held in unwritten rows. */
   get size(): number {
     return this.#rows.reduce((size, { sums }) => size + 2 * sums.length, 0);
   }
 
-  /** Rows that are not written, and before them the newest written one. */
+  /** The unwritten rows, preceded by the newest written one. */
   get rows(): readonly SummaryRow[] {
-    return this.#before === undefined ? this.#rows : [this.#before, ...this.#rows];
+    return this.#lastWritten === undefined ? this.#rows : [this.#lastWritten, ...this.#rows];
   }
 
-  /** @param timeMs later than in all previous rows */
+  /**
+   * Appends a row.
+   * @param timeMs must be later than the times of all previous rows
+   */
   add(timeMs: number, metrics: readonly MetricSum[]): void {
-    const places = metrics.map(({ meta }) => this.#place(meta));
+    const positions = metrics.map(({ meta }) => this.#getPosition(meta));
     const sums = new Float64Array(this.metrics.length).fill(Number.NaN);
     const hosts = new Float64Array(this.metrics.length);
     for (const [i, { sum, num }] of metrics.entries()) {
-      sums[places[i] as number] = sum;
-      hosts[places[i] as number] = num;
+      sums[positions[i] as number] = sum;
+      hosts[positions[i] as number] = num;
     }
     this.#rows.push({ timeMs, sums, hosts });
   }
 
-  /** @returns undefined if there is nothing to write */
-  table(): SummaryTable | undefined {
+  /** Returns the unwritten rows as a table, or undefined if there is nothing to write. */
+  toTable(): SummaryTable | undefined {
     if (this.#rows.length === 0) return undefined;
     const width = this.metrics.length;
     const sums = new Float64Array(this.#rows.length * width).fill(Number.NaN);
@@ -68,18 +74,18 @@ export class SummaryLog {
     return { kind: this.kind, name: this.name, metrics: [...this.metrics], timesMs, sums, hosts };
   }
 
-  /** Call this when rows up to this time have been written. */
-  forget(throughMs: number): void {
+  /** Drops the rows up to the given time. Should be called once they have been written. */
+  dropThrough(throughMs: number): void {
     while (this.#rows.length > 0 && (this.#rows[0] as SummaryRow).timeMs <= throughMs)
-      this.#before = this.#rows.shift();
+      this.#lastWritten = this.#rows.shift();
   }
 
-  /** Drops the older half of the rows. @returns how many */
-  shorten(): number {
+  /** Drops the older half of the rows, and returns how many were dropped. */
+  dropOlderHalf(): number {
     return this.#rows.splice(0, Math.ceil(this.#rows.length / 2)).length;
   }
 
-  #place({ name, slope }: SummedMetric): number {
-    return getOrInsert(this.#places, name, () => this.metrics.push({ name, slope }) - 1);
+  #getPosition({ name, slope }: SummedMetric): number {
+    return getOrInsert(this.#positions, name, () => this.metrics.push({ name, slope }) - 1);
   }
 }

@@ -1,118 +1,132 @@
-/**
- * Records summaries for stores that keep them (RRD files). They are calculated by gmetad's rules whenever a frame ends a step
- * of its cluster, also when frames are restored from the log after a crash, and kept until a store has them. Summaries reported
- * by sources are not in the log, so a crash loses those that were not written.
- */
-
 import { getOrInsert } from "../../../core/base/maps.js";
 import type { SummaryTable } from "../../../core/model/history/archive.js";
 import type { ClusterView } from "../../../core/model/hosts/columns.js";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import { summarize } from "../../state/summary.js";
+import { computeGridTable, GRID_STEP_MS } from "./grid-table.js";
 import { SummaryLog } from "./summary-log.js";
-import { WHOLE_STEP_MS, wholeTable } from "./whole-grid.js";
 
-/** Polls come a little early or late, so the step since the last summary need not be a full one. */
-const DUE_PART = 0.75;
+/**
+ * Fraction of a step after which the next summary is due. It is less than 1 because polls arrive slightly early or
+ * late.
+ */
+const DUE_FRACTION = 0.75;
 
-/** 32 MB: enough for ten clusters with 40 metrics if a store fails for half a day. */
-const NUMBERS_MAX = 2 ** 22;
+/**
+ * Maximum number of buffered values (32 MB). This is enough for ten clusters with 40 metrics during a half-day store
+ * outage.
+ */
+const BUFFERED_VALUES_MAX = 2 ** 22;
 
-/** Summaries of the whole grid written at once: a day is enough. */
-const WHOLE_STEPS_MAX = DAY_MS / WHOLE_STEP_MS;
+/** Maximum number of grid-wide summaries written at once, equivalent to one day. */
+const GRID_STEPS_MAX = DAY_MS / GRID_STEP_MS;
 
+/**
+ * Records summaries for stores that support them (RRD files). A summary is computed by gmetad's rules once per step,
+ * when a frame of its cluster arrives or is replayed from the log after a crash. Summaries are buffered until a store
+ * accepts them. Summaries reported by sources are not in the frame log, so any unwritten ones are lost in a crash.
+ */
 export class SummaryRecorder {
-  /** Rows that were dropped because no store took them. */
+  /** Number of rows that were dropped because no store accepted them. */
   lostRows = 0;
   readonly #everyMs: number;
   readonly #clusters = new Map<string, SummaryLog>();
   readonly #reported = new Map<string, SummaryLog>();
   /** Clusters that are no longer reported in detail, kept until all of their summaries are written. */
-  readonly #left = new Set<string>();
-  #wholeMs = Number.NEGATIVE_INFINITY;
+  readonly #departed = new Set<string>();
+  #gridWrittenMs = Number.NEGATIVE_INFINITY;
   #size = 0;
 
-  /** @param everyMs the step of the store */
+  /**
+   * Creates an empty recorder.
+   * @param everyMs the step of the store
+   */
   constructor(everyMs: number) {
     this.#everyMs = everyMs;
   }
 
-  /** Call this after a frame has been applied to the view. */
-  frame(view: ClusterView, timeMs: number): void {
+  /** Records the cluster's summary if one is due. Must be called after a frame has been applied to the view. */
+  recordFrame(view: ClusterView, timeMs: number): void {
     const { name } = view.index;
-    this.#left.delete(name);
-    const log = logOf(this.#clusters, name, "cluster", name);
+    this.#departed.delete(name);
+    const log = getOrCreateLog(this.#clusters, name, "cluster", name);
     if (!this.#isDue(log, timeMs)) return;
     this.#add(log, timeMs, summarize(view, timeMs).metrics);
   }
 
-  /** Call this when the cluster has left the current state. */
-  left(cluster: string): void {
-    if (this.#clusters.has(cluster)) this.#left.add(cluster);
-    this.#dropLeft();
+  /** Records that the cluster has been removed from the current state. */
+  markDeparted(cluster: string): void {
+    if (this.#clusters.has(cluster)) this.#departed.add(cluster);
+    this.#dropDeparted();
   }
 
-  reported(summaries: ReportedSummary): void {
-    const key = reportedKey(summaries.kind, summaries.name);
-    if (this.#clusters.has(summaries.name) && !this.#left.has(summaries.name)) {
+  recordReported(summaries: ReportedSummary): void {
+    const key = toReportedKey(summaries.kind, summaries.name);
+    if (this.#clusters.has(summaries.name) && !this.#departed.has(summaries.name)) {
       this.#reported.delete(key);
       return;
     }
-    const log = logOf(this.#reported, key, summaries.kind, summaries.name);
+    const log = getOrCreateLog(this.#reported, key, summaries.kind, summaries.name);
     if (!this.#isDue(log, summaries.timeMs)) return;
     this.#add(log, summaries.timeMs, summaries.summary.metrics);
   }
 
-  /** All summaries that are not written. Reported summaries of clusters that are known in detail are omitted. */
+  /** Returns all unwritten summaries. Reported summaries are omitted for clusters whose individual hosts are known. */
   tables(): SummaryTable[] {
-    const logs = this.#logs();
-    const whole = logs.length === 0 ? undefined : wholeTable(logs, this.#everyMs, this.#wholeMs, WHOLE_STEPS_MAX);
-    return [...logs.map((log) => log.table()), whole].filter((table) => table !== undefined);
+    const logs = this.#listLogs();
+    const gridTable =
+      logs.length === 0 ? undefined : computeGridTable(logs, this.#everyMs, this.#gridWrittenMs, GRID_STEPS_MAX);
+    return [...logs.map((log) => log.toTable()), gridTable].filter((table) => table !== undefined);
   }
 
-  /** Call this when a store has these tables. */
-  written(tables: readonly SummaryTable[]): void {
+  /** Discards the rows of the given tables. Should be called once a store has accepted them. */
+  markWritten(tables: readonly SummaryTable[]): void {
     for (const { kind, name, timesMs } of tables) {
       const lastMs = timesMs.at(-1) as number;
-      if (kind === "whole") this.#wholeMs = lastMs;
-      this.#clusters.get(name)?.forget(lastMs);
-      this.#reported.get(reportedKey(kind, name))?.forget(lastMs);
+      if (kind === "whole") this.#gridWrittenMs = lastMs;
+      this.#clusters.get(name)?.dropThrough(lastMs);
+      this.#reported.get(toReportedKey(kind, name))?.dropThrough(lastMs);
     }
-    this.#dropLeft();
-    this.#size = this.#logs().reduce((size, log) => size + log.size, 0);
+    this.#dropDeparted();
+    this.#size = this.#listLogs().reduce((size, log) => size + log.size, 0);
   }
 
-  #dropLeft(): void {
-    for (const name of this.#left) {
+  #dropDeparted(): void {
+    for (const name of this.#departed) {
       if (this.#clusters.get(name)?.size !== 0) continue;
       this.#clusters.delete(name);
-      this.#left.delete(name);
+      this.#departed.delete(name);
     }
   }
 
-  #logs(): SummaryLog[] {
-    const only = [...this.#reported.values()].filter(({ name }) => !this.#clusters.has(name));
-    return [...this.#clusters.values(), ...only];
+  #listLogs(): SummaryLog[] {
+    const reportedOnly = [...this.#reported.values()].filter(({ name }) => !this.#clusters.has(name));
+    return [...this.#clusters.values(), ...reportedOnly];
   }
 
   #isDue(log: SummaryLog, timeMs: number): boolean {
-    return timeMs - log.lastMs >= DUE_PART * this.#everyMs;
+    return timeMs - log.lastMs >= DUE_FRACTION * this.#everyMs;
   }
 
   #add(log: SummaryLog, timeMs: number, metrics: ReportedSummary["summary"]["metrics"]): void {
     log.add(timeMs, metrics);
     this.#size += 2 * log.metrics.length;
-    if (this.#size <= NUMBERS_MAX) return;
-    for (const each of this.#logs()) this.lostRows += each.shorten();
-    this.#size = this.#logs().reduce((size, each) => size + each.size, 0);
+    if (this.#size <= BUFFERED_VALUES_MAX) return;
+    for (const summaryLog of this.#listLogs()) this.lostRows += summaryLog.dropOlderHalf();
+    this.#size = this.#listLogs().reduce((size, summaryLog) => size + summaryLog.size, 0);
   }
 }
 
-function reportedKey(kind: SummaryTable["kind"], name: string): string {
+function toReportedKey(kind: SummaryTable["kind"], name: string): string {
   return `${kind} ${name}`;
 }
 
-function logOf(logs: Map<string, SummaryLog>, key: string, kind: SummaryTable["kind"], name: string): SummaryLog {
+function getOrCreateLog(
+  logs: Map<string, SummaryLog>,
+  key: string,
+  kind: SummaryTable["kind"],
+  name: string,
+): SummaryLog {
   return getOrInsert(logs, key, () => new SummaryLog(kind, name));
 }

@@ -1,30 +1,30 @@
-/** Packs frames, see PACKED-FRAME.md. Reuses its arrays. */
 import type { Frame } from "../../../core/model/hosts/frame.js";
 import type { FrameChanges } from "../../state/frame-changes.js";
 import {
   AGE_BYTES,
   ENTRY,
   ENTRY_BYTES,
-  HEAD,
-  HEAD_BYTES,
+  HEADER,
+  HEADER_BYTES,
   INTEGER_BYTES,
+  LAST_SEEN_COLUMN,
   PackedFrame,
-  POWERS,
-  SEEN,
+  POWERS_OF_TEN,
   WIDE_BYTES,
 } from "./packed-frame.js";
 
 /** Maximum size of a cell: row, time, decimals, value. */
 const CELL_BYTES_MAX = 4 + WIDE_BYTES + 1 + WIDE_BYTES;
-/** Maximum size of a column without its cells: its entry, the count of rows, the widths of times and values. */
+/** Maximum size of a column without its cells: its entry, the row count, and the widths of times and values. */
 const COLUMN_BYTES_MAX = ENTRY_BYTES + 4 + 1 + 1;
 
+/** Packs frames into the format of PACKED-FRAME.md, reusing its scratch arrays between frames. */
 export class FramePacker {
   readonly #allocate: (bytes: number) => Buffer;
   #bytes = Buffer.alloc(0);
   #view = new DataView(new ArrayBuffer(0));
-  #at = 0;
-  /** Offsets of the lists of the previous column, then of the current one. */
+  #offset = 0;
+  /** Offsets of the most recently written lists, which the next column reuses if its own lists are identical. */
   #rowsAt = 0;
   #timesAt = 0;
   #decimalsAt = 0;
@@ -33,15 +33,21 @@ export class FramePacker {
   #byRow = new Uint32Array(0);
   #byColumn = new Uint32Array(0);
   #numbers = new Float64Array(0);
-  /** After a sort: the end of the cells of each key. */
+  /** After a sort, the end position of each key's cells. */
   #ends = new Uint32Array(0);
 
-  /** @param allocate returns memory for a packed frame */
+  /**
+   * Creates a packer.
+   * @param allocate returns memory for a packed frame
+   */
   constructor(allocate: (bytes: number) => Buffer = Buffer.allocUnsafeSlow) {
     this.#allocate = allocate;
   }
 
-  /** @param number greater than that of all previous frames */
+  /**
+   * Packs the new cells and last-seen times of a frame.
+   * @param number must be greater than that of all previous frames
+   */
   pack(frame: Frame, changes: FrameChanges, number: number): PackedFrame {
     const { timeMs, fromOutside } = frame;
     const { newCount, newSeen, newSeenCount } = changes;
@@ -55,45 +61,52 @@ export class FramePacker {
     }
     this.#begin(columns, newCount + newSeenCount);
     const texts = new Map<string, number>();
-    let entry = HEAD_BYTES;
+    let entry = HEADER_BYTES;
     for (let column = 0, begin = 0; begin < newCount; column++) {
       const end = ends[column] as number;
       if (end === begin) continue;
-      const ofColumn = cells.subarray(begin, end);
-      this.#putPlaces(entry, column, ofColumn, frame.rows, frame.timesMs, timeMs);
-      this.#putValues(entry, ofColumn, frame, frame.index.columnFacts(column).kind === "text" ? texts : undefined);
+      const columnCells = cells.subarray(begin, end);
+      this.#putRowsAndTimes(entry, column, columnCells, frame.rows, frame.timesMs, timeMs);
+      this.#putValues(entry, columnCells, frame, frame.index.columnFacts(column).kind === "text" ? texts : undefined);
       entry += ENTRY_BYTES;
       begin = end;
     }
     const [oldestMs, newestMs] = newCount > 0 ? [this.#oldestMs, this.#newestMs] : [timeMs, timeMs];
     if (newSeenCount > 0) {
-      this.#putPlaces(entry, SEEN, newSeen.subarray(0, newSeenCount), frame.seenRows, frame.seenTimesMs, timeMs);
+      this.#putRowsAndTimes(
+        entry,
+        LAST_SEEN_COLUMN,
+        newSeen.subarray(0, newSeenCount),
+        frame.seenRows,
+        frame.seenTimesMs,
+        timeMs,
+      );
     }
 
     const encodedTexts = Buffer.from(JSON.stringify([...texts.keys()]));
     const view = this.#view;
-    view.setFloat64(HEAD.number, number, true);
-    view.setFloat64(HEAD.timeMs, timeMs, true);
-    view.setFloat64(HEAD.oldestMs, oldestMs, true);
-    view.setFloat64(HEAD.newestMs, newestMs, true);
-    view.setUint32(HEAD.count, newCount, true);
-    view.setUint32(HEAD.columns, columns, true);
-    view.setUint32(HEAD.textsAt, this.#at, true);
-    view.setUint32(HEAD.bytes, this.#at + encodedTexts.length, true);
-    view.setUint32(HEAD.fromOutside, fromOutside ? 1 : 0, true);
-    const bytes = this.#allocate(this.#at + encodedTexts.length);
-    bytes.set(this.#bytes.subarray(0, this.#at));
-    bytes.set(encodedTexts, this.#at);
+    view.setFloat64(HEADER.number, number, true);
+    view.setFloat64(HEADER.timeMs, timeMs, true);
+    view.setFloat64(HEADER.oldestMs, oldestMs, true);
+    view.setFloat64(HEADER.newestMs, newestMs, true);
+    view.setUint32(HEADER.count, newCount, true);
+    view.setUint32(HEADER.columns, columns, true);
+    view.setUint32(HEADER.textsAt, this.#offset, true);
+    view.setUint32(HEADER.bytes, this.#offset + encodedTexts.length, true);
+    view.setUint32(HEADER.fromOutside, fromOutside ? 1 : 0, true);
+    const bytes = this.#allocate(this.#offset + encodedTexts.length);
+    bytes.set(this.#bytes.subarray(0, this.#offset));
+    bytes.set(encodedTexts, this.#offset);
     return new PackedFrame(bytes, [...texts.keys()]);
   }
 
   #begin(columns: number, cells: number): void {
-    const bytesMax = HEAD_BYTES + columns * COLUMN_BYTES_MAX + cells * CELL_BYTES_MAX;
+    const bytesMax = HEADER_BYTES + columns * COLUMN_BYTES_MAX + cells * CELL_BYTES_MAX;
     if (bytesMax > this.#bytes.length) {
       this.#bytes = Buffer.allocUnsafeSlow(bytesMax * 1.25);
       this.#view = new DataView(this.#bytes.buffer);
     }
-    this.#at = HEAD_BYTES + columns * ENTRY_BYTES;
+    this.#offset = HEADER_BYTES + columns * ENTRY_BYTES;
     this.#rowsAt = 0;
     this.#timesAt = 0;
     this.#decimalsAt = 0;
@@ -101,8 +114,8 @@ export class FramePacker {
     this.#newestMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Writes the beginning of an entry, and the lists of rows and times. */
-  #putPlaces(
+  /** Writes a column's row list and time list, and stores the column number and both offsets in the column's entry. */
+  #putRowsAndTimes(
     entry: number,
     column: number,
     cells: Uint32Array,
@@ -111,88 +124,95 @@ export class FramePacker {
     frameMs: number,
   ): void {
     const view = this.#view;
-    const begin = this.#at;
+    const begin = this.#offset;
     view.setUint32(begin, cells.length, true);
-    let at = begin + 4;
-    for (let i = 0; i < cells.length; i++, at += 4) view.setUint32(at, rows[cells[i] as number] as number, true);
-    this.#at = at;
-    this.#rowsAt = this.#shared(begin, this.#rowsAt);
-    this.#timesAt = this.#shared(this.#putTimes(cells, timesMs, frameMs), this.#timesAt);
+    let offset = begin + 4;
+    for (let i = 0; i < cells.length; i++, offset += 4)
+      view.setUint32(offset, rows[cells[i] as number] as number, true);
+    this.#offset = offset;
+    this.#rowsAt = this.#deduplicate(begin, this.#rowsAt);
+    this.#timesAt = this.#deduplicate(this.#putTimes(cells, timesMs, frameMs), this.#timesAt);
     view.setUint32(entry, column, true);
     view.setUint32(entry + ENTRY.rowsAt, this.#rowsAt, true);
     view.setUint32(entry + ENTRY.timesAt, this.#timesAt, true);
   }
 
-  /** @returns their offset */
+  /** Writes the list of times and returns its offset. */
   #putTimes(cells: Uint32Array, timesMs: Float64Array, frameMs: number): number {
     const view = this.#view;
-    const begin = this.#at;
+    const begin = this.#offset;
     let isWide = false;
-    let at = begin + 1;
-    for (let i = 0; i < cells.length; i++, at += AGE_BYTES) {
+    let offset = begin + 1;
+    for (let i = 0; i < cells.length; i++, offset += AGE_BYTES) {
       const timeMs = timesMs[cells[i] as number] as number;
       if (timeMs < this.#oldestMs) this.#oldestMs = timeMs;
       if (timeMs > this.#newestMs) this.#newestMs = timeMs;
       const ageMs = frameMs - timeMs;
       isWide ||= (ageMs & 0xffff) !== ageMs;
-      view.setUint16(at, ageMs, true);
+      view.setUint16(offset, ageMs, true);
     }
     view.setUint8(begin, isWide ? WIDE_BYTES : AGE_BYTES);
     if (isWide) {
-      at = begin + 1;
-      for (let i = 0; i < cells.length; i++, at += WIDE_BYTES)
-        view.setFloat64(at, timesMs[cells[i] as number] as number, true);
+      offset = begin + 1;
+      for (let i = 0; i < cells.length; i++, offset += WIDE_BYTES)
+        view.setFloat64(offset, timesMs[cells[i] as number] as number, true);
     }
-    this.#at = at;
+    this.#offset = offset;
     return begin;
   }
 
-  /** @param texts indexes of all texts so far, if the column has texts */
+  /**
+   * Writes the lists of decimals and values.
+   * @param texts for a text column, the indexes of all strings seen so far
+   */
   #putValues(entry: number, cells: Uint32Array, frame: Frame, texts: Map<string, number> | undefined): void {
     const view = this.#view;
     const { values, decimals } = frame;
-    const decimalsAt = this.#at;
+    const decimalsAt = this.#offset;
     for (let i = 0; i < cells.length; i++) view.setUint8(decimalsAt + i, decimals[cells[i] as number] as number);
-    this.#at += cells.length;
-    this.#decimalsAt = this.#shared(decimalsAt, this.#decimalsAt);
+    this.#offset += cells.length;
+    this.#decimalsAt = this.#deduplicate(decimalsAt, this.#decimalsAt);
     if (this.#numbers.length < cells.length) this.#numbers = new Float64Array(cells.length * 2);
     const numbers = this.#numbers;
     for (let i = 0; i < cells.length; i++) numbers[i] = values[cells[i] as number] as number;
-    if (texts !== undefined) numberTexts(numbers, cells.length, frame.texts, texts);
+    if (texts !== undefined) internStrings(numbers, cells.length, frame.texts, texts);
 
-    const begin = this.#at;
+    const begin = this.#offset;
     let isWide = false;
-    let at = begin + 1;
-    for (let i = 0; i < cells.length && !isWide; i++, at += INTEGER_BYTES) {
+    let offset = begin + 1;
+    for (let i = 0; i < cells.length && !isWide; i++, offset += INTEGER_BYTES) {
       const number = numbers[i] as number;
-      const power = POWERS[view.getUint8(this.#decimalsAt + i)] as number;
+      const power = POWERS_OF_TEN[view.getUint8(this.#decimalsAt + i)] as number;
       const integer = Math.round(number * power) | 0;
       isWide = integer / power !== number || (integer === 0 && Object.is(number, -0));
-      view.setInt32(at, integer, true);
+      view.setInt32(offset, integer, true);
     }
     view.setUint8(begin, isWide ? WIDE_BYTES : INTEGER_BYTES);
     if (isWide) {
-      at = begin + 1;
-      for (let i = 0; i < cells.length; i++, at += WIDE_BYTES) view.setFloat64(at, numbers[i] as number, true);
+      offset = begin + 1;
+      for (let i = 0; i < cells.length; i++, offset += WIDE_BYTES) view.setFloat64(offset, numbers[i] as number, true);
     }
-    this.#at = at;
+    this.#offset = offset;
     view.setUint32(entry + ENTRY.decimalsAt, this.#decimalsAt, true);
     view.setUint32(entry + ENTRY.valuesAt, begin, true);
   }
 
   /**
-   * Removes the list that was just written if it equals that of the previous column.
+   * Removes the list that was just written if it is identical to the previous column's list.
    * @returns the offset of the list to use
    */
-  #shared(begin: number, before: number): number {
-    const beforeEnd = before + this.#at - begin;
-    if (before === 0 || beforeEnd > begin) return begin;
-    if (this.#bytes.compare(this.#bytes, before, beforeEnd, begin, this.#at) !== 0) return begin;
-    this.#at = begin;
-    return before;
+  #deduplicate(begin: number, previous: number): number {
+    const previousEnd = previous + this.#offset - begin;
+    if (previous === 0 || previousEnd > begin) return begin;
+    if (this.#bytes.compare(this.#bytes, previous, previousEnd, begin, this.#offset) !== 0) return begin;
+    this.#offset = begin;
+    return previous;
   }
 
-  /** @returns the new cells sorted by column, then by row, then in order of arrival; `#ends` has the end of each column */
+  /**
+   * Returns the new cells sorted by column, then by row, then in order of arrival. `#ends` holds the end of each
+   * column.
+   */
   #sort({ rows, columns, index }: Frame, { newCells, newCount }: FrameChanges): Uint32Array {
     if (this.#byColumn.length < newCount) {
       this.#byRow = new Uint32Array(newCells.length);
@@ -208,7 +228,7 @@ export class FramePacker {
   }
 
   /** A stable counting sort. */
-  #sortBy(keys: Uint32Array, keyCount: number, from: Uint32Array, into: Uint32Array, count: number): void {
+  #sortBy(keys: Uint32Array, keyCount: number, from: Uint32Array, target: Uint32Array, count: number): void {
     if (this.#ends.length <= keyCount) this.#ends = new Uint32Array(keyCount * 2 + 1);
     const ends = this.#ends.fill(0, 0, keyCount + 1);
     for (let i = 0; i < count; i++) {
@@ -216,13 +236,13 @@ export class FramePacker {
       ends[next] = (ends[next] as number) + 1;
     }
     for (let key = 1; key <= keyCount; key++) ends[key] = (ends[key] as number) + (ends[key - 1] as number);
-    // The start of each key moves to its end.
+    // Each key's position advances as its cells are placed, so it finally points to the end of that key's cells.
     for (let i = 0; i < count; i++) {
       const cell = from[i] as number;
       const key = keys[cell] as number;
-      const at = ends[key] as number;
-      into[at] = cell;
-      ends[key] = at + 1;
+      const offset = ends[key] as number;
+      target[offset] = cell;
+      ends[key] = offset + 1;
     }
   }
 }
@@ -235,19 +255,24 @@ function isAscending(cells: Uint32Array, count: number, rows: Uint32Array): bool
 }
 
 /**
- * Converts indexes of the frame's texts into indexes of a list without duplicates; NaN for none.
- * @param known the list; new texts are added
+ * Converts indexes into the frame's strings to indexes into a deduplicated list, using NaN for cells without a string.
+ * @param textIndexes the deduplicated list, to which new strings are added
  */
-function numberTexts(numbers: Float64Array, count: number, texts: readonly string[], known: Map<string, number>): void {
+function internStrings(
+  numbers: Float64Array,
+  count: number,
+  texts: readonly string[],
+  textIndexes: Map<string, number>,
+): void {
   let last: string | undefined;
   let lastNumber = Number.NaN;
   for (let i = 0; i < count; i++) {
     const text = texts[numbers[i] as number];
-    // Most hosts have the same text as the previous one.
+    // Most hosts have the same string as the previous host.
     if (text !== last) {
       last = text;
-      lastNumber = text === undefined ? Number.NaN : (known.get(text) ?? known.size);
-      if (text !== undefined) known.set(text, lastNumber);
+      lastNumber = text === undefined ? Number.NaN : (textIndexes.get(text) ?? textIndexes.size);
+      if (text !== undefined) textIndexes.set(text, lastNumber);
     }
     numbers[i] = lastNumber;
   }

@@ -1,10 +1,4 @@
-/**
- * Keeps recent frames in memory, packed as in the log (PACKED-FRAME.md), by cluster, until they are old and archived.
- * Returns columns for queries, and whole series for the archive.
- *
- * Frames of all clusters are numbered together, so "through frame n" means the same for every cluster.
- */
-import { firstIndex } from "../../../core/base/first-index.js";
+import { findFirstIndex } from "../../../core/base/first-index.js";
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import type { Frame } from "../../../core/model/hosts/frame.js";
@@ -15,33 +9,40 @@ import type { CellVisitor, ClusterFrames, PackedFrame } from "./packed-frame.js"
 import { SampleMemory } from "./sample-memory.js";
 import { collectBatches } from "./series-batches.js";
 
-/** In a text column, the value is NaN; in a numeric column, the text is "". */
+/** Receives one sample of a column. In a text column, the value is NaN; in a numeric column, the text is "". */
 export type ColumnVisitor = (row: number, timeMs: number, value: number, text: string) => void;
 
-/** Like ColumnVisitor, for one row. */
+/** Receives one sample of a row. Values are passed as for ColumnVisitor. */
 export type RowVisitor = (column: number, timeMs: number, value: number, text: string) => void;
 
 export interface WindowOptions {
-  /** Older frames are removed once they are archived. */
+  /** Retention time. Older frames are removed once they are archived. */
   readonly windowMs: number;
   /** Memory limit. At the limit, the oldest frames are removed, even if they are not archived. */
   readonly bytesMax: number;
-  /** false: there is no archive, and frames are removed when they are old. */
+  /** Whether an archive is configured. If not, frames are removed as soon as they exceed the retention time. */
   readonly archiving: boolean;
 }
 
-/** Frames removed for lack of memory before they were archived. */
+/** Describes frames that were evicted under memory pressure before they were archived. */
 export interface WindowLoss {
   readonly frames: number;
   readonly samples: number;
-  /** Times of the first and last of these frames, epoch ms. */
+  /** Times of the first and last lost frames, epoch ms. */
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Size of a frame's objects besides its bytes, measured. */
+/** Measured memory overhead of a frame's JavaScript objects, excluding the packed data. */
 const FRAME_OVERHEAD_BYTES = 500;
 
+/**
+ * Keeps each cluster's recent frames in memory, in the log's packed format (PACKED-FRAME.md), until they are archived
+ * and have exceeded the retention time. Provides columns for queries and whole series for the archive.
+ *
+ * Frame numbers form a single sequence across all clusters, so "through frame n" has the same meaning for every
+ * cluster.
+ */
 export class RecentWindow {
   readonly #options: WindowOptions;
   readonly #clusters = new Map<string, ClusterFrames>();
@@ -51,13 +52,13 @@ export class RecentWindow {
   bytes = 0;
   frames = 0;
   samples = 0;
-  /** An archive has all frames up to this one. */
+  /** Number of the newest archived frame. All earlier frames are also archived. */
   archivedThrough = 0;
-  /** Frames lost since the archive last had everything; undefined if there are none. */
+  /** Frames lost since the archive was last up to date; undefined if there are none. */
   loss: WindowLoss | undefined;
-  /** Frames removed early for lack of memory, since the start. */
+  /** Number of frames evicted early under memory pressure since startup. */
   shortenedFrames = 0;
-  /** Those that were not archived, and their samples. */
+  /** Number of evicted frames that had not been archived, and the number of samples in them. */
   lostFrames = 0;
   lostSamples = 0;
 
@@ -65,16 +66,19 @@ export class RecentWindow {
     this.#options = options;
   }
 
-  /** Half of the memory contains frames that are not archived: spill now, however recent the last spill was. */
+  /**
+   * Whether unarchived frames use half of the memory limit. If so, a spill must run without waiting for the usual
+   * interval.
+   */
   get needsSpill(): boolean {
     const bytesMax = this.#options.bytesMax / 2;
-    return this.#options.archiving && this.bytes > bytesMax && this.unarchived().bytes > bytesMax;
+    return this.#options.archiving && this.bytes > bytesMax && this.getUnarchivedStats().bytes > bytesMax;
   }
 
   /**
-   * Adds the new cells of a frame, which are copied.
-   * @param number greater than that of all previous frames
-   * @returns the packed frame for the log; callers must not keep it
+   * Adds a copy of the new cells of a frame.
+   * @param number must be greater than that of all previous frames
+   * @returns the packed frame for the log; callers must not retain it
    */
   add(frame: Frame, changes: FrameChanges, number: number): PackedFrame {
     const packed = this.#packer.pack(frame, changes, number);
@@ -83,19 +87,19 @@ export class RecentWindow {
     else cluster.frames.push(packed);
     this.frames++;
     this.samples += packed.count;
-    this.bytes += memoryBytes(packed);
+    this.bytes += estimateBytes(packed);
     while (this.bytes > this.#options.bytesMax && this.frames > 1) {
       this.shortenedFrames++;
-      this.#dropOldest(this.#oldestCluster() as ClusterFrames);
+      this.#dropOldest(this.#findOldestCluster() as ClusterFrames);
     }
     return packed;
   }
 
   /**
-   * Reads one metric of many hosts: the samples with fromMs <= time < toMs, in order of arrival, which is the order of time
-   * unless the clock was set back. Hosts are mixed. Allocates nothing per sample.
-   * @param visit receives the number, or NaN and the text for a text column
-   * @param rows only these rows; all if undefined
+   * Reads the samples of one metric with fromMs <= time < toMs, for many hosts. Samples are visited in order of
+   * arrival, which is chronological unless the clock was set back. Hosts are interleaved. Does not allocate per sample.
+   * @param visit receives the numeric value, or NaN and the string for a text column
+   * @param rows the rows to read; all rows if undefined
    */
   readColumn(
     index: ClusterIndex,
@@ -105,8 +109,8 @@ export class RecentWindow {
     visit: ColumnVisitor,
     rows?: ReadonlySet<number>,
   ): void {
-    for (const frame of this.#framesOf(index.name, fromMs, toMs)) {
-      const visitCell = cellVisitor(index, column, frame, fromMs, toMs, visit);
+    for (const frame of this.#selectFrames(index.name, fromMs, toMs)) {
+      const visitCell = createCellVisitor(index, column, frame, fromMs, toMs, visit);
       if (rows === undefined) frame.readColumn(column, 0, Number.POSITIVE_INFINITY, visitCell);
       else for (const row of rows) frame.readColumn(column, row, row + 1, visitCell);
     }
@@ -115,44 +119,44 @@ export class RecentWindow {
   /** Reads every metric of one host, like readColumn, from its first sample until `toMs`. */
   readRow(index: ClusterIndex, row: number, toMs: number, visit: RowVisitor): void {
     const fromMs = Number.NEGATIVE_INFINITY;
-    for (const frame of this.#framesOf(index.name, fromMs, toMs)) {
+    for (const frame of this.#selectFrames(index.name, fromMs, toMs)) {
       for (const column of frame.columns()) {
         const visitCell: ColumnVisitor = (_row, timeMs, value, text) => visit(column, timeMs, value, text);
-        frame.readColumn(column, row, row + 1, cellVisitor(index, column, frame, fromMs, toMs, visitCell));
+        frame.readColumn(column, row, row + 1, createCellVisitor(index, column, frame, fromMs, toMs, visitCell));
       }
     }
   }
 
-  /** @returns number of a cluster's oldest frame; Infinity if there is none */
+  /** Returns the number of a cluster's oldest frame, or Infinity if there is none. */
   oldestFrame(index: ClusterIndex): number {
     return this.#clusters.get(index.name)?.frames[0]?.number ?? Number.POSITIVE_INFINITY;
   }
 
-  /** @returns time of a cluster's oldest frame, epoch ms; Infinity if there is none */
+  /** Returns the time of a cluster's oldest frame (epoch ms), or Infinity if there is none. */
   oldestTimeMs(index: ClusterIndex): number {
     return this.#clusters.get(index.name)?.frames[0]?.timeMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Frames that are not archived, their memory, and the time of the oldest. */
-  unarchived(): { frames: number; bytes: number; oldestMs: number } {
-    const waiting = { frames: 0, bytes: 0, oldestMs: Number.POSITIVE_INFINITY };
+  /** Returns the number of unarchived frames, their memory usage, and the time of the oldest one. */
+  getUnarchivedStats(): { frames: number; bytes: number; oldestMs: number } {
+    const pending = { frames: 0, bytes: 0, oldestMs: Number.POSITIVE_INFINITY };
     for (const { frames } of this.#clusters.values()) {
       for (let i = frames.length - 1; i >= 0; i--) {
         const frame = frames[i] as PackedFrame;
         if (frame.number <= this.archivedThrough) break;
-        waiting.frames++;
-        waiting.bytes += memoryBytes(frame);
-        waiting.oldestMs = Math.min(waiting.oldestMs, frame.timeMs);
+        pending.frames++;
+        pending.bytes += estimateBytes(frame);
+        pending.oldestMs = Math.min(pending.oldestMs, frame.timeMs);
       }
     }
-    return waiting;
+    return pending;
   }
 
   /**
-   * Returns everything up to a frame that is not archived, in whole series and parts of at most a hundred hosts. Other
-   * methods may be called between two parts.
+   * Yields all unarchived samples up to a frame as whole series, in parts of at most a hundred hosts. Other methods may
+   * be called between two parts.
    * @param samplesMax approximate number of samples in a part
-   * @param memory for times and values; by default its own
+   * @param memory holds the times and values; newly allocated by default
    */
   *batches(through: number, samplesMax: number, memory = new SampleMemory()): Generator<SeriesBatch[]> {
     for (const cluster of [...this.#clusters.values()]) {
@@ -160,55 +164,55 @@ export class RecentWindow {
     }
   }
 
-  /** The archive has everything up to this frame, and it can be read there. */
-  archived(through: number): void {
+  /** Records that everything up to this frame is archived and can be read from the archive. */
+  markArchived(through: number): void {
     this.archivedThrough = Math.max(this.archivedThrough, through);
     this.loss = undefined;
   }
 
   /**
    * Removes old frames.
-   * @returns number of the newest frame removed, 0 if none was
+   * @returns the number of the newest frame removed, or 0 if no frame was removed
    */
   trim(nowMs: number): number {
     const oldestKeptMs = nowMs - this.#options.windowMs;
-    let newestLeft = 0;
+    let newestRemoved = 0;
     for (const cluster of this.#clusters.values()) {
       for (let [oldest] = cluster.frames; oldest !== undefined; [oldest] = cluster.frames) {
         const isSafe = !this.#options.archiving || oldest.number <= this.archivedThrough;
         if (oldest.timeMs >= oldestKeptMs || !isSafe) break;
         this.#dropOldest(cluster);
-        newestLeft = Math.max(newestLeft, oldest.number);
+        newestRemoved = Math.max(newestRemoved, oldest.number);
       }
     }
-    return newestLeft;
+    return newestRemoved;
   }
 
-  /** @returns number of the oldest frame of all clusters; Infinity if there is none */
-  oldestNumber(): number {
-    return this.#oldestCluster()?.frames[0]?.number ?? Number.POSITIVE_INFINITY;
+  /** Returns the number of the oldest frame in any cluster, or Infinity if there is none. */
+  getOldestFrameNumber(): number {
+    return this.#findOldestCluster()?.frames[0]?.number ?? Number.POSITIVE_INFINITY;
   }
 
-  /** @returns the first frame after a number that is not archived; callers must not keep it */
+  /** Returns the first unarchived frame after the given number. Callers must not retain the frame. */
   nextFrame(after: number): { index: ClusterIndex; frame: PackedFrame } | undefined {
     const from = Math.max(after, this.archivedThrough);
     let next: { index: ClusterIndex; frame: PackedFrame } | undefined;
     for (const { index, frames } of this.#clusters.values()) {
-      const frame = frames[firstIndex(0, frames.length, (i) => (frames[i] as PackedFrame).number > from)];
+      const frame = frames[findFirstIndex(0, frames.length, (i) => (frames[i] as PackedFrame).number > from)];
       if (frame !== undefined && frame.number < (next?.frame.number ?? Number.POSITIVE_INFINITY))
         next = { index, frame };
     }
     return next;
   }
 
-  /** Frames of a cluster that may have cells of the range. */
-  *#framesOf(cluster: string, fromMs: number, toMs: number): Generator<PackedFrame> {
+  /** Yields the frames of a cluster that may have cells in the range. */
+  *#selectFrames(cluster: string, fromMs: number, toMs: number): Generator<PackedFrame> {
     for (const frame of this.#clusters.get(cluster)?.frames ?? []) {
       if (frame.newestMs >= fromMs && frame.oldestMs < toMs) yield frame;
     }
   }
 
-  #oldestCluster(): ClusterFrames | undefined {
+  #findOldestCluster(): ClusterFrames | undefined {
     let oldest: ClusterFrames | undefined;
     for (const cluster of this.#clusters.values()) {
       const number = cluster.frames[0]?.number ?? Number.POSITIVE_INFINITY;
@@ -221,7 +225,7 @@ export class RecentWindow {
     const frame = frames.shift();
     if (frame === undefined) return;
     const { number, timeMs, count } = frame;
-    this.bytes -= memoryBytes(frame);
+    this.bytes -= estimateBytes(frame);
     this.#memory.release(frame.bytes, this.bytes);
     this.frames--;
     this.samples -= count;
@@ -238,12 +242,12 @@ export class RecentWindow {
   }
 }
 
-function memoryBytes({ bytes, texts }: PackedFrame): number {
+function estimateBytes({ bytes, texts }: PackedFrame): number {
   return FRAME_OVERHEAD_BYTES + bytes.buffer.byteLength + texts.reduce((sum, text) => sum + 2 * text.length, 0);
 }
 
-/** Passes on cells within the time range. */
-function cellVisitor(
+/** Wraps a visitor so that it receives only the cells within the time range. */
+function createCellVisitor(
   index: ClusterIndex,
   column: number,
   { texts }: PackedFrame,

@@ -1,23 +1,18 @@
-/**
- * The control port: health for supervisors, metrics for Prometheus, status for commands, and changes. Everything except the
- * bare health needs a token, even on loopback: a machine may have several users, and web pages can make browsers send requests.
- */
-
 import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Clock } from "../../../core/base/clock.js";
 import type { Component } from "../../../core/base/component.js";
-import { messageOf } from "../../../core/base/errors.js";
-import { type Logger, type RateLimitedLog, rateLimited } from "../../../core/base/log.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
+import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../../../core/base/log.js";
 import { printableName } from "../../../core/base/printable.js";
 import { RateLimit } from "../../../core/base/rate-limit.js";
 import { Rejection, type RejectionKind } from "../../../core/base/rejection.js";
 import type { Actions, Reads } from "../../../core/control-port/handlers.js";
-import { type Caller, lowestRoleWith, type Permission } from "../../../core/model/people/people.js";
+import { type Caller, getRequiredRole, type Permission } from "../../../core/model/people/people.js";
 import type { Address } from "../../../core/net/address.js";
-import { isFromOtherSite } from "../../../core/net/browser-guard.js";
-import type { Place } from "../../../core/net/client-limit.js";
+import { isCrossSiteRequest } from "../../../core/net/browser-guard.js";
+import type { ClientSlot } from "../../../core/net/client-limit.js";
 import type { Outcome } from "../../../core/net/counters.js";
 import { readBody } from "../../../core/net/outgoing.js";
 import { TcpServer } from "../../../core/net/tcp-server.js";
@@ -28,37 +23,43 @@ import { CONTENT_TYPE as METRICS_TYPE } from "./prometheus.js";
 import type { Readiness } from "./readiness.js";
 
 export const CONNECTIONS_MAX = 64;
-/** For the head of a request, and for the whole. */
+/** Time limit for both the request headers and the whole request. */
 export const REQUEST_MS_MAX = 10_000;
-/** Checks wake a process that could sleep, so they are rare: a slow client is dropped within twice the limit. */
+/**
+ * Interval between checks for slow requests. Checks wake an otherwise idle process, so they are infrequent. A slow
+ * client is dropped within twice the time limit.
+ */
 const CONNECTIONS_CHECK_MS = REQUEST_MS_MAX;
-/** A list of some thousand host names. */
+/** Maximum size of a request body, enough for a list of several thousand host names. */
 export const BODY_BYTES_MAX = 256 * 1_024;
-/** People who are not operators only change their sessions and tokens. The audit log has each request, and must not fill the disk. */
-export const USERS_BODY_BYTES_MAX = 4 * 1_024;
-export const USERS_CHANGES_PER_MINUTE = 30;
-const TEXT = "text/plain; charset=utf-8";
+/**
+ * Maximum size of a request body from a non-operator, who can change only their own sessions and tokens. Every request
+ * is written to the audit log, which must not fill the disk.
+ */
+export const USER_BODY_BYTES_MAX = 4 * 1_024;
+export const USER_CHANGES_PER_MINUTE = 30;
+const TEXT_CONTENT_TYPE = "text/plain; charset=utf-8";
 
 export interface ControlOptions {
   readonly address: Address;
-  /** For clients on other machines. */
+  /** Accepts TLS connections from remote clients. */
   readonly tls?: TlsAcceptor | undefined;
-  readonly callers: Pick<Callers, "callerOf">;
+  readonly callers: Pick<Callers, "authenticate">;
   readonly readiness: () => Readiness;
-  /** Prometheus text. */
+  /** Returns the metrics in Prometheus's text format. */
   readonly metrics: () => string;
-  /** Anything that JSON can express. */
+  /** Returns the status as a JSON-serialisable value. */
   readonly status: () => unknown;
-  /** By path: further data that can be read. */
+  /** Additional GET endpoints, keyed by path. */
   readonly reads?: Reads | undefined;
-  /** By path: what a POST with a JSON body does. */
+  /** Handlers for POST requests with a JSON body, keyed by path. */
   readonly actions?: Actions;
   readonly audit: Pick<AuditLog, "write">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-const STATUSES: Readonly<Record<RejectionKind, number>> = Object.freeze({
+const STATUS_BY_REJECTION: Readonly<Record<RejectionKind, number>> = Object.freeze({
   invalid: 400,
   unknown: 401,
   forbidden: 403,
@@ -68,31 +69,36 @@ const STATUSES: Readonly<Record<RejectionKind, number>> = Object.freeze({
   unavailable: 503,
 });
 
-/** Chosen by the client; a repeated request has the same one. */
-const REQUEST_HEADER = "x-grate-request";
-const REQUEST_ID = /^[A-Za-z0-9_-]{8,64}$/;
+/** Header that carries the request ID, which the client chooses and reuses when it retries. */
+const REQUEST_ID_HEADER = "x-grate-request";
+const REQUEST_ID_PATTERN = /^[A-Za-z0-9_-]{8,64}$/;
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly type: string;
   readonly body: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/**
+ * Serves the control port: health checks for supervisors, metrics for Prometheus, status for CLI commands, and write
+ * operations. Everything except the basic health checks requires a token, even on loopback, because a machine may have
+ * several users and web pages can make browsers send requests.
+ */
 export class ControlServer implements Component {
   readonly #options: ControlOptions;
   readonly #port: TcpServer;
-  /** Gets its connections from the port. */
+  /** The HTTP server, which receives its connections from the TCP server. */
   readonly #http: Server;
-  readonly #places = new WeakMap<Socket, Pick<Place, "isIdle">>();
+  readonly #slots = new WeakMap<Socket, Pick<ClientSlot, "isIdle">>();
   readonly #log: RateLimitedLog;
-  readonly #ofUsers: RateLimit;
+  readonly #userRateLimit: RateLimit;
 
   constructor(options: ControlOptions) {
     const { address, tls, clock, logger } = options;
     this.#options = options;
-    this.#ofUsers = new RateLimit({ countMax: USERS_CHANGES_PER_MINUTE, windowMs: 60_000, clock });
-    this.#log = rateLimited(logger, clock);
+    this.#userRateLimit = new RateLimit({ countMax: USER_CHANGES_PER_MINUTE, windowMs: 60_000, clock });
+    this.#log = createRateLimitedLog(logger, clock);
     this.#port = new TcpServer({
       name: "control",
       address,
@@ -100,7 +106,7 @@ export class ControlServer implements Component {
       clientsMax: CONNECTIONS_MAX,
       clock,
       logger,
-      serveClient: (socket, place) => this.#serveClient(socket, place),
+      serveClient: (socket, slot) => this.#serveClient(socket, slot),
     });
     this.#http = createServer(
       {
@@ -123,7 +129,7 @@ export class ControlServer implements Component {
   }
 
   async start(): Promise<void> {
-    // Starts the check for slow requests, which Node.js ties to a port of its own.
+    // Start the check for slow requests, which Node.js normally starts only when the server itself listens.
     this.#http.emit("listening");
     await this.#port.start();
   }
@@ -133,169 +139,192 @@ export class ControlServer implements Component {
     await this.#port.stop();
   }
 
-  #serveClient(socket: Socket, place: Pick<Place, "isIdle">): Promise<Outcome> {
-    place.isIdle = true;
-    this.#places.set(socket, place);
+  #serveClient(socket: Socket, slot: Pick<ClientSlot, "isIdle">): Promise<Outcome> {
+    slot.isIdle = true;
+    this.#slots.set(socket, slot);
     this.#http.emit("connection", socket);
     return new Promise((resolve) => socket.once("close", () => resolve("answered")));
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const place = this.#places.get(request.socket);
-    if (place !== undefined) {
-      place.isIdle = false;
+    const slot = this.#slots.get(request.socket);
+    if (slot !== undefined) {
+      slot.isIdle = false;
       response.once("close", () => {
-        place.isIdle = true;
+        slot.isIdle = true;
       });
     }
-    let answer: Answer;
+    let reply: Reply;
     try {
-      if (isFromOtherSite(request.headers["sec-fetch-site"]))
-        answer = text(403, "requests from pages of other sites are rejected");
-      else answer = request.method === "POST" ? await this.#act(request) : await this.#answer(request);
+      if (isCrossSiteRequest(request.headers["sec-fetch-site"]))
+        reply = createTextReply(403, "cross-site requests are not allowed");
+      else reply = request.method === "POST" ? await this.#handlePost(request) : await this.#handleGet(request);
     } catch (error) {
       if (error instanceof Rejection) {
         if (error.kind === "forbidden") this.#log.warn("forbidden", { url: request.url }, error.message);
-        answer = rejected(error);
+        reply = toRejectionReply(error);
       } else {
-        this.#options.logger.error({ url: request.url, error: messageOf(error) }, "a control request failed");
-        answer = text(500, "internal error");
+        this.#options.logger.error({ url: request.url, error: getErrorMessage(error) }, "a control request failed");
+        reply = createTextReply(500, "internal error");
       }
     }
-    // Discards the rest of the body.
+    // Discard the rest of the body.
     request.resume();
-    response.writeHead(answer.status, {
-      "content-type": answer.type,
-      "content-length": Buffer.byteLength(answer.body),
+    response.writeHead(reply.status, {
+      "content-type": reply.type,
+      "content-length": Buffer.byteLength(reply.body),
       "cache-control": "no-store",
       "x-content-type-options": "nosniff",
-      ...answer.headers,
+      ...reply.headers,
     });
-    response.end(request.method === "HEAD" ? undefined : answer.body);
+    response.end(request.method === "HEAD" ? undefined : reply.body);
   }
 
-  async #answer(request: IncomingMessage): Promise<Answer> {
+  async #handleGet(request: IncomingMessage): Promise<Reply> {
     const [path = "", parameters] = (request.url ?? "").split("?", 2);
     if (request.method !== "GET" && request.method !== "HEAD") {
-      return { ...text(405, "expected GET, HEAD or POST"), headers: { allow: "GET, HEAD, POST" } };
+      return { ...createTextReply(405, "expected GET, HEAD or POST"), headers: { allow: "GET, HEAD, POST" } };
     }
-    if (path === "/livez") return text(200, "ok");
-    if (path === "/readyz" && request.headers.authorization === undefined) return this.#bareReadiness();
-    const caller = await this.#options.callers.callerOf(request);
-    if (caller === undefined) return this.#unauthorized(request, path);
+    if (path === "/livez") return createTextReply(200, "ok");
+    if (path === "/readyz" && request.headers.authorization === undefined) return this.#getBasicReadiness();
+    const caller = await this.#options.callers.authenticate(request);
+    if (caller === undefined) return this.#rejectUnauthorized(request, path);
     const { reads = {} } = this.#options;
     const read = Object.hasOwn(reads, path) ? reads[path] : undefined;
     checkPermission(caller, read === undefined ? "read" : read.permission);
     switch (path) {
       case "/readyz": {
         const readiness = this.#options.readiness();
-        return json(readiness, readiness.ready ? 200 : 503);
+        return createJsonReply(readiness, readiness.ready ? 200 : 503);
       }
       case "/metrics":
         return { status: 200, type: METRICS_TYPE, body: this.#options.metrics() };
       case "/status":
-        return json(this.#options.status());
+        return createJsonReply(this.#options.status());
       default: {
         if (read === undefined) {
-          const known = ["/livez", "/readyz", "/metrics", "/status", ...Object.keys(reads)].join(", ");
-          return text(404, `not found, expected one of ${known}`);
+          const knownPaths = ["/livez", "/readyz", "/metrics", "/status", ...Object.keys(reads)].join(", ");
+          return createTextReply(404, `not found, expected one of ${knownPaths}`);
         }
-        return json(await read.read(new URLSearchParams(parameters), caller));
+        return createJsonReply(await read.read(new URLSearchParams(parameters), caller));
       }
     }
   }
 
-  /** Makes a change: only with the token, and only with a content type that pages of other sites cannot send. */
-  async #act(request: IncomingMessage): Promise<Answer> {
+  /**
+   * Handles a POST request. Requires a token, and a content type that browsers do not allow cross-site pages to send.
+   */
+  async #handlePost(request: IncomingMessage): Promise<Reply> {
     const path = request.url ?? "";
-    const caller = await this.#options.callers.callerOf(request);
-    if (caller === undefined) return this.#unauthorized(request, path);
+    const caller = await this.#options.callers.authenticate(request);
+    if (caller === undefined) return this.#rejectUnauthorized(request, path);
     const { actions = {} } = this.#options;
     const action = Object.hasOwn(actions, path) ? actions[path] : undefined;
     if (action === undefined) {
-      return text(404, `there is no such action, expected one of ${Object.keys(actions).join(", ")}`);
+      return createTextReply(404, `unknown action, expected one of ${Object.keys(actions).join(", ")}`);
     }
     if (!/^application\/json\b/i.test(request.headers["content-type"] ?? "")) {
-      return text(415, "expected content-type: application/json");
+      return createTextReply(415, "expected content-type: application/json");
     }
     checkPermission(caller, action.permission);
-    const requestId = String(request.headers[REQUEST_HEADER] ?? randomUUID());
-    if (!REQUEST_ID.test(requestId)) return text(400, `expected 8 to 64 letters and digits in ${REQUEST_HEADER}`);
-    const bytesMax = isOperator(caller) ? BODY_BYTES_MAX : USERS_BODY_BYTES_MAX;
+    const requestId = String(request.headers[REQUEST_ID_HEADER] ?? randomUUID());
+    if (!REQUEST_ID_PATTERN.test(requestId))
+      return createTextReply(400, `expected 8 to 64 letters and digits in ${REQUEST_ID_HEADER}`);
+    const bytesMax = isOperator(caller) ? BODY_BYTES_MAX : USER_BODY_BYTES_MAX;
     const { bytes, isCut } = await readBody(request, bytesMax);
-    if (isCut) return { ...text(413, "the body is too large"), headers: { connection: "close" } };
+    if (isCut) return { ...createTextReply(413, "the request body is too large"), headers: { connection: "close" } };
     let body: unknown;
     try {
       body = JSON.parse(bytes.toString("utf8"));
     } catch {
-      return text(400, "the body is not JSON");
+      return createTextReply(400, "the request body is not valid JSON");
     }
-    if (action.isPreview === true || action.isSignIn === true) return json(await action.run(body, caller, requestId));
-    const waitMs = isOperator(caller) ? 0 : this.#ofUsers.take(caller.name);
+    if (action.isPreview === true || action.isSignIn === true)
+      return createJsonReply(await action.run(body, caller, requestId));
+    const waitMs = isOperator(caller) ? 0 : this.#userRateLimit.take(caller.name);
     if (waitMs > 0) throw new Rejection("excessive", "too many changes; try again in a minute", waitMs);
     const from = caller.from ?? request.socket.remoteAddress ?? "";
     const record = { by: caller.name, via: caller.via, from, action: path };
-    return json(await this.#audited(record, body, () => action.run(body, caller, requestId)));
+    return createJsonReply(await this.#runAudited(record, body, () => action.run(body, caller, requestId)));
   }
 
-  /** @throws Rejection */
-  async #audited(record: AuditRecord, body: unknown, run: () => unknown): Promise<unknown> {
+  /**
+   * Runs an action, writing to the audit log before and after it.
+   * @throws Rejection
+   */
+  async #runAudited(record: AuditRecord, body: unknown, run: () => unknown): Promise<unknown> {
     try {
       this.#options.audit.write({ ...record, asked: body });
     } catch (error) {
-      throw new Rejection("unavailable", `nothing was changed: the audit log cannot be written: ${messageOf(error)}`);
+      throw new Rejection(
+        "unavailable",
+        `nothing was changed: the audit log cannot be written: ${getErrorMessage(error)}`,
+      );
     }
     try {
       const done = await run();
-      this.#record({ ...record, done });
+      this.#auditResult({ ...record, done });
       return done;
     } catch (error) {
-      this.#record({ ...record, rejected: messageOf(error) });
+      this.#auditResult({ ...record, rejected: getErrorMessage(error) });
       throw error;
     }
   }
 
-  /** The result is already decided, so errors of the audit log are only logged. */
-  #record(record: AuditRecord): void {
+  /** Writes a result to the audit log. The outcome is already decided, so write errors are only logged. */
+  #auditResult(record: AuditRecord): void {
     try {
       this.#options.audit.write(record);
     } catch (error) {
-      this.#log.warn("audit", { error: messageOf(error) }, "cannot write the audit log");
+      this.#log.warn("audit", { error: getErrorMessage(error) }, "cannot write the audit log");
     }
   }
 
-  #unauthorized(request: IncomingMessage, path: string): Answer {
-    this.#log.warn("token", { peer: request.socket.remoteAddress, path }, "a control request without the token");
-    return { ...text(401, "the control token is missing or wrong"), headers: { "www-authenticate": "Bearer" } };
+  #rejectUnauthorized(request: IncomingMessage, path: string): Reply {
+    this.#log.warn(
+      "token",
+      { peer: request.socket.remoteAddress, path },
+      "received a control request without a valid token",
+    );
+    return {
+      ...createTextReply(401, "the control token is missing or invalid"),
+      headers: { "www-authenticate": "Bearer" },
+    };
   }
 
-  /** Any probe may ask; the reasons are only for those who may know the names of sources. */
-  #bareReadiness(): Answer {
-    return this.#options.readiness().ready ? text(200, "ready") : text(503, "not ready");
+  /** Reports readiness to unauthenticated probes. The reasons are omitted, because they reveal the names of sources. */
+  #getBasicReadiness(): Reply {
+    return this.#options.readiness().ready ? createTextReply(200, "ready") : createTextReply(503, "not ready");
   }
 }
 
 const isOperator = ({ permissions }: Caller) => permissions.includes("acknowledge");
 
-/** @throws Rejection naming what is missing */
+/**
+ * Checks that the caller has a permission.
+ * @throws Rejection that names the missing permission
+ */
 function checkPermission({ name, role, permissions }: Caller, permission: Permission | undefined): void {
   if (permission === undefined || permissions.includes(permission)) return;
   if (name === "") throw new Rejection("unknown", "sign in to do this");
-  const needed = lowestRoleWith(permission);
-  throw new Rejection("forbidden", `this needs the role ${needed}; ${printableName(name)} has the role ${role}`);
+  const requiredRole = getRequiredRole(permission);
+  throw new Rejection(
+    "forbidden",
+    `this action requires the role ${requiredRole}; ${printableName(name)} has the role ${role}`,
+  );
 }
 
-function rejected({ kind, message, retryAfterMs }: Rejection): Answer {
-  const answer = text(STATUSES[kind], message);
+function toRejectionReply({ kind, message, retryAfterMs }: Rejection): Reply {
+  const reply = createTextReply(STATUS_BY_REJECTION[kind], message);
   return retryAfterMs === undefined
-    ? answer
-    : { ...answer, headers: { "retry-after": String(Math.ceil(retryAfterMs / 1_000)) } };
+    ? reply
+    : { ...reply, headers: { "retry-after": String(Math.ceil(retryAfterMs / 1_000)) } };
 }
 
-function json(value: unknown, status = 200): Answer {
+function createJsonReply(value: unknown, status = 200): Reply {
   return { status, type: "application/json", body: `${JSON.stringify(value)}\n` };
 }
 
-function text(status: number, line: string): Answer {
-  return { status, type: TEXT, body: `${line}\n` };
+function createTextReply(status: number, line: string): Reply {
+  return { status, type: TEXT_CONTENT_TYPE, body: `${line}\n` };
 }

@@ -1,4 +1,4 @@
-/** The parts of Prometheus's text format that /metrics needs. */
+/** The subset of the Prometheus text format that /metrics needs. */
 
 export interface MetricSample {
   readonly labels?: Readonly<Record<string, string>>;
@@ -6,7 +6,7 @@ export interface MetricSample {
 }
 
 export interface MetricFamily {
-  /** Without the prefix: sources_frames_total. Counters end in _total, units are seconds and bytes. */
+  /** The name without the prefix, such as sources_frames_total. Counters end in _total; units are seconds and bytes. */
   readonly name: string;
   readonly type: "counter" | "gauge";
   readonly help: string;
@@ -15,16 +15,17 @@ export interface MetricFamily {
 
 export const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-export function family(name: string, help: string, samples: readonly MetricSample[]): MetricFamily {
+/** Creates a metric family: a counter if its name ends in _total, otherwise a gauge. */
+export function createFamily(name: string, help: string, samples: readonly MetricSample[]): MetricFamily {
   return { name, type: name.endsWith("_total") ? "counter" : "gauge", help, samples };
 }
 
-/** A family of one sample without labels. */
-export function single(name: string, help: string, value: number): MetricFamily {
-  return family(name, help, [{ value }]);
+/** Creates a family with a single unlabelled sample. */
+export function createSingleSampleFamily(name: string, help: string, value: number): MetricFamily {
+  return createFamily(name, help, [{ value }]);
 }
 
-/** Families without a sample are left out. */
+/** Formats metric families as Prometheus text, omitting those without samples. */
 export function writeMetrics(prefix: string, families: Iterable<MetricFamily>): string {
   let text = "";
   for (const family of families) {

@@ -1,18 +1,17 @@
-/**
- * Whether the collector does its work. If one of several sources fails, that is a problem of the source; a collector that
- * receives nothing at all, or cannot store what it receives, is not ready.
- */
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
 import type { SelfPort } from "../ports.js";
 
-/** The beginning of the only reason that is not a fault of the collector itself. */
-export const NO_SOURCE_WORKS = "no source works";
+/**
+ * Prefix of the not-ready reason given when all sources are failing. All other reasons indicate a problem in the
+ * collector itself.
+ */
+export const NO_WORKING_SOURCE = "no source is working";
 
 export interface Readiness {
   readonly ready: boolean;
-  /** Why not, in words. */
+  /** Human-readable reasons why the collector is not ready. */
   readonly reasons: readonly string[];
-  /** Problems that do not make the collector unready, such as waiting mail. */
+  /** Problems that do not affect readiness, such as queued mail. */
   readonly notes: readonly string[];
   readonly sources: readonly SourceAge[];
 }
@@ -21,23 +20,27 @@ export interface SourceAge {
   readonly name: string;
   readonly type: string;
   readonly state: SourceHealth["state"];
-  /** Since its newest frame, seconds; null before the first. */
+  /** Seconds since the source's newest frame; null until the first frame arrives. */
   readonly ageSeconds: number | null;
   readonly message: string;
 }
 
-export function readiness(self: SelfPort, nowMs: number): Readiness {
+/**
+ * Determines whether the collector is ready. A single failing source among several does not affect readiness, but a
+ * collector that receives no data at all, or cannot store what it receives, is not ready.
+ */
+export function checkReadiness(self: SelfPort, nowMs: number): Readiness {
   const sources = self.sources();
   const health = self.health();
   const reasons = health.ready ? [] : [...health.messages];
   if (sources.length > 0 && sources.every((source) => source.state !== "ok")) {
-    reasons.push(`${NO_SOURCE_WORKS}: ${sources.map((source) => `${source.name} is ${source.state}`).join(", ")}`);
+    reasons.push(`${NO_WORKING_SOURCE}: ${sources.map((source) => `${source.name} is ${source.state}`).join(", ")}`);
   }
   const notes = health.ready ? health.messages : [];
-  return { ready: reasons.length === 0, reasons, notes, sources: sources.map((source) => sourceAge(source, nowMs)) };
+  return { ready: reasons.length === 0, reasons, notes, sources: sources.map((source) => toSourceAge(source, nowMs)) };
 }
 
-function sourceAge(source: SourceHealth, nowMs: number): SourceAge {
+function toSourceAge(source: SourceHealth, nowMs: number): SourceAge {
   const { name, type, state, message, lastFrameMs } = source;
   return { name, type, state, message, ageSeconds: lastFrameMs === 0 ? null : (nowMs - lastFrameMs) / 1_000 };
 }

@@ -1,16 +1,19 @@
-/** What the control port answers about schedulers and jobs; core/control-port has the schemas. */
+/** The control port's endpoints for schedulers and jobs. The schemas are in core/control-port. */
 
 import { z } from "zod";
 import type { Reads } from "../../../core/control-port/handlers.js";
-import type { JobsAnswer } from "../../../core/control-port/jobs-response.js";
-import { parsedBody } from "../../../core/control-port/parsed-body.js";
-import { JOBS_READ_MAX } from "../../../core/model/jobs/kept-job.js";
-import { isCalled, type JobOwners, type JobQuestion, type JobRecord } from "../../../core/model/jobs/scheduler.js";
+import type { JobsResponse } from "../../../core/control-port/jobs-response.js";
+import { parseBody } from "../../../core/control-port/parse-body.js";
+import { hasJobName, type JobFilter, type JobOwners, type JobRecord } from "../../../core/model/jobs/scheduler.js";
+import { JOBS_READ_MAX } from "../../../core/model/jobs/stored-job.js";
 import type { JobHistory } from "../../jobs/job-history.js";
 import type { JobVisibility } from "../../jobs/job-visibility.js";
 import type { SchedulerState } from "../../jobs/scheduler-state.js";
 
-/** Hosts of all jobs in one answer, about 4 MB: a few jobs may use all hosts of a large cluster. */
+/**
+ * Maximum total number of hosts across all jobs in one response, about 4 MB. Some jobs may use every host of a large
+ * cluster.
+ */
 const HOSTS_MAX = 100_000;
 
 const seconds = z.coerce.number().min(0).max(8.64e12);
@@ -29,35 +32,36 @@ const parametersSchema = z
     order: z.literal("longest").optional(),
     limit: z.coerce.number().int().min(1).max(JOBS_READ_MAX).default(100),
   })
-  // Ended jobs are read from a file, and checking each name would block everything else.
+  // Search is limited to running jobs. Finished jobs are read from a file, so searching their names would block the
+  // event loop.
   .refine(({ find, state }) => find === undefined || state === "running", {
     path: ["find"],
-    error: "only jobs that run can be searched, expected state=running as well",
+    error: "only running jobs can be searched; state=running is required",
   });
 
-/** Spread into the reads of the control server. */
-export function schedulerReads(
+/** Creates the `/jobs` and `/scheduler` endpoints, to be spread into the control server's reads. */
+export function createSchedulerReads(
   state: Pick<SchedulerState, "views">,
   jobs: Pick<JobHistory, "find" | "countRunning">,
-  visibility: Pick<JobVisibility, "ownersFor" | "shown">,
+  visibility: Pick<JobVisibility, "getVisibleOwners" | "redact">,
 ): Readonly<Record<"/jobs" | "/scheduler", Reads[string]>> {
   return {
     "/jobs": {
       permission: "read",
-      read: (parameters, caller): JobsAnswer => {
-        const owners = visibility.ownersFor(caller);
-        const question = { ...parseJobQuestion(parameters), owners };
-        const found = findJobs(jobs, { ...question, limit: question.limit + 1 });
-        const shown = withinHosts(found.slice(0, question.limit));
+      read: (parameters, caller): JobsResponse => {
+        const owners = visibility.getVisibleOwners(caller);
+        const filter = { ...parseJobFilter(parameters), owners };
+        const matches = findJobs(jobs, { ...filter, limit: filter.limit + 1 });
+        const shown = limitByHostCount(matches.slice(0, filter.limit));
         const schedulers = state.views().map(({ source, kind, timeMs, nodes, waiting }) => {
           const clusters = [...new Set(nodes.map(({ cluster }) => cluster))];
           return { source, timeMs, clusters, ...(kind && { kind }), ...(waiting && { waiting }) };
         });
         return {
-          jobs: shown.map((job) => visibility.shown(job, owners)),
+          jobs: shown.map((job) => visibility.redact(job, owners)),
           schedulers,
-          more: shown.length < found.length,
-          running: jobs.countRunning(question),
+          more: shown.length < matches.length,
+          running: jobs.countRunning(filter),
         };
       },
     },
@@ -68,35 +72,46 @@ export function schedulerReads(
   };
 }
 
-/** @returns the first job that matches the parameters, unless it is hidden from these owners @throws Rejection */
-export function visibleJob(
+/**
+ * Returns the first job that matches the parameters and that the caller may see, as determined by `owners`.
+ * @throws Rejection
+ */
+export function findVisibleJob(
   jobs: Pick<JobHistory, "find">,
   parameters: URLSearchParams,
   owners: JobOwners | undefined,
 ): JobRecord | undefined {
-  const { id = "", ...question } = parseJobQuestion(parameters);
-  // With an id, only visible jobs match. It also matches the tasks of an array.
-  return findJobs(jobs, { ...question, id, owners }).find((job) => isCalled(job, id));
+  const { id = "", ...filter } = parseJobFilter(parameters);
+  // A lookup by ID returns only visible jobs, but also returns the tasks of a job array, so select the exact match.
+  return findJobs(jobs, { ...filter, id, owners }).find((job) => hasJobName(job, id));
 }
 
-/** Tries the whole id first, because it may contain a slash, and then SOURCE/ID. */
-function findJobs(jobs: Pick<JobHistory, "find">, question: JobQuestion): JobRecord[] {
-  const found = jobs.find(question);
-  const [, source, id] = /^([^/]+)\/(.+)$/.exec(question.id ?? "") ?? [];
-  return found.length > 0 || source === undefined || id === undefined ? found : jobs.find({ ...question, source, id });
+/**
+ * Finds the jobs that match a filter. The ID is first looked up literally, because it may contain a slash. If nothing
+ * matches, it is interpreted as SOURCE/ID.
+ */
+function findJobs(jobs: Pick<JobHistory, "find">, filter: JobFilter): JobRecord[] {
+  const matches = jobs.find(filter);
+  const [, source, id] = /^([^/]+)\/(.+)$/.exec(filter.id ?? "") ?? [];
+  return matches.length > 0 || source === undefined || id === undefined
+    ? matches
+    : jobs.find({ ...filter, source, id });
 }
 
-/** Times are epoch seconds; empty parameters are ignored. @throws Rejection */
-export function parseJobQuestion(parameters: URLSearchParams): JobQuestion {
-  const given = [...parameters].filter(([, value]) => value !== "");
-  const { from, to, limit, ...names } = parsedBody(parametersSchema, Object.fromEntries(given));
-  const asked = Object.fromEntries(Object.entries(names).filter(([, name]) => name !== undefined));
+/**
+ * Parses URL parameters into a job filter. Times are Unix timestamps in seconds. Empty parameters are ignored.
+ * @throws Rejection
+ */
+export function parseJobFilter(parameters: URLSearchParams): JobFilter {
+  const nonEmpty = [...parameters].filter(([, value]) => value !== "");
+  const { from, to, limit, ...names } = parseBody(parametersSchema, Object.fromEntries(nonEmpty));
+  const conditions = Object.fromEntries(Object.entries(names).filter(([, name]) => name !== undefined));
   const toMs = to === undefined ? Number.MAX_SAFE_INTEGER : to * 1_000;
-  return { fromMs: from * 1_000, toMs, limit, ...asked };
+  return { fromMs: from * 1_000, toMs, limit, ...conditions };
 }
 
-/** Limits the hosts of all jobs together, but returns at least one job. */
-function withinHosts(jobs: readonly JobRecord[]): JobRecord[] {
+/** Truncates the list to limit the total number of hosts, but returns at least one job. */
+function limitByHostCount(jobs: readonly JobRecord[]): JobRecord[] {
   const shown: JobRecord[] = [];
   let hosts = 0;
   for (const job of jobs) {

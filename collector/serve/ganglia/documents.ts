@@ -1,49 +1,50 @@
-/**
- * Documents that are being sent to clients. Each is built in one go, so that it shows a single moment, and kept as bytes until
- * the last client has it. Clients that ask for the same within a second share the bytes: a document of 1,000 hosts takes 12 MB
- * and about 50 ms to build, which must not happen for each of 64 clients.
- */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Clock, Timer } from "../../../core/base/clock.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
 import { SharedBytes } from "../../../core/net/shared-bytes.js";
 
 /**
- * Limit for all documents together: ten full dumps of 1,000 hosts, each from a different second. So ten clients can be slow
- * before another one is turned away. A single client always leaves a tenth to others.
+ * Maximum total size of all documents, enough for ten distinct full dumps of 1,000 hosts. Ten slow clients can
+ * therefore be served before another is rejected. No single client can use the last tenth.
  */
 export const LIVE_BYTES_MAX = 128 * 2 ** 20;
 
-/** More than the clients of all ports together. */
+/** Maximum length of the queue. It exceeds the total number of clients on all ports. */
 const WAITING_MAX = 1_024;
 
-/** Size of one write: small enough to see progress, large enough to be efficient. */
+/** Bytes per write. Chunks are small enough to track a client's progress and large enough to be efficient. */
 const CHUNK_BYTES = 64 * 1_024;
 
 const SHARED_FOR_MS = 1_000;
 
 export interface Document {
   readonly chunks: readonly Buffer[];
-  /** Call it once, when the client has the document or has disconnected. */
+  /** Must be called once, when the client has received the document or disconnected. */
   release(): void;
 }
 
-interface Held {
+interface Entry {
   readonly chunks: readonly Buffer[];
-  /** Returns the bytes to the share of the client that asked first. */
-  readonly giveBack?: () => void;
+  /** Credits the bytes back to the quota of the client that first requested the document. */
+  readonly releaseQuota?: () => void;
   users: number;
 }
 
+/**
+ * Holds the documents that are being sent to clients. Each document is built synchronously, so that it is a consistent
+ * snapshot, and is retained as bytes until the last client has received it. Clients that request the same document
+ * within a second share the bytes: a document for 1,000 hosts takes 12 MB and about 50 ms to build, which is too
+ * expensive to repeat for each of 64 clients.
+ */
 export class Documents {
   readonly #clock: Clock;
   readonly #live: SharedBytes;
-  readonly #shared = new Map<string, Held>();
+  readonly #shared = new Map<string, Entry>();
   readonly #timers = new Set<Timer>();
-  readonly #turns = new FairLimit({
-    atOnce: 1,
+  readonly #queue = new FairLimit({
+    concurrency: 1,
     waitingMax: WAITING_MAX,
-    tooMany: () => new Error("BUG: more clients wait for a document than can be connected"),
+    tooMany: () => new Error("BUG: the number of clients waiting for a document exceeds the connection limit"),
   });
 
   constructor(clock: Clock, liveBytesMax = LIVE_BYTES_MAX) {
@@ -56,52 +57,60 @@ export class Documents {
   }
 
   /**
-   * Building a document blocks everything else. Between two documents, other work such as polls has its turn, and clients take
-   * turns.
+   * Queues a document build. Each build blocks the event loop, so other work, such as polling, runs between builds.
+   * Clients are served in round-robin order.
    * @param work opens a document
    */
-  inTurn<T>(client: string, work: () => T): Promise<T> {
-    return this.#turns.run(client, async () => {
+  enqueue<T>(client: string, work: () => T): Promise<T> {
+    return this.#queue.run(client, async () => {
       await nextTurn();
       return work();
     });
   }
 
   /**
-   * @param key identifies the content: the same key within a second gives the same document; undefined: not shared
-   * @param client see clientOf; "" has no limit of its own
-   * @returns undefined if too many bytes are held already, by all clients or by this one
+   * Builds a document, or shares a recent identical one.
+   * @param key identifies the content: the same key within a second yields the same document; undefined disables
+   *   sharing
+   * @param client the client's key, normally its address; "" has no per-client limit
+   * @returns undefined if too many bytes are already held, either in total or for this client
    */
   open(key: string | undefined, build: () => Iterable<string>, client = ""): Document | undefined {
     const shared = key === undefined ? undefined : this.#shared.get(key);
     if (shared !== undefined) return this.#use(shared);
-    // Not even built if all memory is in use.
+    // Skip building the document if the memory limit has already been reached.
     if (this.#live.isFull) return undefined;
     const chunks = toChunks(build());
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-    const giveBack = this.#live.take(client, bytes);
-    if (giveBack === undefined) return undefined;
-    const held: Held = { chunks, giveBack, users: 0 };
-    if (key !== undefined) this.#share(key, held);
-    return this.#use(held);
+    const releaseQuota = this.#live.take(client, bytes);
+    if (releaseQuota === undefined) return undefined;
+    const entry: Entry = { chunks, releaseQuota, users: 0 };
+    if (key !== undefined) this.#share(key, entry);
+    return this.#use(entry);
   }
 
-  /** For short messages that must be sent even if there is no room; not counted. */
+  /**
+   * Opens a short message that must be sent even if the memory limit has been reached. It does not count towards the
+   * limit.
+   */
   openSmall(build: () => Iterable<string>): Document {
     return this.#use({ chunks: toChunks(build()), users: 0 });
   }
 
-  /** Forgets what is shared; documents in use stay until they are released. */
+  /** Stops sharing documents. Documents in use remain available until they are released. */
   close(): void {
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();
     this.#shared.clear();
   }
 
-  /** The map itself counts as a user for a second. */
-  #share(key: string, held: Held): void {
-    this.#shared.set(key, held);
-    const release = this.#use(held).release;
+  /**
+   * Makes a document available to other clients for one second. The cache holds its own reference to the document
+   * during that time.
+   */
+  #share(key: string, entry: Entry): void {
+    this.#shared.set(key, entry);
+    const release = this.#use(entry).release;
     const timer = this.#clock.setTimer(() => {
       this.#timers.delete(timer);
       this.#shared.delete(key);
@@ -110,30 +119,31 @@ export class Documents {
     this.#timers.add(timer);
   }
 
-  #use(held: Held): Document {
-    held.users++;
+  #use(entry: Entry): Document {
+    entry.users++;
     let released = false;
     return {
-      chunks: held.chunks,
+      chunks: entry.chunks,
       release: () => {
         if (released) return;
         released = true;
-        if (--held.users === 0) held.giveBack?.();
+        if (--entry.users === 0) entry.releaseQuota?.();
       },
     };
   }
 }
 
-/** Encodes texts in chunks of one write each. Our documents are ASCII throughout, see escapeXml. */
-function toChunks(texts: Iterable<string>): Buffer[] {
+/** Encodes strings into chunks sized for a single write. Our documents are pure ASCII; see escapeXml. */
+function toChunks(strings: Iterable<string>): Buffer[] {
   const chunks: Buffer[] = [];
   let pending = "";
   const encode = () => {
     const bytes = Buffer.from(pending, "utf8");
-    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) chunks.push(bytes.subarray(at, at + CHUNK_BYTES));
+    for (let offset = 0; offset < bytes.length; offset += CHUNK_BYTES)
+      chunks.push(bytes.subarray(offset, offset + CHUNK_BYTES));
     pending = "";
   };
-  for (const text of texts) {
+  for (const text of strings) {
     pending += text;
     if (pending.length >= CHUNK_BYTES) encode();
   }

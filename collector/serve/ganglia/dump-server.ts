@@ -1,6 +1,5 @@
-/** The dump port: the whole document on connect, as gmetad's 8651; nothing is read. */
 import type { Socket } from "node:net";
-import { clientOf } from "../../../core/net/client-limit.js";
+import { getClientKey } from "../../../core/net/client-limit.js";
 import { writeToClient } from "../../../core/net/client-writer.js";
 import type { Outcome } from "../../../core/net/counters.js";
 import { TcpServer, type TcpServerOptions } from "../../../core/net/tcp-server.js";
@@ -12,24 +11,28 @@ export interface DumpOptions extends Omit<TcpServerOptions, "name" | "serveClien
   readonly documents: Documents;
 }
 
+/**
+ * Creates the server for the dump port. Like gmetad's port 8651, it sends the whole document on connect and does not
+ * read any input.
+ */
 export function createDumpServer(options: DumpOptions): TcpServer {
   const { ganglia, documents, clock } = options;
   const serveClient = async (socket: Socket): Promise<Outcome> => {
-    const client = clientOf(socket.remoteAddress);
-    const document = await documents.inTurn(client, () => {
+    const client = getClientKey(socket.remoteAddress);
+    const document = await documents.enqueue(client, () => {
       if (socket.destroyed) return undefined;
-      const answer = ganglia.answer({ path: [], summary: false });
-      return documents.open(answer.key, () => answer.build(), client);
+      const response = ganglia.handle({ path: [], summary: false });
+      return documents.open(response.key, () => response.build(), client);
     });
     if (document === undefined) {
       socket.destroy();
       return "busy";
     }
     try {
-      const sent = (bytes: number) => {
+      const onSent = (bytes: number) => {
         server.counters.sentBytes += bytes;
       };
-      return await writeToClient(socket, document.chunks, clock, sent);
+      return await writeToClient(socket, document.chunks, clock, onSent);
     } finally {
       document.release();
     }

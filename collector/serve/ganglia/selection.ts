@@ -1,13 +1,14 @@
 /**
- * Finds what a path in gmetad's grammar refers to. For bare lines, nothing is ever "not found": an unknown name gives the
- * subtree of what was matched before it. For HTTP requests, it gives the tags of what was matched, with nothing in them.
+ * Resolves paths in gmetad's grammar. A bare line never results in "not found": an unknown name yields the subtree of
+ * the last element that matched. In an HTTP request, an unknown name yields only the empty tags of the matched
+ * elements.
  */
 import { NONE } from "../../../core/model/hosts/cluster-index.js";
 import { isGangliaMetric } from "../../../core/model/hosts/column-name.js";
 import { type ClusterView, hasSample, isServed } from "../../../core/model/hosts/columns.js";
 import type { ValueKind } from "../../../core/model/hosts/metric.js";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
-import { EVERY } from "./path.js";
+import { WILDCARD } from "./path.js";
 
 export type Selection =
   | { readonly kind: "all" }
@@ -18,8 +19,11 @@ export type Selection =
 
 const KINDS: readonly ValueKind[] = ["number", "text"];
 
-/** Omits summaries of clusters whose hosts are known. A grid with the same name is something else, and stays. */
-export function servedSummaries(
+/**
+ * Filters out the summaries of clusters for which per-host data is available. The summary of a grid is retained even if
+ * a cluster has the same name.
+ */
+export function selectServedSummaries(
   views: readonly ClusterView[],
   summaries: readonly ReportedSummary[],
 ): readonly ReportedSummary[] {
@@ -28,8 +32,9 @@ export function servedSummaries(
 }
 
 /**
- * For bare lines. Names are case-sensitive; a cluster takes precedence over a grid with the same name.
- * @param summaries as returned by servedSummaries
+ * Resolves the path of a bare line. Names are case-sensitive; a cluster takes precedence over a grid with the same
+ * name.
+ * @param summaries as returned by selectServedSummaries
  */
 export function selectPath(
   views: readonly ClusterView[],
@@ -39,7 +44,7 @@ export function selectPath(
   const [name, hostName, metric] = path;
   const view = views.find((candidate) => candidate.index.name === name);
   if (view === undefined) {
-    const found = summariesOf(summaries, name);
+    const found = findSummaries(summaries, name);
     return found === undefined ? { kind: "all" } : { kind: "summaries", summaries: found };
   }
   const row = hostName === undefined ? NONE : view.index.findRow(hostName);
@@ -48,56 +53,56 @@ export function selectPath(
   return { kind: "metric", view, row, metric };
 }
 
-/** A child of the grid, and which part of it is wanted. */
+/** A selected child of the grid (a cluster or a subgrid), optionally narrowed to a host or metric. */
 export type ExactSelection =
   | { readonly kind: "summaries"; readonly summaries: ReportedSummary; readonly found: boolean }
   | {
       readonly kind: "cluster";
       readonly view: ClusterView;
-      /** All hosts if undefined, none if NONE. */
+      /** The selected host's row. Undefined selects all hosts, and NONE selects no host. */
       readonly row?: number;
       readonly metric?: string;
-      /** The path ends at the cluster, which can then be answered with its summary. */
+      /** Whether the path ends at the cluster, in which case its summary can be served. */
       readonly whole: boolean;
     };
 
-/** For HTTP requests; the path must not be empty. */
+/** Resolves the path of an HTTP request. The path must not be empty. */
 export function* selectExact(
   views: readonly ClusterView[],
   path: readonly string[],
   summaries: readonly ReportedSummary[] = [],
 ): Generator<ExactSelection> {
   const [name, host, metric] = path;
-  const every = name === EVERY;
-  const chosen = every ? views : views.filter((view) => view.index.name === name);
+  const isWildcard = name === WILDCARD;
+  const chosen = isWildcard ? views : views.filter((view) => view.index.name === name);
   for (const view of chosen) {
     yield {
       kind: "cluster",
       view,
       whole: host === undefined,
-      ...(host === undefined || host === EVERY ? {} : { row: servedRow(view, host) }),
-      ...(metric === undefined || metric === EVERY ? {} : { metric }),
+      ...(host === undefined || host === WILDCARD ? {} : { row: findServedRow(view, host) }),
+      ...(metric === undefined || metric === WILDCARD ? {} : { metric }),
     };
   }
   const found = host === undefined;
-  if (every) for (const each of summaries) yield { kind: "summaries", summaries: each, found };
+  if (isWildcard) for (const entry of summaries) yield { kind: "summaries", summaries: entry, found };
   else if (chosen.length === 0) {
-    const named = summariesOf(summaries, name);
+    const named = findSummaries(summaries, name);
     if (named !== undefined) yield { kind: "summaries", summaries: named, found };
   }
 }
 
-function summariesOf(summaries: readonly ReportedSummary[], name: string | undefined): ReportedSummary | undefined {
-  const named = summaries.filter((each) => each.name === name);
+function findSummaries(summaries: readonly ReportedSummary[], name: string | undefined): ReportedSummary | undefined {
+  const named = summaries.filter((entry) => entry.name === name);
   return named.find(({ kind }) => kind === "cluster") ?? named[0];
 }
 
-function servedRow(view: ClusterView, host: string): number {
+function findServedRow(view: ClusterView, host: string): number {
   const row = view.index.findRow(host);
   return row !== NONE && isServed(view, row) ? row : NONE;
 }
 
-/** Includes metrics whose value is not a number: gmetad knows them too. */
+/** Whether the host has the metric. As in gmetad, this includes metrics whose value is not a number. */
 function hasMetric(view: ClusterView, row: number, metric: string): boolean {
   return (
     isGangliaMetric(metric) &&

@@ -1,93 +1,103 @@
-/**
- * Remembers in which frame the hosts of a cluster, or the metadata of its metrics, last changed. Readers with an earlier frame
- * get the whole cluster, or only the metric if few hosts have it, because containers come and go all the time. Other readers
- * get the cells that changed, which have frame numbers of their own, and which hosts were seen. If values arrive one by one, a
- * frame has few cells: sending all cells every second took twenty times the CPU time, here and in the viewer.
- *
- * Changes are found by checking the rows after each frame: one comparison per host, and nobody has to report changes.
- */
 import { type ClusterView, isServed } from "../../../core/model/hosts/columns.js";
 import type { HostFacts } from "../../../core/model/hosts/host.js";
-import type { ClusterAnswer } from "../../../core/model/hosts/liveness.js";
+import type { ClusterReachability } from "../../../core/model/hosts/liveness.js";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
 import type { Changes, ClusterChanges, SummariesChanges } from "../../../core/wire/query-port/index.js";
 import type { StatePort } from "../ports.js";
 
+/**
+ * Tracks the frame in which a cluster's hosts or metric metadata last changed. Readers that are behind that frame
+ * receive the whole cluster. If only a few hosts have the changed metric, they receive just that metric, because
+ * containers start and stop frequently. Up-to-date readers receive only the changed cells and last-seen times. This
+ * matters when values arrive individually and each frame has few cells: sending all cells every second took twenty
+ * times as much CPU time, both here and in the viewer.
+ *
+ * Changes are detected by checking the rows after each frame. This costs one comparison per host, and other code does
+ * not need to report changes.
+ */
 export class ChangeTracker {
   readonly #current: StatePort;
-  readonly #clusters = new Map<string, ClusterTrack>();
-  /** The frame in which each was new. Summaries are replaced, never changed. */
+  readonly #clusters = new Map<string, ClusterTracker>();
+  /** The frame in which each summary first appeared. Summaries are replaced, never modified. */
   #summaryFrames: ReadonlyMap<ReportedSummary, number> = new Map();
 
   constructor(current: StatePort) {
     this.#current = current;
-    current.onFrame((view) => this.#track(view).update(view.frameNumber));
+    current.onFrame((view) => this.#getTracker(view).update(view.frameNumber));
   }
 
   /**
+   * Collects the changes that a reader has not yet received.
    * @param sinceFrame the newest frame that the reader has; undefined if it has none
-   * @param cluster only this one; undefined for all
-   * @param firing number of firing alerts, by cluster
-   * @param summaries all that are served; a reader of one cluster gets none
+   * @param cluster restricts the result to this cluster; undefined for all clusters
+   * @param firing returns the number of firing alerts in a cluster
+   * @param summaries all served summaries; they are not sent to a reader of a single cluster
    */
-  changes(
+  collectChanges(
     sinceFrame: number | undefined,
     cluster: string | undefined,
     firing: (clusterName: string) => number,
     summaries: readonly ReportedSummary[] = [],
   ): Changes {
     const all = this.#current.views();
-    this.#forgetAbsent(all);
+    this.#dropAbsent(all);
     const views = all.filter((view) => cluster === undefined || view.index.name === cluster);
     const frame = this.#current.frameNumber;
     return {
       full: sinceFrame === undefined,
       frame,
       clusters: views.map((view) => {
-        // Things also change between two frames: hosts expire, sources learn names. As in the table, this counts towards the
-        // next frame.
-        const track = this.#track(view);
-        track.update(frame + 1);
-        return track.changes(sinceFrame, firing(view.index.name), this.#current.answerOf(view));
+        // State also changes between frames: hosts expire, and sources learn names. As in the table, such changes are
+        // attributed to the next frame.
+        const tracker = this.#getTracker(view);
+        tracker.update(frame + 1);
+        return tracker.collectChanges(sinceFrame, firing(view.index.name), this.#current.getReachability(view));
       }),
-      summaries: cluster === undefined ? this.#summaries(summaries, frame + 1, sinceFrame) : [],
+      summaries: cluster === undefined ? this.#getSummaryChanges(summaries, frame + 1, sinceFrame) : [],
     };
   }
 
-  /** Summaries have no frame numbers: new ones count towards the next frame, and are sent repeatedly until then. */
-  #summaries(all: readonly ReportedSummary[], nextFrame: number, sinceFrame = -1): SummariesChanges[] {
-    const frames = new Map(all.map((one) => [one, this.#summaryFrames.get(one) ?? nextFrame]));
+  /**
+   * Determines which summaries are new to the reader. Summaries have no frame numbers, so new ones are attributed to
+   * the next frame and are resent until that frame arrives.
+   */
+  #getSummaryChanges(all: readonly ReportedSummary[], nextFrame: number, sinceFrame = -1): SummariesChanges[] {
+    const frames = new Map(all.map((summary) => [summary, this.#summaryFrames.get(summary) ?? nextFrame]));
     this.#summaryFrames = frames;
     return Array.from(frames, ([summaries, frame]) => ({ summaries, full: frame > sinceFrame }));
   }
 
-  /** A reader that learns now that a cluster is gone must get all of it when it comes back. */
-  #forgetAbsent(views: readonly ClusterView[]): void {
+  /** Drops the tracking state of absent clusters, so that readers receive a full copy if a cluster returns. */
+  #dropAbsent(views: readonly ClusterView[]): void {
     const listed = new Set(views.map((view) => view.index.name));
     for (const name of this.#clusters.keys()) if (!listed.has(name)) this.#clusters.delete(name);
   }
 
-  #track(view: ClusterView): ClusterTrack {
+  #getTracker(view: ClusterView): ClusterTracker {
     const { name } = view.index;
-    const known = this.#clusters.get(name);
-    if (known?.view === view) return known;
-    // A cluster restored from the log counts towards its own last frame; one without frames, towards the next.
+    const existing = this.#clusters.get(name);
+    if (existing?.view === view) return existing;
+    // Start tracking at the cluster's last frame if it was restored from the log, or at the next frame if it has no
+    // frames yet.
     const firstFrame = view.frameNumber > 0 ? view.frameNumber : this.#current.frameNumber + 1;
-    const track = new ClusterTrack(view, firstFrame);
-    track.update(firstFrame);
-    this.#clusters.set(name, track);
-    return track;
+    const tracker = new ClusterTracker(view, firstFrame);
+    tracker.update(firstFrame);
+    this.#clusters.set(name, tracker);
+    return tracker;
   }
 }
 
-class ClusterTrack {
+class ClusterTracker {
   readonly view: ClusterView;
   /** The frame in which hosts or metadata last changed. */
   #layoutFrame: number;
-  /** By column: the version that we know, and for narrow columns the frame in which it was new. */
+  /**
+   * The last seen version of each column. For narrow columns, `#columnFrames` holds the frame in which that version
+   * appeared.
+   */
   readonly #columnVersions: number[] = [];
   readonly #columnFrames = new Map<number, number>();
-  /** By row, as of the last check; undefined if no host is served. */
+  /** The host in each row as of the last check; undefined if the row is not served. */
   readonly #hosts: (HostFacts | undefined)[] = [];
   readonly #reportedMs: number[] = [];
   readonly #seenFrames: number[] = [];
@@ -97,12 +107,15 @@ class ClusterTrack {
     this.#layoutFrame = firstFrame;
   }
 
-  /** @param frame greater than that of any reader who lacks the current changes */
+  /**
+   * Records all changes since the last check under the given frame number.
+   * @param frame must be greater than the last frame received by any reader that has not seen these changes
+   */
   update(frame: number): void {
     const { view } = this;
     const { index } = view;
     for (let column = 0; column < index.columnCount; column++) {
-      const version = index.columnVersion(column);
+      const version = index.getColumnVersion(column);
       if (version === this.#columnVersions[column]) continue;
       this.#columnVersions[column] = version;
       if (index.isNarrow(column)) this.#columnFrames.set(column, frame);
@@ -118,7 +131,7 @@ class ClusterTrack {
     }
   }
 
-  changes(sinceFrame = -1, firing: number, answer: ClusterAnswer): ClusterChanges {
+  collectChanges(sinceFrame = -1, firing: number, reachability: ClusterReachability): ClusterChanges {
     const { view } = this;
     const full = sinceFrame < this.#layoutFrame;
     const seenRows: number[] = [];
@@ -127,6 +140,6 @@ class ClusterTrack {
     }
     const newColumns = new Set<number>();
     for (const [column, frame] of this.#columnFrames) if (!full && frame > sinceFrame) newColumns.add(column);
-    return { view, full, newColumns, sinceFrame, seenRows, firing, ...answer };
+    return { view, full, newColumns, sinceFrame, seenRows, firing, ...reachability };
   }
 }

@@ -1,10 +1,13 @@
-/** Clients that wait for something new: a long poll is answered at the next frame. */
 import type { Clock } from "../../../core/base/clock.js";
 import type { StatePort } from "../ports.js";
 
-/** Half of the query port's 64 connections, to leave room for other clients. Further ones are answered at once. */
+/**
+ * Maximum number of long-polling clients: half of the query port's 64 connections, to leave room for other clients.
+ * Additional clients get an immediate response.
+ */
 export const WAITERS_MAX = 32;
 
+/** Tracks long-polling clients and wakes them at the next frame. */
 export class FrameWaiters {
   readonly #clock: Clock;
   readonly #waiting = new Set<(clusterName: string) => void>();
@@ -22,9 +25,9 @@ export class FrameWaiters {
   }
 
   /**
-   * Resolves at the next frame, after the given time, or when the signal aborts; at once if too many clients are waiting. Never
-   * rejects.
-   * @param cluster only its frames count; undefined: all frames
+   * Resolves at the next frame, after the given time, or when the signal aborts. Resolves immediately if too many
+   * clients are waiting. Never rejects.
+   * @param cluster if set, only this cluster's frames end the wait
    */
   wait(cluster: string | undefined, waitMs: number, signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {

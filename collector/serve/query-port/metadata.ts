@@ -1,10 +1,12 @@
-/** Lists the metrics in the current state, and how many hosts have them. */
 import { NONE } from "../../../core/model/hosts/cluster-index.js";
-import { type ClusterView, hasValue, isServed, rowsOf } from "../../../core/model/hosts/columns.js";
+import { type ClusterView, hasValue, isServed, listColumnRows } from "../../../core/model/hosts/columns.js";
 import type { ClusterMetadata } from "../../../core/wire/query-port/index.js";
 
-/** @param withHosts whether to include the names of hosts */
-export function metadataOf(view: ClusterView, withHosts: boolean): ClusterMetadata {
+/**
+ * Lists a cluster's current metrics, and how many hosts have each.
+ * @param withHosts whether to include the host names
+ */
+export function getClusterMetadata(view: ClusterView, withHosts: boolean): ClusterMetadata {
   const { index } = view;
   const rows: number[] = [];
   for (let row = 0; row < view.rowCount; row++) if (isServed(view, row)) rows.push(row);
@@ -16,7 +18,8 @@ export function metadataOf(view: ClusterView, withHosts: boolean): ClusterMetada
       name: column.name,
       kind: column.kind,
       meta: index.meta(NONE, column.column),
-      hosts: [...rowsOf(column, view.rowCount)].filter((row) => isServed(view, row) && hasValue(column, row)).length,
+      hosts: [...listColumnRows(column, view.rowCount)].filter((row) => isServed(view, row) && hasValue(column, row))
+        .length,
     })),
   };
 }

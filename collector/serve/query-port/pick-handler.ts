@@ -1,80 +1,93 @@
-/** Answers `pick`. Anybody who can reach the port may ask, so whatever a request can make slow happens in turns, or elsewhere. */
 import type { Clock } from "../../../core/base/clock.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
-import { tooManyWaiting } from "../../../core/base/rejection.js";
-import { Turns } from "../../../core/base/turns.js";
-import { hostKey } from "../../../core/model/alerts/alert-place.js";
-import { ipVersion } from "../../../core/net/access-list.js";
+import { createQueueFullRejection } from "../../../core/base/rejection.js";
+import { TimeSlicer } from "../../../core/base/time-slicer.js";
+import { hostKey } from "../../../core/model/alerts/alert-location.js";
+import { getIpVersion } from "../../../core/net/access-list.js";
 import {
   type DocumentFacts,
   type PickedHost,
   type PickRequest,
-  pickAnswer,
+  pickResponse,
 } from "../../../core/wire/query-port/index.js";
 import { Ranking, Recommendations } from "../../pick/ranking.js";
-import { summaryOf } from "../../pick/reasons.js";
-import { type Candidate, freeCores, type PickSite, type Selection, selectionOf, survey } from "../../pick/survey.js";
-import type { ExtensionAnswer } from "./response.js";
-import type { QuestionPort } from "./series-handlers.js";
+import { summarizeExclusions } from "../../pick/reasons.js";
+import {
+  type Candidate,
+  countFreeCores,
+  createSelection,
+  type PickSite,
+  type Selection,
+  surveyHosts,
+} from "../../pick/survey.js";
+import type { QueryPortResponse } from "./response.js";
+import type { DataRequestPort } from "./series-handlers.js";
 
-export const MATCHING_AT_ONCE = 2;
-/** As many as the port has connections. */
-export const MATCHING_WAITING_MAX = 64;
+export const CONCURRENT_MATCHES_MAX = 2;
+/** Maximum number of queued pattern matches, equal to the port's connection limit. */
+export const WAITING_MATCHES_MAX = 64;
 
 export interface PickOptions {
   readonly site: PickSite;
-  /** Evaluates `where`, outside this process. */
-  readonly questions: QuestionPort;
+  /** Evaluates `where` conditions in a separate process. */
+  readonly dataRequests: DataRequestPort;
   readonly facts: () => DocumentFacts;
   readonly clock: Clock;
-  /** 0 to below 1. */
+  /** Returns a number in [0, 1). */
   readonly random?: () => number;
 }
 
-export class PickAnswers {
+/**
+ * Handles `pick` requests. Anyone who can reach the port may send one, so all potentially slow work either yields to
+ * the event loop or runs in another process.
+ */
+export class PickHandler {
   readonly #options: PickOptions;
   readonly #recommendations = new Recommendations();
   readonly #matching = new FairLimit({
-    atOnce: MATCHING_AT_ONCE,
-    waitingMax: MATCHING_WAITING_MAX,
-    tooMany: tooManyWaiting,
+    concurrency: CONCURRENT_MATCHES_MAX,
+    waitingMax: WAITING_MATCHES_MAX,
+    tooMany: createQueueFullRejection,
   });
 
   constructor(options: PickOptions) {
     this.#options = options;
   }
 
-  /** @param client its address */
-  async answer(request: PickRequest, signal: AbortSignal, client: string): Promise<ExtensionAnswer> {
+  /**
+   * Evaluates the request's conditions and returns a response. The hosts are chosen later, when the response is built.
+   * @param client the client's address
+   */
+  async handle(request: PickRequest, signal: AbortSignal, client: string): Promise<QueryPortResponse> {
     const { hosts, where, except } = request;
-    let meeting: ReadonlySet<string> | undefined;
+    let matchingHosts: ReadonlySet<string> | undefined;
     if (where !== undefined) {
-      const answer = await this.#options.questions.answer({ verb: "where", expression: where }, signal, client);
-      if (answer.error !== undefined) return answer;
-      meeting = new Set(JSON.parse([...answer.build()].join("")) as string[]);
+      const response = await this.#options.dataRequests.handle({ verb: "where", expression: where }, signal, client);
+      if (response.error !== undefined) return response;
+      matchingHosts = new Set(JSON.parse([...response.build()].join("")) as string[]);
     }
     const { isSelected, offersServers } =
-      hosts === undefined ? selectionOf([]) : await this.#matching.run(client, () => this.#match(hosts));
+      hosts === undefined ? createSelection([]) : await this.#matching.run(client, () => this.#match(hosts));
     const skipped = new Set(except?.split(","));
     const exclusion: Selection["exclusion"] = (cluster, host) => {
       if (except !== undefined && skipped.has(host)) return "except";
-      return meeting?.has(hostKey({ cluster, host })) === false ? "where" : undefined;
+      return matchingHosts?.has(hostKey({ cluster, host })) === false ? "where" : undefined;
     };
-    // The hosts are chosen when it is the client's turn to get a document.
+    // The hosts are chosen only when the client's document is built.
     return { build: () => this.#choose(request, { isSelected, offersServers, exclusion }, client) };
   }
 
-  /** A hostile pattern takes seconds for 10,000 hosts. */
+  /** Matches host patterns, yielding periodically, because a malicious pattern takes seconds for 10,000 hosts. */
   async #match(patterns: string): Promise<Selection> {
     const { site, clock } = this.#options;
-    const { isSelected, offersServers } = selectionOf([patterns]);
+    const { isSelected, offersServers } = createSelection([patterns]);
     const selected = new Set<string>();
-    const turns = new Turns(clock);
+    const slicer = new TimeSlicer(clock);
     for (const view of [...site.views()]) {
       for (let row = 0; row < view.rowCount; row++) {
         const name = view.index.host(row)?.name;
         if (name !== undefined && isSelected(name)) selected.add(name);
-        const pause = turns.next();
+        const pause = slicer.next();
         if (pause !== undefined) await pause;
       }
     }
@@ -87,20 +100,20 @@ export class PickAnswers {
     const needs = { cores: cores ?? 1, memoryMb, gpus };
     const expected = this.#recommendations.expected(clock.monotonicMs());
     const ranking = new Ranking({ needs, by, count, expected, tieBreak: random });
-    const { suitable, excluded } = survey(site, selection, needs, clock.nowMs(), (host) => ranking.offer(host));
-    const hosts = ranking.best().map((one) => picked(one, cores));
-    const taken = hosts.map(({ name, slots }) => ({ ...needs, host: name, ...(isWhole && { cores: slots }) }));
-    this.#recommendations.add(client, taken, clock.monotonicMs());
-    const summary = summaryOf(suitable, excluded);
-    return pickAnswer.write(facts(), { hosts, summary, excluded: Object.fromEntries(excluded) });
+    const { suitable, excluded } = surveyHosts(site, selection, needs, clock.nowMs(), (host) => ranking.offer(host));
+    const hosts = ranking.best().map((host) => toPickedHost(host, cores));
+    const reserved = hosts.map(({ name, slots }) => ({ ...needs, host: name, ...(isWhole && { cores: slots }) }));
+    this.#recommendations.add(client, reserved, clock.monotonicMs());
+    const summary = summarizeExclusions(suitable, excluded);
+    return pickResponse.write(facts(), { hosts, summary, excluded: Object.fromEntries(excluded) });
   }
 }
 
-function picked(host: Candidate, slots = freeCores(host)): PickedHost {
+function toPickedHost(host: Candidate, slots = countFreeCores(host)): PickedHost {
   const { cluster, facts, load, cores, freeMemoryMb, freeGpus } = host;
   return {
     name: facts.name,
-    address: ipVersion(facts.ip) === 0 ? facts.name : facts.ip,
+    address: getIpVersion(facts.ip) === 0 ? facts.name : facts.ip,
     slots,
     cluster,
     load,

@@ -1,43 +1,41 @@
-/** Answers the lines of our own grammar; their format is described in core/wire/query-port/FORMAT.md. */
-
 import type { Clock } from "../../../core/base/clock.js";
 import type { Logger } from "../../../core/base/log.js";
-import { publicEvent } from "../../../core/model/alerts/alert.js";
+import { toPublicEvent } from "../../../core/model/alerts/alert.js";
 import { quoteName } from "../../../core/model/hosts/names.js";
 import {
   type AlertsRequest,
-  alertsAnswer,
+  alertsResponse,
   type ChangesRequest,
   type DocumentFacts,
   DTD,
-  type ExtensionRequest,
+  formatJsonSchemas,
   type GangliaRequest,
-  jsonSchemas,
   type MetadataRequest,
-  metadataAnswer,
+  metadataResponse,
   parseRequest,
-  statusAnswer,
-  triggersAnswer,
+  type QueryPortRequest,
+  statusResponse,
+  triggersResponse,
   writeChanges,
 } from "../../../core/wire/query-port/index.js";
 import type { PickSite } from "../../pick/survey.js";
 import type { StatusReporter } from "../control-port/status-reporter.js";
-import { type Selection, selectPath, servedSummaries } from "../ganglia/selection.js";
+import { type Selection, selectPath, selectServedSummaries } from "../ganglia/selection.js";
 import type { AlertsPort, GangliaPort, StatePort } from "../ports.js";
 import { ChangeTracker } from "./change-tracker.js";
 import { FrameWaiters } from "./frame-waiters.js";
-import { metadataOf } from "./metadata.js";
-import { PickAnswers } from "./pick-handler.js";
-import { type ExtensionAnswer, errorAnswer, failureAnswer } from "./response.js";
-import type { QuestionPort } from "./series-handlers.js";
+import { getClusterMetadata } from "./metadata.js";
+import { PickHandler } from "./pick-handler.js";
+import { createErrorResponse, type QueryPortResponse, toErrorResponse } from "./response.js";
+import type { DataRequestPort } from "./series-handlers.js";
 
-/** How many elements of a path were found. */
+/** Number of matched path elements for each kind of selection. */
 const DEPTHS: Readonly<Record<Selection["kind"], number>> = { all: 0, summaries: 1, cluster: 1, host: 2, metric: 3 };
 const LEVELS = ["cluster", "host", "metric"] as const;
 
-export interface ExtensionOptions {
+export interface RequestRouterOptions {
   readonly current: StatePort;
-  readonly questions: QuestionPort;
+  readonly dataRequests: DataRequestPort;
   readonly pickSite: PickSite;
   readonly ganglia: GangliaPort;
   readonly alerts: AlertsPort;
@@ -46,73 +44,77 @@ export interface ExtensionOptions {
   readonly logger: Logger;
 }
 
-export class ExtensionAnswers {
-  readonly #options: ExtensionOptions;
+/**
+ * Routes request lines in our own grammar to their handlers. The format is described in core/wire/query-port/FORMAT.md.
+ */
+export class RequestRouter {
+  readonly #options: RequestRouterOptions;
   readonly #tracker: ChangeTracker;
   readonly #waiters: FrameWaiters;
-  readonly #picks: PickAnswers;
+  readonly #picks: PickHandler;
 
-  constructor(options: ExtensionOptions) {
+  constructor(options: RequestRouterOptions) {
     this.#options = options;
-    // The tracker comes first, so that it has seen a frame before waiting clients ask for it.
+    // The tracker is created first, so that it sees each frame before the waiting clients request it.
     this.#tracker = new ChangeTracker(options.current);
     this.#waiters = new FrameWaiters(options.current, options.clock);
-    this.#picks = new PickAnswers({ ...options, site: options.pickSite, facts: () => this.#facts() });
+    this.#picks = new PickHandler({ ...options, site: options.pickSite, facts: () => this.#facts() });
   }
 
-  /** Clients in a long poll. */
+  /** Number of long-polling clients. */
   get waiting(): number {
     return this.#waiters.count;
   }
 
   /**
-   * Never rejects: errors become error documents.
-   * @param asker the client's address: clients take turns
-   * @param signal ends a wait early, with the state at that time, and cancels a query
+   * Parses and handles a request line. Never rejects: errors become error documents.
+   * @param client the client's address, used to schedule clients fairly
+   * @param signal ends a wait early, returning the state at that time, and cancels a query
    */
-  async answer(line: string, signal: AbortSignal, asker = ""): Promise<ExtensionAnswer> {
+  async handle(line: string, signal: AbortSignal, client = ""): Promise<QueryPortResponse> {
     const request = parseRequest(line);
-    if (request.verb === "fault") return errorAnswer("bad-request", request.message);
+    if (request.verb === "fault") return createErrorResponse("bad-request", request.message);
     try {
-      return await this.#answer(request, signal, asker);
+      return await this.#dispatch(request, signal, client);
     } catch (error) {
-      return failureAnswer(error, request.verb, this.#options.logger);
+      return toErrorResponse(error, request.verb, this.#options.logger);
     }
   }
 
-  async #answer(request: ExtensionRequest, signal: AbortSignal, asker: string): Promise<ExtensionAnswer> {
+  async #dispatch(request: QueryPortRequest, signal: AbortSignal, client: string): Promise<QueryPortResponse> {
     switch (request.verb) {
       case "changes":
-        return this.#changes(request, signal);
+        return this.#handleChanges(request, signal);
       case "history":
       case "query":
       case "series":
       case "difference":
-        return this.#options.questions.answer(request, signal, asker);
+        return this.#options.dataRequests.handle(request, signal, client);
       case "pick":
-        return this.#picks.answer(request, signal, asker);
+        return this.#picks.handle(request, signal, client);
       case "metadata":
-        return this.#metadata(request);
+        return this.#handleMetadata(request);
       case "alerts":
-        return this.#alerts(request);
+        return this.#handleAlerts(request);
       case "triggers":
-        return { build: () => triggersAnswer.write(this.#facts(), this.#options.alerts.triggers(request.nearest)) };
+        return { build: () => triggersResponse.write(this.#facts(), this.#options.alerts.triggers(request.nearest)) };
       case "status":
-        return { build: () => statusAnswer.write(this.#facts(), this.#options.reporter.status()) };
+        return { build: () => statusResponse.write(this.#facts(), this.#options.reporter.status()) };
       case "ganglia":
-        return this.#ganglia(request);
+        return this.#handleGanglia(request);
       case "dtd":
         return { build: () => [DTD] };
       case "schema":
-        return { build: () => [jsonSchemas()] };
+        return { build: () => [formatJsonSchemas()] };
     }
   }
 
-  async #changes(request: ChangesRequest, signal: AbortSignal): Promise<ExtensionAnswer> {
+  async #handleChanges(request: ChangesRequest, signal: AbortSignal): Promise<QueryPortResponse> {
     const { current, alerts } = this.#options;
     const { since, cluster } = request;
-    const known = since?.instance === current.instance && since.frame <= current.frameNumber ? since.frame : undefined;
-    if (known !== undefined && !this.#hasChanges(known, cluster)) {
+    const knownFrame =
+      since?.instance === current.instance && since.frame <= current.frameNumber ? since.frame : undefined;
+    if (knownFrame !== undefined && !this.#hasChanges(knownFrame, cluster)) {
       await this.#waiters.wait(cluster, request.waitMs, signal);
     }
     const build = () => {
@@ -121,10 +123,10 @@ export class ExtensionAnswers {
         const { cluster } = alert.labels;
         if (alert.state === "firing" && cluster !== undefined) firing.set(cluster, (firing.get(cluster) ?? 0) + 1);
       }
-      const summaries = servedSummaries(current.views(), current.reportedSummaries());
+      const summaries = selectServedSummaries(current.views(), current.reportedSummaries());
       return writeChanges(
         this.#facts(),
-        this.#tracker.changes(known, cluster, (name) => firing.get(name) ?? 0, summaries),
+        this.#tracker.collectChanges(knownFrame, cluster, (name) => firing.get(name) ?? 0, summaries),
       );
     };
     return { build };
@@ -132,46 +134,49 @@ export class ExtensionAnswers {
 
   #hasChanges(sinceFrame: number, cluster: string | undefined): boolean {
     const { current } = this.#options;
-    // A cluster may already count changes since then towards the next frame.
+    // Check the global frame number first, because changes made between frames may already have advanced a cluster's
+    // frame number.
     if (current.frameNumber <= sinceFrame) return false;
     return current
       .views()
       .some((view) => view.frameNumber > sinceFrame && (cluster === undefined || cluster === view.index.name));
   }
 
-  #metadata({ cluster, hosts }: MetadataRequest): ExtensionAnswer {
-    const isAsked = (name: string) => cluster === undefined || cluster === name;
+  #handleMetadata({ cluster, hosts }: MetadataRequest): QueryPortResponse {
+    const isRequested = (name: string) => cluster === undefined || cluster === name;
     return {
       build: () => {
-        const views = this.#options.current.views().filter((view) => isAsked(view.index.name));
-        return metadataAnswer.write(this.#facts(), { clusters: views.map((view) => metadataOf(view, hosts)) });
+        const views = this.#options.current.views().filter((view) => isRequested(view.index.name));
+        return metadataResponse.write(this.#facts(), {
+          clusters: views.map((view) => getClusterMetadata(view, hosts)),
+        });
       },
     };
   }
 
   /**
-   * Ganglia's documents for names that gmetad's grammar cannot express: those with slashes, question marks or blanks. An
-   * unknown name is an error here, whereas gmetad's paths fall back to the level above.
+   * Serves Ganglia documents for names that gmetad's grammar cannot express: those with slashes, question marks or
+   * spaces. An unknown name is an error here, whereas gmetad's paths fall back to the parent level.
    */
-  #ganglia({ path, summary }: GangliaRequest): ExtensionAnswer {
+  #handleGanglia({ path, summary }: GangliaRequest): QueryPortResponse {
     const { current, ganglia } = this.#options;
     const views = current.views();
-    const found = DEPTHS[selectPath(views, path, servedSummaries(views, current.reportedSummaries())).kind];
-    if (found < path.length) {
-      const missing = `no ${LEVELS[found]} ${quoteName(path[found] ?? "")}`;
-      return errorAnswer("not-found", `${missing}, expected one that the verb metadata names`);
+    const depth = DEPTHS[selectPath(views, path, selectServedSummaries(views, current.reportedSummaries())).kind];
+    if (depth < path.length) {
+      const missing = `no ${LEVELS[depth]} ${quoteName(path[depth] ?? "")}`;
+      return createErrorResponse("not-found", `${missing}, expected a name listed by the metadata verb`);
     }
     const query = { path, summary };
-    return { key: ganglia.answer(query).key, build: () => ganglia.answer(query).build() };
+    return { key: ganglia.handle(query).key, build: () => ganglia.handle(query).build() };
   }
 
-  async #alerts(request: AlertsRequest): Promise<ExtensionAnswer> {
+  async #handleAlerts(request: AlertsRequest): Promise<QueryPortResponse> {
     const { alerts } = this.#options;
-    const events = request.events > 0 ? (await alerts.events(request.events, request.before)).map(publicEvent) : [];
+    const events = request.events > 0 ? (await alerts.events(request.events, request.before)).map(toPublicEvent) : [];
     return {
       build: () => {
         const [incidents, silences, notes] = [alerts.incidents(), alerts.silences(), alerts.notes()];
-        return alertsAnswer.write(this.#facts(), { alerts: alerts.alerts(), incidents, silences, notes, events });
+        return alertsResponse.write(this.#facts(), { alerts: alerts.alerts(), incidents, silences, notes, events });
       },
     };
   }

@@ -1,12 +1,12 @@
-/** Answers to requests in our own grammar: a document, or an error document. */
-import { messageOf } from "../../../core/base/errors.js";
+/** Responses to requests in our own grammar: a document or an error document. */
+import { getErrorMessage } from "../../../core/base/errors.js";
 import type { Logger } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
 import { QueryError } from "../../../core/promql/error.js";
-import { type ErrorCode, type ExpressionFault, writeError } from "../../../core/wire/query-port/index.js";
+import { type ErrorCode, type ExpressionProblem, writeError } from "../../../core/wire/query-port/index.js";
 import { HistoryError } from "../../history/history.js";
 
-/** Tells clients what they can do about the error. */
+/** Maps each QueryError reason to the error code that is sent to clients. */
 const QUERY_CODES: Readonly<Record<QueryError["reason"], ErrorCode>> = {
   syntax: "bad-request",
   evaluation: "bad-request",
@@ -15,28 +15,34 @@ const QUERY_CODES: Readonly<Record<QueryError["reason"], ErrorCode>> = {
   canceled: "unavailable",
 };
 
-export interface ExtensionAnswer {
-  /** Only for an error document. */
+export interface QueryPortResponse {
+  /** Set only for an error document. */
   readonly error?: ErrorCode | undefined;
-  /** As in GangliaAnswer; if absent, the document is not shared. */
+  /** Identifies the content, as in GangliaResponse. If absent, the document is not shared. */
   readonly key?: string;
-  /** Reads live views, so the result must be read to its end in the same turn of the event loop. */
+  /** Builds the document. It reads live views, so the result must be fully consumed in the same event-loop turn. */
   build(): Iterable<string>;
 }
 
-export function errorAnswer(error: ErrorCode, message: string, fault?: ExpressionFault): ExtensionAnswer {
-  return { error, build: () => [writeError(error, message, fault)] };
+/**
+ * Creates an error response. If `problem` is given, the response includes the position of the error in the expression.
+ */
+export function createErrorResponse(error: ErrorCode, message: string, problem?: ExpressionProblem): QueryPortResponse {
+  return { error, build: () => [writeError(error, message, problem)] };
 }
 
-/** @param verb of the request that failed */
-export function failureAnswer(error: unknown, verb: string, logger: Logger): ExtensionAnswer {
-  if (error instanceof HistoryError) return errorAnswer("bad-request", messageOf(error));
+/**
+ * Converts a thrown error into an error response, logging it if it is unexpected.
+ * @param verb the verb of the failed request
+ */
+export function toErrorResponse(error: unknown, verb: string, logger: Logger): QueryPortResponse {
+  if (error instanceof HistoryError) return createErrorResponse("bad-request", getErrorMessage(error));
   if (error instanceof QueryError) {
-    // Readers of other documents do not know errors in expressions.
-    const fault = ["query", "series", "where"].includes(verb) ? error : undefined;
-    return errorAnswer(QUERY_CODES[error.reason], messageOf(error), fault);
+    // Include the expression position only for PromQL verbs, because clients of the other verbs cannot parse it.
+    const problem = ["query", "series", "where"].includes(verb) ? error : undefined;
+    return createErrorResponse(QUERY_CODES[error.reason], getErrorMessage(error), problem);
   }
-  if (error instanceof Rejection) return errorAnswer("unavailable", messageOf(error));
-  logger.error({ verb, error: messageOf(error) }, "a query failed");
-  return errorAnswer("internal", `the query failed: ${messageOf(error)}`);
+  if (error instanceof Rejection) return createErrorResponse("unavailable", getErrorMessage(error));
+  logger.error({ verb, error: getErrorMessage(error) }, "a query failed");
+  return createErrorResponse("internal", `the query failed: ${getErrorMessage(error)}`);
 }

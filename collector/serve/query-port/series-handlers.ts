@@ -1,9 +1,8 @@
-/** Answers questions about values over time: `history`, `query`, `series` and `difference`. */
 import type { Clock } from "../../../core/base/clock.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
 import type { Logger } from "../../../core/base/log.js";
-import { tooManyWaiting } from "../../../core/base/rejection.js";
-import { inTime } from "../../../core/promql/run.js";
+import { createQueueFullRejection } from "../../../core/base/rejection.js";
+import { withQueryTimeout } from "../../../core/promql/run.js";
 import type {
   DifferenceRequest,
   DocumentFacts,
@@ -11,75 +10,87 @@ import type {
   QueryRequest,
   SeriesRequest,
 } from "../../../core/wire/query-port/index.js";
-import { answerDifference } from "./difference-handler.js";
-import { answerHistory } from "./history-handler.js";
-import type { Asked, QuestionSources } from "./parsed-request.js";
-import { answerQuery, answerSeries, answerWhere } from "./query-handlers.js";
-import { type ExtensionAnswer, failureAnswer } from "./response.js";
-import { writeInTurns } from "./write-in-turns.js";
+import { handleDifference } from "./difference-handler.js";
+import { handleHistory } from "./history-handler.js";
+import { handleQuery, handleSeries, handleWhere } from "./query-handlers.js";
+import type { DataSources, RequestContext } from "./request-context.js";
+import { type QueryPortResponse, toErrorResponse } from "./response.js";
+import { writeIncrementally } from "./write-incrementally.js";
 
-/** One more than the viewer sends at once, to leave room for others. */
-export const QUESTIONS_AT_ONCE = 3;
-/** A page of charts sends about 40 at a time. */
+/**
+ * Maximum number of concurrent requests. It is one more than the viewer sends at once, to leave room for other clients.
+ */
+export const DATA_REQUESTS_MAX = 3;
+/** Maximum number of queued requests. A page of charts sends about 40 at a time. */
 export const WAITING_MAX = 200;
 
-/** Asked by the collector itself, for `pick`. The answer is a JSON list with the hostKey of each host that meets the condition. */
-interface WhereQuestion {
+/**
+ * An internal request that the collector sends for `pick`. The response is a JSON array with the hostKey of each host
+ * that meets the condition.
+ */
+interface WhereRequest {
   readonly verb: "where";
   readonly expression: string;
 }
 
-export type Question = HistoryRequest | QueryRequest | SeriesRequest | DifferenceRequest | WhereQuestion;
+export type DataRequest = HistoryRequest | QueryRequest | SeriesRequest | DifferenceRequest | WhereRequest;
 
-export interface QuestionPort {
+export interface DataRequestPort {
   /**
-   * Never rejects: errors become error documents.
-   * @param signal cancels the question
-   * @param asker the client's address: clients take turns
+   * Handles a request. Never rejects: errors become error documents.
+   * @param signal cancels the request
+   * @param client the client's address, used to schedule clients fairly
    */
-  answer(question: Question, signal: AbortSignal, asker: string): Promise<ExtensionAnswer>;
+  handle(request: DataRequest, signal: AbortSignal, client: string): Promise<QueryPortResponse>;
 }
 
-export interface QuestionOptions {
-  /** Called for each question, which uses the result until it is answered. */
-  readonly sources: () => QuestionSources;
+export interface SeriesHandlersOptions {
+  /** Returns the data sources. Called once per request; the request uses the result until it completes. */
+  readonly sources: () => DataSources;
   readonly facts: () => DocumentFacts;
-  /** The longest that an answer may take. */
+  /** The time limit for a request. */
   readonly timeoutMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-export class QuestionAnswers implements QuestionPort {
-  readonly #options: QuestionOptions;
-  /** Each question may take as much memory as its own limits allow. */
+/**
+ * Handles time series requests (`history`, `query`, `series` and `difference`), limiting their concurrency and
+ * duration.
+ */
+export class SeriesHandlers implements DataRequestPort {
+  readonly #options: SeriesHandlersOptions;
+  /** Limits the number of concurrent requests, because memory limits apply per request rather than in total. */
   readonly #limit = new FairLimit({
-    atOnce: QUESTIONS_AT_ONCE,
+    concurrency: DATA_REQUESTS_MAX,
     waitingMax: WAITING_MAX,
-    tooMany: tooManyWaiting,
+    tooMany: createQueueFullRejection,
   });
 
-  constructor(options: QuestionOptions) {
+  constructor(options: SeriesHandlersOptions) {
     this.#options = options;
   }
 
-  async answer(question: Question, signal: AbortSignal, asker: string): Promise<ExtensionAnswer> {
+  async handle(request: DataRequest, signal: AbortSignal, client: string): Promise<QueryPortResponse> {
     const { sources, facts, timeoutMs, clock, logger } = this.#options;
     const nowMs = clock.nowMs();
-    const write = async (stopped: AbortSignal) =>
-      writeInTurns(await documentOf(question, { ...sources(), nowMs, clock, signal: stopped, facts }), stopped);
+    const write = async (stopSignal: AbortSignal) =>
+      writeIncrementally(
+        await dispatch(request, { ...sources(), nowMs, clock, signal: stopSignal, facts }),
+        stopSignal,
+      );
     try {
-      const chunks = await this.#limit.run(asker, () => inTime(write, clock, timeoutMs, signal));
+      const chunks = await this.#limit.run(client, () => withQueryTimeout(write, clock, timeoutMs, signal));
       return { build: () => chunks };
     } catch (error) {
-      return failureAnswer(error, question.verb, logger);
+      return toErrorResponse(error, request.verb, logger);
     }
   }
 }
 
-function documentOf(question: Question, asked: Asked): Promise<Iterable<string>> {
-  if (question.verb === "history") return answerHistory(question, asked);
-  if (question.verb === "difference") return answerDifference(question, asked);
-  if (question.verb === "where") return answerWhere(question.expression, asked);
-  return question.verb === "query" ? answerQuery(question, asked) : answerSeries(question, asked);
+function dispatch(request: DataRequest, context: RequestContext): Promise<Iterable<string>> {
+  if (request.verb === "history") return handleHistory(request, context);
+  if (request.verb === "difference") return handleDifference(request, context);
+  if (request.verb === "where") return handleWhere(request.expression, context);
+  return request.verb === "query" ? handleQuery(request, context) : handleSeries(request, context);
 }

@@ -1,6 +1,6 @@
 /**
- * Converts SVG on standard input to PNG on standard output; the argument is the number of pixels per px. Plain JavaScript,
- * because it is run without a build.
+ * Converts SVG on standard input to PNG on standard output. The argument is the scale factor, in output pixels per SVG
+ * pixel. This is plain JavaScript because it runs without a build step.
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

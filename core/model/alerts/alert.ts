@@ -3,24 +3,38 @@
 export const SEVERITIES = ["info", "warning", "critical"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** For sorting by severity, most severe first. */
+/** Compares by severity, most severe first. */
 export function bySeverity(a: { readonly severity: Severity }, b: { readonly severity: Severity }): number {
   return SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
 }
 
-/** The collector's own cluster, whose hosts represent sets of labels: core/promql/host-labels.ts. It has no pages. */
+/**
+ * The collector's own cluster, whose hosts represent label sets (see core/promql/host-labels.ts). It has no pages in
+ * the viewer.
+ */
 export const SELF_CLUSTER = "grate-collector";
 
-/** unknown: it was firing, but the data to evaluate its condition is missing now. */
+/**
+ * The state of an alert. "unknown" means that the alert was firing, but the data needed to evaluate its condition is
+ * now missing.
+ */
 export type AlertState = "pending" | "firing" | "unknown";
 
-/** What an alert is about: a host, a disk, a rack, a source, a whole cluster. Does not include the metric's name. */
+/**
+ * Labels that identify the subject of an alert, such as a host, disk, rack, source or whole cluster. They do not
+ * include the metric name.
+ */
 export type AlertLabels = Readonly<Record<string, string>>;
 
-/** sent: the receiver was notified. due: it will be, if nothing changes. weekly: in the next weekly report. */
+/**
+ * The notification states of a receiver.
+ * - sent: the receiver has been notified.
+ * - due: the receiver will be notified if nothing changes.
+ * - weekly: the alert will be included in the next weekly report.
+ */
 export const NOTICE_STATES = ["sent", "due", "weekly"] as const;
 
-/** One receiver of an alert. */
+/** The notification state of one receiver of an alert. */
 export interface Notice {
   readonly receiver: string;
   readonly state: (typeof NOTICE_STATES)[number];
@@ -31,11 +45,14 @@ export interface Notice {
 /** Who is notified of an alert, and when. */
 export interface Audience {
   readonly notices: readonly Notice[];
-  /** Why notifications and reminders are currently suppressed: "caused by host-down"; absent if they are not. */
+  /**
+   * Why notifications and reminders are currently suppressed, for example "caused by host-down"; absent if they are not
+   * suppressed.
+   */
   readonly held?: string;
 }
 
-/** An alert that has not ended: one series of a trigger's result, identified by trigger and labels. */
+/** An active alert: one series of a trigger's result, identified by trigger and labels. */
 export interface Alert {
   readonly trigger: string;
   readonly labels: AlertLabels;
@@ -43,23 +60,25 @@ export interface Alert {
   readonly state: AlertState;
   /** The condition as configured, for example "cpu_temp > 70". */
   readonly condition: string;
-  /** The last value that the condition checked: "cpu_temp = 85 Celsius". */
+  /** The last value that the condition evaluated, for example "cpu_temp = 85 Celsius". */
   readonly evidence: string;
-  /** The trigger's description, filled in when the alert fired; absent if it has none. */
+  /** The trigger's description, rendered when the alert fired; absent if the trigger has no description. */
   readonly description?: string;
-  /** Labels added by the trigger, which do not identify the alert. See allLabels. */
+  /** Labels added by the trigger, which do not identify the alert. See mergeAlertLabels. */
   readonly added?: AlertLabels;
   /** When the condition began to hold, epoch ms in frame time. */
   readonly activeAtMs: number;
-  /** When it began to fire; 0 while pending. */
+  /** When the alert started firing; 0 while it is pending. */
   readonly firedAtMs: number;
-  /** Identifies the incident from firing to its end, unique forever; "" while pending. */
+  /**
+   * Identifies the incident from the time the alert fires until it is resolved; "" while pending. IDs are never reused.
+   */
   readonly incident: string;
-  /** Absent if it was not requested. */
+  /** Who is notified of the alert; absent unless requested. */
   readonly audience?: Audience;
 }
 
-/** Kinds of events in the history of alerts. */
+/** Kinds of events in the alert history. */
 export const ALERT_EVENT_KINDS = [
   "fired",
   "resolved",
@@ -81,33 +100,34 @@ export const ALERT_EVENT_KINDS = [
 ] as const;
 export type AlertEventKind = (typeof ALERT_EVENT_KINDS)[number];
 
-/** An entry of the history; never modified. */
+/** An immutable entry in the alert history. */
 export interface AlertEvent {
-  /** Increases by one with each event of a collector, even across restarts. */
+  /** Sequence number, which increases by one with each event on a collector, even across restarts. */
   readonly sequence: number;
   /** Epoch ms on the engine's clock. */
   readonly timeMs: number;
   readonly kind: AlertEventKind;
   readonly trigger: string;
   readonly labels: AlertLabels;
-  /** The same as in its alert. */
+  /** Labels added by the trigger, as in the event's alert. */
   readonly added?: AlertLabels;
   readonly severity: Severity;
   readonly incident: string;
-  /** One line of text for people. */
+  /** One line of human-readable text. */
   readonly message: string;
-  /** Details that depend on the kind: evidence, receiver, exitCode, error ...; some are confidential. */
+  /** Kind-specific details, such as evidence, receiver, exitCode and error. Some are confidential. */
   readonly details: Readonly<Record<string, string>>;
 }
 
 /**
- * Details that may contain secrets: the arguments of a program (argv, JSON) and its output. They never appear elsewhere in an
- * event, such as in its message or reason, and are only available through the control port, which requires the token.
+ * Event details that may contain secrets: a command's arguments (argv, as JSON) and its output. They are never copied
+ * into other event fields, such as the message or reason. They are only available through the control port, which
+ * requires a token.
  */
 export const CONFIDENTIAL_DETAILS = ["argv", "stdout", "stderr"] as const;
 
-/** @returns the event without confidential details */
-export function publicEvent(event: AlertEvent): AlertEvent {
+/** Returns a copy of the event without its confidential details. */
+export function toPublicEvent(event: AlertEvent): AlertEvent {
   const details = { ...event.details };
   for (const name of CONFIDENTIAL_DETAILS) delete details[name];
   return { ...event, details };

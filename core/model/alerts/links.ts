@@ -1,8 +1,8 @@
-/** Links to other systems, such as logs or an inventory, for a host and a time. */
+/** Links to external systems, such as logs or an inventory, for a given host and time. */
 import { HOUR_MS } from "../util/duration.js";
 import { fillPlaceholders } from "../util/placeholders.js";
 
-/** Addresses with placeholders, by their displayed name. */
+/** URLs with placeholders, keyed by display name. */
 export type LinkTemplates = Readonly<Record<string, string>>;
 
 export interface Link {
@@ -17,35 +17,38 @@ export interface LinkTarget {
   readonly toMs: number;
 }
 
-/** @returns the time range to examine for something that began at this time */
-export function spanAround(beginMs: number): Pick<LinkTarget, "fromMs" | "toMs"> {
+/** Returns the time range to investigate for an event: from one hour before it began to one hour after. */
+export function getSurroundingRange(beginMs: number): Pick<LinkTarget, "fromMs" | "toMs"> {
   return { fromMs: beginMs - HOUR_MS, toMs: beginMs + HOUR_MS };
 }
 
-const seconds = (timeMs: number) => String(Math.floor(timeMs / 1_000));
+const formatEpochSeconds = (timeMs: number) => String(Math.floor(timeMs / 1_000));
 
-const VALUES: Readonly<Record<string, (target: LinkTarget) => string>> = {
+const PLACEHOLDER_VALUES: Readonly<Record<string, (target: LinkTarget) => string>> = {
   host: ({ host }) => host,
   cluster: ({ cluster }) => cluster,
   from: ({ fromMs }) => new Date(fromMs).toISOString(),
   to: ({ toMs }) => new Date(toMs).toISOString(),
-  "from-s": ({ fromMs }) => seconds(fromMs),
-  "to-s": ({ toMs }) => seconds(toMs),
+  "from-s": ({ fromMs }) => formatEpochSeconds(fromMs),
+  "to-s": ({ toMs }) => formatEpochSeconds(toMs),
   "from-ms": ({ fromMs }) => String(fromMs),
   "to-ms": ({ toMs }) => String(toMs),
 };
 
-export const LINK_PLACEHOLDERS: readonly string[] = Object.keys(VALUES);
+export const LINK_PLACEHOLDERS: readonly string[] = Object.keys(PLACEHOLDER_VALUES);
 
-/** @returns the links whose placeholders can all be filled; without a host or cluster, those that need one are omitted */
-export function linksTo(templates: LinkTemplates, target: LinkTarget): Link[] {
+/**
+ * Builds the links whose placeholders can all be filled. Links that need a host or cluster are omitted if the target
+ * does not specify one.
+ */
+export function buildLinks(templates: LinkTemplates, target: LinkTarget): Link[] {
   return Object.entries(templates).flatMap(([name, template]) => {
-    let isWhole = true;
+    let isComplete = true;
     const url = fillPlaceholders(template, (placeholder) => {
-      const value = VALUES[placeholder]?.(target) ?? "";
-      isWhole &&= value !== "";
+      const value = PLACEHOLDER_VALUES[placeholder]?.(target) ?? "";
+      isComplete &&= value !== "";
       return encodeURIComponent(value.replace(/\p{Surrogate}/gu, "\ufffd"));
     });
-    return isWhole ? [{ name, url }] : [];
+    return isComplete ? [{ name, url }] : [];
   });
 }

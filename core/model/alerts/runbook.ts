@@ -1,23 +1,26 @@
-/** Instructions for the built-in triggers, included with Grate. Their texts are core/runbooks/NAME.md. */
+/** The runbooks for the built-in triggers, which ship with Grate. Their content is in core/runbooks/NAME.md. */
 
-const PATH = "/runbooks/";
+const PATH_PREFIX = "/runbooks/";
 
-/** @returns the path of the trigger's runbook */
-export function runbookPath(trigger: string): string {
-  return `${PATH}${trigger}`;
+/** Returns the URL path of a built-in trigger's runbook. */
+export function getRunbookPath(trigger: string): string {
+  return `${PATH_PREFIX}${trigger}`;
 }
 
-/** @returns the name of an included runbook; undefined for any other address */
-export function runbookName(runbook: string): string | undefined {
-  return runbook.startsWith(PATH) ? runbook.slice(PATH.length) : undefined;
+/** Extracts the name of a built-in runbook from its path; undefined for any other URL. */
+export function parseRunbookPath(runbook: string): string | undefined {
+  return runbook.startsWith(PATH_PREFIX) ? runbook.slice(PATH_PREFIX.length) : undefined;
 }
 
-/** Names from the network must not reach commands that will be pasted into a shell. */
+/**
+ * Whether a host name is safe to paste into a shell. Names come from the network, so unsafe names must not appear in
+ * commands.
+ */
 export function isPlainHost(host: string): boolean {
   return /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(host);
 }
 
-/** @returns the text with HOST replaced by this name, unless it contains special characters */
-export function aboutHost(text: string, host: string): string {
+/** Replaces HOST in the text with the host's name, unless the name contains special characters. */
+export function substituteHost(text: string, host: string): string {
   return isPlainHost(host) ? text.replaceAll(/\bHOST\b/g, host) : text;
 }

@@ -1,41 +1,41 @@
-/** Active triggers, for pages and clients of Prometheus. */
+/** Descriptions of the active triggers, for pages and Prometheus clients. */
 import type { AlertLabels, Severity } from "./alert.js";
 
 export interface TriggerInfo {
   readonly name: string;
   readonly severity: Severity;
-  /** PromQL as configured, with $limit if hosts have different limits. */
+  /** The PromQL condition as configured. It contains $limit if the limit varies by host. */
   readonly condition: string;
-  /** Condition that ends an alert; "" if it ends when `condition` no longer holds. */
+  /** Condition that resolves an alert; "" if it resolves when `condition` no longer holds. */
   readonly recover: string;
   /** How long the condition must hold, ms. */
   readonly forMs: number;
-  /** Name of the rule's group in its file; only for rules. */
+  /** Name of the rule group in the rule file; only set for rules. */
   readonly group?: string;
-  /** Instructions: an address, or the path of an included page. */
+  /** A URL, or the path of a built-in runbook. */
   readonly runbook?: string;
-  /** Absent if not requested, or if the condition has no single limit. */
+  /** The series closest to the limit; absent if not requested, or if the condition has no single limit. */
   readonly nearest?: NearestToLimit;
 }
 
 /** The series closest to the limit of a trigger's condition. */
 export interface NearestToLimit {
-  /** The expression that is compared with the limit, PromQL as configured. */
+  /** The PromQL expression that is compared with the limit, as configured. */
   readonly measure: string;
   /** Unit of the metric; "" for calculated values. */
   readonly units: string;
   readonly value: number;
   readonly limit: number;
-  /** Progress towards the limit, from 0; 1 when it is reached. */
+  /** Progress towards the limit as a fraction; 1 means that the limit has been reached. */
   readonly share: number;
   readonly labels: AlertLabels;
 }
 
 /** A recording rule. */
 export interface RecordingInfo {
-  /** Name of the metric that it writes. */
+  /** Name of the metric that the rule writes. */
   readonly name: string;
-  /** PromQL. */
+  /** The PromQL expression to record. */
   readonly expression: string;
   readonly group: string;
   readonly intervalMs: number;
@@ -45,8 +45,8 @@ export interface RecordingInfo {
 
 export interface TriggerList {
   readonly triggers: readonly TriggerInfo[];
-  /** Number of configured receivers of notifications; without any, nobody is notified of alerts. */
+  /** Number of configured notification receivers. If it is 0, nobody is notified of alerts. */
   readonly receivers: number;
-  /** Absent if there are none. */
+  /** The recording rules; absent if there are none. */
   readonly recordings?: readonly RecordingInfo[];
 }

@@ -1,28 +1,32 @@
 /**
- * The interface of all stores of history. test/contract/archive-contract.ts tests that each store behaves as it declares here.
+ * The interface that all history stores implement. test/contract/archive-contract.ts verifies that each store behaves
+ * as its traits declare.
  *
- * If a store does not implement readMany or bucketMany, or they return undefined, each series is read separately. endSpill is
- * for stores that keep summaries of clusters in addition to hosts.
+ * If a store does not implement readMany or bucketMany, or they return undefined, each series is read separately.
+ * endSpill is for stores that keep cluster summaries in addition to host data.
  */
 
 import type { MetricType, Slope } from "../hosts/metric.js";
 import type { BucketTable, GridShape } from "./bucket-table.js";
-import type { HeldAt } from "./held-at.js";
 import type { Series, SeriesKey } from "./series.js";
+import type { TimeGrid } from "./time-grid.js";
 
-/** Capabilities of a store. Callers must use these, never its name. */
+/** Capabilities of a store. Callers must check these rather than the store's name. */
 export interface ArchiveTraits {
-  /** For messages and the status page. */
+  /** Display name, used in messages and on the status page. */
   readonly name: string;
-  /** 0: every sample is kept. Otherwise, one value for each step of this length. */
+  /** Length of a storage step in ms. The store keeps one value per step; 0 means that it keeps every sample. */
   readonly resolutionMs: number;
   /** Whether values are returned without any loss of precision. */
   readonly exact: boolean;
   /** Whether text metrics are stored; otherwise they are skipped. */
   readonly text: boolean;
-  /** How long after append resolves a read may still miss the samples. */
+  /** Maximum delay between append resolving and the samples becoming visible to reads. */
   readonly visibilityDelayMs: number;
-  /** Interval of the stored summaries of clusters and grids, which are passed to endSpill; absent if none are stored. */
+  /**
+   * Interval between the cluster and grid summaries that are passed to endSpill; absent if the store does not keep
+   * summaries.
+   */
   readonly summariesEveryMs?: number | undefined;
 }
 
@@ -33,24 +37,26 @@ export interface SeriesBatch {
   readonly units: string;
   /** Longest expected time between two samples, seconds; absent if unknown. */
   readonly tmaxS?: number | undefined;
-  /** Absent if unknown. */
+  /** The metric's slope; absent if unknown. */
   readonly slope?: Slope | undefined;
-  /** The exporter that sent the metric, see targetOf in core/promql/target-labels.ts; absent if it is from none. */
+  /**
+   * The exporter that sent the metric (see core/promql/target-labels.ts); absent if it did not come from an exporter.
+   */
   readonly target?: string | undefined;
   readonly series: Series;
 }
 
-/** Summaries of a cluster or grid over time: a row for each time, with a number for each metric. */
+/** Summaries of a cluster or grid over time, with one row per timestamp and one column per metric. */
 export interface SummaryTable {
-  /** whole: the sum of all clusters and grids, without a name. */
+  /** What is summarized. "whole" is the sum of all clusters and grids, and has no name. */
   readonly kind: "cluster" | "grid" | "whole";
   readonly name: string;
   readonly metrics: readonly SummedMetric[];
-  /** Strictly increasing, epoch ms. */
+  /** Timestamps in epoch ms, strictly increasing. */
   readonly timesMs: Float64Array;
-  /** Row by row. NaN if no host had the metric at that time. */
+  /** The sums in row-major order. NaN if no host had the metric at that time. */
   readonly sums: Float64Array;
-  /** Row by row, the number of hosts in the sum. */
+  /** The number of hosts in each sum, in row-major order. */
   readonly hosts: Float64Array;
 }
 
@@ -59,59 +65,77 @@ export interface SummedMetric {
   readonly slope: Slope;
 }
 
-/** Samples with fromMs <= time < toMs. */
+/** Selects the samples with fromMs <= time < toMs. */
 export interface SeriesQuery {
   readonly key: SeriesKey;
-  /** The metric has always been a text, so stores without texts need not be queried. */
+  /** Whether the metric has always been a text metric, in which case stores that do not support text can be skipped. */
   readonly isText?: boolean | undefined;
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** One metric of all hosts in a cluster, all metrics of one host, or one series. At least one of the two names is set. */
-export interface ManyNames {
+/**
+ * Selects one metric across all hosts in a cluster, all metrics of one host, or a single series. At least one of `host`
+ * and `metric` is set.
+ */
+export interface SeriesSelection {
   readonly cluster: string;
-  /** Absent: all hosts that have the metric. */
+  /** If absent, all hosts that have the metric are selected. */
   readonly host?: string | undefined;
-  /** Absent: all metrics of the host. */
+  /** If absent, all metrics of the host are selected. */
   readonly metric?: string | undefined;
   /**
-   * Columns of the same metric, including this one, that are queried one after another with this same array. Remote stores can
-   * read them together.
+   * All columns of the same metric, including this one. The caller queries them in sequence and passes the same array
+   * each time, so a remote store can fetch them all in one request.
    */
   readonly alike?: readonly string[] | undefined;
   /** See SeriesQuery. */
   readonly isText?: boolean | undefined;
 }
 
-export interface ManyQuery extends ManyNames {
-  /** Samples with fromMs <= time < toMs. */
+export interface ManyQuery extends SeriesSelection {
+  /** Selects the samples with fromMs <= time < toMs. */
   readonly fromMs: number;
   readonly toMs: number;
-  /** By the name that is not set: an earlier end for that series. */
+  /**
+   * Per-series overrides that end the range earlier. Keys are host names if the query selects a metric, and metric
+   * names if it selects a host.
+   */
   readonly endsMs?: ReadonlyMap<string, number> | undefined;
 }
 
 export interface ManySamplesQuery extends ManyQuery {
-  /** After reading more samples than this, the store may omit the rest, because the caller rejects the result. */
+  /**
+   * Maximum number of samples. Once it is exceeded, the store may omit the rest, because the caller will reject the
+   * result.
+   */
   readonly samplesMax: number;
-  /** Numbers that are not needed for these times may be omitted (samplesOf), and so may those after the last of them. */
-  readonly heldAt?: HeldAt | undefined;
+  /**
+   * The times for which the caller needs values. The store may omit numeric samples that are not needed for these times
+   * (see countNeededSamples) or that come after the last of them.
+   */
+  readonly heldAt?: TimeGrid | undefined;
 }
 
 export interface ManyBucketsQuery extends ManyQuery, GridShape {
-  /** If the table has more cells than this, further series may be omitted, because the caller rejects the result. */
+  /**
+   * Maximum number of cells in the table. Once it is exceeded, the store may omit the remaining series, because the
+   * caller will reject the result.
+   */
   readonly cellsMax: number;
 }
 
-/** From this number of hosts on, the means of a metric are many times as fast to read if the steps are whole hours. */
+/**
+ * Minimum cluster size at which whole-hour steps are preferred. From this size upward, reading a metric's means in
+ * whole-hour steps is many times faster.
+ */
 export const HOURLY_SUMS_HOSTS_MIN = 200;
 
-/** Asks which hosts of a cluster had samples of these metrics. */
+/** A query for the hosts in a cluster that have samples of the given metrics. */
 export interface HostsQuery {
   readonly cluster: string;
   readonly metrics: readonly string[];
-  /** Epoch ms, both inclusive. */
+  /** The time range in epoch ms; both ends are inclusive. */
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -119,14 +143,17 @@ export interface HostsQuery {
 /** Host names by metric. */
 export type HostsByMetric = ReadonlyMap<string, readonly string[]>;
 
-/** `name` is the one that the query did not set; if it set both, the metric's. */
+/**
+ * A series in a query result. `name` is the host name if the query did not specify a host, and otherwise the metric
+ * name.
+ */
 export interface NamedSeries {
   readonly name: string;
   readonly series: Series;
 }
 
 export interface NamedBuckets {
-  /** Distinct, in the order of the table's rows. */
+  /** Unique names, in the order of the table's rows. */
   readonly names: readonly string[];
   readonly table: BucketTable;
 }
@@ -141,53 +168,57 @@ export interface Archive {
   readonly traits: ArchiveTraits;
 
   /**
-   * Resolves when the samples survive the end of the process. Appends all or nothing: after a rejection, none of them may
-   * become visible later. Afterwards, the caller may reuse the arrays.
+   * Stores samples, and resolves once they would survive a process exit. The append is atomic: if it rejects, none of
+   * the samples may become visible later. The caller may reuse the arrays afterwards.
    *
-   * Idempotent: samples that are not newer than the newest stored one of their series are skipped, so that a batch can be
-   * repeated after a crash.
+   * It is also idempotent: samples that are not newer than the newest stored sample of their series are skipped, so a
+   * batch can be retried after a crash.
    */
   append(batches: readonly SeriesBatch[]): Promise<void>;
 
   /**
-   * For stores that repeat values while they are valid: restores what they had in memory before a restart or failure. Newer
-   * data in the store has precedence.
-   * @param batches the newest sample of each series before fromMs, if it was still valid then
+   * Restores the store's in-memory state after a restart or failure. Only needed by stores that carry a value forward
+   * until it expires. Newer data in the store takes precedence.
+   * @param batches the newest sample of each series before fromMs, if it was still valid at that time
    * @param fromMs the store contains everything before this time
    */
   resume?(batches: readonly SeriesBatch[], fromMs: number): Promise<void>;
 
   /**
-   * Called when everything so far has been appended. Stores with summaries (traits.summariesEveryMs) receive those since the
-   * last call; after a rejection they are repeated with the next ones.
+   * Called once all samples so far have been appended. Stores that keep summaries (traits.summariesEveryMs) receive the
+   * summaries created since the last call. If the call rejects, those summaries are included again in the next call.
    */
   endSpill?(summaries: readonly SummaryTable[]): Promise<void>;
 
-  /** @returns undefined if the series has no samples in the range */
+  /** Reads one series; undefined if it has no samples in the range. */
   read(query: SeriesQuery): Promise<Series | undefined>;
 
   /**
-   * Omits series without samples in the range; the order is undefined.
+   * Reads many series, in no particular order. Series without samples in the range are omitted.
    * @returns undefined if the store can only read single series
    */
   readMany?(query: ManySamplesQuery): Promise<readonly NamedSeries[] | undefined>;
 
   /**
-   * Aggregates the numbers of many series by steps; texts are skipped. Steps begin at multiples of stepMs, but only samples in
-   * the range are counted.
+   * Aggregates many numeric series by step; text series are skipped. Steps begin at multiples of stepMs, but only
+   * samples in the range are counted.
    * @returns undefined if the store does not support it
    */
   bucketMany?(query: ManyBucketsQuery): Promise<NamedBuckets | undefined>;
 
   /**
-   * Does not read samples, so hosts with gaps shorter than a chunk are included.
-   * @returns undefined if the store does not support it
+   * Finds the hosts that have each metric in the range. Samples are not read, so a host is still included during a gap
+   * shorter than a chunk.
+   * @returns undefined if the store does not support this query
    */
-  hostsOf?(query: HostsQuery): Promise<HostsByMetric | undefined>;
+  listHosts?(query: HostsQuery): Promise<HostsByMetric | undefined>;
 
-  /** @returns undefined if the archive is empty */
+  /** Returns the time range of the stored samples; undefined if the archive is empty. */
   coverage(): Promise<Coverage | undefined>;
 
-  /** Waits for running appends. Idempotent; any other call afterwards rejects. */
+  /**
+   * Closes the store once pending appends have finished. Closing is idempotent, but all other methods reject
+   * afterwards.
+   */
   close(): Promise<void>;
 }

@@ -1,20 +1,26 @@
-/** Aggregates many series by the same steps, in arrays instead of objects, for queries about all hosts or all metrics. */
-import { resized } from "../util/resized.js";
+/**
+ * Aggregates many series over the same steps for queries about all hosts or all metrics, using arrays instead of
+ * objects.
+ */
+import { resizeArray } from "../util/resize-array.js";
 import type { Buckets, Series } from "./series.js";
 
 /**
- * Buckets of many series with the same steps: the cell of series i and step s has the index i * steps + s. Contains sums and
- * counts, so that two tables with the same steps can be added without loss.
+ * Buckets for many series with the same steps. The cell for series i and step s is at index i * steps + s. The table
+ * stores sums and counts, so that two tables with the same steps can be merged losslessly.
  */
 export interface BucketTable {
-  /** A multiple of stepMs. */
+  /** Start of the first step, which is a multiple of stepMs. */
   readonly startMs: number;
   readonly stepMs: number;
   readonly steps: number;
   /** Number of samples in each cell. */
   readonly counts: Uint32Array;
   readonly sums: Float64Array;
-  /** NaN in a cell without samples. Both may be empty if only means were requested. */
+  /**
+   * Minimum and maximum of each cell; NaN if the cell has no samples. Both arrays may be empty if only means were
+   * requested.
+   */
   readonly min: Float64Array;
   readonly max: Float64Array;
 }
@@ -32,7 +38,10 @@ export class BucketGrid {
   #max = new Float64Array(0);
   readonly #isMeanOnly: boolean;
 
-  /** Extends both ends to whole steps. @param isMeanOnly leaves out minima and maxima, and more than half of the memory */
+  /**
+   * Creates an empty grid, rounding the range outwards to whole steps.
+   * @param isMeanOnly omits minima and maxima, which saves more than half of the memory
+   */
   constructor(fromMs: number, toMs: number, stepMs: number, isMeanOnly = false) {
     this.#isMeanOnly = isMeanOnly;
     this.stepMs = stepMs;
@@ -40,33 +49,42 @@ export class BucketGrid {
     this.steps = Math.max(0, Math.ceil((toMs - this.startMs) / stepMs));
   }
 
-  /** @param cellsExpected in all rows: growing takes as long as filling @returns the index of the new row */
-  addRow(cellsExpected = 0): number {
+  /**
+   * Adds a row and returns its index.
+   * @param expectedCells expected total number of cells, used for preallocation because growing the arrays takes as
+   *   long as filling them
+   */
+  addRow(expectedCells = 0): number {
     const row = this.rows++;
     const cells = this.rows * this.steps;
-    if (cells > this.#counts.length) this.#grow(Math.max(cells, cellsExpected, this.#counts.length * 2));
+    if (cells > this.#counts.length) this.#grow(Math.max(cells, expectedCells, this.#counts.length * 2));
     return row;
   }
 
-  /** Performance-critical: called for each sample of each host. Skips NaN and times outside the range. */
+  /**
+   * Adds a sample, skipping NaN and times outside the range. Performance-critical: called for each sample of each host.
+   */
   add(row: number, timeMs: number, value: number): void {
     if (Number.isNaN(value)) return;
     this.addSummary(row, Math.floor((timeMs - this.startMs) / this.stepMs), 1, value, value, value);
   }
 
-  /** Adds `count` samples of one step, with the same result as calling add() for each. At least one; none may be NaN. */
+  /**
+   * Adds `count` samples to one step, with the same result as calling add() for each sample. `count` must be at least
+   * 1, and no sample may be NaN.
+   */
   addSummary(row: number, step: number, count: number, sum: number, min: number, max: number): void {
     if (step < 0 || step >= this.steps) return;
     const i = row * this.steps + step;
     this.#counts[i] = (this.#counts[i] as number) + count;
     this.#sums[i] = (this.#sums[i] as number) + sum;
     if (this.#isMeanOnly) return;
-    // Negated, so that a NaN in an empty cell is replaced.
+    // The comparisons are negated so that the NaN in an empty cell is replaced.
     if (!((this.#min[i] as number) <= min)) this.#min[i] = min;
     if (!((this.#max[i] as number) >= max)) this.#max[i] = max;
   }
 
-  /** Adds a series of another table with the same step, without the part outside the range. */
+  /** Adds a series from another table with the same step, ignoring the part outside the range. */
   addTableRow(row: number, table: BucketTable, tableRow: number): void {
     const { counts, sums, min, max } = table;
     const shift = Math.round((table.startMs - this.startMs) / this.stepMs) | 0;
@@ -96,11 +114,11 @@ export class BucketGrid {
   }
 
   #grow(cells: number): void {
-    this.#counts = resized(this.#counts, cells);
-    this.#sums = resized(this.#sums, cells);
+    this.#counts = resizeArray(this.#counts, cells);
+    this.#sums = resizeArray(this.#sums, cells);
     if (this.#isMeanOnly) return;
-    this.#min = resized(this.#min, cells, Number.NaN);
-    this.#max = resized(this.#max, cells, Number.NaN);
+    this.#min = resizeArray(this.#min, cells, Number.NaN);
+    this.#max = resizeArray(this.#max, cells, Number.NaN);
   }
 }
 
@@ -108,53 +126,56 @@ export interface GridShape {
   readonly fromMs: number;
   readonly toMs: number;
   readonly stepMs: number;
-  /** Minima and maxima are not needed. */
+  /** Whether minima and maxima can be omitted. */
   readonly isMeanOnly?: boolean | undefined;
-  /** Memory for this many is allocated at once. */
+  /** Expected number of series, for which memory is preallocated. */
   readonly seriesExpected?: number | undefined;
 }
 
-/** A grid whose rows have names. The first number of a series creates its row. */
+/** A grid whose rows have names. The first sample of a series creates its row. */
 export class NamedGrid {
   readonly grid: BucketGrid;
   readonly #rows = new Map<string, number>();
   readonly #cellsMax: number;
-  readonly #cellsExpected: number;
-  /** Cached, because samples of a series usually follow each other. */
+  readonly #expectedCells: number;
+  /** The last lookup is cached, because samples of a series usually arrive consecutively. */
   #lastName: string | undefined;
   #lastRow: number | undefined;
 
-  /** @param cellsMax further series are omitted once the table has more cells */
+  /**
+   * Creates an empty grid.
+   * @param cellsMax additional series are omitted once the table has more cells than this
+   */
   constructor({ fromMs, toMs, stepMs, isMeanOnly, seriesExpected = 0 }: GridShape, cellsMax: number) {
     this.grid = new BucketGrid(fromMs, toMs, stepMs, isMeanOnly);
     this.#cellsMax = cellsMax;
-    this.#cellsExpected = Math.min(cellsMax, seriesExpected * this.grid.steps);
+    this.#expectedCells = Math.min(cellsMax, seriesExpected * this.grid.steps);
   }
 
-  /** Whether series may be missing. */
+  /** Whether the cell limit has been exceeded, in which case some series may have been omitted. */
   get isTooLarge(): boolean {
     return this.grid.rows * this.grid.steps > this.#cellsMax;
   }
 
-  /** @returns undefined if there is no room for the series */
-  rowOf(name: string): number | undefined {
+  /** Returns the row of a series, adding it if needed; undefined if there is no room for it. */
+  getOrAddRow(name: string): number | undefined {
     if (name === this.#lastName) return this.#lastRow;
     let row = this.#rows.get(name);
     if (row === undefined && !this.isTooLarge) {
-      row = this.grid.addRow(this.#cellsExpected);
+      row = this.grid.addRow(this.#expectedCells);
       this.#rows.set(name, row);
     }
     [this.#lastName, this.#lastRow] = [name, row];
     return row;
   }
 
-  /** Performance-critical: called a million times for a day of a thousand hosts. */
+  /** Adds a sample. Performance-critical: called a million times for one day of a thousand hosts. */
   add(name: string, timeMs: number, value: number): void {
-    const row = this.rowOf(name);
+    const row = this.getOrAddRow(name);
     if (row !== undefined) this.grid.add(row, timeMs, value);
   }
 
-  /** Texts are skipped. */
+  /** Adds all samples of a numeric series; text series are skipped. */
   addSeries(name: string, series: Series): void {
     if (series.kind !== "number") return;
     const { timesMs, values } = series;
@@ -162,18 +183,18 @@ export class NamedGrid {
   }
 
   addTableRow(name: string, table: BucketTable, tableRow: number): void {
-    const row = this.rowOf(name);
+    const row = this.getOrAddRow(name);
     if (row !== undefined) this.grid.addTableRow(row, table, tableRow);
   }
 
-  /** @returns names in the order of the table's rows */
+  /** Returns the table and the names of its rows, in order. */
   finish(): { readonly names: readonly string[]; readonly table: BucketTable } {
     return { names: [...this.#rows.keys()], table: this.grid.table() };
   }
 }
 
-/** @returns the buckets of one series; min and max are views of the table */
-export function bucketsOfRow(table: BucketTable, row: number): Buckets {
+/** Returns the buckets of one series; min and max are views of the table. */
+export function getRowBuckets(table: BucketTable, row: number): Buckets {
   const { startMs, stepMs, steps } = table;
   const [begin, end] = [row * steps, (row + 1) * steps];
   const avg = new Float64Array(end - begin);

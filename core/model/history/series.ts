@@ -1,4 +1,4 @@
-/** History of one metric of one host: original samples, or aggregated by step. */
+/** The history of one metric on one host, either as raw samples or aggregated by step. */
 
 export interface SeriesKey {
   readonly cluster: string;
@@ -6,7 +6,7 @@ export interface SeriesKey {
   readonly metric: string;
 }
 
-/** Times are strictly increasing, epoch ms. */
+/** Numeric samples. Times are strictly increasing, epoch ms. */
 export interface NumberSeries {
   readonly kind: "number";
   readonly timesMs: Float64Array;
@@ -29,7 +29,7 @@ export interface Buckets {
   readonly startMs: number;
   readonly stepMs: number;
   readonly min: Float64Array;
-  /** Mean of the samples in the bucket, with equal weights. */
+  /** Unweighted mean of the samples in each bucket. */
   readonly avg: Float64Array;
   readonly max: Float64Array;
 }

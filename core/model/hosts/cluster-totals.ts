@@ -1,11 +1,12 @@
 /**
- * Totals of all hosts in a cluster, recorded as series: adding up a thousand hosts for each chart of a year would take minutes.
+ * Totals over all hosts in a cluster. They are recorded as series, because adding up a thousand hosts for each one-year
+ * chart would take minutes.
  */
 
-export type Merge = "avg" | "sum" | "max";
+export type Aggregation = "avg" | "sum" | "max";
 
-/** By metric, how the values of hosts are combined. */
-const MERGES: Readonly<Record<string, Merge>> = {
+/** How each metric's values are combined across hosts. */
+const AGGREGATIONS: Readonly<Record<string, Aggregation>> = {
   cpu_user: "avg",
   cpu_nice: "avg",
   cpu_system: "avg",
@@ -29,13 +30,13 @@ const MERGES: Readonly<Record<string, Merge>> = {
 
 export interface ClusterTotal {
   readonly metric: string;
-  readonly merge: Merge;
+  readonly merge: Aggregation;
   /** Name of the recorded series, following Prometheus's convention: cluster:load_one:sum. */
   readonly name: string;
   /** The PromQL expression that is recorded. */
   readonly expression: string;
 }
 
-export const CLUSTER_TOTALS: readonly ClusterTotal[] = Object.entries(MERGES).map(([metric, merge]) => {
+export const CLUSTER_TOTALS: readonly ClusterTotal[] = Object.entries(AGGREGATIONS).map(([metric, merge]) => {
   return { metric, merge, name: `cluster:${metric}:${merge}`, expression: `${merge} by (cluster) (${metric})` };
 });

@@ -8,13 +8,13 @@ interface ColumnBase {
   readonly column: number;
   readonly name: string;
   /**
-   * The row of each cell; undefined if cells are indexed by row. Only set for numbers with labels, until more than a few hosts
-   * send them: a network device of a single container must not need a cell on every host. See slotOf.
+   * The row of each cell; undefined if cells are indexed by row. It is only set for labelled numeric metrics that few
+   * hosts send, so that a single container's network device does not take up a cell on every host. See findSlot.
    */
   readonly rows?: readonly number[] | undefined;
-  /** When each value was taken, epoch ms; 0: never. */
+  /** When each value was measured, in epoch ms; 0 if never. */
   readonly timesMs: Float64Array;
-  /** Number of the frame that last changed the cell; 0: none. */
+  /** For each cell, the number of the frame that last changed it; 0 if it has never changed. */
   readonly changedFrames: Float64Array;
   /** Number of the frame that last changed any cell or created the column. */
   readonly newestFrame: number;
@@ -22,53 +22,56 @@ interface ColumnBase {
 
 export interface NumberColumn extends ColumnBase {
   readonly kind: "number";
-  /** NaN = no value. */
+  /** NaN means no value. */
   readonly values: Float64Array;
-  /** Number of decimals as received, see number-text; DECIMALS_CLEARED if the value was removed. */
+  /** Number of decimal places as received (see number-text.ts); DECIMALS_CLEARED if the value was removed. */
   readonly decimals: Uint8Array;
 }
 
 export interface TextColumn extends ColumnBase {
   readonly kind: "text";
-  /** undefined = no value. */
+  /** undefined means no value. */
   readonly texts: readonly (string | undefined)[];
 }
 
 export type Column = NumberColumn | TextColumn;
 
 /**
- * Replaces the number of decimals if Grate set a value to NaN because it expired or its host was removed. Otherwise, NaN is
- * what the sender reported ("nan", or text that is no number), and must be passed on as such.
+ * Stored in `decimals` when Grate sets a value to NaN because it expired or its host was removed. Any other NaN was
+ * reported by the sender (as "nan" or as non-numeric text) and must be passed on unchanged.
  */
 export const DECIMALS_CLEARED = 254;
 
-/** @returns index of the host's cell in the column's arrays, or -1: typed arrays then return undefined, and ignore writes */
-export function slotOf({ rows }: Pick<Column, "rows">, row: number): number {
+/**
+ * Returns the index of the host's cell in the column's arrays, or -1 if there is no such cell. Typed arrays return
+ * undefined and ignore writes at index -1.
+ */
+export function findSlot({ rows }: Pick<Column, "rows">, row: number): number {
   return rows === undefined ? row : rows.indexOf(row);
 }
 
-/** @returns slotOf for each row, to be used before loops over many rows */
-export function slotsOf<Rows extends readonly number[] | Int32Array>(
+/** Applies findSlot to each row. Use it before looping over many rows. */
+export function findSlots<Rows extends readonly number[] | Int32Array>(
   { rows }: Pick<Column, "rows">,
   wanted: Rows,
 ): Rows {
   return rows === undefined ? wanted : (wanted.map((row: number) => rows.indexOf(row)) as Rows);
 }
 
-/** @returns the rows that can have a value, ascending */
-export function rowsOf({ rows }: Pick<Column, "rows">, rowCount: number): Iterable<number> {
+/** Lists the rows that can have a value, in ascending order. */
+export function listColumnRows({ rows }: Pick<Column, "rows">, rowCount: number): Iterable<number> {
   return rows === undefined ? new Array(rowCount).keys() : rows.toSorted((a, b) => a - b);
 }
 
-/** @returns whether the host has a value; NaN counts as none */
+/** Whether the host has a value in this column; NaN does not count. */
 export function hasValue(column: Column, row: number): boolean {
-  const slot = slotOf(column, row);
+  const slot = findSlot(column, row);
   return column.kind === "text" ? column.texts[slot] !== undefined : !Number.isNaN(column.values[slot] ?? Number.NaN);
 }
 
-/** @returns whether the host has a value of this metric, even if the sender reported "nan" */
+/** Whether the host has a sample of this metric, even if the sender reported "nan". */
 export function hasSample(column: Column, row: number): boolean {
-  const slot = slotOf(column, row);
+  const slot = findSlot(column, row);
   if (!((column.timesMs[slot] ?? 0) > 0)) return false;
   if (column.kind === "text") return column.texts[slot] !== undefined;
   return !(Number.isNaN(column.values[slot]) && column.decimals[slot] === DECIMALS_CLEARED);
@@ -81,16 +84,19 @@ export function isServed(view: ClusterView, row: number): boolean {
 
 export interface ClusterView {
   readonly index: ClusterIndex;
-  /** All rows are below this. index.host(row) is undefined for free ones. */
+  /** Exclusive upper bound of the row numbers. index.host(row) is undefined for free rows. */
   readonly rowCount: number;
-  /** By row, when the host was last seen, epoch ms; 0 if it is not part of the current state: never seen, or removed. */
+  /**
+   * When the host in each row was last seen, epoch ms; 0 if it is not part of the current state (never seen, or
+   * removed).
+   */
   readonly reportedMs: Float64Array;
   /** Time of the newest frame, epoch ms; 0 if there is none yet. */
   readonly frameTimeMs: number;
-  /** Number of the newest frame with data of this cluster. */
+  /** Number of the newest frame that contained data for this cluster. */
   readonly frameNumber: number;
-  /** In the order in which metrics were first seen. */
+  /** Lists the columns in the order in which their metrics were first seen. */
   columns(): Iterable<Column>;
-  /** @param column number from index.findColumn */
+  /** Returns the column with the given number, as returned by index.findColumn. */
   column(column: number): Column | undefined;
 }

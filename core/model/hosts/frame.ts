@@ -1,56 +1,59 @@
-/**
- * A frame: values that belong together, either from one polled document, or everything that arrived on the multicast channel
- * within a second.
- *
- * Consists of parallel typed arrays that sources fill and reuse, so that no object is created for a sample.
- */
-
-import { resized } from "../util/resized.js";
+import { resizeArray } from "../util/resize-array.js";
 import type { ClusterIndex } from "./cluster-index.js";
 import type { ReportedSummary } from "./summary.js";
 
-/** Initial size. A frame doubles its size as needed, and keeps it when cleared. */
-const FIRST_CAPACITY = 1024;
+/** Initial capacity. A frame doubles its capacity as needed, and retains it when cleared. */
+const INITIAL_CAPACITY = 1024;
 
+/**
+ * A batch of related values: either the contents of one polled document, or everything that arrived on the multicast
+ * channel within one second.
+ *
+ * A frame consists of parallel typed arrays that sources fill and reuse, so that no object is created per sample.
+ */
 export class Frame {
-  /** Defines the row and column numbers. */
+  /** The index that defines the row and column numbers. */
   readonly index: ClusterIndex;
   /** Name of the source in the configuration. */
   readonly source: string;
-  /** The frame is a complete document, in which every host of this cluster that the source knows was seen. */
+  /** Whether the frame is a complete document, which lists every host in this cluster that is known to the source. */
   whole = false;
   /**
-   * The values were measured by another machine, such as a BMC, so they do not show that the hosts are up. Only values of hosts
-   * that were seen before are accepted.
+   * Whether the values were measured by another device, such as a BMC. Such values do not prove that a host is up, and
+   * are only accepted for hosts that are already known.
    */
   fromOutside = false;
   /**
-   * Times are those of the measurement. Otherwise they may be off by a second, and the same sample may return a second later.
+   * Whether the timestamps are exact measurement times. If not, they may be off by a second, and the same sample may
+   * reappear a second later.
    */
   hasExactTimes = false;
   /** When the values were current, epoch ms on the collector's clock. Triggers use this time. */
   timeMs = 0;
 
-  /** `releases` of the index when the frame was begun. Columns that were reassigned since then are not part of this frame. */
+  /**
+   * The value of the index's `releases` when the frame was started. Columns that have been reassigned since then are
+   * not part of this frame.
+   */
   releases: number;
 
   /** Number of cells in use; the arrays are longer. */
   count = 0;
-  rows = new Uint32Array(FIRST_CAPACITY);
-  columns = new Uint32Array(FIRST_CAPACITY);
+  rows = new Uint32Array(INITIAL_CAPACITY);
+  columns = new Uint32Array(INITIAL_CAPACITY);
   /**
-   * The number, or for a text column the index in `texts`. NaN: the sender had no finite number ("nan", "inf", or text although
-   * the type is numeric). Like any other new value, NaN replaces the previous number; triggers treat it as unknown, and it is
-   * returned as "nan". Values that were not sent have no cell.
+   * Each cell's number or, for a text column, its index in `texts`. NaN means that the sender had no finite number
+   * ("nan", "inf", or text for a numeric type). Like any other new value, NaN replaces the previous number; triggers
+   * treat it as unknown, and it is returned as "nan". Values that were not sent have no cell.
    */
-  values = new Float64Array(FIRST_CAPACITY);
-  /** When the cell's value was taken, epoch ms. */
-  timesMs = new Float64Array(FIRST_CAPACITY);
-  /** Number of decimals as received, see number-text. 0 for text. */
-  decimals = new Uint8Array(FIRST_CAPACITY);
+  values = new Float64Array(INITIAL_CAPACITY);
+  /** When each cell's value was measured, in epoch ms. */
+  timesMs = new Float64Array(INITIAL_CAPACITY);
+  /** Number of decimal places as received (see number-text.ts); 0 for text. */
+  decimals = new Uint8Array(INITIAL_CAPACITY);
   readonly texts: string[] = [];
 
-  /** Number of hosts that were seen, even without values. */
+  /** Number of hosts seen, including those that sent no values. */
   seenCount = 0;
   seenRows = new Uint32Array(64);
   seenTimesMs = new Float64Array(64);
@@ -86,11 +89,14 @@ export class Frame {
     this.pushNumber(row, column, this.texts.length - 1, timeMs, 0);
   }
 
-  /** @param timeMs when the host was last seen, epoch ms */
-  seen(row: number, timeMs: number): void {
+  /**
+   * Records that a host was seen.
+   * @param timeMs when the host was last seen, epoch ms
+   */
+  markSeen(row: number, timeMs: number): void {
     if (this.seenCount === this.seenRows.length) {
-      this.seenRows = resized(this.seenRows, 2 * this.seenCount);
-      this.seenTimesMs = resized(this.seenTimesMs, 2 * this.seenCount);
+      this.seenRows = resizeArray(this.seenRows, 2 * this.seenCount);
+      this.seenTimesMs = resizeArray(this.seenTimesMs, 2 * this.seenCount);
     }
     const i = this.seenCount++;
     this.seenRows[i] = row;
@@ -99,30 +105,30 @@ export class Frame {
 
   #grow(): void {
     const length = 2 * this.count;
-    this.rows = resized(this.rows, length);
-    this.columns = resized(this.columns, length);
-    this.values = resized(this.values, length);
-    this.timesMs = resized(this.timesMs, length);
-    this.decimals = resized(this.decimals, length);
+    this.rows = resizeArray(this.rows, length);
+    this.columns = resizeArray(this.columns, length);
+    this.values = resizeArray(this.values, length);
+    this.timesMs = resizeArray(this.timesMs, length);
+    this.decimals = resizeArray(this.decimals, length);
   }
 }
 
-/** Receives the data of all sources. */
+/** Receives the data from all sources. */
 export interface FrameSink {
   /**
-   * Returns the index of a cluster, and creates it if needed.
-   * @param source the source that reports the cluster, if its peer chooses the name
-   * @returns undefined if the name is invalid, there are too many clusters, or it belongs to another source; the source then
-   *   counts and skips the cluster
+   * Returns a cluster's index, creating it if needed.
+   * @param source the source that reports the cluster; only passed if the cluster name is chosen by that source's peer
+   * @returns undefined if the name is invalid, there are too many clusters, or the cluster belongs to another source;
+   *   the source then counts and skips the cluster
    */
   index(clusterName: string, source?: string): ClusterIndex | undefined;
   /** Accepts a frame. All data is copied before this returns, so the caller may immediately reuse the frame. */
   accept(frame: Frame): void;
-  /** Accepts the summary of a grid or cluster that a source reports without hosts. It replaces the previous one. */
+  /** Accepts the summary of a grid or cluster that a source reports without hosts, replacing the previous summary. */
   acceptSummary(summaries: ReportedSummary): void;
   /**
-   * Call after a complete document of the source has been passed on.
-   * @returns a message for the source's health about data that was rejected because it belongs to another source
+   * Called after a complete document from the source has been delivered.
+   * @returns a health message for the source if some of its data was rejected because it belongs to another source
    */
   endDocument?(source: string): string | undefined;
 }

@@ -1,16 +1,16 @@
-/** Abbreviates lists of host names like schedulers do: node[01-03,12]. */
+/** Abbreviates lists of host names the way schedulers do: node[01-03,12]. */
 
-/** @returns the folded names in natural order, separated by commas; the names must already be printable */
+/** Folds host names into a comma-separated list in natural order. The names must already be printable. */
 export function foldHosts(names: Iterable<string>): string {
-  return foldedParts(names).join(",");
+  return foldHostGroups(names).join(",");
 }
 
-/** Like foldHosts, with one entry for each group of names. */
-export function foldedParts(names: Iterable<string>): string[] {
+/** Like foldHosts, but returns one entry for each group of names. */
+export function foldHostGroups(names: Iterable<string>): string[] {
   const groups = new Map<string, { prefix: string; suffix: string; digits: string[] }>();
   const parts: string[] = [];
   for (const name of [...new Set(names)].sort(compareHosts)) {
-    // Numbers with more than 15 digits are not counters; names with brackets or commas would be ambiguous.
+    // Numbers with more than 15 digits are not sequence numbers, and names with brackets or commas would be ambiguous.
     const match = /^([^[\],]*?)(\d{1,15})([^\d[\],]*)$/.exec(name);
     if (match === null) {
       parts.push(name);
@@ -26,7 +26,10 @@ export function foldedParts(names: Iterable<string>): string[] {
   return parts.sort(compareHosts);
 }
 
-/** @param digits sorted by number, then by length */
+/**
+ * Folds names that differ only in their number.
+ * @param digits sorted by number, then by length
+ */
 function foldGroup(prefix: string, suffix: string, digits: readonly string[]): string[] {
   const [single] = digits;
   if (digits.length === 1 && single !== undefined) return [`${prefix}${single}${suffix}`];
@@ -37,7 +40,7 @@ function foldGroup(prefix: string, suffix: string, digits: readonly string[]): s
     if (first !== "") ranges.push(first === last ? first : `${first}-${last}`);
   };
   for (const text of digits) {
-    // 10 follows both 09 and 9, but 010 does not follow 9.
+    // Compare with the same zero-padding: 10 is the successor of both 09 and 9, but 010 is not the successor of 9.
     const follows = last !== "" && text === String(Number(last) + 1).padStart(last.length, "0");
     if (!follows) {
       flush();
@@ -51,12 +54,12 @@ function foldGroup(prefix: string, suffix: string, digits: readonly string[]): s
 
 const collator = new Intl.Collator("en", { numeric: true });
 
-/** Sorts node2 before node10; names that compare as equal still have a fixed order. */
+/** Compares host names in natural order, so that node2 sorts before node10. Ties are broken deterministically. */
 export function compareHosts(a: string, b: string): number {
   return collator.compare(a, b) || compareText(a, b);
 }
 
-/** Compares by UTF-16 units, for an order that only has to be consistent. */
+/** Compares strings by UTF-16 code units. Use it when any consistent order will do. */
 export function compareText(a = "", b = ""): number {
   return a < b ? -1 : Number(a > b);
 }

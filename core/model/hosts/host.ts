@@ -1,15 +1,15 @@
-/** Properties of hosts and clusters, except their metrics. */
+/** Properties of hosts and clusters other than their metrics. */
 
 export interface HostFacts {
   readonly name: string;
   /** Address as reported by the source; may be a name (override_hostname). */
   readonly ip: string;
   readonly tags: string;
-  /** "rack,rank,plane" by convention; "unspecified" if not set. */
+  /** The host's location, by convention "rack,rank,plane"; "unspecified" if not set. */
   readonly location: string;
-  /** Longest expected silence, seconds. */
+  /** Longest expected time between reports, in seconds. */
   readonly tmaxS: number;
-  /** Hosts silent for longer are deleted, seconds; 0: never. */
+  /** Time in seconds after which a silent host is deleted; 0 means never. */
   readonly dmaxS: number;
   /** Start time of the sender, epoch seconds; 0 if unknown. */
   readonly startedS: number;
@@ -21,7 +21,7 @@ export interface ClusterFacts {
   readonly url: string;
 }
 
-/** gmond's value of attributes that are not set. */
+/** The value that gmond uses for unset attributes. */
 export const UNSPECIFIED = "unspecified";
 
 export const NO_CLUSTER_FACTS: ClusterFacts = Object.freeze({
@@ -33,7 +33,8 @@ export const NO_CLUSTER_FACTS: ClusterFacts = Object.freeze({
 /** gmond's default host_tmax: a heartbeat is sent every 20 s. */
 export const DEFAULT_HOST_TMAX_S = 20;
 
-export function newHostFacts(name: string): HostFacts {
+/** Creates default facts for a host when only its name is known. */
+export function createHostFacts(name: string): HostFacts {
   return {
     name,
     ip: "",
@@ -45,7 +46,8 @@ export function newHostFacts(name: string): HostFacts {
   };
 }
 
-export function sameHostFacts(a: HostFacts, b: HostFacts): boolean {
+/** Whether two sets of host facts are equal in every field. */
+export function isSameHostFacts(a: HostFacts, b: HostFacts): boolean {
   return (
     a === b ||
     (a.name === b.name &&

@@ -1,18 +1,19 @@
 /**
- * Defines whether a host is up and whether a value is current. The collector, triggers, viewer and terminal all use these
- * functions.
+ * Defines whether a host is up and whether a value is current. The collector, triggers, viewer and terminal all use
+ * these functions.
  *
- * Ganglia is inconsistent at the limit: for gmetad, a host is up while TN < 4 x TMAX, for ganglia-web while TN <= 4 x TMAX.
- * Grate uses gmetad's rule.
+ * Ganglia is inconsistent at the boundary: gmetad considers a host up while TN < 4 x TMAX, but ganglia-web does so
+ * while TN <= 4 x TMAX. Grate uses gmetad's rule.
  */
 
-/** A host is down after being silent for this many times its TMAX. */
+/** Multiple of TMAX after which a silent host is considered down. */
 export const TMAX_FACTOR = 4;
 
-/** Limit for old sources that do not send TN and TMAX (before 2.5). */
+/** Silence limit for old sources (before Ganglia 2.5), which do not send TN and TMAX. */
 const OLD_SOURCE_SILENCE_S = 60;
 
 /**
+ * Whether a host has reported recently enough to count as up.
  * @param silenceS seconds since the host was last seen
  * @param tmaxS the host's TMAX; 0 if the source does not send it
  */
@@ -21,38 +22,44 @@ export function isHostUp(silenceS: number, tmaxS: number): boolean {
   return silenceS < limitS;
 }
 
-/** Whether the sources of a cluster respond. */
-export interface ClusterAnswer {
+/** Whether the sources of a cluster are responding. */
+export interface ClusterReachability {
   /**
-   * When its sources last answered, epoch ms: a host that they had not seen by then was silent. Absent if hosts report
-   * directly; the current time is used instead.
+   * When the cluster's sources last responded, epoch ms; a host's silence is measured up to this time. Absent if hosts
+   * report directly, in which case the current time is used.
    */
   readonly answeredMs?: number | undefined;
-  /** Names of its sources if none of them answers; absent if at least one does. */
+  /** Names of the cluster's sources if none of them is responding; absent otherwise. */
   readonly silentSources?: readonly string[] | undefined;
-  /** Rows of silent hosts whose kernel answers the collector: see collector/ingest/silent-hosts.ts. Absent where there are none. */
+  /**
+   * Rows of hosts that send no metrics but still respond to the collector's probes (see
+   * collector/ingest/silent-hosts.ts); absent if there are none.
+   */
   readonly runningRows?: ReadonlySet<number> | undefined;
 }
 
-/** unmeasured: it is running, but sends nothing. unknown: it was up when its cluster was last answered for. */
+/**
+ * The state of a host. "unmeasured" means that it is running but not sending data. "unknown" means that it was up when
+ * its cluster's sources last responded.
+ */
 export type HostState = "up" | "unmeasured" | "down" | "unknown";
 
-/** @param state also of a host that left */
+/** Whether a host in this state should be sending data but is not. Hosts that have left do not count. */
 export const isSilent = (state: HostState | "left") => state === "down" || state === "unmeasured";
 
-/** A host of a cluster's table. */
+/** A host in a cluster's table. */
 export interface SeenRow {
   readonly row: number;
-  /** When it was last seen, epoch ms. */
+  /** When the host was last seen, in epoch ms. */
   readonly reportedMs: number;
-  /** As of isHostUp. */
+  /** See isHostUp. */
   readonly tmaxS: number;
 }
 
-/** @param answer of its cluster */
-export function hostState(
+/** Determines a host's state from when it was last seen and whether its cluster's sources are responding. */
+export function getHostState(
   { row, reportedMs, tmaxS }: SeenRow,
-  { answeredMs, silentSources, runningRows }: ClusterAnswer,
+  { answeredMs, silentSources, runningRows }: ClusterReachability,
   nowMs: number,
 ): HostState {
   if (!isHostUp(((answeredMs ?? nowMs) - reportedMs) / 1_000, tmaxS)) {
@@ -62,17 +69,18 @@ export function hostState(
 }
 
 /**
- * Whether a value is outdated, because its sender should have sent a new one by now.
- * @param ageS seconds since the value was taken
- * @param tmaxS the metric's TMAX; 0: no new values are expected
+ * Whether a value is stale, meaning that its sender should have updated it by now.
+ * @param ageS seconds since the value was measured
+ * @param tmaxS the metric's TMAX; 0 if no updates are expected
  */
 export function isStale(ageS: number, tmaxS: number): boolean {
   return tmaxS > 0 && ageS >= tmaxS * TMAX_FACTOR;
 }
 
 /**
+ * Whether a value or host has outlived its DMAX.
  * @param ageS seconds since the value was taken or the host was seen
- * @param dmaxS its DMAX; 0: it never expires
+ * @param dmaxS its DMAX; 0 if it never expires
  */
 export function isExpired(ageS: number, dmaxS: number): boolean {
   return dmaxS > 0 && ageS > dmaxS;

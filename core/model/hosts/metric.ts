@@ -19,46 +19,48 @@ export type MetricType = (typeof METRIC_TYPES)[number];
 export const SLOPES = ["zero", "positive", "negative", "both", "unspecified", "derivative"] as const;
 export type Slope = (typeof SLOPES)[number];
 
-/** A column contains either numbers or texts. */
+/** A column contains either numbers or text. */
 export type ValueKind = "number" | "text";
 
-/** An EXTRA_ELEMENT, in the order of the document. Keys may repeat, such as GROUP. */
+/** An EXTRA_ELEMENT. These are kept in document order, and keys such as GROUP may repeat. */
 export type ExtraPair = readonly [key: string, value: string];
 
 /** All properties of a metric except its values. */
 export interface MetricMeta {
   readonly name: string;
   readonly type: MetricType;
-  /** As declared by the sender; "" if there are none. */
+  /** The units declared by the sender; "" if there are none. */
   readonly units: string;
   readonly slope: Slope;
   /** Longest expected time between two values, seconds. */
   readonly tmaxS: number;
-  /** Older values are deleted, seconds; 0: never. */
+  /** Age in seconds after which a value is deleted; 0 means never. */
   readonly dmaxS: number;
   readonly extra: readonly ExtraPair[];
 }
 
-/** @returns the kind of column for values of this type */
-export function kindOf(type: MetricType): ValueKind {
+/** Returns the kind of column that holds values of this type. */
+export function getValueKind(type: MetricType): ValueKind {
   return type === "string" ? "text" : "number";
 }
 
+/** Whether the string is one of the metric types in Ganglia's DTD. */
 export function isMetricType(text: string): text is MetricType {
   return (METRIC_TYPES as readonly string[]).includes(text);
 }
 
+/** Whether the string is the name of a Ganglia slope. */
 export function isSlope(text: string): text is Slope {
   return (SLOPES as readonly string[]).includes(text);
 }
 
-/** @returns all values of an extra key, in order; only GROUP repeats */
-export function extraValues(meta: MetricMeta, key: string): string[] {
+/** Returns all values of an extra key, in order. Only GROUP repeats. */
+export function getExtraValues(meta: MetricMeta, key: string): string[] {
   return meta.extra.filter((pair) => pair[0] === key).map((pair) => pair[1]);
 }
 
 /** Whether two metadata records are equal. */
-export function sameMeta(a: MetricMeta, b: MetricMeta): boolean {
+export function isSameMeta(a: MetricMeta, b: MetricMeta): boolean {
   return (
     a === b ||
     (a.name === b.name &&

@@ -1,15 +1,15 @@
 /**
- * Numbers in Ganglia's notation. gmond formats values with formats such as "%.2f", so "0.50" and "0.5" are the same number. To
- * return exactly the received text, the number of decimals is stored with each value.
+ * Numbers in Ganglia's notation. gmond prints values with formats such as "%.2f", so "0.50" and "0.5" are the same
+ * number. The number of decimal places is stored with each value so that the received text can be reproduced exactly.
  */
 
-/** Stands for a number that is not in simple decimal notation: it is written as short as possible. */
+/** Marks a number that is not in plain decimal notation; it is written in its shortest form. */
 export const DECIMALS_SHORTEST = 255;
 
-/** toFixed supports at most 100; gmond uses at most a dozen. */
+/** Maximum number of decimal places. toFixed supports up to 100, and gmond uses at most a dozen. */
 const DECIMALS_MAX = 20;
 
-const PLAIN = /^-?(?:0|[1-9]\d*)(?:\.(\d+))?$/;
+const PLAIN_DECIMAL_PATTERN = /^-?(?:0|[1-9]\d*)(?:\.(\d+))?$/;
 
 /**
  * Parses a decimal number. "nan", "inf", "" and hexadecimal numbers are invalid.
@@ -22,17 +22,17 @@ export function parseNumber(text: string): number {
   return Number.isFinite(value) ? value : Number.NaN;
 }
 
-/** @returns the number of decimals, or DECIMALS_SHORTEST if toFixed would not return the same text */
-export function decimalsOf(text: string): number {
-  const match = PLAIN.exec(text);
+/** Counts the decimal places in a number. Returns DECIMALS_SHORTEST if toFixed would not reproduce the text. */
+export function countDecimals(text: string): number {
+  const match = PLAIN_DECIMAL_PATTERN.exec(text);
   if (match === null) return DECIMALS_SHORTEST;
   const decimals = match[1]?.length ?? 0;
   return decimals <= DECIMALS_MAX ? decimals : DECIMALS_SHORTEST;
 }
 
-/** @returns a finite number with this many decimals */
+/** Formats a finite number with the given number of decimal places. */
 export function formatNumber(value: number, decimals: number): string {
-  // From 1e21, toFixed itself uses exponents.
+  // From 1e21 upwards, toFixed itself uses exponents.
   if (decimals === DECIMALS_SHORTEST || Math.abs(value) >= 1e21) return String(value);
   return value.toFixed(decimals);
 }

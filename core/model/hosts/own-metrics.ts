@@ -1,7 +1,8 @@
 /**
- * Names of series that only Grate may write, because triggers, pages and queries rely on them. New ones must be added here,
- * which the compiler enforces. Foreign series with these names, or with a recording rule's name that contains a colon, are
- * renamed in ClusterIndex.column, where all series enter.
+ * Reserved series names. Only Grate may write these series, because triggers, pages and queries rely on them. The
+ * compiler enforces that new names are added here. An external series is renamed if its name is reserved or matches a
+ * recording rule whose name contains a colon. The renaming happens in ClusterIndex.column, which every series passes
+ * through.
  */
 import { CLUSTER_TOTALS } from "./cluster-totals.js";
 
@@ -36,11 +37,15 @@ export type OwnMetric = (typeof OWN_METRICS)[number];
 
 const names: ReadonlySet<string> = new Set([...OWN_METRICS, ...CLUSTER_TOTALS.map(({ name }) => name)]);
 
+/** Whether the name is reserved for a series that only Grate may write. */
 export function isOwnMetric(metric: string): boolean {
   return names.has(metric);
 }
 
-/** Prometheus uses the same prefix for labels that a sender may not set. */
-export function exportedName(name: string): string {
+/**
+ * Adds the prefix "exported_" to a name. Prometheus uses the same prefix when a scraped label conflicts with one of its
+ * own labels.
+ */
+export function toExportedName(name: string): string {
   return `exported_${name}`;
 }

@@ -1,15 +1,15 @@
-/** Summaries of clusters and grids like those of gmetad: each numeric metric over all hosts that are up. */
+/** Summaries of clusters and grids, like gmetad's: the sum of each numeric metric over all hosts that are up. */
 import type { ClusterFacts } from "./host.js";
 import { isHostUp } from "./liveness.js";
 import type { MetricMeta } from "./metric.js";
 
 export interface MetricSum {
-  /** Units, slope and extra data of the first host in the sum. */
+  /** Units, slope and extra data, taken from the first host that contributed to the sum. */
   readonly meta: MetricMeta;
   readonly sum: number;
   /** Number of hosts in the sum. */
   readonly num: number;
-  /** Number of decimals: none for integers, otherwise that of the first value. */
+  /** Number of decimal places: 0 for integers, otherwise the same as in the first value. */
   readonly decimals: number;
 }
 
@@ -19,7 +19,7 @@ export interface ClusterSummary {
   readonly metrics: readonly MetricSum[];
 }
 
-/** A grid or cluster that a source reports without its hosts. */
+/** The summary of a grid or cluster, as reported by a source that does not list the individual hosts. */
 export interface ReportedSummary {
   readonly kind: "grid" | "cluster";
   readonly name: string;
@@ -27,7 +27,7 @@ export interface ReportedSummary {
   readonly source: string;
   /** URL of the grid's web front end; "" for a cluster. */
   readonly authority: string;
-  /** Only for clusters. */
+  /** The cluster's attributes; not meaningful for a grid. */
   readonly facts: ClusterFacts;
   /** When the summary was read, epoch ms on the collector's clock. */
   readonly timeMs: number;
@@ -36,15 +36,18 @@ export interface ReportedSummary {
   readonly summary: ClusterSummary;
 }
 
-/** Whether the summary was renewed in time; otherwise it is ignored, like a silent host. */
-export function isSummaryLive(summaries: ReportedSummary, nowMs: number): boolean {
-  return isHostUp((nowMs - summaries.timeMs) / 1_000, summaries.tmaxS);
+/** Whether the summary is recent enough to use. A stale summary is ignored, just like the values of a silent host. */
+export function isSummaryLive(reported: ReportedSummary, nowMs: number): boolean {
+  return isHostUp((nowMs - reported.timeMs) / 1_000, reported.tmaxS);
 }
 
-/** @returns the summary at that time; if it was not renewed in time, all hosts are down and sums are empty */
-export function summaryAt(summaries: ReportedSummary, nowMs: number): ClusterSummary {
-  if (isSummaryLive(summaries, nowMs)) return summaries.summary;
-  const { hostsUp, hostsDown, metrics } = summaries.summary;
-  const none = metrics.map(({ meta }) => ({ meta, sum: 0, num: 0, decimals: 0 }));
-  return { hostsUp: 0, hostsDown: hostsUp + hostsDown, metrics: none };
+/**
+ * Returns the summary as of the given time. If the summary is stale, all hosts are reported as down and the sums are
+ * empty.
+ */
+export function getSummaryAt(reported: ReportedSummary, nowMs: number): ClusterSummary {
+  if (isSummaryLive(reported, nowMs)) return reported.summary;
+  const { hostsUp, hostsDown, metrics } = reported.summary;
+  const emptySums = metrics.map(({ meta }) => ({ meta, sum: 0, num: 0, decimals: 0 }));
+  return { hostsUp: 0, hostsDown: hostsUp + hostsDown, metrics: emptySums };
 }

@@ -1,30 +1,30 @@
-/** Who uses a host at this moment, as its node sensor tells. */
+/** The processes and login sessions currently on a host, as reported by its node sensor. */
 
-/** Every node sensor sends this metric, and no gmond does. */
+/** Name of the metric that identifies a node sensor. Every sensor sends it, but gmond does not. */
 export const SENSOR_VERSION = "grate_sensor";
 
 export interface HostProcess {
   readonly pid: number;
   readonly uid: number;
-  /** As in ps: R, S, D ... */
+  /** The process state as shown by ps, such as R, S or D. */
   readonly state: string;
-  /** Null until it has been measured twice. */
+  /** CPU usage in cores; null until the process has been sampled twice. */
   readonly cores: number | null;
   readonly memoryMb: number;
-  /** Of the program, without arguments. The program chooses it, so it may be anything. */
+  /** Name of the program, without arguments. It is set by the process and can be any string. */
   readonly name: string;
 }
 
 export interface Login {
   readonly user: string;
-  /** "pts/0"; "-" is unknown. */
+  /** The terminal, such as "pts/0"; "-" if unknown. */
   readonly terminal: string;
-  /** Epoch ms. */
+  /** Login time, in epoch ms. */
   readonly sinceMs: number;
 }
 
 export interface HostProcesses {
-  /** Those that use the most, the largest first. */
+  /** The processes that use the most resources, largest first. */
   readonly processes: readonly HostProcess[];
   readonly logins: readonly Login[];
 }

@@ -1,28 +1,31 @@
-/** What jobs use of a host, as its sensor measures it. */
+/** The resources that jobs use on a host, as measured by its sensor. */
 import type { ValueKind } from "../hosts/metric.js";
 
-/** The metric that has it, a text: "4711 83.7 16384;4712 0.3 -;". */
-export const JOB_USAGE = "jobs";
+/** Name of the text metric that reports job usage. Example value: "4711 83.7 16384;4712 0.3 -;". */
+export const JOB_USAGE_METRIC = "jobs";
 
-/** Whether it is that metric. It is neither stored nor given to viewers: not everybody may see the numbers of jobs. */
+/**
+ * Whether this is the job usage metric. That metric is neither stored nor sent to viewers, because not all users are
+ * allowed to see job IDs.
+ */
 export function isJobUsage({ name, kind }: { readonly name: string; readonly kind: ValueKind }): boolean {
-  return kind === "text" && name === JOB_USAGE;
+  return kind === "text" && name === JOB_USAGE_METRIC;
 }
 
 export interface JobUsage {
-  /** Since the job began. */
+  /** CPU time since the job began. */
   readonly cpuS: number;
-  /** Now; undefined if it is not measured. */
+  /** Current memory usage; undefined if it is not measured. */
   readonly memoryMb: number | undefined;
 }
 
-const JOB = /^(\d{1,9}) (\d{1,12}\.\d) (-|\d{1,12})$/;
+const JOB_ENTRY_PATTERN = /^(\d{1,9}) (\d{1,12}\.\d) (-|\d{1,12})$/;
 
-/** @returns by the job's number; what is malformed is left out */
+/** Parses the metric's value into a map from job ID to usage. Malformed entries are skipped. */
 export function parseJobUsage(text: string): ReadonlyMap<string, JobUsage> {
   const jobs = new Map<string, JobUsage>();
   for (const part of text.split(";")) {
-    const [, number, cpuS, memoryMb] = JOB.exec(part) ?? [];
+    const [, number, cpuS, memoryMb] = JOB_ENTRY_PATTERN.exec(part) ?? [];
     if (number === undefined) continue;
     jobs.set(number, { cpuS: Number(cpuS), memoryMb: memoryMb === "-" ? undefined : Number(memoryMb) });
   }

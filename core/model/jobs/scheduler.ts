@@ -1,8 +1,10 @@
-/** Nodes and jobs of any scheduler. Node names are those of the scheduler. */
+/** Scheduler-independent types for nodes and jobs. Nodes are identified by their names in the scheduler. */
 
 /**
- * Whether new jobs can start on a node, and the reason if not. available: even if jobs are running on it. draining: its jobs
- * continue, but no others start. down: the scheduler cannot reach it.
+ * Whether new jobs can start on a node, and if not, why:
+ * - available: new jobs can start, even if others are already running
+ * - draining: running jobs continue, but no new jobs start
+ * - down: the scheduler cannot reach the node
  */
 export const NODE_STATES = [
   "available",
@@ -20,11 +22,11 @@ export type NodeState = (typeof NODE_STATES)[number];
 export interface SchedulerNode {
   readonly name: string;
   readonly state: NodeState;
-  /** Reason entered by a person or the scheduler; "" if there is none. */
+  /** Reason set by a user or the scheduler; "" if there is none. */
   readonly reason: string;
-  /** Who entered it; absent if the scheduler does not report that. */
+  /** Who set the reason; absent if the scheduler does not report this. */
   readonly reasonBy?: string;
-  /** Time of the reason, epoch ms; 0 if unknown. */
+  /** When the reason was set, in epoch ms; 0 if unknown. */
   readonly reasonSinceMs: number;
   readonly cores: number;
   /** Number of cores allocated to jobs. */
@@ -42,64 +44,68 @@ export const JOB_STATES = [
   "timed-out",
   "out-of-memory",
   "node-failed",
-  /** It is no longer listed as running, and its result is unknown. */
+  /** The job is no longer listed as running, and its result is unknown. */
   "ended",
 ] as const;
 export type JobState = (typeof JOB_STATES)[number];
 
 export interface Job {
   /**
-   * In the scheduler's format: 48213, 48213_7 for an array, 48213.pbs01. Requeued jobs run again with the same id, and ids may
-   * restart after years. Therefore source, id and startMs together identify a run, and each run is a separate job.
+   * The job ID in the scheduler's format, such as 48213, 48213_7 (array job) or 48213.pbs01. Requeued jobs run again
+   * with the same ID, and IDs may wrap around after years. A run is therefore identified by source, id and startMs
+   * together, and each run is treated as a separate job.
    */
   readonly id: string;
-  /** What its control groups are called by, if that is not the id: each job of an array has a number of its own. */
+  /**
+   * The numeric ID used in the job's cgroup names, if it differs from `id`. Each job in an array has its own numeric
+   * ID.
+   */
   readonly number?: string;
   readonly name: string;
   readonly user: string;
-  /** Project or group that is charged; "" if there is none. */
+  /** The project or group that the job is billed to; "" if there is none. */
   readonly account: string;
   /** Partition or queue. */
   readonly partition: string;
   readonly state: JobState;
   readonly nodes: readonly string[];
   readonly cores: number;
-  /** 0 if none were requested. */
+  /** Number of GPUs; 0 if none were requested. */
   readonly gpus: number;
-  /** That it may use on all its nodes together; absent where the scheduler does not say. */
+  /** Total memory that the job may use across all its nodes; absent if the scheduler does not report it. */
   readonly memoryMb?: number;
-  /** Epoch ms; 0 is unknown. */
+  /** Submission time in epoch ms; 0 if unknown. */
   readonly submitMs: number;
   readonly startMs: number;
-  /** 0 while it runs. */
+  /** End time in epoch ms; 0 while the job is running. */
   readonly endMs: number;
-  /** Time limit, ms; 0: unlimited. */
+  /** Time limit in ms; 0 means unlimited. */
   readonly limitMs: number;
-  /** Only for jobs that ended by themselves. */
+  /** The job's exit code. It is only set for jobs that exited on their own. */
   readonly exitCode?: number;
 }
 
 /** Jobs that are waiting to start. */
 export interface WaitingJobs {
-  /** Counts each job of an array. */
+  /** Number of waiting jobs. Each job in an array is counted separately. */
   readonly count: number;
-  /** Jobs that could start at once, as far as that is certain: suitable nodes are idle. */
+  /** Number of jobs that could definitely start immediately, because suitable nodes are idle. */
   readonly startable?: number;
-  /** In the scheduler's words, the most frequent first; not all. */
+  /** The most common reasons for waiting, in the scheduler's own wording, most frequent first. */
   readonly reasons: readonly { readonly reason: string; readonly count: number }[];
 }
 
-/** A scheduler that has answered. */
-export interface AnsweringScheduler {
-  /** Its name in the configuration. */
+/** The status of a scheduler that has responded to a poll. */
+export interface RespondingScheduler {
+  /** Name of the scheduler's source in the configuration. */
   readonly source: string;
-  /** See SchedulerReport. */
+  /** The configured scheduler type, such as "slurm"; see SchedulerReport. */
   readonly kind?: string;
-  /** Time of its last answer, epoch ms. */
+  /** Time of the scheduler's last response, in epoch ms. */
   readonly timeMs: number;
-  /** Ganglia's clusters that contain its nodes. */
+  /** The Ganglia clusters that contain the scheduler's nodes. */
   readonly clusters: readonly string[];
-  /** Absent if the scheduler does not report it. */
+  /** The waiting jobs; absent if the scheduler does not report them. */
   readonly waiting?: WaitingJobs;
 }
 
@@ -107,26 +113,26 @@ export interface AnsweringScheduler {
 export interface SchedulerReport {
   /** Name of the source in the configuration. */
   readonly source: string;
-  /** "slurm", as in the configuration; it decides which commands users are given. */
+  /** The configured scheduler type, such as "slurm". It determines which commands are suggested to users. */
   readonly kind?: string;
-  /** Ganglia's clusters that contain its nodes; empty: any. */
+  /** The Ganglia clusters that contain the scheduler's nodes; empty if the nodes may be in any cluster. */
   readonly clusters: readonly string[];
-  /** Epoch ms on the collector's clock. */
+  /** Time of the report, in epoch ms on the collector's clock. */
   readonly timeMs: number;
   /** Time until the next request, ms. */
   readonly everyMs: number;
   readonly nodes: readonly SchedulerNode[];
-  /** All running jobs, and those that ended since the last report if the scheduler still lists them. */
+  /** All running jobs, plus any jobs that ended since the last report and are still listed by the scheduler. */
   readonly jobs: readonly Job[];
-  /** Absent if the scheduler does not report it. */
+  /** The waiting jobs; absent if the scheduler does not report them. */
   readonly waiting?: WaitingJobs;
-  /** Absent if everybody can see all jobs. */
+  /** Restrictions on job visibility; absent if everyone can see all jobs. */
   readonly privacy?: JobPrivacy;
 }
 
-/** Set if the scheduler shows jobs only to their users. */
+/** Visibility rules for a scheduler that shows jobs only to their owners. */
 export interface JobPrivacy {
-  /** By user name, accounts whose jobs the user can also see. */
+  /** Maps each account coordinator's user name to the accounts whose jobs they can see. */
   readonly coordinators: ReadonlyMap<string, readonly string[]>;
   readonly isPrivate: boolean;
 }
@@ -135,31 +141,34 @@ export interface JobPrivacy {
 export interface JobRecord extends Job {
   /** Name of the scheduler's source in the configuration. */
   readonly source: string;
-  /** Cluster of the first host that Ganglia knows; "" if it knows none. */
+  /** Cluster of the first host that is known to Ganglia; "" if there is no such host. */
   readonly cluster: string;
-  /** Names in Ganglia if known, in the order of `nodes`. */
+  /** The Ganglia host names where known, in the same order as `nodes`. */
   readonly hosts: readonly string[];
   /**
-   * Mean part of its cores on each host that it used, 0 to 1; null where it is unknown. Where only the host is measured, not the
-   * job, the part of all cores that was busy.
+   * Mean fraction of its allocated cores that the job used on each host, from 0 to 1; null where unknown. If only
+   * host-level measurements are available, this is the fraction of all the host's cores that were busy.
    */
   readonly usedShares: readonly (number | null)[];
-  /** The most memory that it was seen to use on each host; absent where it was not measured on any. */
+  /** The job's peak observed memory usage on each host; absent if it was not measured on any host. */
   readonly usedMemoryMb?: readonly (number | null)[];
-  /** The reader may not know whose it is: names are empty, and the id is a key that only tells it from other jobs. */
+  /**
+   * Set if the caller is not allowed to see who owns the job. In that case, the identifying names are blank and the ID
+   * is replaced with an opaque key.
+   */
   readonly isHidden?: true;
 }
 
-/** The users whose jobs somebody sees with names. */
+/** The owners whose jobs a user is allowed to see unredacted. */
 export interface JobOwners {
-  /** "": nobody. */
+  /** The user name; "" matches no user. */
   readonly user: string;
   readonly accounts: readonly string[];
 }
 
 /** Selects jobs; all conditions must match. */
-export interface JobQuestion {
-  /** Jobs that were running at any time in this range, epoch ms. */
+export interface JobFilter {
+  /** Selects jobs that were running at any time in this range, in epoch ms. */
   readonly fromMs: number;
   readonly toMs: number;
   readonly id?: string;
@@ -169,61 +178,69 @@ export interface JobQuestion {
   readonly cluster?: string;
   readonly host?: string;
   readonly state?: "running" | "ended";
-  /** Text for isFound; requires the state "running". */
+  /** Search text for matchesJobSearch; requires the state "running". */
   readonly find?: string;
-  /** Jobs of others cannot be found by id, name, user or account; undefined: all jobs are visible. */
+  /**
+   * The owners whose jobs are visible to the caller. Jobs of other owners never match a search by ID, name, user or
+   * account. If undefined, all jobs are visible.
+   */
   readonly owners?: JobOwners | undefined;
-  /** By default the newest come first. "longest" is for ended jobs. */
+  /** Sort order; newest first by default. "longest" sorts ended jobs by duration. */
   readonly order?: "longest";
-  /** Returns at most this many, the first ones. */
+  /** Maximum number of jobs to return. */
   readonly limit: number;
 }
 
-/** Unique among the jobs of all schedulers, because names of sources contain no slash. */
-const fullId = ({ source, id }: Pick<JobRecord, "source" | "id">) => `${source}/${id}`;
+/** Returns an ID that is unique across all schedulers. This works because source names cannot contain a slash. */
+const getFullId = ({ source, id }: Pick<JobRecord, "source" | "id">) => `${source}/${id}`;
 
 /**
- * Job numbers are only unique within a scheduler.
- * @param known contains the source of every job that will be named
- * @returns a function for the displayed name of a job: 48213, or pbs/48213 if there are several schedulers
+ * Creates a function that returns a job's display name, such as 48213. If there are several schedulers, the source is
+ * added as a prefix (pbs/48213), because job IDs are only unique within a scheduler.
+ * @param jobs must include the source of every job that will be named
  */
-export function jobNamer(
-  known: Iterable<Pick<JobRecord, "source">>,
+export function createJobNamer(
+  jobs: Iterable<Pick<JobRecord, "source">>,
 ): (job: Pick<JobRecord, "source" | "id">) => string {
-  const sources = new Set(Array.from(known, ({ source }) => source));
-  return (job) => (sources.size > 1 ? fullId(job) : job.id);
+  const sources = new Set(Array.from(jobs, ({ source }) => source));
+  return (job) => (sources.size > 1 ? getFullId(job) : job.id);
 }
 
-/** Whether the job has this name, with or without its source. */
-export const isCalled = (job: Pick<JobRecord, "source" | "id">, name: string) =>
-  job.id === name || fullId(job) === name;
+/** Whether the job matches the given name, with or without the source prefix. */
+export const hasJobName = (job: Pick<JobRecord, "source" | "id">, name: string) =>
+  job.id === name || getFullId(job) === name;
 
-/** @param text part of the id, name, user or account, in lower case, or a complete host name */
-export function isFound(
+/**
+ * Whether a job matches a search string. An empty string matches every job.
+ * @param text part of the ID, name, user or account in lower case, or a complete host name
+ */
+export function matchesJobSearch(
   job: Pick<JobRecord, "id" | "name" | "user" | "account" | "hosts" | "isHidden">,
   text: string,
 ): boolean {
   const { id, name, user, account, hosts, isHidden = false } = job;
   const names = isHidden ? [] : [id, name, user, account];
-  return text === "" || names.some((one) => one.toLowerCase().includes(text)) || hosts.includes(text);
+  return text === "" || names.some((field) => field.toLowerCase().includes(text)) || hosts.includes(text);
 }
 
-export function isOwned({ user, account }: Pick<JobRecord, "user" | "account">, owners: JobOwners): boolean {
+/** Whether the job belongs to the given user or to one of the given accounts. */
+export function isOwnedBy({ user, account }: Pick<JobRecord, "user" | "account">, owners: JobOwners): boolean {
   return (owners.user !== "" && user === owners.user) || (account !== "" && owners.accounts.includes(account));
 }
 
-const RUN = /^(.+)@(\d+(?:\.\d+)?)$/;
+const RUN_NAME_PATTERN = /^(.+)@(\d+(?:\.\d+)?)$/;
 
 /**
- * Identifies a run in addresses. The number alone refers to the newest run, which is enough for running jobs.
- * @param name result of jobNamer
+ * Formats the name that identifies a run in URLs. A job ID on its own refers to the newest run, so running jobs do not
+ * need a start time.
+ * @param name the display name; see createJobNamer
  */
-export const runName = (job: Pick<JobRecord, "state" | "startMs">, name: string) =>
+export const formatRunName = (job: Pick<JobRecord, "state" | "startMs">, name: string) =>
   isEnded(job) ? `${name}@${job.startMs}` : name;
 
-/** @returns the job's name, and the start of the run if specified */
+/** Splits a run name into the job's name and, if specified, the start time of the run. */
 export function parseRunName(text: string): { readonly name: string; readonly startMs?: number } {
-  const [, name, startMs] = RUN.exec(text) ?? [];
+  const [, name, startMs] = RUN_NAME_PATTERN.exec(text) ?? [];
   return name === undefined ? { name: text } : { name, startMs: Number(startMs) };
 }
 
@@ -231,4 +248,5 @@ export interface SchedulerSink {
   accept(report: SchedulerReport): void;
 }
 
+/** Whether the job has ended, that is, is neither running nor suspended. */
 export const isEnded = ({ state }: Pick<Job, "state">) => state !== "running" && state !== "suspended";

@@ -1,61 +1,71 @@
-/** Roles and permissions. The collector enforces them; pages only hide what it would refuse. */
+/**
+ * Roles and permissions. The collector enforces permissions; the web pages only hide actions that the collector would
+ * reject.
+ */
 
-/** Each role includes the permissions of the previous ones. */
+/** The roles, from least to most privileged. Each role includes the permissions of the roles before it. */
 export const ROLES = ["anonymous", "user", "operator", "admin"] as const;
 export type Role = (typeof ROLES)[number];
 
-/** All permissions, with the lowest role that has them. */
-const LOWEST_ROLE = Object.freeze({
-  /** Hosts, metrics, alerts, queries, pictures. */
+/** All permissions, each mapped to the lowest role that has it. */
+const MINIMUM_ROLE_BY_PERMISSION = Object.freeze({
+  /** Reading hosts, metrics, alerts and images, and running queries. */
   read: "anonymous",
-  /** The user's own sessions and tokens. */
+  /** Managing the user's own sessions and tokens. */
   tokens: "user",
   note: "operator",
   acknowledge: "operator",
-  /** Includes maintenance, and ending both. */
+  /** Creating and cancelling silences and maintenance. */
   silence: "operator",
   /** Running and undoing commands with `by-hand: operators`. */
   run: "operator",
-  /** Arguments and output of commands. */
+  /** Viewing the arguments and output of commands. */
   output: "operator",
   /** Running commands with `by-hand: admins`, and resuming stopped ones. */
   commands: "admin",
-  /** Sessions and tokens of all users, and the audit log. */
+  /** Managing all users' sessions and tokens, and reading the audit log. */
   people: "admin",
   forget: "admin",
   "erase-user": "admin",
 } satisfies Record<string, Role>);
 
-export type Permission = keyof typeof LOWEST_ROLE;
-export const PERMISSIONS = Object.freeze(Object.keys(LOWEST_ROLE) as Permission[]);
+export type Permission = keyof typeof MINIMUM_ROLE_BY_PERMISSION;
+export const PERMISSIONS = Object.freeze(Object.keys(MINIMUM_ROLE_BY_PERMISSION) as Permission[]);
 
-/** Whose jobs a user sees with names: nobody's, their own, those of their accounts, or all. */
+/** Whose jobs a user can see unredacted: nobody's, their own, those of their accounts, or everyone's. */
 export const JOB_SCOPES = ["none", "own", "account", "all"] as const;
 export type JobScope = (typeof JOB_SCOPES)[number];
 
-/** The authenticated client of the collector. */
+/** An authenticated client of the collector. */
 export interface Caller {
-  /** Empty: not signed in. */
+  /** The user name; empty if not signed in. */
   readonly name: string;
   readonly role: Role;
-  /** How the name was proven. A shell that can read the control token states it without proof. */
+  /**
+   * How the user was authenticated. For "shell", the user name is not verified: a caller that can read the control
+   * token is trusted to supply it.
+   */
   readonly via: "anonymous" | "session" | "proxy" | "token" | "shell";
   readonly permissions: readonly Permission[];
   readonly jobs: JobScope;
-  /** Address of the browser; absent for callers without one. */
+  /** The browser's address; absent if the caller is not a browser. */
   readonly from?: string;
-  /** Address of the pages in the browser: "https://grate.example.org". */
+  /** The web origin that the browser is using, such as "https://grate.example.org". */
   readonly origin?: string;
-  /** Id of the session or token. */
+  /** ID of the session or token. */
   readonly credential?: string;
-  /** Role assigned by somebody who could read the control token; overrides the configuration. */
+  /** Role granted by someone with access to the control token. It overrides the configuration. */
   readonly grant?: Role;
 }
 
-export function permissionsOf(role: Role): Permission[] {
-  return PERMISSIONS.filter((permission) => ROLES.indexOf(role) >= ROLES.indexOf(LOWEST_ROLE[permission]));
+/** Lists the permissions of a role, including those of all lower roles. */
+export function getRolePermissions(role: Role): Permission[] {
+  return PERMISSIONS.filter(
+    (permission) => ROLES.indexOf(role) >= ROLES.indexOf(MINIMUM_ROLE_BY_PERMISSION[permission]),
+  );
 }
 
-export function lowestRoleWith(permission: Permission): Role {
-  return LOWEST_ROLE[permission];
+/** Returns the lowest role that has the permission. */
+export function getRequiredRole(permission: Permission): Role {
+  return MINIMUM_ROLE_BY_PERMISSION[permission];
 }

@@ -1,12 +1,16 @@
-/** Texts with variables in braces: "{count} hosts are down". */
+/** Templates with variables in braces: "{count} hosts are down". */
 
-export type Words = Readonly<Record<string, string | number>>;
+export type TemplateValues = Readonly<Record<string, string | number>>;
 
-/** Fills in the variables of a text. Unknown names in braces are kept. */
-export function fillBraces(text: string, words: Words, formatNumber: (value: number) => string = String): string {
-  // The replacement is a function, because "$&" in a name from the network would have a special meaning in a string.
-  return text.replace(/\{(\w+)\}/g, (whole, name: string) => {
-    const word = Object.hasOwn(words, name) ? words[name] : undefined;
-    return typeof word === "number" ? formatNumber(word) : (word ?? whole);
+/** Fills in the variables of a template. Unknown names in braces are left unchanged. */
+export function fillTemplate(
+  text: string,
+  values: TemplateValues,
+  formatNumber: (value: number) => string = String,
+): string {
+  // Use a replacer function. In a replacement string, sequences such as "$&" from untrusted input would be expanded.
+  return text.replace(/\{(\w+)\}/g, (match, name: string) => {
+    const variable = Object.hasOwn(values, name) ? values[name] : undefined;
+    return typeof variable === "number" ? formatNumber(variable) : (variable ?? match);
   });
 }

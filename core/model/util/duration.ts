@@ -1,4 +1,4 @@
-/** Durations in the notation of the configuration: 500ms, 15s, 10m, 1h30m, 7d. */
+/** Durations in the configuration syntax, such as 500ms, 15s, 10m, 1h30m or 7d. */
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
@@ -13,26 +13,26 @@ const UNIT_MS: Readonly<Record<string, number>> = Object.freeze({
   w: 7 * 86_400_000,
 });
 
-const SHAPE = /^(?:\d+(?:\.\d+)?(?:ms|[smhdw]))+$/;
-const PART = /(\d+(?:\.\d+)?)(ms|[smhdw])/g;
+const DURATION_PATTERN = /^(?:\d+(?:\.\d+)?(?:ms|[smhdw]))+$/;
+const PART_PATTERN = /(\d+(?:\.\d+)?)(ms|[smhdw])/g;
 
-/** For error messages. */
+/** Describes the expected format in error messages. */
 export const DURATION_EXPECTED = 'a duration such as "15s", "10m" or "1h30m"';
 
-/** @returns milliseconds; undefined if the text is not a duration */
+/** Parses a duration into milliseconds; undefined if the text is not a duration. */
 export function parseDuration(text: string): number | undefined {
-  if (!SHAPE.test(text)) return undefined;
+  if (!DURATION_PATTERN.test(text)) return undefined;
   let totalMs = 0;
-  for (const [, count, unit] of text.matchAll(PART)) {
+  for (const [, count, unit] of text.matchAll(PART_PATTERN)) {
     totalMs += Number(count) * (UNIT_MS[unit as string] as number);
   }
   return totalMs;
 }
 
-/** Formats the two largest units: "3d 4h"; 90 s become "1m 30s". */
+/** Formats a duration with its two largest units: "3d 4h"; 90 s becomes "1m 30s". */
 export function formatDuration(durationMs: number): string {
   if (durationMs < 1_000) return `${Math.round(durationMs)}ms`;
-  let restS = Math.floor(durationMs / 1_000);
+  let remainingS = Math.floor(durationMs / 1_000);
   const parts: string[] = [];
   for (const [unit, unitS] of [
     ["d", 86_400],
@@ -40,8 +40,8 @@ export function formatDuration(durationMs: number): string {
     ["m", 60],
     ["s", 1],
   ] as const) {
-    const count = Math.floor(restS / unitS);
-    restS -= count * unitS;
+    const count = Math.floor(remainingS / unitS);
+    remainingS -= count * unitS;
     if (count > 0) parts.push(`${count}${unit}`);
     else if (parts.length > 0) break;
   }

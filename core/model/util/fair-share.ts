@@ -1,14 +1,15 @@
 /**
- * The rule for limits shared by several senders: each may use nine tenths of what the others leave. A single sender can use
- * nearly everything, and later ones still find space.
+ * Maximum fraction of the remaining capacity (the limit minus other senders' usage) that one sender may use. This lets
+ * a single sender use most of the capacity while leaving room for new senders.
  */
-const SHARE = 0.9;
+const FRACTION_MAX = 0.9;
 
 /**
+ * Whether a sender would stay within its fair share of a limit.
  * @param max limit for all senders together
- * @param others amount used by the other senders
- * @param wanted new total of this sender
+ * @param usedByOthers amount used by the other senders
+ * @param requested new total for this sender
  */
-export function isWithinShare(max: number, others: number, wanted: number): boolean {
-  return wanted <= Math.ceil((max - others) * SHARE);
+export function isWithinShare(max: number, usedByOthers: number, requested: number): boolean {
+  return requested <= Math.ceil((max - usedByOthers) * FRACTION_MAX);
 }

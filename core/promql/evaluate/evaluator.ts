@@ -1,15 +1,9 @@
-/**
- * Evaluates an expression tree at one or several points in time. This code implements only PromQL; the inputs define which
- * value a series has at a time.
- *
- * Uses generators, so that a large query does not block other work: at each `yield`, the caller may run something else.
- */
 import type { Expression, Selector, TimeShift } from "../ast.js";
 import { QueryError } from "../error.js";
-import { type Matrix, nameOf, type Samples, type Scalar, type Value, type Vector } from "../vector.js";
+import { getRowName, type Matrix, type Samples, type Scalar, type Value, type Vector } from "../vector.js";
 import { aggregate } from "./aggregate.js";
 import { applyBinary } from "./binary.js";
-import { type CellBudget, inPieces } from "./budget.js";
+import { type CellBudget, forEachChunk } from "./budget.js";
 import { callFunction } from "./calls.js";
 import type { Evaluation, Ranges } from "./evaluation.js";
 import type { Inputs } from "./inputs.js";
@@ -20,14 +14,21 @@ export interface EvaluatorOptions {
   /** Values of @ start() and @ end(), epoch ms. */
   readonly startMs: number;
   readonly endMs: number;
-  /** For subqueries without a step. */
+  /** The step for subqueries that do not specify one. */
   readonly defaultStepMs: number;
-  /** Shared with the inputs. */
+  /** The cell budget, which is shared with the inputs. */
   readonly budget: CellBudget;
-  /** Evaluates the parameters of absent() and absent_over_time(), if not this evaluator. */
+  /** The evaluator for the parameters of absent() and absent_over_time(). Defaults to this one. */
   readonly absent?: Evaluator | undefined;
 }
 
+/**
+ * Evaluates an expression tree at one or more points in time. This class implements only PromQL; the inputs define
+ * which value a series has at a given time.
+ *
+ * It uses generators, so that a large query does not block other work: at each `yield`, the caller may run something
+ * else.
+ */
 export class Evaluator implements Evaluation {
   readonly budget: CellBudget;
   readonly absent: Evaluator;
@@ -39,10 +40,13 @@ export class Evaluator implements Evaluation {
     this.absent = options.absent ?? this;
   }
 
-  /** @throws QueryError */
+  /**
+   * Evaluates an expression at each of the given times.
+   * @throws QueryError
+   */
   *evaluate(node: Expression, timesMs: Float64Array): Generator<void, Value> {
     const steps = timesMs.length;
-    // The following part may contain only numbers, but thousands of them.
+    // Yield even for a subexpression that contains only numbers, because there may be thousands of them.
     if (steps > 1) yield;
     switch (node.kind) {
       case "number":
@@ -53,10 +57,10 @@ export class Evaluator implements Evaluation {
         return yield* this.instant(node, timesMs, "value");
       case "negate": {
         const operand = yield* this.evaluate(node.operand, timesMs);
-        if (operand.kind === "string") throw new Error("BUG: a text passed the type check");
+        if (operand.kind === "string") throw new Error("BUG: a string passed the type check");
         this.budget.take(operand.values.length);
         const values = new Float64Array(operand.values.length);
-        yield* inPieces(values.length, (from, to) => {
+        yield* forEachChunk(values.length, (from, to) => {
           for (let i = from; i < to; i++) values[i] = -(operand.values[i] as number);
         });
         return operand.kind === "scalar" ? { ...operand, values } : yield* withoutName({ ...operand, values }, steps);
@@ -75,7 +79,11 @@ export class Evaluator implements Evaluation {
         return yield* callFunction(this, node, timesMs);
       case "range":
       case "subquery":
-        throw new QueryError("evaluation", "a range has no value at one time; put it into a function", node.from);
+        throw new QueryError(
+          "evaluation",
+          "a range has no value at a single point in time; pass it to a function",
+          node.from,
+        );
     }
   }
 
@@ -91,25 +99,25 @@ export class Evaluator implements Evaluation {
     return value;
   }
 
-  /** @returns the samples that a function would get for this range */
+  /** Evaluates a range selector or subquery at one point in time, and returns the samples in the range. */
   *matrix(node: Expression, timeMs: number): Generator<void, Matrix> {
     const { series, endsMs, rangeMs, samples } = yield* this.ranges(node, Float64Array.of(timeMs));
     const endMs = endsMs[0] as number;
-    const found: Samples[] = [];
+    const selected: Samples[] = [];
     for (let row = 0; row < series.length; row++) {
       yield;
       const { name, labels, timesMs, values } = samples(row);
-      const from = timesMs.findIndex((takenMs) => takenMs > endMs - rangeMs);
-      const to = timesMs.findLastIndex((takenMs) => takenMs <= endMs) + 1;
+      const from = timesMs.findIndex((sampleMs) => sampleMs > endMs - rangeMs);
+      const to = timesMs.findLastIndex((sampleMs) => sampleMs <= endMs) + 1;
       if (from < 0 || from >= to) continue;
       this.budget.take(to - from);
-      found.push({ name, labels, timesMs: timesMs.slice(from, to), values: values.slice(from, to) });
+      selected.push({ name, labels, timesMs: timesMs.slice(from, to), values: values.slice(from, to) });
     }
-    return { kind: "matrix", series: found };
+    return { kind: "matrix", series: selected };
   }
 
-  instant(node: Selector, timesMs: Float64Array, wanted: "value" | "time"): Generator<void, Vector> {
-    return this.#options.inputs.instant(node, this.#shifted(timesMs, node.shift), wanted);
+  instant(node: Selector, timesMs: Float64Array, field: "value" | "time"): Generator<void, Vector> {
+    return this.#options.inputs.instant(node, this.#shiftTimes(timesMs, node.shift), field);
   }
 
   overTime(name: string, node: Expression, parameter: number, timesMs: Float64Array): Vector | undefined {
@@ -118,28 +126,28 @@ export class Evaluator implements Evaluation {
 
   *ranges(node: Expression, timesMs: Float64Array): Generator<void, Ranges> {
     if (node.kind === "range") {
-      const endsMs = this.#shifted(timesMs, node.selector.shift);
-      const [firstMs, lastMs] = ends(endsMs);
+      const endsMs = this.#shiftTimes(timesMs, node.selector.shift);
+      const [firstMs, lastMs] = getBounds(endsMs);
       const series = this.#options.inputs.samples(node.selector, firstMs - node.rangeMs, lastMs);
       const samples = (row: number) => {
-        const one = series[row] as Samples;
-        return this.#options.inputs.seen?.(node.selector, one) ?? one;
+        const stored = series[row] as Samples;
+        return this.#options.inputs.expandSamples?.(node.selector, stored) ?? stored;
       };
       return { series, endsMs, rangeMs: node.rangeMs, samples };
     }
     if (node.kind !== "subquery") throw new Error(`BUG: a ${node.kind} passed the type check`);
-    const endsMs = this.#shifted(timesMs, node.shift);
+    const endsMs = this.#shiftTimes(timesMs, node.shift);
     const stepMs = node.stepMs ?? this.#options.defaultStepMs;
-    const { firstMs, count } = subquerySteps(ends(endsMs), node.rangeMs, stepMs);
+    const { firstMs, count } = computeSubquerySteps(getBounds(endsMs), node.rangeMs, stepMs);
     this.budget.take(count);
     const times = new Float64Array(count);
     for (let i = 0; i < count; i++) times[i] = firstMs + i * stepMs;
     const inner = yield* this.vector(node.operand, times);
-    const series = inner.rows.labels.map((labels, row) => ({ name: nameOf(inner, row), labels }));
-    return { series, endsMs, rangeMs: node.rangeMs, samples: (row) => samplesOf(inner, row, times) };
+    const series = inner.rows.labels.map((labels, row) => ({ name: getRowName(inner, row), labels }));
+    return { series, endsMs, rangeMs: node.rangeMs, samples: (row) => extractSamples(inner, row, times) };
   }
 
-  #shifted(timesMs: Float64Array, { offsetMs, at }: TimeShift): Float64Array {
+  #shiftTimes(timesMs: Float64Array, { offsetMs, at }: TimeShift): Float64Array {
     const { startMs, endMs } = this.#options;
     const fixedMs = at === "start" ? startMs : at === "end" ? endMs : at;
     if (fixedMs !== undefined) return new Float64Array(timesMs.length).fill(fixedMs - offsetMs);
@@ -147,27 +155,31 @@ export class Evaluator implements Evaluation {
   }
 }
 
-function ends(timesMs: Float64Array): [number, number] {
+function getBounds(timesMs: Float64Array): [number, number] {
   return [timesMs[0] ?? 0, timesMs.at(-1) ?? 0];
 }
 
-/** Two years of minutes. Also limits the work that is done for a series without a yield. */
+/**
+ * Maximum number of steps in a subquery, equivalent to two years at one-minute steps. It also bounds the work done for
+ * one series without yielding.
+ */
 const SUBQUERY_STEPS_MAX = 1_000_000;
 
 /**
- * Points in time are multiples of the step, so that a subquery always sees the same values.
- * @throws QueryError if there are too many
+ * Returns the first evaluation time and the number of steps of a subquery. The times are aligned to multiples of the
+ * step, so that results do not depend on when the query starts.
+ * @throws QueryError if there are too many steps
  */
-export function subquerySteps([fromMs, toMs]: [number, number], rangeMs: number, stepMs: number) {
+export function computeSubquerySteps([fromMs, toMs]: [number, number], rangeMs: number, stepMs: number) {
   const first = Math.floor((fromMs - rangeMs) / stepMs) + 1;
   const count = Math.max(0, Math.floor(toMs / stepMs) - first + 1);
   if (count <= SUBQUERY_STEPS_MAX) return { firstMs: first * stepMs, count };
-  const most = `a subquery has at most ${SUBQUERY_STEPS_MAX} points in time`;
-  throw new QueryError("limit", `${most}, found ${count}; ask for a larger step`);
+  const limitText = `a subquery can have at most ${SUBQUERY_STEPS_MAX} steps`;
+  throw new QueryError("limit", `${limitText}, found ${count}; use a larger step`);
 }
 
-/** @returns the steps at which the series has a value */
-function samplesOf(vector: Vector, row: number, times: Float64Array): Samples {
+/** Returns the samples of one row: the steps at which the series has a value. */
+function extractSamples(vector: Vector, row: number, times: Float64Array): Samples {
   const base = row * times.length;
   const timesMs = new Float64Array(times.length);
   const values = new Float64Array(times.length);
@@ -178,5 +190,10 @@ function samplesOf(vector: Vector, row: number, times: Float64Array): Samples {
     values[count++] = vector.values[base + step] as number;
   }
   const labels = vector.rows.labels[row] as Samples["labels"];
-  return { name: nameOf(vector, row), labels, timesMs: timesMs.subarray(0, count), values: values.subarray(0, count) };
+  return {
+    name: getRowName(vector, row),
+    labels,
+    timesMs: timesMs.subarray(0, count),
+    values: values.subarray(0, count),
+  };
 }

@@ -4,25 +4,26 @@ import type { Samples, Vector } from "../vector.js";
 
 export interface Inputs {
   /**
-   * Returns the values of the selector's series at each of these times, to which time shifts have already been applied.
-   * @param timesMs epoch ms, never decreasing
-   * @param wanted "time": when the value was taken, seconds since 1970, instead of the value itself
+   * Returns the values of the selector's series at each of the given times.
+   * @param timesMs non-decreasing times in epoch ms, with time shifts already applied
+   * @param field "time" returns the sample's timestamp (Unix time in seconds) instead of its value
    */
-  instant(selector: Selector, timesMs: Float64Array, wanted: "value" | "time"): Generator<void, Vector>;
+  instant(selector: Selector, timesMs: Float64Array, field: "value" | "time"): Generator<void, Vector>;
 
-  /** Returns at least the samples with fromMs < time <= toMs, possibly more. */
+  /** Returns at least the samples in the range (fromMs, toMs]. The result may include samples outside that range. */
   samples(selector: Selector, fromMs: number, toMs: number): readonly Samples[];
 
   /**
-   * Returns a series as functions of ranges see it, if that is more than its samples.
-   * @returns valid until the next call, because a day of a thousand hosts does not fit in memory
+   * Adds the implied samples that range functions need in addition to the raw samples. Only some inputs implement this.
+   * The result is valid only until the next call, because a day of expanded data for a thousand hosts does not fit in
+   * memory.
    */
-  seen?(selector: Selector, samples: Samples): Samples;
+  expandSamples?(selector: Selector, samples: Samples): Samples;
 
   /**
-   * Returns the result of a function of a range, if the inputs maintain it.
-   * @param parameter the function's number, 0 if it takes none
-   * @returns undefined: the result must be calculated from the samples
+   * Returns the result of a range function, if the inputs have it precomputed.
+   * @param parameter the function's numeric parameter, or 0 if it takes none
+   * @returns undefined if the result must be calculated from the samples
    */
   overTime?(name: string, range: RangeSelector, parameter: number, timesMs: Float64Array): Vector | undefined;
 }

@@ -1,34 +1,36 @@
 /**
- * The inner loops, one for each operator: a common loop with the operator as a parameter is several times slower.
- * Both sides have a number for each cell. Comparisons with NaN are false, except "!=".
+ * Element-wise loops for the binary operators. Each operator has its own loop, because a shared loop that takes the
+ * operator as a parameter is several times slower. Both operands contain one number per cell. Comparisons with NaN are
+ * false, except for "!=".
  */
 import type { ArithmeticOperator, ComparisonOperator } from "../ast.js";
 
 type Numbers = Float64Array;
 
 /** Sets `out` to 1 where the comparison is true, otherwise to 0. */
-export const COMPARE: Readonly<Record<ComparisonOperator, (a: Numbers, b: Numbers, out: Uint8Array) => void>> = {
-  "=="(a, b, out) {
-    for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) === (b[i] as number) ? 1 : 0;
-  },
-  "!="(a, b, out) {
-    for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) !== (b[i] as number) ? 1 : 0;
-  },
-  ">"(a, b, out) {
-    for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) > (b[i] as number) ? 1 : 0;
-  },
-  "<"(a, b, out) {
-    for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) < (b[i] as number) ? 1 : 0;
-  },
-  ">="(a, b, out) {
-    for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) >= (b[i] as number) ? 1 : 0;
-  },
-  "<="(a, b, out) {
-    for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) <= (b[i] as number) ? 1 : 0;
-  },
-};
+export const COMPARISON_LOOPS: Readonly<Record<ComparisonOperator, (a: Numbers, b: Numbers, out: Uint8Array) => void>> =
+  {
+    "=="(a, b, out) {
+      for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) === (b[i] as number) ? 1 : 0;
+    },
+    "!="(a, b, out) {
+      for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) !== (b[i] as number) ? 1 : 0;
+    },
+    ">"(a, b, out) {
+      for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) > (b[i] as number) ? 1 : 0;
+    },
+    "<"(a, b, out) {
+      for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) < (b[i] as number) ? 1 : 0;
+    },
+    ">="(a, b, out) {
+      for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) >= (b[i] as number) ? 1 : 0;
+    },
+    "<="(a, b, out) {
+      for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) <= (b[i] as number) ? 1 : 0;
+    },
+  };
 
-export const CALCULATE: Readonly<Record<ArithmeticOperator, (a: Numbers, b: Numbers, out: Numbers) => void>> = {
+export const ARITHMETIC_LOOPS: Readonly<Record<ArithmeticOperator, (a: Numbers, b: Numbers, out: Numbers) => void>> = {
   "+"(a, b, out) {
     for (let i = 0; i < out.length; i++) out[i] = (a[i] as number) + (b[i] as number);
   },
@@ -52,7 +54,7 @@ export const CALCULATE: Readonly<Record<ArithmeticOperator, (a: Numbers, b: Numb
   },
 };
 
-/** 1 ^ NaN and (-1) ^ Inf are 1 in IEEE 754 and PromQL, but not in JavaScript. */
+/** Raises a number to a power. 1 ^ NaN and (-1) ^ Inf are 1 in IEEE 754 and PromQL, but not in JavaScript. */
 function power(base: number, exponent: number): number {
   if (base === 1 || (base === -1 && Math.abs(exponent) === Number.POSITIVE_INFINITY)) return 1;
   return base ** exponent;

@@ -1,17 +1,23 @@
-/** Quantiles and fractions of classic histograms: series whose label `le` is the upper bound of a bucket. */
+/**
+ * Quantiles and fractions of classic histograms, in which each series is a bucket whose upper bound is in the `le`
+ * label.
+ */
 
 export interface Bucket {
   readonly upperBound: number;
-  /** Observations up to the bound. */
+  /** Cumulative number of observations at or below the upper bound. */
   readonly count: number;
 }
 
-/** @returns NaN if there are no observations, or no bucket up to infinity */
-export function histogramQuantile(q: number, given: readonly Bucket[]): number {
+/**
+ * Estimates a quantile by interpolating linearly within its bucket. Returns NaN if there are no observations, or no
+ * +Inf bucket.
+ */
+export function histogramQuantile(q: number, rawBuckets: readonly Bucket[]): number {
   if (Number.isNaN(q)) return Number.NaN;
   if (q < 0) return Number.NEGATIVE_INFINITY;
   if (q > 1) return Number.POSITIVE_INFINITY;
-  const buckets = prepared(given);
+  const buckets = normalizeBuckets(rawBuckets);
   const total = buckets?.at(-1)?.count ?? 0;
   if (buckets === undefined || buckets.length < 2 || !(total > 0)) return Number.NaN;
   const rank = q * total;
@@ -22,14 +28,14 @@ export function histogramQuantile(q: number, given: readonly Bucket[]): number {
   if (index === buckets.length - 1) return (buckets[index - 1] as Bucket).upperBound;
   const bucket = buckets[index] as Bucket;
   if (index === 0 && bucket.upperBound <= 0) return bucket.upperBound;
-  const before = buckets[index - 1] ?? { upperBound: 0, count: 0 };
-  const share = (rank - before.count) / (bucket.count - before.count);
-  return before.upperBound + (bucket.upperBound - before.upperBound) * share;
+  const previous = buckets[index - 1] ?? { upperBound: 0, count: 0 };
+  const fraction = (rank - previous.count) / (bucket.count - previous.count);
+  return previous.upperBound + (bucket.upperBound - previous.upperBound) * fraction;
 }
 
-/** @returns the fraction of observations between two values */
-export function histogramFraction(lower: number, upper: number, given: readonly Bucket[]): number {
-  const buckets = prepared(given);
+/** Estimates the fraction of observations between two values. */
+export function histogramFraction(lower: number, upper: number, rawBuckets: readonly Bucket[]): number {
+  const buckets = normalizeBuckets(rawBuckets);
   const total = buckets?.at(-1)?.count ?? 0;
   if (buckets === undefined || Number.isNaN(lower) || Number.isNaN(upper) || !(total > 0)) return Number.NaN;
   if (lower >= upper) return 0;
@@ -37,30 +43,33 @@ export function histogramFraction(lower: number, upper: number, given: readonly 
 }
 
 function countUpTo(value: number, buckets: readonly Bucket[]): number {
-  let before: Bucket = { upperBound: (buckets[0] as Bucket).upperBound > 0 ? 0 : Number.NEGATIVE_INFINITY, count: 0 };
+  let previous: Bucket = { upperBound: (buckets[0] as Bucket).upperBound > 0 ? 0 : Number.NEGATIVE_INFINITY, count: 0 };
   for (const bucket of buckets) {
     if (value < bucket.upperBound) {
-      if (value <= before.upperBound || !Number.isFinite(bucket.upperBound)) return before.count;
-      // The lower bound of the lowest bucket is unknown, so all its observations count.
-      if (!Number.isFinite(before.upperBound)) return bucket.count;
-      const share = (value - before.upperBound) / (bucket.upperBound - before.upperBound);
-      return before.count + (bucket.count - before.count) * share;
+      if (value <= previous.upperBound || !Number.isFinite(bucket.upperBound)) return previous.count;
+      // The lowest bucket has no finite lower bound to interpolate from, so include all its observations.
+      if (!Number.isFinite(previous.upperBound)) return bucket.count;
+      const fraction = (value - previous.upperBound) / (bucket.upperBound - previous.upperBound);
+      return previous.count + (bucket.count - previous.count) * fraction;
     }
-    before = bucket;
+    previous = bucket;
   }
-  return before.count;
+  return previous.count;
 }
 
-/** Sorts buckets, merges equal bounds, and makes counts non-decreasing. @returns undefined without a bucket up to infinity */
-function prepared(given: readonly Bucket[]): Bucket[] | undefined {
+/**
+ * Sorts buckets, merges equal bounds, and makes counts non-decreasing.
+ * @returns undefined if there is no +Inf bucket
+ */
+function normalizeBuckets(rawBuckets: readonly Bucket[]): Bucket[] | undefined {
   const counts = new Map<number, number>();
-  for (const { upperBound, count } of given) counts.set(upperBound, (counts.get(upperBound) ?? 0) + count);
+  for (const { upperBound, count } of rawBuckets) counts.set(upperBound, (counts.get(upperBound) ?? 0) + count);
   if (!counts.has(Number.POSITIVE_INFINITY)) return undefined;
-  let most = 0;
+  let maxCount = 0;
   return [...counts]
     .sort(([a], [b]) => a - b)
     .map(([upperBound, count]) => {
-      most = Math.max(most, count);
-      return { upperBound, count: most };
+      maxCount = Math.max(maxCount, count);
+      return { upperBound, count: maxCount };
     });
 }

@@ -1,9 +1,9 @@
-/** Functions of one number, by their PromQL names. */
+/** Functions that take a single number, keyed by their PromQL names. */
 import { DAY_MS } from "../../model/util/duration.js";
 
-const RADIANS = Math.PI / 180;
+const RADIANS_PER_DEGREE = Math.PI / 180;
 
-export const OF_NUMBER: Readonly<Record<string, (x: number) => number>> = {
+export const MATH_FUNCTIONS: Readonly<Record<string, (x: number) => number>> = {
   abs: Math.abs,
   ceil: Math.ceil,
   exp: Math.exp,
@@ -13,8 +13,8 @@ export const OF_NUMBER: Readonly<Record<string, (x: number) => number>> = {
   log10: Math.log10,
   sgn: Math.sign,
   sqrt: Math.sqrt,
-  deg: (x) => x / RADIANS,
-  rad: (x) => x * RADIANS,
+  deg: (x) => x / RADIANS_PER_DEGREE,
+  rad: (x) => x * RADIANS_PER_DEGREE,
   acos: Math.acos,
   acosh: Math.acosh,
   asin: Math.asin,
@@ -29,29 +29,29 @@ export const OF_NUMBER: Readonly<Record<string, (x: number) => number>> = {
   tanh: Math.tanh,
 };
 
-const dateOf = (timeS: number) => new Date(Math.trunc(timeS) * 1_000);
+const toDate = (timeS: number) => new Date(Math.trunc(timeS) * 1_000);
 
-/** Functions of a time in seconds since 1970, in UTC. */
-export const OF_TIME: Readonly<Record<string, (timeS: number) => number>> = {
-  minute: (timeS) => dateOf(timeS).getUTCMinutes(),
-  hour: (timeS) => dateOf(timeS).getUTCHours(),
-  day_of_week: (timeS) => dateOf(timeS).getUTCDay(),
-  day_of_month: (timeS) => dateOf(timeS).getUTCDate(),
+/** Functions that take a Unix time in seconds. All of them use UTC. */
+export const TIME_FUNCTIONS: Readonly<Record<string, (timeS: number) => number>> = {
+  minute: (timeS) => toDate(timeS).getUTCMinutes(),
+  hour: (timeS) => toDate(timeS).getUTCHours(),
+  day_of_week: (timeS) => toDate(timeS).getUTCDay(),
+  day_of_month: (timeS) => toDate(timeS).getUTCDate(),
   day_of_year(timeS) {
-    const date = dateOf(timeS);
+    const date = toDate(timeS);
     return Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY_MS) + 1;
   },
   days_in_month(timeS) {
-    const date = dateOf(timeS);
+    const date = toDate(timeS);
     return new Date(Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1, 0)).getUTCDate();
   },
-  month: (timeS) => dateOf(timeS).getUTCMonth() + 1,
-  year: (timeS) => dateOf(timeS).getUTCFullYear(),
+  month: (timeS) => toDate(timeS).getUTCMonth() + 1,
+  year: (timeS) => toDate(timeS).getUTCFullYear(),
 };
 
-/** Rounds to the nearest multiple of `to`, halves up. */
+/** Rounds to the nearest multiple of `to`. Ties are rounded up. */
 export function round(x: number, to: number): number {
-  // Multiplying by 10 is more exact than dividing by 0.1.
+  // Multiplying by 10 is more accurate than dividing by 0.1.
   const inverse = 1 / to;
   return Math.floor(x * inverse + 0.5) / inverse;
 }

@@ -5,7 +5,7 @@ export interface Signature {
   readonly parameters: readonly ValueType[];
   /** Number of trailing parameters that can be omitted. */
   readonly optional: number;
-  /** The last parameter may be repeated. */
+  /** Whether the last parameter may be repeated. */
   readonly variadic: boolean;
   readonly returns: ValueType;
 }

@@ -1,42 +1,43 @@
-/** Sums, means and quantiles that remain exact where simple addition would not. */
+/** Sums, means and quantiles that stay accurate where naive addition would not. */
 
-/** Neumaier summation: 1e100 + 1 - 1e100 is 1. */
+/** An accumulator that uses Neumaier summation, so that 1e100 + 1 - 1e100 is 1. */
 export class ExactSum {
   #sum = 0;
-  #lost = 0;
+  #compensation = 0;
 
   add(x: number): void {
     const sum = this.#sum + x;
-    if (Math.abs(sum) === Number.POSITIVE_INFINITY) this.#lost = 0;
-    else if (Math.abs(this.#sum) >= Math.abs(x)) this.#lost += this.#sum - sum + x;
-    else this.#lost += x - sum + this.#sum;
+    if (Math.abs(sum) === Number.POSITIVE_INFINITY) this.#compensation = 0;
+    else if (Math.abs(this.#sum) >= Math.abs(x)) this.#compensation += this.#sum - sum + x;
+    else this.#compensation += x - sum + this.#sum;
     this.#sum = sum;
   }
 
   get value(): number {
-    return Math.abs(this.#sum) === Number.POSITIVE_INFINITY ? this.#sum : this.#sum + this.#lost;
+    return Math.abs(this.#sum) === Number.POSITIVE_INFINITY ? this.#sum : this.#sum + this.#compensation;
   }
 }
 
+/** Sums the values from index `from` up to but excluding `to`, compensating for rounding errors. */
 export function sum(values: Float64Array, from = 0, to = values.length): number {
   const total = new ExactSum();
   for (let i = from; i < to; i++) total.add(values[i] as number);
   return total.value;
 }
 
-/** Requires at least one value. */
+/** Returns the arithmetic mean. Requires at least one value. */
 export function mean(values: Float64Array, from = 0, to = values.length): number {
   const count = to - from;
   const total = sum(values, from, to);
   if (Number.isFinite(total) || Number.isNaN(total)) return total / count;
-  // The sum of finite numbers may be infinite: divide first.
+  // The sum of finite numbers may overflow, so divide first.
   const scaled = new ExactSum();
   for (let i = from; i < to; i++) scaled.add((values[i] as number) / count);
   return scaled.value;
 }
 
-/** @returns the minimum or maximum, depending on isBetter; NaN only if all values are */
-export function extreme(
+/** Returns the minimum or maximum, depending on isBetter. The result is NaN only if all values are NaN. */
+export function findExtreme(
   values: Float64Array,
   isBetter: (a: number, b: number) => boolean,
   from = 0,
@@ -50,7 +51,7 @@ export function extreme(
   return best;
 }
 
-/** Population variance; requires at least one value. */
+/** Returns the population variance. Requires at least one value. */
 export function variance(values: Float64Array, from = 0, to = values.length): number {
   let average = 0;
   const squares = new ExactSum();
@@ -64,15 +65,15 @@ export function variance(values: Float64Array, from = 0, to = values.length): nu
 }
 
 /**
- * Interpolates linearly between the two nearest values.
- * @param values will be sorted; NaN counts as the smallest
- * @returns NaN if there are no values; infinite if q is not between 0 and 1
+ * Returns a quantile, interpolating linearly between the two nearest values.
+ * @param values sorted in place; NaN counts as the smallest
+ * @returns NaN if there are no values; an infinity if q is not between 0 and 1
  */
 export function quantile(q: number, values: Float64Array): number {
   if (values.length === 0 || Number.isNaN(q)) return Number.NaN;
   if (q < 0) return Number.NEGATIVE_INFINITY;
   if (q > 1) return Number.POSITIVE_INFINITY;
-  // Without a comparison function, sorting is ten times as fast, but puts NaN last.
+  // Sorting without a comparator is ten times faster, but puts NaN last.
   values.sort();
   let numbers = values.length;
   while (numbers > 0 && Number.isNaN(values[numbers - 1])) numbers--;

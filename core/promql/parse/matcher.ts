@@ -1,72 +1,84 @@
 /**
- * Label matchers. Patterns run in linear time. Because they cannot be interrupted, their duration is limited before they are
+ * Label matchers. Patterns run in linear time, but cannot be interrupted, so their cost is checked before they are
  * compiled or run.
  */
 import { type Matcher as Match, RE2JS } from "re2js";
 import type { Matcher } from "../ast.js";
 import { QueryError } from "../error.js";
 
-/** Matches patterns that consist only of text and |, like most patterns. */
-const LITERALS = /^(?:[\w :/@%,;~|-]|\\\.)*$/;
+/** Matches patterns that consist only of literal alternatives separated by |, which is the most common case. */
+const LITERAL_LIST_PATTERN = /^(?:[\w :/@%,;~|-]|\\\.)*$/;
 
-/** @throws QueryError for a pattern that RE2 rejects */
+/**
+ * Creates a label matcher, compiling its pattern if necessary.
+ * @throws QueryError for a pattern that RE2 rejects
+ */
 export function makeMatcher(label: string, operator: Matcher["operator"], value: string, offset?: number): Matcher {
   if (operator === "=" || operator === "!=") return { label, operator, value };
-  if (LITERALS.test(value)) {
+  if (LITERAL_LIST_PATTERN.test(value)) {
     const texts = new Set(value.replaceAll("\\.", ".").split("|"));
     return { label, operator, value, test: (text) => texts.has(text), texts };
   }
-  return { label, operator, value, test: patternTest(value, offset) };
+  return { label, operator, value, test: createPatternTest(value, offset) };
 }
 
+/** Returns whether a label value satisfies a matcher. */
 export function matches(matcher: Matcher, value: string): boolean {
   const { operator, test } = matcher;
   if (test !== undefined) return test(value) === (operator === "=~");
   return (value === matcher.value) === (operator === "=");
 }
 
-function patternTest(pattern: string, offset: number | undefined): (text: string) => boolean {
+function createPatternTest(pattern: string, offset: number | undefined): (text: string) => boolean {
   if (pattern === ".*") return () => true;
   if (pattern === ".+") return (text) => text !== "";
   const compiled = new Pattern(pattern, offset);
   return (text) => compiled.test(text);
 }
 
-/** Number of characters, multiplied by repetitions. Such a pattern compiles within about 50 ms. */
+/** Maximum pattern size in characters, with repetitions expanded. A pattern of this size compiles in about 50 ms. */
 export const PATTERN_SIZE_MAX = 10_000;
 /** Maximum number of repetitions in RE2, including nested ones. */
-const REPEATED_MAX = 1_000;
-/** Size of the pattern times length of the text; takes 10 to 50 ms. */
+const REPETITIONS_MAX = 1_000;
+/** Maximum product of pattern size and string length. A match of this size takes 10 to 50 ms. */
 const MATCH_STEPS_MAX = 2 ** 18;
 
-/** @returns at least the number of characters after expanding all repetitions */
-export function patternSize(pattern: string): number {
-  let repeated = 1;
-  for (const [, least, most] of pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g))
-    repeated *= Math.max(1, Number(most || least));
-  return pattern.length * Math.min(REPEATED_MAX, repeated);
+/** Returns an upper bound on the number of characters after expanding all repetitions. */
+export function estimatePatternSize(pattern: string): number {
+  let repetitions = 1;
+  for (const [, min, max] of pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) repetitions *= Math.max(1, Number(max || min));
+  return pattern.length * Math.min(REPETITIONS_MAX, repetitions);
 }
 
-/** Matches only whole texts. */
+/** A compiled regular expression that only matches whole strings. */
 export class Pattern {
   readonly #compiled: RE2JS;
   readonly #size: number;
   readonly #offset: number | undefined;
 
-  /** @throws QueryError */
+  /**
+   * Compiles the pattern.
+   * @throws QueryError if it is invalid or too large
+   */
   constructor(pattern: string, offset?: number) {
     this.#compiled = compilePattern(pattern, offset);
-    this.#size = patternSize(pattern);
+    this.#size = estimatePatternSize(pattern);
     this.#offset = offset;
   }
 
-  /** @throws QueryError if it would take too long */
+  /**
+   * Returns whether the string matches.
+   * @throws QueryError if matching would take too long
+   */
   test(text: string): boolean {
     this.#check(text);
     return this.#compiled.matches(text);
   }
 
-  /** @returns the match with its groups @throws QueryError if it would take too long */
+  /**
+   * Returns the match with its capture groups, if any.
+   * @throws QueryError if matching would take too long
+   */
   match(text: string): Match | undefined {
     this.#check(text);
     const match = this.#compiled.matcher(text);
@@ -75,26 +87,29 @@ export class Pattern {
 
   #check({ length }: string): void {
     if (this.#size * length <= MATCH_STEPS_MAX) return;
-    const message = `a pattern of ${this.#size} characters, with those that are repeated, takes too long for a text of ${length}`;
+    const message = `a pattern of ${this.#size} characters, including repetitions, takes too long for a string of length ${length}`;
     throw new QueryError("limit", message, this.#offset);
   }
 }
 
-/** @throws QueryError */
+/**
+ * Compiles a pattern with RE2.
+ * @throws QueryError if it is invalid or too large
+ */
 export function compilePattern(pattern: string, offset?: number): RE2JS {
-  if (patternSize(pattern) > PATTERN_SIZE_MAX) {
-    const most = `a pattern has at most ${PATTERN_SIZE_MAX} characters, with those that are repeated`;
-    throw new QueryError("limit", `${most}, found ${patternSize(pattern)}`, offset);
+  if (estimatePatternSize(pattern) > PATTERN_SIZE_MAX) {
+    const limitText = `a pattern can have at most ${PATTERN_SIZE_MAX} characters, including repetitions`;
+    throw new QueryError("limit", `${limitText}, found ${estimatePatternSize(pattern)}`, offset);
   }
   try {
-    // Like in Prometheus, a dot also matches a line feed.
+    // As in Prometheus, a dot also matches a newline.
     return RE2JS.compile(pattern, RE2JS.DOTALL);
   } catch (error) {
     const reason = String((error as Error).message)
       .replace("error parsing regexp: ", "")
       .replace("`(?s)", "`");
-    throw new QueryError("syntax", `${quotedShort(pattern)} is not a valid regular expression: ${reason}`, offset);
+    throw new QueryError("syntax", `${quoteTruncated(pattern)} is not a valid regular expression: ${reason}`, offset);
   }
 }
 
-const quotedShort = (text: string) => JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text);
+const quoteTruncated = (text: string) => JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text);

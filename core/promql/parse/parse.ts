@@ -1,4 +1,4 @@
-/** Parses PromQL into a tree with correct types. */
+/** Parses PromQL into a type-checked syntax tree. */
 import {
   AGGREGATIONS,
   type Aggregation,
@@ -11,26 +11,26 @@ import {
   SET_OPERATORS,
   type TimeShift,
 } from "../ast.js";
-import { childrenOf } from "../children.js";
+import { getChildren } from "../children.js";
 import { QueryError } from "../error.js";
 import { SIGNATURES } from "../functions/signatures.js";
-import { durationMs, parseNumber, parseString } from "./literals.js";
-import { labelName, NO_SHIFT, readSelector } from "./selector.js";
-import { unknownFunction } from "./syntax-error.js";
+import { parseDurationOrSeconds, parseNumber, parseString } from "./literals.js";
+import { RESERVED_WORDS } from "./notation.js";
+import { NO_SHIFT, readLabelName, readSelector } from "./selector.js";
+import { createUnknownFunctionError } from "./syntax-error.js";
 import { type Token, Tokens } from "./tokens.js";
 import { checkTypes } from "./types.js";
-import { RESERVED } from "./written.js";
 
-/** Longer than any real query of a person or dashboard. */
-const TEXT_MAX = 100_000;
+/** Maximum query length. It is longer than any real query from a user or dashboard. */
+const QUERY_CHARS_MAX = 100_000;
 
-/** Maximum nesting of brackets and operators, because each level needs stack space. */
+/** Maximum nesting depth of parentheses and operators. It is limited because each level uses stack space. */
 const DEPTH_MAX = 200;
 
 const PLAIN_MATCHING: Matching = { by: "ignoring", labels: [], group: "none", include: [] };
 
-/** Precedence of operators; higher ones bind more tightly. */
-export const STRENGTH: Readonly<Record<BinaryOperator, number>> = {
+/** Operator precedence; operators with higher values bind more tightly. */
+export const PRECEDENCE: Readonly<Record<BinaryOperator, number>> = {
   or: 1,
   and: 2,
   unless: 2,
@@ -51,26 +51,34 @@ export const STRENGTH: Readonly<Record<BinaryOperator, number>> = {
 
 const OPERATORS: readonly BinaryOperator[] = [...ARITHMETIC, ...COMPARISON, ...SET_OPERATORS];
 
-/** @throws QueryError with the position of the error */
+/**
+ * Parses a query, and checks its size and types.
+ * @throws QueryError with the position of the error
+ */
 export function parseQuery(text: string): Expression {
-  if (text.length > TEXT_MAX) throw new QueryError("limit", `a query has at most ${TEXT_MAX} characters`);
+  if (text.length > QUERY_CHARS_MAX)
+    throw new QueryError("limit", `a query can have at most ${QUERY_CHARS_MAX} characters`);
   const tokens = new Tokens(text);
   if (tokens.isAtEnd) throw new QueryError("syntax", "the query is empty", 0);
-  const expression = new Parser(tokens).expression(0);
-  if (!tokens.isAtEnd) throw tokens.unexpected();
+  const expression = new Parser(tokens).parseExpression(0);
+  if (!tokens.isAtEnd) throw tokens.createUnexpectedTokenError();
   checkDepth(expression);
   checkTypes(expression);
   return expression;
 }
 
-const tooDeep = (offset: number) => new QueryError("limit", `more than ${DEPTH_MAX} levels of nesting`, offset);
+const createTooDeepError = (offset: number) =>
+  new QueryError("limit", `more than ${DEPTH_MAX} levels of nesting`, offset);
 
-/** A long a + b + c ... is nested too, although it was parsed without recursion. */
+/**
+ * Checks the depth of the tree. A long chain such as a + b + c also produces a deep tree, even though it is parsed
+ * without recursion.
+ */
 function checkDepth(expression: Expression): void {
   let level: Expression[] = [expression];
   for (let depth = 0; level.length > 0; depth++) {
-    if (depth > DEPTH_MAX) throw tooDeep((level[0] as Expression).from);
-    level = level.flatMap(childrenOf);
+    if (depth > DEPTH_MAX) throw createTooDeepError((level[0] as Expression).from);
+    level = level.flatMap(getChildren);
   }
 }
 
@@ -81,151 +89,157 @@ class Parser {
     this.#tokens = tokens;
   }
 
-  /** @param least operators with a lower precedence are left to the caller */
-  expression(depth: number, least = 0): Expression {
+  /**
+   * Parses an expression by precedence climbing.
+   * @param minPrecedence operators with a lower precedence are left to the caller
+   */
+  parseExpression(depth: number, minPrecedence = 0): Expression {
     const tokens = this.#tokens;
-    if (depth > DEPTH_MAX) throw tooDeep(tokens.next.from);
-    let left = this.#signed(depth);
+    if (depth > DEPTH_MAX) throw createTooDeepError(tokens.next.from);
+    let left = this.#parseUnary(depth);
     for (;;) {
-      const operator = OPERATORS.find((known) => tokens.is(known));
-      if (operator === undefined || STRENGTH[operator] < least) return left;
+      const operator = OPERATORS.find((candidate) => tokens.is(candidate));
+      if (operator === undefined || PRECEDENCE[operator] < minPrecedence) return left;
       tokens.take();
       const bool = tokens.skip("bool");
-      const matching = this.#matching(operator);
+      const matching = this.#parseMatching(operator);
       // Operators are left-associative, except ^: 2 ^ 3 ^ 2 is 2 ^ (3 ^ 2).
-      const right = this.expression(depth + 1, STRENGTH[operator] + (operator === "^" ? 0 : 1));
+      const right = this.parseExpression(depth + 1, PRECEDENCE[operator] + (operator === "^" ? 0 : 1));
       left = { kind: "binary", operator, left, right, bool, matching, from: left.from, to: right.to };
     }
   }
 
-  /** The precedence of a sign is below ^ and above all others. */
-  #signed(depth: number): Expression {
+  /**
+   * Parses an operand with an optional sign, which binds less tightly than ^ but more tightly than all other operators.
+   */
+  #parseUnary(depth: number): Expression {
     const tokens = this.#tokens;
-    if (!tokens.is("-") && !tokens.is("+")) return this.#modified(depth);
+    if (!tokens.is("-") && !tokens.is("+")) return this.#parsePostfix(depth);
     const { text: sign, from } = tokens.take();
-    const operand = this.expression(depth + 1, STRENGTH["^"]);
+    const operand = this.parseExpression(depth + 1, PRECEDENCE["^"]);
     if (sign === "+") return { ...operand, from };
     if (operand.kind === "number") return { ...operand, value: -operand.value, from };
     return { kind: "negate", operand, from, to: operand.to };
   }
 
-  #modified(depth: number): Expression {
+  #parsePostfix(depth: number): Expression {
     const tokens = this.#tokens;
-    // An expression in brackets takes no modifier, except a subquery.
-    let isClosed = tokens.is("(");
-    let expression = this.#operand(depth);
+    // A parenthesized expression accepts no modifiers other than a subquery.
+    let isParenthesized = tokens.is("(");
+    let expression = this.#parseOperand(depth);
     for (;;) {
       if (tokens.is("[")) {
-        expression = this.#ranged(expression, isClosed);
-        isClosed = false;
-      } else if (tokens.is("offset") || tokens.is("@")) expression = this.#shifted(expression, isClosed);
+        expression = this.#parseRange(expression, isParenthesized);
+        isParenthesized = false;
+      } else if (tokens.is("offset") || tokens.is("@")) expression = this.#parseShift(expression, isParenthesized);
       else return expression;
     }
   }
 
-  #operand(depth: number): Expression {
+  #parseOperand(depth: number): Expression {
     const tokens = this.#tokens;
     const { kind, text, from, to } = tokens.next;
     if (tokens.is("{")) return readSelector(tokens, undefined);
     if (tokens.skip("(")) {
-      const inner = this.expression(depth + 1);
-      if (!tokens.skip(")")) throw tokens.unexpected();
+      const inner = this.parseExpression(depth + 1);
+      if (!tokens.skip(")")) throw tokens.createUnexpectedTokenError();
       return { ...inner, from, to: tokens.end };
     }
-    if (kind === "sign" || kind === "end") throw tokens.unexpected();
-    if (kind === "number" || /^(?:inf|nan)$/i.test(text)) return { kind: "number", value: this.#number(), from, to };
+    if (kind === "sign" || kind === "end") throw tokens.createUnexpectedTokenError();
+    if (kind === "number" || /^(?:inf|nan)$/i.test(text))
+      return { kind: "number", value: this.#parseNumber(), from, to };
     if (kind === "string") return { kind: "string", text: parseString(tokens.take().text, from), from, to };
-    if (RESERVED.has(text.toLowerCase())) throw tokens.unexpected();
+    if (RESERVED_WORDS.has(text.toLowerCase())) throw tokens.createUnexpectedTokenError();
     const word = tokens.take();
     const aggregation = AGGREGATIONS.find((name) => name === text.toLowerCase());
     if (aggregation !== undefined && ["(", "by", "without"].some((next) => tokens.is(next))) {
-      return this.#aggregation(aggregation, word, depth);
+      return this.#parseAggregation(aggregation, word, depth);
     }
-    return tokens.is("(") ? this.#call(word, depth) : readSelector(tokens, word);
+    return tokens.is("(") ? this.#parseCall(word, depth) : readSelector(tokens, word);
   }
 
-  #call({ text: name, from }: Token, depth: number): Call {
-    if (!SIGNATURES.has(name)) throw unknownFunction(name, from);
-    return { kind: "call", name, parameters: this.#parameters(depth), from, to: this.#tokens.end };
+  #parseCall({ text: name, from }: Token, depth: number): Call {
+    if (!SIGNATURES.has(name)) throw createUnknownFunctionError(name, from);
+    return { kind: "call", name, parameters: this.#parseParameters(depth), from, to: this.#tokens.end };
   }
 
-  #parameters(depth: number): Expression[] {
+  #parseParameters(depth: number): Expression[] {
     const tokens = this.#tokens;
     const parameters: Expression[] = [];
     tokens.expect("(");
     if (tokens.skip(")")) return parameters;
-    do parameters.push(this.expression(depth + 1));
+    do parameters.push(this.parseExpression(depth + 1));
     while (tokens.skip(","));
-    if (!tokens.skip(")")) throw tokens.unexpected();
+    if (!tokens.skip(")")) throw tokens.createUnexpectedTokenError();
     return parameters;
   }
 
-  #aggregation(operator: Aggregation["operator"], { from }: Token, depth: number): Aggregation {
-    const before = this.#grouping();
-    const parameters = this.#parameters(depth);
-    const { grouping, labels } = before ?? this.#grouping() ?? { grouping: "by", labels: [] };
+  #parseAggregation(operator: Aggregation["operator"], { from }: Token, depth: number): Aggregation {
+    const before = this.#parseGrouping();
+    const parameters = this.#parseParameters(depth);
+    const { grouping, labels } = before ?? this.#parseGrouping() ?? { grouping: "by", labels: [] };
     const example = AGGREGATION_EXAMPLES[operator];
-    const wanted = example === undefined ? 1 : 2;
-    const operand = parameters[wanted - 1];
-    if (operand === undefined || parameters.length !== wanted) {
-      const takes = `${operator} takes ${wanted === 1 ? "1 argument" : "2 arguments"}, found ${parameters.length}`;
-      throw new QueryError("syntax", `${takes}; for example ${example ?? `${operator}(load_one)`}`, from);
+    const arity = example === undefined ? 1 : 2;
+    const operand = parameters[arity - 1];
+    if (operand === undefined || parameters.length !== arity) {
+      const message = `${operator} takes ${arity === 1 ? "1 argument" : "2 arguments"}, found ${parameters.length}`;
+      throw new QueryError("syntax", `${message}; for example ${example ?? `${operator}(load_one)`}`, from);
     }
-    const parameter = wanted === 2 ? parameters[0] : undefined;
+    const parameter = arity === 2 ? parameters[0] : undefined;
     return { kind: "aggregation", operator, operand, parameter, grouping, labels, from, to: this.#tokens.end };
   }
 
-  #grouping(): Pick<Aggregation, "grouping" | "labels"> | undefined {
+  #parseGrouping(): Pick<Aggregation, "grouping" | "labels"> | undefined {
     for (const grouping of ["by", "without"] as const) {
-      if (this.#tokens.skip(grouping)) return { grouping, labels: this.#labels() };
+      if (this.#tokens.skip(grouping)) return { grouping, labels: this.#parseLabels() };
     }
     return undefined;
   }
 
-  #matching(operator: BinaryOperator): Matching {
+  #parseMatching(operator: BinaryOperator): Matching {
     const tokens = this.#tokens;
     const { from } = tokens.next;
     const by = (["on", "ignoring"] as const).find((word) => tokens.skip(word));
     if (by === undefined) return PLAIN_MATCHING;
-    const labels = this.#labels();
+    const labels = this.#parseLabels();
     const group = (["left", "right"] as const).find((side) => tokens.skip(`group_${side}`)) ?? "none";
     if (group === "none") return { by, labels, group, include: [] };
     if ((SET_OPERATORS as readonly string[]).includes(operator)) {
-      throw new QueryError("syntax", `"${operator}" matches many with many and takes no group_${group}`, from);
+      throw new QueryError("syntax", `"${operator}" matches many-to-many and does not allow group_${group}`, from);
     }
-    const include = tokens.is("(") ? this.#labels() : [];
-    const twice = by === "on" && include.find((label) => labels.includes(label));
-    if (twice) throw new QueryError("syntax", `label "${twice}" is in both on and group_${group}`, from);
+    const include = tokens.is("(") ? this.#parseLabels() : [];
+    const duplicate = by === "on" && include.find((label) => labels.includes(label));
+    if (duplicate) throw new QueryError("syntax", `label "${duplicate}" is in both on and group_${group}`, from);
     return { by, labels, group, include };
   }
 
-  #labels(): string[] {
+  #parseLabels(): string[] {
     const tokens = this.#tokens;
     const labels: string[] = [];
-    tokens.expect("(", "expected labels in brackets, such as (host)");
+    tokens.expect("(", "expected labels in parentheses, such as (host)");
     while (!tokens.is(")")) {
-      labels.push(labelName(tokens, "expected a label, such as host").name);
+      labels.push(readLabelName(tokens, "expected a label, such as host").name);
       if (!tokens.skip(",")) break;
     }
     tokens.expect(")", 'expected "," or ")"');
     return labels;
   }
 
-  #ranged(operand: Expression, isClosed: boolean): Expression {
+  #parseRange(operand: Expression, isParenthesized: boolean): Expression {
     const tokens = this.#tokens;
     const { from } = operand;
     tokens.expect("[");
-    const rangeMs = this.#duration();
+    const rangeMs = this.#parseDuration();
     if (tokens.skip(":")) {
-      const stepMs = tokens.is("]") ? undefined : this.#duration();
+      const stepMs = tokens.is("]") ? undefined : this.#parseDuration();
       tokens.expect("]");
       return { kind: "subquery", operand, rangeMs, stepMs, shift: NO_SHIFT, from, to: tokens.end };
     }
     tokens.expect("]", 'expected "]", or ":" and a step');
-    if (operand.kind !== "selector" || isClosed) {
+    if (operand.kind !== "selector" || isParenthesized) {
       throw new QueryError(
         "syntax",
-        "only a metric has samples in a range; for other expressions, write [5m:1m]",
+        "a range can only follow a metric selector; for other expressions, use a subquery such as [5m:1m]",
         from,
       );
     }
@@ -233,69 +247,72 @@ class Parser {
     return { kind: "range", selector: operand, rangeMs, from, to: tokens.end };
   }
 
-  /** The modifier applies to the selector, even if it follows the range. */
-  #shifted(operand: Expression, isClosed: boolean): Expression {
+  /**
+   * Parses an offset or @ modifier. The modifier applies to the selector even when it is written after the range, as in
+   * x[5m] offset 1h.
+   */
+  #parseShift(operand: Expression, isParenthesized: boolean): Expression {
     const { text, from } = this.#tokens.next;
-    const shift = text === "@" ? { at: this.#at() } : { offsetMs: this.#offset() };
+    const shift = text === "@" ? { at: this.#parseAt() } : { offsetMs: this.#parseOffset() };
     const to = this.#tokens.end;
     const add = (before: TimeShift): TimeShift => {
-      const isTwice = text === "@" ? before.at !== undefined : before.offsetMs !== 0;
-      if (isTwice) throw new QueryError("syntax", `${text} is given twice`, from);
+      const isDuplicate = text === "@" ? before.at !== undefined : before.offsetMs !== 0;
+      if (isDuplicate) throw new QueryError("syntax", `${text} is specified twice`, from);
       return { ...before, ...shift };
     };
-    if (operand.kind === "range" && !isClosed) {
+    if (operand.kind === "range" && !isParenthesized) {
       const { selector } = operand;
       return { ...operand, selector: { ...selector, shift: add(selector.shift) }, to };
     }
-    if ((operand.kind === "selector" || operand.kind === "subquery") && !isClosed) {
+    if ((operand.kind === "selector" || operand.kind === "subquery") && !isParenthesized) {
       return { ...operand, shift: add(operand.shift), to };
     }
     throw new QueryError("syntax", `${text} must follow a metric or a subquery`, from);
   }
 
-  #offset(): number {
+  #parseOffset(): number {
     this.#tokens.take();
-    return this.#sign() * this.#duration("expected a duration, such as 5m or 1h30m", 0);
+    return this.#parseSign() * this.#parseDuration("expected a duration, such as 5m or 1h30m", 0);
   }
 
-  #at(): number | "start" | "end" {
+  #parseAt(): number | "start" | "end" {
     const tokens = this.#tokens;
     tokens.take();
-    for (const named of ["start", "end"] as const) {
-      if (!tokens.skip(named)) continue;
+    for (const keyword of ["start", "end"] as const) {
+      if (!tokens.skip(keyword)) continue;
       tokens.expect("(");
       tokens.expect(")");
-      return named;
+      return keyword;
     }
-    const sign = this.#sign();
+    const sign = this.#parseSign();
     const { kind } = tokens.next;
-    if (kind !== "number") throw tokens.unexpected("expected seconds since 1970, start() or end()");
-    return Math.round(sign * this.#number() * 1_000);
+    if (kind !== "number") throw tokens.createUnexpectedTokenError("expected a Unix timestamp, start() or end()");
+    return Math.round(sign * this.#parseNumber() * 1_000);
   }
 
-  #sign(): 1 | -1 {
+  #parseSign(): 1 | -1 {
     if (this.#tokens.skip("-")) return -1;
     this.#tokens.skip("+");
     return 1;
   }
 
-  #number(): number {
+  #parseNumber(): number {
     const { text, from } = this.#tokens.take();
     const number = parseNumber(text);
     if (number === undefined) throw new QueryError("syntax", `${text} is not a number`, from);
     return number;
   }
 
-  #duration(expected = "expected a duration above zero, such as 5m or 1h30m", leastMs = 1): number {
+  #parseDuration(expected = "expected a positive duration, such as 5m or 1h30m", minMs = 1): number {
     const { kind, text } = this.#tokens.next;
-    const ms = kind === "number" ? durationMs(text) : undefined;
-    if (ms === undefined || ms < leastMs) throw this.#tokens.unexpected(expected);
+    const ms = kind === "number" ? parseDurationOrSeconds(text) : undefined;
+    if (ms === undefined || ms < minMs) throw this.#tokens.createUnexpectedTokenError(expected);
     this.#tokens.take();
     return ms;
   }
 }
 
-/** Aggregations with a second argument. */
+/** Usage examples for the aggregations that take a second argument. */
 const AGGREGATION_EXAMPLES: Partial<Record<Aggregation["operator"], string>> = {
   topk: "topk(3, load_one)",
   bottomk: "bottomk(3, load_one)",

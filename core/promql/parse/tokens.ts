@@ -1,18 +1,19 @@
-/** Splits PromQL into numbers, strings, words and signs, one token ahead of the parser. */
 import { QueryError } from "../error.js";
 import { PATTERN_SIZE_MAX } from "./matcher.js";
-import { syntaxError, tokenError } from "./syntax-error.js";
+import { createSyntaxError, createTokenError } from "./syntax-error.js";
 
 export interface Token {
-  /** number: including durations. word: a metric, a label, a function or a keyword. */
+  /**
+   * The kind of token. "number" includes durations, and "word" is a metric name, label name, function name or keyword.
+   */
   readonly kind: "number" | "string" | "word" | "sign" | "end";
   readonly text: string;
   readonly from: number;
   readonly to: number;
 }
 
-const SPACE = /(?:\s+|#[^\n]*)*/y;
-const TOKEN = new RegExp(
+const WHITESPACE_PATTERN = /(?:\s+|#[^\n]*)*/y;
+const TOKEN_PATTERN = new RegExp(
   [
     /(?<number>(?:0[xX][\da-fA-F_]+|(?:\d+(?:ms|[smhdwy]))+|(?:\d[\d_]*(?:\.[\d_]*)?|\.\d[\d_]*)(?:[eE][-+]?\d+)?)(?![\w.]))/,
     /(?<string>"(?:[^"\\\n]|\\[^\n])*"|'(?:[^'\\\n]|\\[^\n])*'|`[^`]*`)/,
@@ -24,14 +25,18 @@ const TOKEN = new RegExp(
   "y",
 );
 
+/** Splits PromQL into numbers, strings, words and symbols, with one token of lookahead. */
 export class Tokens {
   readonly #text: string;
   #next: Token;
-  /** End of the last token taken. */
+  /** End offset of the last consumed token. */
   #end = 0;
-  #patternsSize = 0;
+  #totalPatternSize = 0;
 
-  /** @throws QueryError if the first token is invalid */
+  /**
+   * Reads the first token.
+   * @throws QueryError if it is invalid
+   */
   constructor(text: string) {
     this.#text = text;
     this.#next = this.#read(0);
@@ -50,58 +55,68 @@ export class Tokens {
   }
 
   take(): Token {
-    const taken = this.#next;
-    this.#end = taken.to;
-    this.#next = this.#read(taken.to);
-    return taken;
+    const token = this.#next;
+    this.#end = token.to;
+    this.#next = this.#read(token.to);
+    return token;
   }
 
-  /** Whether this sign or lowercase keyword is next. */
+  /** Returns whether the next token is this symbol or lowercase keyword. */
   is(text: string): boolean {
-    const { kind, text: found } = this.#next;
-    return kind === "sign" ? found === text : kind === "word" && found.toLowerCase() === text;
+    const { kind, text: actual } = this.#next;
+    return kind === "sign" ? actual === text : kind === "word" && actual.toLowerCase() === text;
   }
 
-  /** Takes the token if it is next. */
+  /** Consumes the next token if it matches, and returns whether it did. */
   skip(text: string): boolean {
     const isNext = this.is(text);
     if (isNext) this.take();
     return isNext;
   }
 
-  /** @throws QueryError if something else is next */
+  /**
+   * Consumes a required token.
+   * @throws QueryError if the next token is different
+   */
   expect(sign: string, expected = `expected ${JSON.stringify(sign)}`): void {
-    if (!this.skip(sign)) throw this.unexpected(expected);
+    if (!this.skip(sign)) throw this.createUnexpectedTokenError(expected);
   }
 
-  /** @param expected by default, what usually follows */
-  unexpected(expected?: string): QueryError {
-    return syntaxError(this.#text, this.#next.from, expected);
+  /**
+   * Creates a syntax error for the next token.
+   * @param expected what is allowed at this position; by default, it is inferred from the preceding text
+   */
+  createUnexpectedTokenError(expected?: string): QueryError {
+    return createSyntaxError(this.#text, this.#next.from, expected);
   }
 
-  /** Patterns are compiled during parsing, so their total size is limited. @throws QueryError if it is exceeded */
+  /**
+   * Adds a pattern's size to the query's running total. The total is limited because patterns are compiled during
+   * parsing.
+   * @throws QueryError if the limit is exceeded
+   */
   countPattern(size: number, offset: number): void {
-    this.#patternsSize += size;
-    if (this.#patternsSize <= PATTERN_SIZE_MAX) return;
+    this.#totalPatternSize += size;
+    if (this.#totalPatternSize <= PATTERN_SIZE_MAX) return;
     throw new QueryError(
       "limit",
-      `the query's patterns have more than ${PATTERN_SIZE_MAX} characters together`,
+      `the query's patterns have more than ${PATTERN_SIZE_MAX} characters in total`,
       offset,
     );
   }
 
   #read(offset: number): Token {
-    SPACE.lastIndex = offset;
-    SPACE.exec(this.#text);
-    const from = SPACE.lastIndex;
+    WHITESPACE_PATTERN.lastIndex = offset;
+    WHITESPACE_PATTERN.exec(this.#text);
+    const from = WHITESPACE_PATTERN.lastIndex;
     if (from === this.#text.length) return { kind: "end", text: "", from, to: from };
-    TOKEN.lastIndex = from;
-    const groups = TOKEN.exec(this.#text)?.groups;
-    if (groups === undefined) throw tokenError(this.#text, from);
+    TOKEN_PATTERN.lastIndex = from;
+    const groups = TOKEN_PATTERN.exec(this.#text)?.groups;
+    if (groups === undefined) throw createTokenError(this.#text, from);
     for (const kind of ["number", "string", "word", "sign"] as const) {
       const text = groups[kind];
       if (text !== undefined) return { kind, text, from, to: from + text.length };
     }
-    throw new Error("BUG: a token of no kind");
+    throw new Error("BUG: unknown token kind");
   }
 }

@@ -6,11 +6,12 @@ import { SIGNATURES, type Signature } from "../functions/signatures.js";
 const TYPE_NAMES: Readonly<Record<ValueType, string>> = {
   vector: "an instant vector, such as load_one",
   scalar: "a number",
-  string: 'a text in quotes, such as "host"',
+  string: 'a quoted string, such as "host"',
   matrix: "a range, such as load_one[5m]",
 };
 
-export function typeOf(expression: Expression): ValueType {
+/** Returns the type of value that an expression evaluates to. */
+export function inferType(expression: Expression): ValueType {
   switch (expression.kind) {
     case "selector":
     case "aggregation":
@@ -23,22 +24,29 @@ export function typeOf(expression: Expression): ValueType {
     case "string":
       return "string";
     case "negate":
-      return typeOf(expression.operand);
+      return inferType(expression.operand);
     case "binary":
-      return typeOf(expression.left) === "scalar" && typeOf(expression.right) === "scalar" ? "scalar" : "vector";
+      return inferType(expression.left) === "scalar" && inferType(expression.right) === "scalar" ? "scalar" : "vector";
     case "call":
       return SIGNATURES.get(expression.name)?.returns ?? "vector";
   }
 }
 
-/** @throws QueryError */
+/**
+ * Recursively checks that all operands and parameters have the required types.
+ * @throws QueryError
+ */
 export function checkTypes(expression: Expression): void {
-  const expect = (part: Expression, type: ValueType, what: string) => {
-    checkTypes(part);
-    const found = typeOf(part);
-    if (found === type) return;
-    const hint = found === "vector" && type === "matrix" ? "; add a range such as [5m]" : "";
-    throw new QueryError("syntax", `${what} takes ${TYPE_NAMES[type]}, found ${TYPE_NAMES[found]}${hint}`, part.from);
+  const expect = (operand: Expression, type: ValueType, context: string) => {
+    checkTypes(operand);
+    const actual = inferType(operand);
+    if (actual === type) return;
+    const hint = actual === "vector" && type === "matrix" ? "; add a range such as [5m]" : "";
+    throw new QueryError(
+      "syntax",
+      `${context} takes ${TYPE_NAMES[type]}, found ${TYPE_NAMES[actual]}${hint}`,
+      operand.from,
+    );
   };
   switch (expression.kind) {
     case "negate":
@@ -58,16 +66,16 @@ export function checkTypes(expression: Expression): void {
       checkNumeric(left, operator);
       checkNumeric(right, operator);
       if (bool && !isComparison(operator)) throw new QueryError("syntax", "bool can only follow a comparison", from);
-      const scalars = [left, right].filter((side) => typeOf(side) === "scalar").length;
+      const scalars = [left, right].filter((side) => inferType(side) === "scalar").length;
       if (isComparison(operator) && scalars === 2 && !bool) {
-        throw new QueryError("syntax", `two numbers are compared with "${operator} bool"`, from);
+        throw new QueryError("syntax", `comparing two numbers requires "${operator} bool"`, from);
       }
       if ((SET_OPERATORS as readonly string[]).includes(operator) && scalars > 0) {
         throw new QueryError("syntax", `"${operator}" takes vectors on both sides, found a number`, from);
       }
       const { matching } = expression;
       if (scalars > 0 && (matching.labels.length > 0 || matching.by === "on" || matching.group !== "none")) {
-        throw new QueryError("syntax", "on and ignoring need vectors on both sides", from);
+        throw new QueryError("syntax", "on and ignoring require vectors on both sides", from);
       }
       break;
     }
@@ -78,36 +86,37 @@ export function checkTypes(expression: Expression): void {
   }
 }
 
-function checkNumeric(part: Expression, operator: string): void {
-  checkTypes(part);
-  const type = typeOf(part);
+function checkNumeric(operand: Expression, operator: string): void {
+  checkTypes(operand);
+  const type = inferType(operand);
   if (type === "vector" || type === "scalar") return;
   const hint =
     type === "string" && operator !== "-"
-      ? '; a text is a label: os_name{value="Linux"}, and a metric with a space is {"CPU Temp"}'
+      ? '; match a string value as a label, as in os_name{value="Linux"}, and write a metric name with a space as {"CPU Temp"}'
       : type === "matrix"
-        ? "; put it into a function such as avg_over_time(...)"
+        ? "; pass it to a function such as avg_over_time(...)"
         : "";
   throw new QueryError(
     "syntax",
     `"${operator}" takes numbers and vectors, found ${TYPE_NAMES[type]}${hint}`,
-    part.from,
+    operand.from,
   );
 }
 
 function checkCall(
   { name, parameters, from }: Extract<Expression, { kind: "call" }>,
-  expect: (part: Expression, type: ValueType, what: string) => void,
+  expect: (operand: Expression, type: ValueType, context: string) => void,
 ): void {
-  const { parameters: wanted, optional, variadic } = SIGNATURES.get(name) as Signature;
-  const [least, most] = [wanted.length - optional, variadic ? Number.POSITIVE_INFINITY : wanted.length];
-  if (parameters.length < least || parameters.length > most) {
-    const count = least === most ? `${least}` : variadic ? `at least ${least}` : `${least} or ${most}`;
+  const { parameters: types, optional, variadic } = SIGNATURES.get(name) as Signature;
+  const [min, max] = [types.length - optional, variadic ? Number.POSITIVE_INFINITY : types.length];
+  if (parameters.length < min || parameters.length > max) {
+    const count = min === max ? `${min}` : variadic ? `at least ${min}` : `${min} or ${max}`;
     throw new QueryError(
       "syntax",
       `${name} takes ${count} ${count === "1" ? "argument" : "arguments"}, found ${parameters.length}`,
       from,
     );
   }
-  for (const [i, part] of parameters.entries()) expect(part, wanted[Math.min(i, wanted.length - 1)] as ValueType, name);
+  for (const [i, operand] of parameters.entries())
+    expect(operand, types[Math.min(i, types.length - 1)] as ValueType, name);
 }

@@ -1,6 +1,6 @@
 /**
- * Metadata of the metrics built into gmond 3.7. By default, gmond sends them only when it starts, so listeners that start
- * later need them from here.
+ * Metadata of the metrics built into gmond 3.7. By default, gmond sends metadata only at startup, so listeners that
+ * start later need this table.
  */
 import type { MetricMeta, MetricType, Slope } from "../../model/hosts/metric.js";
 
@@ -24,7 +24,7 @@ function metric(
   return Object.freeze({ name, type, units, tmaxS, slope, group });
 }
 
-// biome-ignore format: a table is read by columns
+// biome-ignore format: keep the table columns aligned
 export const BUILTIN_METRICS: readonly BuiltinMetric[] = Object.freeze([
   metric("core",    "gexec",           "string", "",            300,   "zero"),
   metric("core",    "heartbeat",       "uint32", "",            20,    "unspecified"),
@@ -79,8 +79,8 @@ export const BUILTIN_METRICS: readonly BuiltinMetric[] = Object.freeze([
   metric("system",  "mtu",             "uint32", "B",           1200,  "both"),
 ]);
 
-/** @returns metadata as in a document, with the group as the only extra element */
-export function builtinMeta(builtin: BuiltinMetric): MetricMeta {
+/** Returns the metadata of a built-in metric as it appears in a document, with the group as the only extra element. */
+export function getBuiltinMeta(builtin: BuiltinMetric): MetricMeta {
   const { name, type, units, tmaxS, slope, group } = builtin;
   return { name, type, units, slope, tmaxS, dmaxS: 0, extra: [["GROUP", group]] };
 }

@@ -1,50 +1,58 @@
+import { equalsText, TextCache } from "./text.js";
+
 /**
- * Reads XDR (RFC 4506) from a datagram: big-endian, every item a multiple of four bytes. Datagrams are untrusted, so each
- * length is compared with the remaining bytes before it is used.
- *
- * Never throws. After the first fault, every read returns 0 or "", and `fault` describes it, so that callers can read a
- * whole message and check once.
+ * Size of the string cache, which is enough for the names and formats of a large cluster. 4,096 strings of 64 bytes
+ * take at most 0.5 MB.
  */
-import { isText, TextCache } from "./text.js";
+const CACHE_SLOTS = 4_096;
 
-/** Names and formats of a large cluster; 4,096 strings of 64 bytes are 0.5 MB at most. */
-const CACHE_PLACES = 4_096;
-
-/** The size of a datagram, 64 KiB. Longer strings are rejected before they are read. */
+/**
+ * Maximum string length, which is the maximum size of a datagram (64 KiB). Longer strings are rejected before they are
+ * read.
+ */
 export const XDR_STRING_BYTES_MAX = 65_535;
 
+/**
+ * Reads XDR (RFC 4506) from a datagram: big-endian, with every item a multiple of four bytes. Datagrams are untrusted,
+ * so each length is checked against the remaining bytes before it is used.
+ *
+ * Never throws. After the first error, every read returns 0 or "", and `error` describes the problem, so callers can
+ * read a whole message and check once.
+ */
 export class XdrReader {
-  /** The first fault; "" if there is none. */
-  fault = "";
+  /** The first error; "" if there is none. */
+  error = "";
 
   #bytes: Uint8Array = new Uint8Array(0);
   #at = 0;
-  /** Start of the last string. */
+  /** Start offset of the last string. */
   #stringStart = 0;
   #stringEnd = 0;
-  readonly #cache = new TextCache(CACHE_PLACES);
+  readonly #cache = new TextCache(CACHE_SLOTS);
   readonly #scratch = new DataView(new ArrayBuffer(8));
 
-  /** Begins reading a datagram at byte `at`. It is read in place and must not change meanwhile. */
+  /**
+   * Begins reading a datagram at byte `at`. The datagram is not copied, so it must not change while it is being read.
+   */
   open(bytes: Uint8Array, at = 0): void {
     this.#bytes = bytes;
     this.#at = at;
-    this.fault = "";
+    this.error = "";
   }
 
-  /** Bytes read so far. */
+  /** Number of bytes read so far. */
   get at(): number {
     return this.#at;
   }
 
-  /** Remaining bytes; 0 after a fault. */
+  /** Number of remaining bytes; 0 after an error. */
   get left(): number {
-    return this.fault === "" ? this.#bytes.length - this.#at : 0;
+    return this.error === "" ? this.#bytes.length - this.#at : 0;
   }
 
   u32(): number {
     if (this.left < 4) {
-      this.#fail("it ends inside a number");
+      this.#fail("unexpected end of data in a number");
       return 0;
     }
     const bytes = this.#bytes;
@@ -64,46 +72,51 @@ export class XdrReader {
 
   f32(): number {
     this.#scratch.setUint32(0, this.u32());
-    return this.fault === "" ? this.#scratch.getFloat32(0) : 0;
+    return this.error === "" ? this.#scratch.getFloat32(0) : 0;
   }
 
   f64(): number {
     this.#scratch.setUint32(0, this.u32());
     this.#scratch.setUint32(4, this.u32());
-    return this.fault === "" ? this.#scratch.getFloat64(0) : 0;
+    return this.error === "" ? this.#scratch.getFloat64(0) : 0;
   }
 
-  /** Reads a string with its length. Missing padding at the end of the datagram is accepted, because nothing is lost. */
+  /**
+   * Reads a length-prefixed string. Missing padding at the end of the datagram is accepted, because nothing is lost.
+   */
   string(bytesMax: number = XDR_STRING_BYTES_MAX): string {
-    if (!this.#enterString(bytesMax)) return "";
+    if (!this.#locateString(bytesMax)) return "";
     return this.#cache.decode(this.#bytes, this.#stringStart, this.#stringEnd);
   }
 
-  /** Reads a string with its length. @returns `known` itself if it is equal and ASCII, without creating a string */
-  stringLike(known: string): string {
-    if (!this.#enterString(XDR_STRING_BYTES_MAX)) return "";
-    if (isText(this.#bytes, this.#stringStart, this.#stringEnd, known)) return known;
+  /**
+   * Reads a length-prefixed string. If it is ASCII and equal to `cached`, returns `cached` without creating a new
+   * string.
+   */
+  stringReusing(cached: string): string {
+    if (!this.#locateString(XDR_STRING_BYTES_MAX)) return "";
+    if (equalsText(this.#bytes, this.#stringStart, this.#stringEnd, cached)) return cached;
     return this.#cache.decode(this.#bytes, this.#stringStart, this.#stringEnd);
   }
 
-  /** Reads a string with its length, without trailing NULs, which some senders include. */
+  /** Reads a length-prefixed string and strips trailing NULs, which some senders include. */
   stringWithoutNul(bytesMax: number): string {
-    if (!this.#enterString(bytesMax)) return "";
+    if (!this.#locateString(bytesMax)) return "";
     let end = this.#stringEnd;
     while (end > this.#stringStart && this.#bytes[end - 1] === 0) end--;
     return this.#cache.decode(this.#bytes, this.#stringStart, end);
   }
 
-  /** Skips a string and stores its position. @returns false after a fault */
-  #enterString(bytesMax: number): boolean {
+  /** Advances past a string and records its position. Returns false if an error has occurred. */
+  #locateString(bytesMax: number): boolean {
     const length = this.u32();
-    if (this.fault !== "") return false;
+    if (this.error !== "") return false;
     if (length > this.left) {
-      this.#fail("it ends inside a string");
+      this.#fail("unexpected end of data in a string");
       return false;
     }
     if (length > bytesMax) {
-      this.#fail(`a string has ${length} bytes, at most ${bytesMax} are allowed`);
+      this.#fail(`string length ${length} exceeds the limit of ${bytesMax} bytes`);
       return false;
     }
     this.#stringStart = this.#at;
@@ -113,16 +126,17 @@ export class XdrReader {
   }
 
   /**
-   * Reads the length of an array whose items have at least this size. A length that exceeds the remaining bytes is a fault.
+   * Reads an array length. Sets `error` if the remaining bytes cannot hold that many items of at least `itemBytesMin`
+   * bytes each.
    */
   count(itemBytesMin: number, itemsMax: number): number {
     const count = this.u32();
-    if (count * itemBytesMin > this.left) this.#fail("it announces more items than it holds");
-    else if (count > itemsMax) this.#fail(`it has ${count} items, at most ${itemsMax} are allowed`);
-    return this.fault === "" ? count : 0;
+    if (count * itemBytesMin > this.left) this.#fail("item count exceeds the remaining data");
+    else if (count > itemsMax) this.#fail(`item count ${count} exceeds the limit of ${itemsMax}`);
+    return this.error === "" ? count : 0;
   }
 
   #fail(reason: string): void {
-    if (this.fault === "") this.fault = reason;
+    if (this.error === "") this.error = reason;
   }
 }

@@ -1,28 +1,16 @@
-/**
- * Converts Ganglia's XML, as written by gmond and gmetad, to frames, with one frame for each cluster, passed on when the
- * cluster has been read. Grids and clusters with only summaries are passed on at the end of the document (see
- * xml/grid-stack.ts).
- *
- * A reader belongs to one source and reads its documents in order. It remembers the previous one (see
- * xml/cluster-memory.ts), so that usually only the numbers are created.
- *
- * Documents are untrusted, and sometimes incomplete or malformed. Everything readable is used: a malformed metric is
- * skipped up to the next one of its host, a malformed host up to the next host. Both are counted and reported. If a
- * document is incomplete, its complete hosts are used.
- */
 import type { FrameSink } from "../../model/hosts/frame.js";
 import { type ClusterFacts, NO_CLUSTER_FACTS, UNSPECIFIED } from "../../model/hosts/host.js";
-import { nameFault, quoteName } from "../../model/hosts/names.js";
-import { CUT, FAULT, GREATER, isTagAt, LESS, openDocument, skipSpace } from "./xml/characters.js";
+import { findNameProblem, quoteName } from "../../model/hosts/names.js";
+import { GREATER_THAN, isTagAt, LESS_THAN, MALFORMED, openDocument, skipSpace, TRUNCATED } from "./xml/characters.js";
 import { ClusterMemory } from "./xml/cluster-memory.js";
 import { ClusterReader, findHostOrEnd, isHostAt } from "./xml/cluster-reader.js";
-import { FaultList } from "./xml/error-list.js";
-import { GridStack, type SummariesPlace } from "./xml/grid-stack.js";
+import { ErrorList } from "./xml/error-list.js";
+import { GridStack, type SummaryLocation } from "./xml/grid-stack.js";
 import { DEFAULT_READER_LIMITS, type ReaderLimits } from "./xml/limits.js";
 import { findRoot } from "./xml/prologue.js";
 import { EMPTY_REPORT, type ReadReport } from "./xml/read-report.js";
 import { SourceClock } from "./xml/source-clock.js";
-import { SummariesTeller } from "./xml/summary-reporter.js";
+import { SummaryReporter } from "./xml/summary-reporter.js";
 import { TagScanner } from "./xml/tag-scanner.js";
 
 export type { ReaderLimits } from "./xml/limits.js";
@@ -33,35 +21,38 @@ export interface GangliaXmlReaderOptions {
   readonly source: string;
   readonly sink: FrameSink;
   readonly limits?: Partial<ReaderLimits>;
-  /** Maps names of clusters and grids in the documents to names in Grate. */
+  /** Maps cluster and grid names in the documents to their names in Grate. */
   readonly rename?: ReadonlyMap<string, string>;
-  /** Names, after renaming, of the clusters and grids to read; others are skipped. All if undefined. */
+  /**
+   * The clusters and grids to read, identified by their names after renaming. All others are skipped. If undefined,
+   * everything is read.
+   */
   readonly only?: readonly string[] | undefined;
-  /** false: only summaries are read; clusters with hosts are skipped. */
+  /** If false, only summaries are read; clusters with hosts are skipped. */
   readonly detail?: boolean;
-  /** How often documents arrive, seconds. Summaries are valid for a few times as long. */
+  /** Polling interval in seconds. A summary expires after a few intervals. */
   readonly everyS?: number;
 }
 
-/** The polling interval of Ganglia's own tools. */
-const EVERY_S = 15;
+/** The default polling interval, which matches Ganglia's own tools. */
+const DEFAULT_INTERVAL_S = 15;
 
-/** A cluster or host is forgotten after it was missing in this many incomplete documents. */
-const ABSENT_MAX = 100;
+/** Maximum number of incomplete documents that may omit a cluster or host before it is evicted from the cache. */
+const MISSED_DOCUMENTS_MAX = 100;
 
 const ROOT_END = "</GANGLIA_XML";
-const GRID = "<GRID";
-const CLUSTER = "<CLUSTER";
-const HOSTS = "<HOSTS";
-const METRICS = "<METRICS";
+const GRID_TAG = "<GRID";
+const CLUSTER_TAG = "<CLUSTER";
+const HOSTS_TAG = "<HOSTS";
+const METRICS_TAG = "<METRICS";
 
 /** State of the current document. */
-class Progress {
+class DocumentState {
   readonly bytes: Uint8Array;
   readonly receivedMs: number;
-  readonly faults: FaultList;
+  readonly errors: ErrorList;
   readonly grids: GridStack;
-  /** LOCALTIME of the outermost grid, epoch seconds; 0 = none. */
+  /** LOCALTIME of the outermost grid, as Unix time in seconds; 0 if absent. */
   gridTimeS = 0;
   clusters = 0;
   metrics = 0;
@@ -70,11 +61,23 @@ class Progress {
   constructor(bytes: Uint8Array, receivedMs: number, limits: ReaderLimits) {
     this.bytes = bytes;
     this.receivedMs = receivedMs;
-    this.faults = new FaultList(limits.faultsMax);
+    this.errors = new ErrorList(limits.errorsMax);
     this.grids = new GridStack(limits.gridDepthMax, limits.summariesMax);
   }
 }
 
+/**
+ * Converts Ganglia's XML, as written by gmond and gmetad, to frames. Each cluster becomes one frame, which is emitted
+ * as soon as the cluster has been read. Grids and clusters that only have summaries are emitted at the end of the
+ * document (see xml/grid-stack.ts).
+ *
+ * A reader belongs to one source and reads its documents in order. It caches the structure of the previous document
+ * (see xml/cluster-memory.ts), so it usually only has to parse the numbers.
+ *
+ * Documents are untrusted, and sometimes incomplete or malformed. Everything readable is used: after a malformed
+ * metric, reading resumes at the host's next metric, and after a malformed host, at the next host. Both kinds of error
+ * are counted and reported. If a document is incomplete, the hosts that were received in full are still used.
+ */
 export class GangliaXmlReader {
   readonly #source: string;
   readonly #sink: FrameSink;
@@ -82,12 +85,12 @@ export class GangliaXmlReader {
   readonly #rename: ReadonlyMap<string, string>;
   readonly #only: readonly string[] | undefined;
   readonly #detail: boolean;
-  readonly #memories = new Map<string, ClusterMemory>();
+  readonly #clusterCaches = new Map<string, ClusterMemory>();
   readonly #tag: TagScanner;
   readonly #clusters: ClusterReader;
-  readonly #summaries: SummariesTeller;
+  readonly #summaries: SummaryReporter;
   #documentNumber = 0;
-  /** The clock of the outermost grid deviated by more than is tolerated. */
+  /** Whether the clock skew of the outermost grid exceeded the tolerance. */
   #gridSkewed = false;
 
   constructor(options: GangliaXmlReaderOptions) {
@@ -99,36 +102,40 @@ export class GangliaXmlReader {
     this.#detail = options.detail ?? true;
     this.#tag = new TagScanner(this.#limits.attributeBytesMax);
     this.#clusters = new ClusterReader(this.#limits);
-    this.#summaries = new SummariesTeller(options.source, options.sink, options.everyS ?? EVERY_S, this.#limits);
+    this.#summaries = new SummaryReporter(
+      options.source,
+      options.sink,
+      options.everyS ?? DEFAULT_INTERVAL_S,
+      this.#limits,
+    );
   }
 
   /**
-   * Reads one document. Never throws because of its contents.
-   *
-   * @param bytes the document, possibly incomplete; not kept
-   * @param receivedMs when it was received, epoch ms on our clock
+   * Reads one document. Invalid content never causes an exception.
+   * @param bytes the document, which may be incomplete and is not retained
+   * @param receivedMs when it was received, in epoch ms on our clock
    */
   read(bytes: Uint8Array, receivedMs: number): ReadReport {
     const root = findRoot(bytes);
-    if (root.fault !== undefined) return { ...EMPTY_REPORT, fault: root.fault };
-    const document = new Progress(bytes, receivedMs, this.#limits);
-    this.#clusters.begin(openDocument(bytes), ++this.#documentNumber, document.faults);
+    if (root.error !== undefined) return { ...EMPTY_REPORT, error: root.error };
+    const document = new DocumentState(bytes, receivedMs, this.#limits);
+    this.#clusters.begin(openDocument(bytes), ++this.#documentNumber, document.errors);
     const start = this.#tag.scan(bytes, root.at);
-    if (start === FAULT) document.faults.add(`the tag GANGLIA_XML: ${this.#tag.fault}`);
+    if (start === MALFORMED) document.errors.add(`GANGLIA_XML tag: ${this.#tag.error}`);
     const version = this.#tag.text("VERSION", "");
     const source = this.#tag.text("SOURCE", "");
-    const complete = start !== CUT && this.#readRoot(document, start === FAULT ? root.at : start);
+    const complete = start !== TRUNCATED && this.#readRoot(document, start === MALFORMED ? root.at : start);
     document.grids.finish(complete);
-    const { places, rejected } = document.grids;
+    const { locations, rejected } = document.grids;
     if (rejected > 0)
-      document.faults.add(
-        `more than ${this.#limits.summariesMax} summaries of grids and clusters, ${rejected} too many`,
+      document.errors.add(
+        `the number of grid and cluster summaries exceeds the limit of ${this.#limits.summariesMax} by ${rejected}`,
       );
-    const wanted = places.filter(({ name }) => this.#wants(name));
-    const summaries = this.#summaries.report(wanted, bytes, receivedMs, complete, document.faults);
+    const selected = locations.filter(({ name }) => this.#isWanted(name));
+    const summaries = this.#summaries.report(selected, bytes, receivedMs, complete, document.errors);
     if (complete) this.#sink.endDocument?.(this.#source);
-    this.#measureGrid(document);
-    this.#tidy(complete);
+    this.#measureGridSkew(document);
+    this.#prune(complete);
     this.#tag.release();
     this.#clusters.release();
     return {
@@ -138,72 +145,72 @@ export class GangliaXmlReader {
       summaries,
       hosts: this.#clusters.hosts,
       metrics: document.metrics,
-      malformed: document.faults.count,
-      faults: document.faults.texts,
+      malformed: document.errors.count,
+      errors: document.errors.messages,
       skewMs: document.skewMs,
       complete,
     };
   }
 
-  /** @returns whether the document is complete */
-  #readRoot(document: Progress, start: number): boolean {
+  /** Reads the children of the root element. Returns whether the document is complete. */
+  #readRoot(document: DocumentState, start: number): boolean {
     const { bytes, grids } = document;
     let bare = true;
-    for (let at = bytes.indexOf(LESS, start); at >= 0; ) {
+    for (let at = bytes.indexOf(LESS_THAN, start); at >= 0; ) {
       let next = at + 1;
-      if (isTagAt(bytes, at, ROOT_END)) return bytes.includes(GREATER, at);
-      if (isTagAt(bytes, at, CLUSTER)) next = this.#readCluster(document, at);
-      else if (isTagAt(bytes, at, GRID)) next = this.#readGrid(document, at);
+      if (isTagAt(bytes, at, ROOT_END)) return bytes.includes(GREATER_THAN, at);
+      if (isTagAt(bytes, at, CLUSTER_TAG)) next = this.#readCluster(document, at);
+      else if (isTagAt(bytes, at, GRID_TAG)) next = this.#readGrid(document, at);
       else if (isTagAt(bytes, at, "</GRID")) grids.leave();
-      else if (isTagAt(bytes, at, HOSTS) || isTagAt(bytes, at, METRICS)) grids.summariesAt(at);
-      // A gmond without a cluster section in its configuration writes no CLUSTER.
+      else if (isTagAt(bytes, at, HOSTS_TAG) || isTagAt(bytes, at, METRICS_TAG)) grids.markSummaries(at);
+      // gmond omits the CLUSTER element if its configuration has no cluster section.
       else if (bare && isHostAt(bytes, at)) next = this.#readBareHosts(document, at);
-      if (next === CUT) return false;
+      if (next === TRUNCATED) return false;
       bare = false;
-      at = bytes.indexOf(LESS, next);
+      at = bytes.indexOf(LESS_THAN, next);
     }
     return false;
   }
 
-  #readGrid(document: Progress, at: number): number {
+  #readGrid(document: DocumentState, at: number): number {
     const { grids } = document;
     const tag = this.#tag;
-    const next = tag.scan(document.bytes, at + GRID.length);
-    if (next === CUT || (next >= 0 && tag.selfClosing)) return next;
-    if (next === FAULT) document.faults.add(`a tag GRID: ${tag.fault}`);
+    const next = tag.scan(document.bytes, at + GRID_TAG.length);
+    if (next === TRUNCATED || (next >= 0 && tag.selfClosing)) return next;
+    if (next === MALFORMED) document.errors.add(`GRID tag: ${tag.error}`);
     const localtimeS = tag.seconds("LOCALTIME");
-    // A malformed tag also opens a grid, whose end tag will follow.
-    const isKept = grids.enter({
+    // Open a grid even if the tag is malformed, because its end tag will still follow.
+    const isWithinLimit = grids.enter({
       kind: "grid",
-      name: this.#nameHere(tag.text("NAME", "")),
+      name: this.#getLocalName(tag.text("NAME", "")),
       authority: tag.text("AUTHORITY", ""),
       facts: NO_CLUSTER_FACTS,
       localtimeS,
-      at: next === FAULT ? -1 : 0,
+      at: next === MALFORMED ? -1 : 0,
     });
-    if (grids.depth === 1 && next !== FAULT) document.gridTimeS = localtimeS;
-    if (!isKept && grids.depth === this.#limits.gridDepthMax + 1) {
-      document.faults.add(`grids are nested deeper than ${this.#limits.gridDepthMax}`);
+    if (grids.depth === 1 && next !== MALFORMED) document.gridTimeS = localtimeS;
+    if (!isWithinLimit && grids.depth === this.#limits.gridDepthMax + 1) {
+      document.errors.add(`grids are nested more than ${this.#limits.gridDepthMax} levels deep`);
     }
-    return next === FAULT ? at + GRID.length : next;
+    return next === MALFORMED ? at + GRID_TAG.length : next;
   }
 
-  /** @returns the position after the cluster, or CUT */
-  #readCluster(document: Progress, at: number): number {
+  /** Reads a CLUSTER element. Returns the position after it, or TRUNCATED. */
+  #readCluster(document: DocumentState, at: number): number {
     const tag = this.#tag;
     const { bytes } = document;
-    const next = tag.scan(bytes, at + CLUSTER.length);
-    if (next === CUT) return CUT;
+    const next = tag.scan(bytes, at + CLUSTER_TAG.length);
+    if (next === TRUNCATED) return TRUNCATED;
     const name = tag.text("NAME", "");
-    if (next === FAULT || name === "") {
-      const reason = next === FAULT ? tag.fault : "there is no NAME";
-      document.faults.add(`the tag of cluster ${quoteName(name)}: ${reason}`);
-      return skipHosts(bytes, at + CLUSTER.length);
+    if (next === MALFORMED || name === "") {
+      const reason = next === MALFORMED ? tag.error : "missing NAME attribute";
+      document.errors.add(`invalid tag for cluster ${quoteName(name)}: ${reason}`);
+      return skipHosts(bytes, at + CLUSTER_TAG.length);
     }
     if (tag.selfClosing) return next;
-    const cluster: SummariesPlace = {
+    const cluster: SummaryLocation = {
       kind: "cluster",
-      name: this.#nameHere(name),
+      name: this.#getLocalName(name),
       authority: "",
       facts: {
         owner: tag.text("OWNER", UNSPECIFIED),
@@ -214,55 +221,57 @@ export class GangliaXmlReader {
       at: skipSpace(bytes, next),
     };
     const first = findHostOrEnd(bytes, next);
-    if (first === CUT) return CUT;
-    const isSummaries = isTagAt(bytes, cluster.at, HOSTS) || isTagAt(bytes, cluster.at, METRICS);
-    if (isSummaries && !isHostAt(bytes, first)) {
+    if (first === TRUNCATED) return TRUNCATED;
+    const hasSummaries = isTagAt(bytes, cluster.at, HOSTS_TAG) || isTagAt(bytes, cluster.at, METRICS_TAG);
+    if (hasSummaries && !isHostAt(bytes, first)) {
       document.grids.add(cluster);
       return skipHosts(bytes, first);
     }
     return this.#readHosts(document, first, cluster.name, cluster.localtimeS, cluster.facts);
   }
 
-  /** @returns the position after the hosts, or CUT */
-  #readBareHosts(document: Progress, at: number): number {
-    return this.#readHosts(document, at, this.#nameHere(UNSPECIFIED), 0);
+  /** Reads hosts that are not inside a CLUSTER element. Returns the position after them, or TRUNCATED. */
+  #readBareHosts(document: DocumentState, at: number): number {
+    return this.#readHosts(document, at, this.#getLocalName(UNSPECIFIED), 0);
   }
 
   /**
+   * Reads the hosts of a cluster and emits its frame.
    * @param first position of the first host, or of the end of the cluster
-   * @param facts missing if there is no CLUSTER element
-   * @returns the position after the cluster, or CUT
+   * @param facts absent if there is no CLUSTER element
+   * @returns the position after the cluster, or TRUNCATED
    */
-  #readHosts(document: Progress, first: number, name: string, localtimeS: number, facts?: ClusterFacts): number {
+  #readHosts(document: DocumentState, first: number, name: string, localtimeS: number, facts?: ClusterFacts): number {
     const { bytes } = document;
-    document.grids.hosts();
-    if (!this.#detail || !this.#wants(name)) return skipHosts(bytes, first);
-    const memory = this.#memory(name);
-    if (memory === undefined) {
-      const reason = nameFault(name) ?? "it belongs to another source, or there are too many clusters";
-      document.faults.add(`cluster ${quoteName(name)} is rejected: ${reason}`);
+    document.grids.markHosts();
+    if (!this.#detail || !this.#isWanted(name)) return skipHosts(bytes, first);
+    const cache = this.#prepareCache(name);
+    if (cache === undefined) {
+      const reason = findNameProblem(name) ?? "it belongs to another source, or there are too many clusters";
+      document.errors.add(`cluster ${quoteName(name)} was rejected: ${reason}`);
       return skipHosts(bytes, first);
     }
-    if (++memory.elements === 2) document.faults.add(twiceFault(name));
-    memory.tagged = facts !== undefined;
-    // If two clusters have the same name, the facts of the first are kept; otherwise, they would change with each document.
-    if (facts !== undefined && memory.elements === 1) memory.index.setFacts(facts);
-    // Within a grid, LOCALTIME is that of another writer, read some time ago.
+    if (++cache.elements === 2) document.errors.add(formatDuplicateCluster(name));
+    cache.tagged = facts !== undefined;
+    // If two clusters have the same name, keep the attributes of the first. Otherwise, the attributes would alternate
+    // between the two in every document.
+    if (facts !== undefined && cache.elements === 1) cache.index.setFacts(facts);
+    // Inside a grid, the cluster's LOCALTIME was written by a different process and may be out of date.
     const writtenS = document.grids.depth > 0 ? document.gridTimeS : localtimeS;
-    const clock = new SourceClock(writtenS, localtimeS, document.receivedMs, memory.skewed);
-    memory.skewed = !clock.trusted;
+    const clock = new SourceClock(writtenS, localtimeS, document.receivedMs, cache.skewed);
+    cache.skewed = !clock.trusted;
     if (document.clusters === 0) document.skewMs = clock.skewMs;
-    const next = this.#clusters.read(memory, first, clock);
-    this.#hand(document, memory, next === CUT);
+    const next = this.#clusters.read(cache, first, clock);
+    this.#emitFrame(document, cache, next === TRUNCATED);
     return next;
   }
 
-  #hand(document: Progress, memory: ClusterMemory, cut: boolean): void {
-    const { frame } = memory;
+  #emitFrame(document: DocumentState, cache: ClusterMemory, isTruncated: boolean): void {
+    const { frame } = cache;
     const isEmpty = frame.count === 0 && frame.seenCount === 0;
-    if (!(cut && isEmpty)) {
+    if (!(isTruncated && isEmpty)) {
       frame.timeMs = document.receivedMs;
-      frame.whole = !cut && memory.elements === 1;
+      frame.whole = !isTruncated && cache.elements === 1;
       document.clusters++;
       document.metrics += frame.count;
       this.#sink.accept(frame);
@@ -270,36 +279,36 @@ export class GangliaXmlReader {
     frame.clear();
   }
 
-  /** @returns undefined if the cluster is rejected */
-  #memory(name: string): ClusterMemory | undefined {
+  /** Returns the cached state of a cluster, prepared for this document; undefined if the cluster is rejected. */
+  #prepareCache(name: string): ClusterMemory | undefined {
     const index = this.#sink.index(name, this.#source);
     if (index === undefined) return undefined;
-    let memory = this.#memories.get(name);
-    // Another index with the same name: the cluster was removed in the meantime, and has returned.
-    if (memory === undefined || memory.index !== index) {
-      memory = new ClusterMemory(index, this.#source, this.#limits.rememberedBytesMax);
-      this.#memories.set(name, memory);
+    let cache = this.#clusterCaches.get(name);
+    // If the same name now has a different index, the cluster was removed and has since reappeared.
+    if (cache === undefined || cache.index !== index) {
+      cache = new ClusterMemory(index, this.#source, this.#limits.rememberedBytesMax);
+      this.#clusterCaches.set(name, cache);
     }
-    if (memory.seenIn !== this.#documentNumber) {
-      memory.elements = 0;
-      memory.hostsSeen = 0;
+    if (cache.seenIn !== this.#documentNumber) {
+      cache.elements = 0;
+      cache.hostsSeen = 0;
     }
-    memory.seenIn = this.#documentNumber;
-    memory.forgetColumns();
-    memory.frame.clear();
-    return memory;
+    cache.seenIn = this.#documentNumber;
+    cache.invalidateIfColumnsFreed();
+    cache.frame.clear();
+    return cache;
   }
 
-  #wants(name: string): boolean {
+  #isWanted(name: string): boolean {
     return this.#only?.includes(name) ?? true;
   }
 
-  #nameHere(name: string): string {
+  #getLocalName(name: string): string {
     return this.#rename.get(name) ?? name;
   }
 
-  /** A document without hosts still contains its writer's time. */
-  #measureGrid(document: Progress): void {
+  /** Measures clock skew from the grid's timestamp, which is present even in a document without hosts. */
+  #measureGridSkew(document: DocumentState): void {
     const { gridTimeS, receivedMs, clusters } = document;
     if (clusters > 0 || gridTimeS === 0) return;
     const clock = new SourceClock(gridTimeS, gridTimeS, receivedMs, this.#gridSkewed);
@@ -307,26 +316,29 @@ export class GangliaXmlReader {
     document.skewMs = clock.skewMs;
   }
 
-  #tidy(complete: boolean): void {
-    const absentMax = complete ? 0 : ABSENT_MAX;
-    for (const [name, memory] of this.#memories) {
-      if (this.#documentNumber - memory.seenIn > absentMax) this.#memories.delete(name);
-      else if (memory.seenIn === this.#documentNumber) memory.tidy(this.#documentNumber, absentMax);
+  #prune(complete: boolean): void {
+    const absentMax = complete ? 0 : MISSED_DOCUMENTS_MAX;
+    for (const [name, cache] of this.#clusterCaches) {
+      if (this.#documentNumber - cache.seenIn > absentMax) this.#clusterCaches.delete(name);
+      else if (cache.seenIn === this.#documentNumber) cache.prune(this.#documentNumber, absentMax);
     }
   }
 }
 
-/** Their hosts cannot be distinguished. Of two with the same name, the one seen last is kept, which is reported. */
-function twiceFault(name: string): string {
+/**
+ * Formats the error message for a duplicate cluster name. The hosts of both clusters are merged. If a host name occurs
+ * in both, the most recently seen host is kept and the conflict is reported.
+ */
+function formatDuplicateCluster(name: string): string {
   return (
-    `cluster ${quoteName(name)} appears in the document more than once and is treated as one; if there are several, ` +
+    `cluster ${quoteName(name)} appears in the document more than once and is treated as a single cluster; if these are different clusters, ` +
     `give each its own name in gmond.conf, or poll each with its own source and "rename"`
   );
 }
 
-/** @returns the position of the tag after the hosts of a skipped cluster, or CUT */
+/** Skips the hosts of a cluster. Returns the position of the tag after them, or TRUNCATED. */
 function skipHosts(bytes: Uint8Array, start: number): number {
   let at = findHostOrEnd(bytes, start);
-  while (at !== CUT && isHostAt(bytes, at)) at = findHostOrEnd(bytes, at + 1);
+  while (at !== TRUNCATED && isHostAt(bytes, at)) at = findHostOrEnd(bytes, at + 1);
   return at;
 }

@@ -1,128 +1,144 @@
-/**
- * Reads the answers of exporters: Prometheus's text format and OpenMetrics 1.0.
- *
- * Similar nodes return the same series in the same order, and only values differ. The text before each value is therefore
- * stored once for all of them, together with the text that followed it. Usually, comparing bytes is enough to find the
- * series, without creating strings. Unwanted metrics are skipped by name. The stored texts only affect the speed, never the
- * result.
- */
 import type { LabelPair } from "../../model/hosts/column-name.js";
 import { quoteName } from "../../model/hosts/names.js";
-import { decimalsOf, parseNumber } from "../../model/hosts/number-text.js";
+import { countDecimals, parseNumber } from "../../model/hosts/number-text.js";
 import { decodeText, hash, TextCache } from "../ganglia/text.js";
-import { ByteStore, HASH, isAt, isSpace, LF, sameBytes } from "../ganglia/xml/characters.js";
-import { NumberScan } from "../ganglia/xml/number-scan.js";
-import { type FamilyFacts, familyOf } from "./family.js";
-import { endOfName, labelsOf, OPEN, quotedMetric, startOfValue } from "./series-text.js";
+import { areBytesEqual, ByteStore, HASH, isAt, isSpace, LF } from "../ganglia/xml/characters.js";
+import { NumberScanner } from "../ganglia/xml/number-scan.js";
+import { type FamilyFacts, parseFamily } from "./family.js";
+import { findNameEnd, findValueStart, OPEN_BRACE, parseLabels, parseQuotedMetric } from "./series-text.js";
 
 export interface ExposedSeries extends FamilyFacts {
-  /** The name of its samples. */
+  /** The metric name as it appears on the sample lines. */
   readonly metric: string;
   readonly labels: readonly LabelPair[];
 }
 
-/** Assigns numbers to series. */
-export interface SeriesNumbers {
-  /** Whether samples with this name are wanted. Called occasionally; the answer must not change. */
+/** Selects the metrics to read, and assigns a numeric ID to each series. */
+export interface SeriesRegistry {
+  /** Whether samples with this name are wanted. The result is cached, so it must not change. */
   isWanted(metric: string): boolean;
-  /** @returns the permanent number of the series; negative if there is no space, and called again next time */
-  numberOf(series: ExposedSeries): number;
+  /**
+   * Returns the permanent numeric ID of the series, or a negative number if there is no space. After a negative result,
+   * the call is retried the next time the series appears.
+   */
+  assignNumber(series: ExposedSeries): number;
 }
 
 /**
- * @param value NaN if the sender has no value, or an infinite one
- * @param decimals see number-text
+ * Receives one sample.
+ * @param value NaN if the sample's value is missing or infinite
+ * @param decimals number of decimal places; see number-text.ts
  * @param timeMs epoch ms; NaN if the sample has no timestamp
  */
-export type SampleTaker = (series: number, value: number, decimals: number, timeMs: number) => void;
+export type SampleCallback = (series: number, value: number, decimals: number, timeMs: number) => void;
 
 export interface ExpositionOptions {
   readonly isOpenMetrics: boolean;
-  /** Maximum number of wanted samples; reading ends there. */
+  /** Maximum number of samples to accept. Reading stops at this limit. */
   readonly samplesMax: number;
 }
 
 export interface ExpositionReport {
-  /** Number of samples passed on. */
+  /** Number of samples emitted. */
   readonly samples: number;
-  /** Number of wanted samples whose series has no number. */
+  /** Number of wanted samples whose series could not be assigned a number. */
   readonly unplaced: number;
-  /** Number of skipped lines with an invalid format. */
+  /** Number of lines skipped because they were malformed. */
   readonly malformed: number;
-  /** The first of them; "" if there is none. */
-  readonly fault: string;
-  /** There were more samples than allowed. */
+  /** Describes the first malformed line; "" if there is none. */
+  readonly error: string;
+  /** Whether reading stopped at the sample limit. */
   readonly isCut: boolean;
-  /** Whether the answer is complete; OpenMetrics marks the end. */
+  /** Whether the response is complete. In OpenMetrics, this requires the end marker. */
   readonly isWhole: boolean;
 }
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** The text from the beginning of a line to its value. */
-interface KnownText {
-  /** Position in the store; NOT_KEPT if there was no space. */
+/** The part of a line that precedes the value. */
+interface LinePrefix {
+  /** Position in the store; NOT_STORED if there was no space. */
   readonly at: number;
   readonly length: number;
   readonly series: number;
-  /** The text that followed it last time. */
-  next: KnownText | undefined;
+  /** The prefix that followed this one in the previous response. */
+  next: LinePrefix | undefined;
 }
 
 /**
- * Enough for 1,400 hosts with 8 GPUs that each have their own labels. Further texts are not stored, which only costs time.
+ * Maximum number of cached prefixes, enough for 1,400 hosts with 8 individually labelled GPUs each. Additional prefixes
+ * are not cached, which only affects speed.
  */
-const TEXTS_MAX = 300_000;
-const TEXT_BYTES_MAX = 64 * 2 ** 20;
+const PREFIXES_MAX = 300_000;
+const PREFIX_BYTES_MAX = 64 * 2 ** 20;
 /**
- * If there is no space, all texts are learnt again after this many answers, because labels such as job numbers never
- * return. With a lower number, a cluster that always needs more space would do little else.
+ * Number of responses after which a full prefix cache is cleared and rebuilt. This evicts prefixes that never recur,
+ * such as those with job IDs. With a lower value, the reader would rebuild the cache constantly for a cluster that is
+ * too large to fit.
  */
-const ANSWERS_REMEMBERED = 100_000;
-/** Maximum number of texts with the same hash. More than a few are an attack that causes long searches. */
-const ALIKE_MAX = 16;
+const REBUILD_AFTER_RESPONSES = 100_000;
+/** Maximum number of prefixes with the same hash. More than a few collisions indicate a hash-flooding attack. */
+const COLLISIONS_MAX = 16;
 const NAMES_MAX = 10_000;
-const NAMES_CACHED = 4_096;
+const NAME_CACHE_SLOTS = 4_096;
 
-const NOT_KEPT = -1;
+const NOT_STORED = -1;
 const EXCERPT_BYTES = 100;
 
-const NO_NUMBER = /^[+-]?(?:nan|inf|infinity)$/i;
+const NOT_FINITE = /^[+-]?(?:nan|inf|infinity)$/i;
 const END = "# EOF";
 
+/**
+ * Parses exporter responses in Prometheus's text format and OpenMetrics 1.0.
+ *
+ * Similar nodes return the same series in the same order, and only the values differ. The prefix of each line, up to
+ * its value, is therefore stored once for all nodes, together with the prefix that followed it. Comparing bytes is
+ * usually enough to find the series, without creating strings. Unwanted metrics are skipped by name. The stored
+ * prefixes affect only the speed, never the result.
+ */
 export class ExpositionReader {
-  readonly #numbers: SeriesNumbers;
-  readonly #textsMax: number;
-  readonly #answersRemembered: number;
-  readonly #number = new NumberScan();
-  readonly #names = new TextCache(NAMES_CACHED);
+  readonly #registry: SeriesRegistry;
+  readonly #prefixesMax: number;
+  readonly #relearnAfterResponses: number;
+  readonly #numberScanner = new NumberScanner();
+  readonly #names = new TextCache(NAME_CACHE_SLOTS);
   readonly #wanted = new Map<string, boolean>();
   readonly #store = new ByteStore();
-  readonly #texts = new Map<number, KnownText[]>();
-  #textCount = 0;
+  readonly #prefixes = new Map<number, LinePrefix[]>();
+  #prefixCount = 0;
   #isFull = false;
-  /** Number of answers since all texts were forgotten. */
-  #answers = 0;
-  #first: KnownText | undefined;
-  /** Position of the latest comment of each kind, by its third byte. They describe the family of a new series. */
+  /** Number of responses since the prefixes were last cleared. */
+  #responseCount = 0;
+  #first: LinePrefix | undefined;
+  /**
+   * Position of the latest comment of each kind (such as HELP or TYPE), keyed by the keyword's first byte. The comments
+   * provide the metadata when a new series appears.
+   */
   readonly #comments = new Map<number, number>();
-  #report: Mutable<ExpositionReport> = newReport();
+  #report: Mutable<ExpositionReport> = createReport();
 
-  constructor(numbers: SeriesNumbers, { textsMax = TEXTS_MAX, answersRemembered = ANSWERS_REMEMBERED } = {}) {
-    this.#numbers = numbers;
-    this.#textsMax = textsMax;
-    this.#answersRemembered = answersRemembered;
+  constructor(
+    numbers: SeriesRegistry,
+    { prefixesMax = PREFIXES_MAX, relearnAfterResponses = REBUILD_AFTER_RESPONSES } = {},
+  ) {
+    this.#registry = numbers;
+    this.#prefixesMax = prefixesMax;
+    this.#relearnAfterResponses = relearnAfterResponses;
   }
 
-  read(bytes: Uint8Array, { isOpenMetrics, samplesMax }: ExpositionOptions, take: SampleTaker): ExpositionReport {
+  read(
+    bytes: Uint8Array,
+    { isOpenMetrics, samplesMax }: ExpositionOptions,
+    onSample: SampleCallback,
+  ): ExpositionReport {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const number = this.#number;
+    const number = this.#numberScanner;
     const store = this.#store;
-    if (++this.#answers > this.#answersRemembered && this.#isFull) this.#forget();
-    const report = newReport();
+    if (++this.#responseCount > this.#relearnAfterResponses && this.#isFull) this.#clearPrefixes();
+    const report = createReport();
     this.#report = report;
     this.#comments.clear();
-    let before: KnownText | undefined;
+    let previous: LinePrefix | undefined;
     let expected = this.#first;
     for (let at = 0; at < bytes.length; ) {
       const first = bytes[at];
@@ -136,140 +152,146 @@ export class ExpositionReader {
           return report;
         }
         this.#comments.set(bytes[at + 2] ?? 0, at);
-        at = nextLine(bytes, at);
+        at = findNextLine(bytes, at);
         continue;
       }
-      let known = expected;
+      let prefix = expected;
       const isExpected =
-        known !== undefined &&
-        sameBytes(view, at, store.view, known.at, known.length) &&
-        // There may be white space between name and labels.
-        bytes[at + known.length] !== OPEN;
-      if (known === undefined || !isExpected) {
-        const valueAt = this.#valueAfterName(bytes, at);
-        known = valueAt < 0 ? undefined : this.#find(view, bytes, at, valueAt);
-        if (known === undefined) {
-          at = nextLine(bytes, at);
+        prefix !== undefined &&
+        areBytesEqual(view, at, store.view, prefix.at, prefix.length) &&
+        // There may be whitespace between the name and the labels.
+        bytes[at + prefix.length] !== OPEN_BRACE;
+      if (prefix === undefined || !isExpected) {
+        const valueAt = this.#findValue(bytes, at);
+        prefix = valueAt < 0 ? undefined : this.#findPrefix(view, bytes, at, valueAt);
+        if (prefix === undefined) {
+          at = findNextLine(bytes, at);
           continue;
         }
-        if (known.at !== NOT_KEPT) {
-          if (before === undefined) this.#first = known;
-          else before.next = known;
+        if (prefix.at !== NOT_STORED) {
+          if (previous === undefined) this.#first = prefix;
+          else previous.next = prefix;
         }
       }
       if (report.samples >= samplesMax) {
         report.isCut = true;
         return report;
       }
-      before = known;
-      expected = known.next;
-      const valueAt = at + known.length;
+      previous = prefix;
+      expected = prefix.next;
+      const valueAt = at + prefix.length;
       if (number.scan(bytes, valueAt, LF)) {
-        take(known.series, number.value, number.decimals, Number.NaN);
+        onSample(prefix.series, number.value, number.decimals, Number.NaN);
         report.samples++;
         at = number.end + 1;
       } else {
-        at = this.#takeSlowly(bytes, at, valueAt, known.series, isOpenMetrics, take);
+        at = this.#readSampleSlowPath(bytes, at, valueAt, prefix.series, isOpenMetrics, onSample);
       }
     }
     report.isWhole = !isOpenMetrics;
     return report;
   }
 
-  /** @returns position of the value; -1 if the line must be skipped */
-  #valueAfterName(bytes: Uint8Array, at: number): number {
-    const nameEnd = endOfName(bytes, at);
-    const name = this.#names.decode(bytes, at, nameEnd) || quotedMetric(bytes, at);
+  /** Returns the position of the line's value; -1 if the line must be skipped. */
+  #findValue(bytes: Uint8Array, at: number): number {
+    const nameEnd = findNameEnd(bytes, at);
+    const name = this.#names.decode(bytes, at, nameEnd) || parseQuotedMetric(bytes, at);
     let isWanted = this.#wanted.get(name);
     if (isWanted === undefined) {
       if (this.#wanted.size >= NAMES_MAX) this.#wanted.clear();
-      isWanted = name === "" || this.#numbers.isWanted(name);
+      isWanted = name === "" || this.#registry.isWanted(name);
       this.#wanted.set(name, isWanted);
     }
     if (!isWanted) return -1;
-    const valueAt = name === "" ? -1 : startOfValue(bytes, nameEnd);
-    if (valueAt < 0) this.#malformed(bytes, at);
+    const valueAt = name === "" ? -1 : findValueStart(bytes, nameEnd);
+    if (valueAt < 0) this.#reportMalformed(bytes, at);
     return valueAt;
   }
 
-  /** @returns undefined if the series has no number */
-  #find(view: DataView, bytes: Uint8Array, at: number, valueAt: number): KnownText | undefined {
+  /**
+   * Looks up a line's prefix, and stores it if it is new. Returns undefined if the series is invalid or has no number.
+   */
+  #findPrefix(view: DataView, bytes: Uint8Array, at: number, valueAt: number): LinePrefix | undefined {
     const key = hash(bytes, at, valueAt);
-    const alike = this.#texts.get(key);
+    const bucket = this.#prefixes.get(key);
     const length = valueAt - at;
-    const known = alike?.find(
-      (text) => text.length === length && sameBytes(view, at, this.#store.view, text.at, length),
+    const prefix = bucket?.find(
+      (text) => text.length === length && areBytesEqual(view, at, this.#store.view, text.at, length),
     );
-    if (known !== undefined) return known;
-    const nameEnd = endOfName(bytes, at);
-    const labels = labelsOf(bytes, nameEnd, valueAt);
+    if (prefix !== undefined) return prefix;
+    const nameEnd = findNameEnd(bytes, at);
+    const labels = parseLabels(bytes, nameEnd, valueAt);
     if (labels === undefined) {
-      this.#malformed(bytes, at);
+      this.#reportMalformed(bytes, at);
       return undefined;
     }
-    const metric = decodeText(bytes, at, nameEnd) || quotedMetric(bytes, at);
-    const series = this.#numbers.numberOf({ metric, labels, ...familyOf(bytes, this.#comments.values(), metric) });
+    const metric = decodeText(bytes, at, nameEnd) || parseQuotedMetric(bytes, at);
+    const series = this.#registry.assignNumber({
+      metric,
+      labels,
+      ...parseFamily(bytes, this.#comments.values(), metric),
+    });
     if (series < 0) {
       this.#report.unplaced++;
       return undefined;
     }
-    const text: KnownText = { at: this.#store.used, length, series, next: undefined };
-    this.#isFull = this.#textCount >= this.#textsMax || this.#store.used + length > TEXT_BYTES_MAX;
-    if (this.#isFull || (alike?.length ?? 0) >= ALIKE_MAX) return { ...text, at: NOT_KEPT };
+    const text: LinePrefix = { at: this.#store.used, length, series, next: undefined };
+    this.#isFull = this.#prefixCount >= this.#prefixesMax || this.#store.used + length > PREFIX_BYTES_MAX;
+    if (this.#isFull || (bucket?.length ?? 0) >= COLLISIONS_MAX) return { ...text, at: NOT_STORED };
     this.#store.add(bytes, at, valueAt);
-    this.#textCount++;
-    if (alike === undefined) this.#texts.set(key, [text]);
-    else alike.push(text);
+    this.#prefixCount++;
+    if (bucket === undefined) this.#prefixes.set(key, [text]);
+    else bucket.push(text);
     return text;
   }
 
-  #forget(): void {
+  #clearPrefixes(): void {
     this.#store.clear();
-    this.#texts.clear();
-    this.#textCount = 0;
+    this.#prefixes.clear();
+    this.#prefixCount = 0;
     this.#isFull = false;
-    this.#answers = 0;
+    this.#responseCount = 0;
     this.#first = undefined;
   }
 
-  /** Reads a value with a timestamp, an exemplar, or in another format. @returns the next line */
-  #takeSlowly(
+  /** Reads a value with a timestamp, an exemplar, or an unusual format. Returns the position of the next line. */
+  #readSampleSlowPath(
     bytes: Uint8Array,
     at: number,
     valueAt: number,
     series: number,
     isOpenMetrics: boolean,
-    take: SampleTaker,
+    onSample: SampleCallback,
   ): number {
-    const next = nextLine(bytes, valueAt);
+    const next = findNextLine(bytes, valueAt);
     const [valueText = "", time = "#"] = decodeText(bytes, valueAt, next)
       .trim()
       .split(/[ \t]+/, 2);
     const value = parseNumber(valueText);
     const timeMs = time.startsWith("#") ? Number.NaN : parseNumber(time) * (isOpenMetrics ? 1_000 : 1);
-    const isTimed = time.startsWith("#") || !Number.isNaN(timeMs);
-    if (!isTimed || (Number.isNaN(value) && !NO_NUMBER.test(valueText))) {
-      this.#malformed(bytes, at);
+    const hasValidTime = time.startsWith("#") || !Number.isNaN(timeMs);
+    if (!hasValidTime || (Number.isNaN(value) && !NOT_FINITE.test(valueText))) {
+      this.#reportMalformed(bytes, at);
       return next;
     }
-    take(series, value, decimalsOf(valueText), timeMs);
+    onSample(series, value, countDecimals(valueText), timeMs);
     this.#report.samples++;
     return next;
   }
 
-  #malformed(bytes: Uint8Array, at: number): void {
+  #reportMalformed(bytes: Uint8Array, at: number): void {
     this.#report.malformed++;
-    if (this.#report.fault !== "") return;
-    const line = decodeText(bytes, at, Math.min(nextLine(bytes, at), at + EXCERPT_BYTES)).trimEnd();
-    this.#report.fault = `not a sample: ${quoteName(line)}`;
+    if (this.#report.error !== "") return;
+    const line = decodeText(bytes, at, Math.min(findNextLine(bytes, at), at + EXCERPT_BYTES)).trimEnd();
+    this.#report.error = `invalid sample line: ${quoteName(line)}`;
   }
 }
 
-function newReport(): Mutable<ExpositionReport> {
-  return { samples: 0, unplaced: 0, malformed: 0, fault: "", isCut: false, isWhole: false };
+function createReport(): Mutable<ExpositionReport> {
+  return { samples: 0, unplaced: 0, malformed: 0, error: "", isCut: false, isWhole: false };
 }
 
-function nextLine(bytes: Uint8Array, at: number): number {
+function findNextLine(bytes: Uint8Array, at: number): number {
   const end = bytes.indexOf(LF, at);
   return end < 0 ? bytes.length : end + 1;
 }

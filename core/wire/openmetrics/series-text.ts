@@ -4,28 +4,29 @@ import { decodeText } from "../ganglia/text.js";
 import { LF, NINE, QUOTE, SPACE, TAB, ZERO } from "../ganglia/xml/characters.js";
 
 const BACKSLASH = 0x5c;
-export const OPEN = 0x7b;
-const CLOSE = 0x7d;
+export const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
 
 const LABEL = /[ \t]*(?:([A-Za-z_][A-Za-z0-9_]*)|"((?:[^"\\]|\\.)*)")[ \t]*=[ \t]*"((?:[^"\\]|\\.)*)"[ \t]*(?:,|$)/y;
 
-/** A metric name with other characters is written among the labels: {"http.requests",code="200"} */
+/** Matches a metric name with special characters, which is quoted among the labels: {"http.requests",code="200"} */
 const QUOTED_METRIC = /^\{[ \t]*"((?:[^"\\]|\\.)+)"[ \t]*(?:,|(?=\}))/;
 
-/** Maximum length of a valid name. */
+/** Maximum length of a quoted metric name. */
 const QUOTED_BYTES_MAX = 1_024;
 
-/** Longer labels are invalid, and too much for a regular expression. */
+/** Maximum length of a label set. Longer sets are rejected, as they are too expensive to match with a regex. */
 const LABELS_BYTES_MAX = 65_536;
 
-export function skipBlanks(bytes: Uint8Array, at: number): number {
+/** Returns the first position at or after `at` that is neither a space nor a tab. */
+export function skipSpaces(bytes: Uint8Array, at: number): number {
   let next = at;
   while (bytes[next] === SPACE || bytes[next] === TAB) next++;
   return next;
 }
 
-/** @returns the position after the metric's name; unchanged if there is none */
-export function endOfName(bytes: Uint8Array, start: number): number {
+/** Returns the position after the metric's name; `start` if there is no name. */
+export function findNameEnd(bytes: Uint8Array, start: number): number {
   let at = start;
   if (isDigit(bytes[at] as number)) return start;
   while (isNameByte(bytes[at] as number)) at++;
@@ -41,60 +42,61 @@ function isNameByte(byte: number): boolean {
 const isDigit = (byte: number) => byte >= ZERO && byte <= NINE;
 
 /**
- * @param nameEnd the result of endOfName
- * @returns position of the sample's value; -1 if the labels do not end on this line, or no space precedes the value
+ * Returns the position of the sample's value; -1 if the labels do not end on this line, or no space precedes the value.
+ * @param nameEnd the result of findNameEnd
  */
-export function startOfValue(bytes: Uint8Array, nameEnd: number): number {
-  let at = skipBlanks(bytes, nameEnd);
-  if (bytes[at] !== OPEN) return at === nameEnd ? -1 : at;
+export function findValueStart(bytes: Uint8Array, nameEnd: number): number {
+  let at = skipSpaces(bytes, nameEnd);
+  if (bytes[at] !== OPEN_BRACE) return at === nameEnd ? -1 : at;
   let isQuoted = false;
   for (at++; at < bytes.length; at++) {
     const byte = bytes[at];
     if (byte === LF) return -1;
     if (byte === BACKSLASH && isQuoted) at++;
     else if (byte === QUOTE) isQuoted = !isQuoted;
-    else if (byte === CLOSE && !isQuoted) return skipBlanks(bytes, at + 1);
+    else if (byte === CLOSE_BRACE && !isQuoted) return skipSpaces(bytes, at + 1);
   }
   return -1;
 }
 
 /**
- * @param end the result of startOfValue
- * @returns the labels as sent; undefined if they are invalid
+ * Parses the labels of a sample. Returns them as sent, or undefined if they are invalid.
+ * @param end the result of findValueStart
  */
-export function labelsOf(bytes: Uint8Array, nameEnd: number, end: number): readonly LabelPair[] | undefined {
+export function parseLabels(bytes: Uint8Array, nameEnd: number, end: number): readonly LabelPair[] | undefined {
   if (end - nameEnd > LABELS_BYTES_MAX) return undefined;
   const text = decodeText(bytes, nameEnd, end).trim();
   if (text === "") return [];
   const inside = text.replace(QUOTED_METRIC, "{").slice(1, -1).trimEnd();
   const labels = new Map<string, string>();
   for (LABEL.lastIndex = 0; LABEL.lastIndex < inside.length; ) {
-    const found = LABEL.exec(inside);
-    if (found === null) return undefined;
-    const [, plain, quoted = "", value = ""] = found;
-    const name = plain ?? plainName(unescaped(quoted)).replaceAll(":", "_");
-    // Prometheus reserves names that begin like this.
+    const match = LABEL.exec(inside);
+    if (match === null) return undefined;
+    const [, plain, quoted = "", value = ""] = match;
+    const name = plain ?? toPlainName(unescapeText(quoted)).replaceAll(":", "_");
+    // Prometheus reserves names that begin with two underscores.
     if (labels.has(name) || name.startsWith("__")) return undefined;
-    labels.set(name, unescaped(value));
+    labels.set(name, unescapeText(value));
   }
   return [...labels];
 }
 
-/** @returns the metric's name if it is in quotes among the labels, otherwise "" */
-export function quotedMetric(bytes: Uint8Array, at: number): string {
-  if (bytes[at] !== OPEN) return "";
+/** Returns the metric's name if it is quoted among the labels, otherwise "". */
+export function parseQuotedMetric(bytes: Uint8Array, at: number): string {
+  if (bytes[at] !== OPEN_BRACE) return "";
   const text = decodeText(bytes, at, Math.min(at + QUOTED_BYTES_MAX, bytes.length));
-  return plainName(unescaped(QUOTED_METRIC.exec(text)?.[1] ?? ""));
+  return toPlainName(unescapeText(QUOTED_METRIC.exec(text)?.[1] ?? ""));
 }
 
 /**
- * Since Prometheus 3, names may contain any characters. For other readers, Prometheus replaces all but letters, digits and
- * _ like this.
+ * Replaces the special characters in a name with "_". Since Prometheus 3, names may contain any characters, and
+ * Prometheus applies the same escaping for clients that do not support them.
  */
-export function plainName(name: string): string {
+export function toPlainName(name: string): string {
   return name.replace(/^\d|[^A-Za-z0-9_:]/gu, "_");
 }
 
-export function unescaped(text: string): string {
+/** Resolves the escape sequences for backslash, double quote and newline. */
+export function unescapeText(text: string): string {
   return text.replace(/\\([\\"n])/g, (_, char: string) => (char === "n" ? "\n" : char));
 }

@@ -1,27 +1,29 @@
-/** Parses the answer to `changes` into typed columns. Everything is validated before anything is returned. */
 import type { HostFacts } from "../../model/hosts/host.js";
-import { isMetricType, isSlope, kindOf, type MetricMeta, type ValueKind } from "../../model/hosts/metric.js";
-import { nameFault, quoteName } from "../../model/hosts/names.js";
+import { getValueKind, isMetricType, isSlope, type MetricMeta, type ValueKind } from "../../model/hosts/metric.js";
+import { findNameProblem, quoteName } from "../../model/hosts/names.js";
 import type { ChangesDocument, ClusterDelta, HostDelta, MetricDelta } from "./changes.js";
-import { readAnswer } from "./cluster-response.js";
+import { readSourceState } from "./cluster-response.js";
 import { openDocument } from "./document.js";
 import type { XmlElement } from "./element.js";
-import { ExtensionError } from "./errors.js";
+import { ProtocolError } from "./errors.js";
 import { parseAges, parseRows, parseValues } from "./lists.js";
 import { readSummaries } from "./summaries.js";
 
-/** Sixteen times the hosts of the largest clusters known. */
+/** Maximum number of rows: sixteen times the number of hosts in the largest known clusters. */
 const ROWS_MAX = 2 ** 20;
-/** Numbers and texts, `limits.metrics` of each. */
+/** Maximum number of columns: enough for `limits.metrics` numeric columns and as many text columns. */
 const COLUMNS_MAX = 2 ** 17;
 
 /**
- * Maximum number of cells in a document. With runs, a short text can claim many. 16 million cells, 10,000 hosts with 1,600
- * metrics each, take 350 MB; more is not plausible.
+ * Maximum number of cells in a document. With run-length encoding, a short document can declare a huge number of cells.
+ * 16 million cells (10,000 hosts with 1,600 metrics each) take 350 MB; anything more is implausible.
  */
 const CELLS_MAX = 2 ** 24;
 
-/** @throws ExtensionError for an incomplete or invalid document, RejectedError if the answer is an error */
+/**
+ * Parses the response to `changes` into typed columns. Everything is validated before anything is returned.
+ * @throws ProtocolError for an incomplete or invalid document, RejectedError for an error response
+ */
 export function readChanges(document: string): ChangesDocument {
   const { facts, body } = openDocument(document, "CHANGES");
   const budget = new CellBudget();
@@ -36,12 +38,12 @@ export function readChanges(document: string): ChangesDocument {
 }
 
 class CellBudget {
-  #left = CELLS_MAX;
+  #remaining = CELLS_MAX;
 
-  rows(element: XmlElement, limit: number): Uint32Array {
+  readRows(element: XmlElement, limit: number): Uint32Array {
     const rows = parseRows(element.string("ROWS"), limit);
-    this.#left -= rows.length;
-    if (this.#left < 0) throw new ExtensionError(`more than ${CELLS_MAX} cells in one document`);
+    this.#remaining -= rows.length;
+    if (this.#remaining < 0) throw new ProtocolError(`more than ${CELLS_MAX} cells in one document`);
     return rows;
   }
 }
@@ -51,18 +53,18 @@ function readCluster(element: XmlElement, budget: CellBudget): ClusterDelta {
   const columnCount = element.count("COLS", COLUMNS_MAX);
   const baseMs = element.ms("BASE");
   const readCells = (cells: XmlElement) => {
-    const rows = budget.rows(cells, rowCount);
-    const timesMs = parseAges(cells.need("AGE").text, rows.length, baseMs);
+    const rows = budget.readRows(cells, rowCount);
+    const timesMs = parseAges(cells.required("AGE").text, rows.length, baseMs);
     return { column: cells.count("COL", columnCount - 1), rows, timesMs };
   };
   const seen = element.first("SEEN");
-  const seenRows = seen === undefined ? new Uint32Array(0) : budget.rows(seen, rowCount);
+  const seenRows = seen === undefined ? new Uint32Array(0) : budget.readRows(seen, rowCount);
   return {
     name: readName(element),
     full: element.flag("FULL"),
     frame: element.count("FRAME"),
     frameTimeMs: element.ms("FRAME_TIME"),
-    ...readAnswer(element, rowCount),
+    ...readSourceState(element, rowCount),
     facts: { owner: element.string("OWNER"), latlong: element.string("LATLONG"), url: element.string("URL") },
     rowCount,
     columnCount,
@@ -73,7 +75,7 @@ function readCluster(element: XmlElement, budget: CellBudget): ClusterDelta {
     metrics: [...element.all("METRIC")].map((metric) => readMetric(metric, rowCount, columnCount, budget)),
     numbers: Array.from(element.all("NUMBERS"), (cells) => {
       const common = readCells(cells);
-      return { ...common, ...parseValues(cells.need("V").text, common.rows.length) };
+      return { ...common, ...parseValues(cells.required("V").text, common.rows.length) };
     }),
     texts: Array.from(element.all("TEXTS"), (cells) => {
       const common = readCells(cells);
@@ -99,7 +101,7 @@ function readMetric(element: XmlElement, rowCount: number, columnCount: number, 
   const name = readName(element);
   const kind = element.string("KIND");
   if (kind !== "number" && kind !== "text") {
-    throw new ExtensionError(`<METRIC> with KIND ${quoteName(kind)}, expected number or text`);
+    throw new ProtocolError(`<METRIC> has KIND ${quoteName(kind)}, expected number or text`);
   }
   return {
     column: element.count("COL", columnCount - 1),
@@ -107,7 +109,7 @@ function readMetric(element: XmlElement, rowCount: number, columnCount: number, 
     kind,
     meta: element.optional("TYPE") === undefined ? undefined : readMeta(element, name, kind),
     own: [...element.all("OWN")].map((own) => ({
-      rows: budget.rows(own, rowCount),
+      rows: budget.readRows(own, rowCount),
       meta: readMeta(own, name, kind),
     })),
   };
@@ -116,10 +118,10 @@ function readMetric(element: XmlElement, rowCount: number, columnCount: number, 
 function readMeta(element: XmlElement, name: string, kind: ValueKind): MetricMeta {
   const type = element.string("TYPE");
   const slope = element.string("SLOPE");
-  if (!isMetricType(type) || kindOf(type) !== kind) {
-    throw new ExtensionError(`TYPE ${quoteName(type)} of the metric ${quoteName(name)}, expected a type of ${kind}`);
+  if (!isMetricType(type) || getValueKind(type) !== kind) {
+    throw new ProtocolError(`metric ${quoteName(name)} has TYPE ${quoteName(type)}, expected a ${kind} type`);
   }
-  if (!isSlope(slope)) throw new ExtensionError(`SLOPE ${quoteName(slope)} of the metric ${quoteName(name)}`);
+  if (!isSlope(slope)) throw new ProtocolError(`unknown SLOPE ${quoteName(slope)} for metric ${quoteName(name)}`);
   return {
     name,
     type,
@@ -134,14 +136,15 @@ function readMeta(element: XmlElement, name: string, kind: ValueKind): MetricMet
 function readTexts(element: XmlElement, rows: Uint32Array, rowCount: number, budget: CellBudget) {
   const textByRow = new Map<number, string>();
   for (const value of element.all("V")) {
-    for (const row of budget.rows(value, rowCount)) textByRow.set(row, value.text);
+    for (const row of budget.readRows(value, rowCount)) textByRow.set(row, value.text);
   }
   return Array.from(rows, (row) => textByRow.get(row));
 }
 
 function readName(element: XmlElement): string {
   const name = element.string("NAME");
-  const fault = nameFault(name);
-  if (fault !== undefined) throw new ExtensionError(`<${element.name}> with NAME ${quoteName(name)}: ${fault}`);
+  const problem = findNameProblem(name);
+  if (problem !== undefined)
+    throw new ProtocolError(`<${element.name}> has invalid NAME ${quoteName(name)}: ${problem}`);
   return name;
 }

@@ -1,37 +1,42 @@
 /**
- * The answer to `changes`: what has changed since a reader's last frame, by columns. These are the types on both ends;
- * FORMAT.md describes the text.
+ * The response to `changes`: what has changed since a reader's last frame, by column. These types are shared by the
+ * writer and the reader; FORMAT.md describes the wire format.
  */
 import type { ClusterView } from "../../model/hosts/columns.js";
 import type { ClusterFacts, HostFacts } from "../../model/hosts/host.js";
-import type { ClusterAnswer } from "../../model/hosts/liveness.js";
+import type { ClusterReachability } from "../../model/hosts/liveness.js";
 import type { MetricMeta, ValueKind } from "../../model/hosts/metric.js";
 import type { DocumentFacts } from "./document.js";
 import type { SummariesChanges, SummariesDelta } from "./summaries.js";
 
-/** The changes of one cluster to write. */
-export interface ClusterChanges extends ClusterAnswer {
+/** The changes to write for one cluster. */
+export interface ClusterChanges extends ClusterReachability {
   readonly view: ClusterView;
-  /** The reader must discard this cluster, and receives all of it. Only such answers contain hosts and metadata. */
+  /**
+   * Whether the entire cluster is sent and replaces the reader's copy. Only full responses contain hosts and metadata.
+   */
   readonly full: boolean;
-  /** Columns described since then. If not `full`, they are written with all their values, and the reader must discard theirs. */
+  /**
+   * Columns whose metadata has been set since `sinceFrame`. In an incremental response, these columns are written in
+   * full and replace the reader's copy.
+   */
   readonly newColumns: ReadonlySet<number>;
   /** Cells changed after this frame are written. Ignored if `full`, because all values are written. */
   readonly sinceFrame: number;
-  /** Rows of hosts seen since then, ascending; all hosts if `full`. */
+  /** Rows of hosts seen since `sinceFrame`, ascending; all hosts if `full`. */
   readonly seenRows: readonly number[];
   /** Number of firing alerts in this cluster. */
   readonly firing: number;
 }
 
 export interface Changes {
-  /** The document contains the whole current state instead of changes. */
+  /** Whether the document contains the entire current state rather than only the changes. */
   readonly full: boolean;
   /** The frame to pass as `since` in the next request. */
   readonly frame: number;
-  /** All clusters, even unchanged ones: one that is missing has been removed. */
+  /** All clusters, including unchanged ones. A cluster that is not listed has been removed. */
   readonly clusters: readonly ClusterChanges[];
-  /** All grids and clusters known only by summaries: one that is missing has been removed. */
+  /** All summary-only grids and clusters. Any that are not listed have been removed. */
   readonly summaries: readonly SummariesChanges[];
 }
 
@@ -39,22 +44,22 @@ export interface ChangesDocument extends DocumentFacts {
   readonly full: boolean;
   readonly frame: number;
   readonly clusters: readonly ClusterDelta[];
-  /** All grids and clusters known only by summaries; absent if there are none. */
+  /** All summary-only grids and clusters; absent if there are none. */
   readonly summaries?: readonly SummariesDelta[] | undefined;
 }
 
-export interface ClusterDelta extends ClusterAnswer {
+export interface ClusterDelta extends ClusterReachability {
   readonly name: string;
-  /** The whole cluster is included; otherwise, hosts and the metrics that are not listed are unchanged. */
+  /** Whether the entire cluster is included. If not, its hosts and any unlisted metrics are unchanged. */
   readonly full: boolean;
   /** The last frame that changed the cluster. */
   readonly frame: number;
   /** Time of that frame, epoch ms; 0 if there is none. */
   readonly frameTimeMs: number;
   readonly facts: ClusterFacts;
-  /** All row numbers are below this. */
+  /** Exclusive upper bound for row numbers. */
   readonly rowCount: number;
-  /** All column numbers are below this. */
+  /** Exclusive upper bound for column numbers. */
   readonly columnCount: number;
   readonly firing: number;
   readonly hosts: readonly HostDelta[];
@@ -75,7 +80,7 @@ export interface MetricDelta {
   readonly column: number;
   readonly name: string;
   readonly kind: ValueKind;
-  /** Metadata of all hosts without an entry in `own`; undefined if unknown. */
+  /** The metadata for all hosts that have no entry in `own`; undefined if unknown. */
   readonly meta: MetricMeta | undefined;
   readonly own: readonly { readonly rows: Uint32Array; readonly meta: MetricMeta }[];
 }
@@ -83,7 +88,7 @@ export interface MetricDelta {
 export interface NumberCells {
   readonly column: number;
   readonly rows: Uint32Array;
-  /** NaN = no value. */
+  /** The numeric values; NaN means no value. */
   readonly values: Float64Array;
   readonly decimals: Uint8Array;
   readonly timesMs: Float64Array;
@@ -92,7 +97,7 @@ export interface NumberCells {
 export interface TextCells {
   readonly column: number;
   readonly rows: Uint32Array;
-  /** undefined = no value. */
+  /** The string values; undefined means no value. */
   readonly texts: readonly (string | undefined)[];
   readonly timesMs: Float64Array;
 }

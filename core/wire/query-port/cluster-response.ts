@@ -1,11 +1,12 @@
-/** Converts the state of a cluster's sources to attributes of its element, and back. */
-import type { ClusterAnswer } from "../../model/hosts/liveness.js";
+/** Converts the state of a cluster's sources to and from attributes of its element. */
+import type { ClusterReachability } from "../../model/hosts/liveness.js";
 import type { Attributes } from "./document.js";
 import type { XmlElement } from "./element.js";
 import { formatRows, parseRows } from "./lists.js";
 import { formatSeconds } from "./seconds.js";
 
-export function answerAttributes({ answeredMs, silentSources, runningRows }: ClusterAnswer): Attributes {
+/** Returns the ANSWERED, SILENT and RUNNING attributes of a CLUSTER element. */
+export function toSourceStateAttributes({ answeredMs, silentSources, runningRows }: ClusterReachability): Attributes {
   return {
     ANSWERED: answeredMs === undefined ? undefined : formatSeconds(answeredMs),
     // Source names contain no spaces.
@@ -14,8 +15,11 @@ export function answerAttributes({ answeredMs, silentSources, runningRows }: Clu
   };
 }
 
-/** @param rowCount of the cluster */
-export function readAnswer(element: XmlElement, rowCount: number): ClusterAnswer {
+/**
+ * Parses the ANSWERED, SILENT and RUNNING attributes of a CLUSTER element.
+ * @param rowCount number of rows in the cluster
+ */
+export function readSourceState(element: XmlElement, rowCount: number): ClusterReachability {
   const silent = element.optional("SILENT");
   const running = element.optional("RUNNING");
   return {

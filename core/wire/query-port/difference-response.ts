@@ -1,7 +1,7 @@
-/** The answer to `difference`. core/model/history/difference.ts describes its fields. */
+/** The response to `difference`. core/model/history/difference.ts describes its fields. */
 import { z } from "zod";
 import { COMPARISONS, RESOURCES, SCOPES } from "../../model/history/difference.js";
-import { JsonAnswer, quantity, text } from "./json-response.js";
+import { JsonResponse, quantity, text } from "./json-response.js";
 
 const count = z.int().nonnegative();
 const names = z.array(text);
@@ -11,28 +11,28 @@ const change = z.object({
   of: z.enum(SCOPES),
   cluster: text,
   metric: text,
-  isRate: z.boolean().describe("the metric is a counter, whose growth per second was compared"),
+  isRate: z.boolean().describe("whether the metric is a counter, in which case its per-second rate was compared"),
   units: text,
-  also: names.describe("related metrics that changed with it"),
-  hosts: names.describe("the most different first"),
-  measured: count.describe("hosts that could be compared"),
+  also: names.describe("related metrics that changed along with this metric"),
+  hosts: names.describe("affected hosts, sorted by difference, largest first"),
+  measured: count.describe("number of hosts that could be compared"),
   during: quantity,
   before: quantity,
   usual: z.tuple([quantity, quantity]),
   sinceMs: z.number(),
   untilMs: z.number(),
-  intervalMs: z.number().optional().describe("uncertainty of sinceMs; absent if the beginning is unknown"),
-  days: count.describe("earlier days with values for the same hours"),
-  sameDays: count.describe("those on which it was the same"),
+  intervalMs: z.number().optional().describe("uncertainty of sinceMs; absent if the start is unknown"),
+  days: count.describe("number of earlier days with data for the same time of day"),
+  sameDays: count.describe("number of earlier days that showed the same behaviour"),
 });
 
 const usage = z.object({
-  resource: z.enum(RESOURCES).describe("network and rdma: sent minus received"),
+  resource: z.enum(RESOURCES).describe("for network and rdma, values are sent minus received"),
   units: text,
-  hosts: z.array(z.object({ host: text, before: measured, during: z.array(measured).describe("for each step") })),
+  hosts: z.array(z.object({ host: text, before: measured, during: z.array(measured).describe("one value per step") })),
 });
 
-export const differenceAnswer = new JsonAnswer("difference", {
+export const differenceResponse = new JsonResponse("difference", {
   cluster: text,
   fromMs: z.number(),
   toMs: z.number(),
@@ -41,12 +41,16 @@ export const differenceAnswer = new JsonAnswer("difference", {
   baseline: z.object({ fromMs: z.number(), toMs: z.number() }),
   hosts: count,
   servers: count,
-  gapMs: z.number().describe("for how long no host has values"),
-  changes: z.array(change).describe("the most different first"),
-  asUsual: z.array(change).describe("different from the time before, but as on earlier days"),
+  gapMs: z.number().describe("length of time during which no host reported values"),
+  changes: z.array(change).describe("detected changes, sorted by difference, largest first"),
+  asUsual: z
+    .array(change)
+    .describe("changes relative to the preceding period that are normal because they also occurred on earlier days"),
   slight: names,
   unchanged: names,
-  unmeasured: z.array(z.object({ metric: text, hosts: names.describe("empty: all") })),
+  unmeasured: z.array(
+    z.object({ metric: text, hosts: names.describe("hosts without data for the metric; empty means all hosts") }),
+  ),
   omitted: z.object({ changes: count, metrics: count }),
   usage: z.array(usage),
 });

@@ -1,7 +1,7 @@
-/** The outer element of Grate's documents, and helpers for tags. */
+/** The root element of Grate's documents, and helpers for formatting tags. */
 import { escapeXml } from "../xml/escape.js";
 import { parseTree, type XmlElement } from "./element.js";
-import { ExtensionError } from "./errors.js";
+import { ProtocolError } from "./errors.js";
 import { type DocumentFacts, FORMAT_VERSION } from "./facts.js";
 import { openJson } from "./json-response.js";
 import { formatSeconds } from "./seconds.js";
@@ -11,16 +11,18 @@ export type { DocumentFacts } from "./facts.js";
 /** Attributes by name, in the order in which they are written. */
 export type Attributes = Readonly<Record<string, string | number | undefined>>;
 
-/** @returns an open tag, without undefined attributes */
-export function openTag(name: string, attributes: Attributes = {}): string {
+/** Formats an opening tag, omitting undefined attributes. */
+export function formatOpenTag(name: string, attributes: Attributes = {}): string {
   return `<${name}${formatAttributes(attributes)}>`;
 }
 
-export function emptyTag(name: string, attributes: Attributes = {}): string {
+/** Formats a self-closing tag, omitting undefined attributes. */
+export function formatEmptyTag(name: string, attributes: Attributes = {}): string {
   return `<${name}${formatAttributes(attributes)}/>`;
 }
 
-export function textTag(name: string, attributes: Attributes, text: string): string {
+/** Formats an element that contains only text, which is escaped. */
+export function formatTextTag(name: string, attributes: Attributes, text: string): string {
   return `<${name}${formatAttributes(attributes)}>${escapeXml(text)}</${name}>`;
 }
 
@@ -28,20 +30,21 @@ function formatAttributes(attributes: Attributes): string {
   let text = "";
   for (const name in attributes) {
     const value = attributes[name];
-    if (value !== undefined) text += ` ${name}="${typeof value === "number" ? finite(value) : escapeXml(value)}"`;
+    if (value !== undefined) text += ` ${name}="${typeof value === "number" ? toFinite(value) : escapeXml(value)}"`;
   }
   return text;
 }
 
-/** An invalid TMAX of one host must not make the whole document unreadable. */
-const finite = (value: number): number => (Number.isFinite(value) ? value : 0);
+/** Replaces non-finite numbers with 0, so that one host's invalid TMAX does not make the whole document unreadable. */
+const toFinite = (value: number): number => (Number.isFinite(value) ? value : 0);
 
-export const yesNo = (value: boolean): string => (value ? "yes" : "no");
+/** Formats a boolean attribute as "yes" or "no". */
+export const formatYesNo = (value: boolean): string => (value ? "yes" : "no");
 
-/** Wraps a body. The joined chunks are the document. */
+/** Wraps a body in the root element. Concatenating the chunks produces the document. */
 export function* writeDocument(facts: DocumentFacts, body: Iterable<string>): Generator<string> {
   yield '<?xml version="1.0" encoding="UTF-8"?>\n';
-  yield `${openTag("GRATE_XML", { VERSION: FORMAT_VERSION, INSTANCE: facts.instance, NOW: formatSeconds(facts.nowMs) })}\n`;
+  yield `${formatOpenTag("GRATE_XML", { VERSION: FORMAT_VERSION, INSTANCE: facts.instance, NOW: formatSeconds(facts.nowMs) })}\n`;
   yield* body;
   yield "</GRATE_XML>\n";
 }
@@ -53,16 +56,19 @@ export interface OpenedDocument {
 }
 
 /**
- * @param bodyName element that the answer must contain
- * @throws ExtensionError if it is another document, RejectedError if it is an error
+ * Parses a document and checks its root element and version.
+ * @param bodyName the element that the response must contain
+ * @throws ProtocolError for any other document, RejectedError for an error response
  */
 export function openDocument(document: string, bodyName: string): OpenedDocument {
   if (document.startsWith("{")) openJson(document);
   const root = parseTree(document);
-  if (root.name !== "GRATE_XML") throw new ExtensionError(`a document of <${root.name}>, expected <GRATE_XML>`);
+  if (root.name !== "GRATE_XML") throw new ProtocolError(`the root element is <${root.name}>, expected <GRATE_XML>`);
   const version = root.string("VERSION");
   if (version !== String(FORMAT_VERSION)) {
-    throw new ExtensionError(`format version ${JSON.stringify(version.slice(0, 40))}, expected ${FORMAT_VERSION}`);
+    throw new ProtocolError(
+      `unsupported format version ${JSON.stringify(version.slice(0, 40))}, expected ${FORMAT_VERSION}`,
+    );
   }
-  return { facts: { instance: root.string("INSTANCE"), nowMs: root.ms("NOW") }, body: root.need(bodyName) };
+  return { facts: { instance: root.string("INSTANCE"), nowMs: root.ms("NOW") }, body: root.required(bodyName) };
 }

@@ -1,6 +1,6 @@
 /**
- * The DTD of Grate's XML documents, for readers that validate. All values are CDATA, because version 2 may get new ones,
- * which today's DTD must not reject.
+ * The DTD of Grate's XML documents, for validating readers. All attributes are CDATA, because new values may be added
+ * to version 2 and the current DTD must not reject them.
  */
 export const DTD = `<!-- GRATE_XML, version 2. What it means: core/wire/query-port/FORMAT.md -->
 <!ELEMENT GRATE_XML (CHANGES | HISTORY | QUERY | NAMES)>

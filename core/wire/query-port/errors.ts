@@ -1,33 +1,39 @@
-/** Errors of the extension's protocol. */
+/** Errors of the query port protocol. */
 
-/** Change the request; unknown name; try again later; an error in the collector. */
+/**
+ * Error codes:
+ * - bad-request: the request is invalid
+ * - not-found: a name in the request is unknown
+ * - unavailable: the client should retry later
+ * - internal: the collector failed
+ */
 export const ERROR_CODES = ["bad-request", "not-found", "unavailable", "internal"] as const;
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
 /** Details of an error in a PromQL expression. */
-export interface ExpressionFault {
-  /** syntax, evaluation, limit, timeout, canceled, or a value of a later version. */
+export interface ExpressionProblem {
+  /** One of "syntax", "evaluation", "limit", "timeout" or "canceled", or a value added in a newer version. */
   readonly reason: string;
-  /** Position in the expression, in UTF-16 units; undefined if the error has none. */
+  /** Position in the expression, in UTF-16 code units; undefined if the error has no position. */
   readonly offset?: number | undefined;
 }
 
 /** The document is incomplete, not well-formed, or does not conform to FORMAT.md. */
-export class ExtensionError extends Error {
-  override readonly name: string = "ExtensionError";
+export class ProtocolError extends Error {
+  override readonly name: string = "ProtocolError";
 }
 
-/** The collector answered with an error. */
-export class RejectedError extends ExtensionError {
+/** The collector responded with an error. */
+export class RejectedError extends ProtocolError {
   override readonly name = "RejectedError";
-  /** One of ERROR_CODES, or a code of a later version. */
+  /** One of ERROR_CODES, or a code added in a newer version. */
   readonly code: string;
   /** Present if the error is in a PromQL expression. */
-  readonly fault: ExpressionFault | undefined;
+  readonly problem: ExpressionProblem | undefined;
 
-  constructor(code: string, message: string, fault?: ExpressionFault) {
+  constructor(code: string, message: string, problem?: ExpressionProblem) {
     super(message);
     this.code = code;
-    this.fault = fault;
+    this.problem = problem;
   }
 }

@@ -1,10 +1,10 @@
-/** The answer to `history`: metrics of a host over time, as samples or in buckets. */
+/** The response to `history`: a host's metrics over time, as samples or in buckets. */
 
 import type { Buckets, NumberSeries, TextSeries } from "../../model/history/series.js";
 import { groupBy } from "../../model/util/group-by.js";
-import { type DocumentFacts, openDocument, openTag, textTag, writeDocument } from "./document.js";
+import { type DocumentFacts, formatOpenTag, formatTextTag, openDocument, writeDocument } from "./document.js";
 import type { XmlElement } from "./element.js";
-import { ExtensionError } from "./errors.js";
+import { ProtocolError } from "./errors.js";
 import { formatRows, formatSteps, formatValues, parseRows, parseSteps, parseValues } from "./lists.js";
 import { formatSeconds } from "./seconds.js";
 
@@ -16,33 +16,34 @@ export type HistoryData = NumberSeries | TextSeries | BucketSeries;
 
 export interface History {
   readonly cluster: string;
-  /** undefined if each series has its own. */
+  /** The metric shared by all series; undefined if each series specifies its own metric. */
   readonly metric?: string | undefined;
   /** The requested range: samples with fromMs <= time < toMs, epoch ms. */
   readonly fromMs: number;
   readonly toMs: number;
-  /** Empty if nothing is known in this range. */
+  /** Empty if there is no data in this range. */
   readonly series: readonly HistorySeries[];
 }
 
 export interface HistorySeries {
   readonly host: string;
-  /** Only if the history has several metrics. */
+  /** Present only if the history has several metrics. */
   readonly metric?: string | undefined;
   readonly data: HistoryData;
 }
 
 export interface HistoryDocument extends DocumentFacts, History {}
 
-/** Maximum number of samples or buckets in a document. A week with one sample a second has 604,800. */
+/** Maximum number of samples or buckets in a document. A week at one sample per second has 604,800. */
 const SAMPLES_MAX = 2 ** 22;
 
+/** Writes the response to `history`, with one chunk per series. */
 export function writeHistory(facts: DocumentFacts, history: History): Generator<string> {
   return writeDocument(facts, writeBody(history));
 }
 
 function* writeBody(history: History): Generator<string> {
-  yield `${openTag("HISTORY", {
+  yield `${formatOpenTag("HISTORY", {
     CLUSTER: history.cluster,
     METRIC: history.metric,
     FROM: formatSeconds(history.fromMs),
@@ -54,7 +55,7 @@ function* writeBody(history: History): Generator<string> {
 
 function writeSeries({ host, metric, data }: HistorySeries): string {
   if (data.kind === "buckets") {
-    const open = openTag("BUCKETS", {
+    const open = formatOpenTag("BUCKETS", {
       HOST: host,
       METRIC: metric,
       START: formatSeconds(data.startMs),
@@ -64,7 +65,7 @@ function writeSeries({ host, metric, data }: HistorySeries): string {
     return `${open}\n<MIN>${formatValues(data.min)}</MIN>\n<AVG>${formatValues(data.avg)}</AVG>\n<MAX>${formatValues(data.max)}</MAX>\n</BUCKETS>\n`;
   }
   const { kind, timesMs } = data;
-  const open = openTag("SAMPLES", {
+  const open = formatOpenTag("SAMPLES", {
     HOST: host,
     METRIC: metric,
     KIND: kind,
@@ -77,19 +78,22 @@ function writeSeries({ host, metric, data }: HistorySeries): string {
 
 function writeTexts(texts: readonly string[]): string {
   const indexes = groupBy(texts.keys(), (i) => texts[i] as string);
-  return [...indexes].map(([text, at]) => textTag("V", { AT: formatRows(at) }, text)).join("");
+  return [...indexes].map(([text, at]) => formatTextTag("V", { AT: formatRows(at) }, text)).join("");
 }
 
-/** @throws ExtensionError for an incomplete or invalid document, RejectedError if the answer is an error */
+/**
+ * Parses the response to `history`.
+ * @throws ProtocolError for an incomplete or invalid document, RejectedError for an error response
+ */
 export function readHistory(document: string): HistoryDocument {
   const { facts, body } = openDocument(document, "HISTORY");
   const series: HistorySeries[] = [];
-  let left = SAMPLES_MAX;
+  let remaining = SAMPLES_MAX;
   for (const element of body.children) {
     if (element.name !== "SAMPLES" && element.name !== "BUCKETS") continue;
-    // With runs, a short text can claim many values.
-    const count = element.count("COUNT", left);
-    left -= count;
+    // Limit the count, because run-length encoding lets a short document declare a huge number of values.
+    const count = element.count("COUNT", remaining);
+    remaining -= count;
     const data = element.name === "BUCKETS" ? readBuckets(element, count) : readSamples(element, count);
     const metric = element.optional("METRIC");
     series.push({ host: element.string("HOST"), ...(metric !== undefined && { metric }), data });
@@ -107,23 +111,23 @@ export function readHistory(document: string): HistoryDocument {
 
 function readBuckets(element: XmlElement, count: number): BucketSeries {
   const stepMs = element.ms("STEP");
-  if (stepMs <= 0) throw new ExtensionError("<BUCKETS> with a STEP that is not positive");
-  const values = (name: string) => parseValues(element.need(name).text, count).values;
+  if (stepMs <= 0) throw new ProtocolError("STEP in <BUCKETS> must be positive");
+  const readValues = (name: string) => parseValues(element.required(name).text, count).values;
   return {
     kind: "buckets",
     startMs: element.ms("START"),
     stepMs,
-    min: values("MIN"),
-    avg: values("AVG"),
-    max: values("MAX"),
+    min: readValues("MIN"),
+    avg: readValues("AVG"),
+    max: readValues("MAX"),
   };
 }
 
 function readSamples(element: XmlElement, count: number): NumberSeries | TextSeries {
-  const timesMs = parseSteps(element.need("STEPS").text, count, element.ms("START"));
+  const timesMs = parseSteps(element.required("STEPS").text, count, element.ms("START"));
   const kind = element.string("KIND");
-  if (kind === "number") return { kind, timesMs, values: parseValues(element.need("V").text, count).values };
-  if (kind !== "text") throw new ExtensionError(`<SAMPLES> with KIND ${JSON.stringify(kind)}, expected number or text`);
+  if (kind === "number") return { kind, timesMs, values: parseValues(element.required("V").text, count).values };
+  if (kind !== "text") throw new ProtocolError(`<SAMPLES> has KIND ${JSON.stringify(kind)}, expected number or text`);
   return { kind, timesMs, texts: readTexts(element, count) };
 }
 
@@ -134,7 +138,8 @@ function readTexts(element: XmlElement, count: number): string[] {
   }
   return Array.from({ length: count }, (_, index) => {
     const text = texts.get(index);
-    if (text === undefined) throw new ExtensionError(`<SAMPLES> without a text for sample ${index} of ${count}`);
+    if (text === undefined)
+      throw new ProtocolError(`<SAMPLES> is missing the string value for sample ${index} of ${count}`);
     return text;
   });
 }

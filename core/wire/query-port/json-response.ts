@@ -1,17 +1,17 @@
-/** JSON answers. One schema defines the types of each, and writes, validates and documents it. */
+/** The common format of JSON responses, including error responses. */
 import { z } from "zod";
-import { type ErrorCode, type ExpressionFault, ExtensionError, RejectedError } from "./errors.js";
+import { type ErrorCode, type ExpressionProblem, ProtocolError, RejectedError } from "./errors.js";
 import { type DocumentFacts, FORMAT_VERSION } from "./facts.js";
 
-/** As in XML, control characters are omitted, except tab, line feed and carriage return. */
-const CONTROL = /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/g;
+/** Control characters that are stripped, as in XML: all except tab, line feed and carriage return. */
+const CONTROL_CHARACTERS = /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/g;
 
-export const text = z.string().overwrite((value) => value.replace(CONTROL, ""));
+export const text = z.string().overwrite((value) => value.replace(CONTROL_CHARACTERS, ""));
 
-/** Texts by name. */
+/** String values keyed by name. */
 export const pairs = z.record(text, text);
 
-/** A measured or calculated number. A value that is not finite must not make the whole list unreadable. */
+/** A measured or computed number. Non-finite values become 0, so that they do not make the whole list unreadable. */
 export const quantity = z.number().catch(0);
 
 const errorSchema = z.object({
@@ -28,10 +28,11 @@ const headSchema = z.object({
   error: errorSchema.optional(),
 });
 
-/** Makes arrays and objects readonly at all levels. */
-export type Frozen<T> = T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
+/** Recursively makes arrays and objects readonly. */
+export type DeepReadonly<T> = T extends object ? { readonly [K in keyof T]: DeepReadonly<T[K]> } : T;
 
-export class JsonAnswer<Shape extends z.ZodRawShape> {
+/** One kind of JSON response. A single schema defines its types, and is used to write, validate and document it. */
+export class JsonResponse<Shape extends z.ZodRawShape> {
   readonly verb: string;
   readonly schema: z.ZodObject<Shape>;
 
@@ -40,13 +41,17 @@ export class JsonAnswer<Shape extends z.ZodRawShape> {
     this.schema = z.object(shape);
   }
 
-  /** Writes only properties defined in the schema. Each row of a list is a chunk. */
-  readonly write = (facts: DocumentFacts, answer: Frozen<z.input<z.ZodObject<Shape>>>) => this.#write(facts, answer);
+  /**
+   * Writes a response, omitting any properties that are not in the schema. Each list item is emitted as a separate
+   * chunk.
+   */
+  readonly write = (facts: DocumentFacts, response: DeepReadonly<z.input<z.ZodObject<Shape>>>) =>
+    this.#write(facts, response);
 
-  *#write({ instance, nowMs }: DocumentFacts, answer: Readonly<Record<string, unknown>>): Generator<string> {
+  *#write({ instance, nowMs }: DocumentFacts, response: Readonly<Record<string, unknown>>): Generator<string> {
     yield `{"grate":${FORMAT_VERSION},"instance":${JSON.stringify(instance)},"nowMs":${nowMs}`;
     for (const [name, schema] of Object.entries(this.schema.shape) as [string, z.ZodType][]) {
-      const value = answer[name];
+      const value = response[name];
       if (value === undefined) continue;
       yield `,\n"${name}":`;
       if (!(schema instanceof z.ZodArray)) yield JSON.stringify(schema.parse(value));
@@ -56,19 +61,19 @@ export class JsonAnswer<Shape extends z.ZodRawShape> {
   }
 
   /**
-   * Rows with values of a later version, such as a new kind of event, are omitted, so that older readers show what they
-   * understand.
-   * @throws ExtensionError for any other document, RejectedError for an error
+   * Parses and validates a response. Rows with values from a newer version, such as a new kind of event, are omitted,
+   * so that older readers can still show the rest.
+   * @throws ProtocolError for any other document, RejectedError for an error response
    */
-  readonly read = (document: string): DocumentFacts & Frozen<z.output<z.ZodObject<Shape>>> => {
+  readonly read = (document: string): DocumentFacts & DeepReadonly<z.output<z.ZodObject<Shape>>> => {
     const { instance, nowMs, value } = openJson(document);
     let result = this.schema.safeParse(value);
     if (!result.success) {
       removeUnknownValues(value, result.error.issues);
       result = this.schema.safeParse(value);
     }
-    if (result.success) return { instance, nowMs, ...(result.data as Frozen<z.output<z.ZodObject<Shape>>>) };
-    throw new ExtensionError(z.prettifyError(result.error).split("\n").slice(0, 2).join(""));
+    if (result.success) return { instance, nowMs, ...(result.data as DeepReadonly<z.output<z.ZodObject<Shape>>>) };
+    throw new ProtocolError(z.prettifyError(result.error).split("\n").slice(0, 2).join(""));
   };
 }
 
@@ -78,43 +83,47 @@ function* writeRows(row: z.ZodType, values: readonly unknown[]): Generator<strin
   yield "]";
 }
 
-/** Removes the innermost row around each unknown value. */
-function removeUnknownValues(answer: unknown, issues: readonly z.core.$ZodIssue[]): void {
+/** Removes list items that contain an unrecognized enum value. In nested lists, only the innermost item is removed. */
+function removeUnknownValues(response: unknown, issues: readonly z.core.$ZodIssue[]): void {
   const removed = new Map<unknown[], Set<number>>();
   for (const { code, path } of issues) {
     const at = path.findLastIndex((step) => typeof step === "number");
     if (code !== "invalid_value" || at < 0) continue;
-    const rows = path.slice(0, at).reduce((value, step) => (value as never)[step], answer) as unknown as unknown[];
+    const rows = path.slice(0, at).reduce((value, step) => (value as never)[step], response) as unknown as unknown[];
     removed.set(rows, (removed.get(rows) ?? new Set()).add(path[at] as number));
   }
   for (const [rows, indexes] of removed) {
-    const kept = rows.filter((_, i) => !indexes.has(i));
+    const retained = rows.filter((_, i) => !indexes.has(i));
     rows.length = 0;
-    for (const row of kept) rows.push(row);
+    for (const row of retained) rows.push(row);
   }
 }
 
-/** Writes an error, which is the same for all requests. */
-export function writeError(code: ErrorCode, message: string, fault?: ExpressionFault): string {
-  return `${JSON.stringify({ grate: FORMAT_VERSION, error: { code, message, ...fault } })}\n`;
+/** Writes an error response, whose format is the same for all requests. */
+export function writeError(code: ErrorCode, message: string, problem?: ExpressionProblem): string {
+  return `${JSON.stringify({ grate: FORMAT_VERSION, error: { code, message, ...problem } })}\n`;
 }
 
-/** @throws RejectedError if the document is an error, ExtensionError if it is incomplete or has another version */
+/**
+ * Parses a JSON document and checks its common fields.
+ * @throws RejectedError for an error response, ProtocolError if the document is incomplete or has a different version
+ */
 export function openJson(document: string): DocumentFacts & { readonly value: unknown } {
   const value = parseJson(document);
   const { success, data } = headSchema.safeParse(value);
-  if (!success) throw new ExtensionError('the document is not an answer from a collector, expected "grate": 2');
+  if (!success) throw new ProtocolError('the document is not a collector response, expected "grate": 2');
   const { grate, error, ...facts } = data;
-  if (grate !== FORMAT_VERSION) throw new ExtensionError(`format version ${grate}, expected ${FORMAT_VERSION}`);
+  if (grate !== FORMAT_VERSION)
+    throw new ProtocolError(`unsupported format version ${grate}, expected ${FORMAT_VERSION}`);
   if (error === undefined) return { ...facts, value };
-  const fault = error.reason === undefined ? undefined : { reason: error.reason, offset: error.offset };
-  throw new RejectedError(error.code, error.message, fault);
+  const problem = error.reason === undefined ? undefined : { reason: error.reason, offset: error.offset };
+  throw new RejectedError(error.code, error.message, problem);
 }
 
 function parseJson(document: string): unknown {
   try {
     return JSON.parse(document);
   } catch (error) {
-    throw new ExtensionError(`the document is cut off or malformed: ${(error as SyntaxError).message}`);
+    throw new ProtocolError(`the document is truncated or malformed: ${(error as SyntaxError).message}`);
   }
 }

@@ -1,14 +1,14 @@
-/** The answers to `alerts`, `triggers`, `status` and `metadata`. Times are epoch ms, and their names end in "Ms". */
+/** The responses to `alerts`, `triggers`, `status` and `metadata`. Times are epoch ms, and their names end in "Ms". */
 import { z } from "zod";
 import { ALERT_EVENT_KINDS, type Alert, type AlertEvent, NOTICE_STATES, SEVERITIES } from "../../model/alerts/alert.js";
-import { type IncidentStatus, REPORT_KINDS, SENDING, type SilenceStatus } from "../../model/alerts/incident.js";
+import { type IncidentStatus, REPORT_KINDS, SENDING_MODES, type SilenceStatus } from "../../model/alerts/incident.js";
 import type { Note } from "../../model/alerts/note.js";
 import type { TriggerList } from "../../model/alerts/trigger-info.js";
 import { METRIC_TYPES, SLOPES } from "../../model/hosts/metric.js";
 import type { ReceiverStatus, SourceHealth, StoreStatus } from "../../model/hosts/source.js";
-import { differenceAnswer } from "./difference-response.js";
-import { type Frozen, JsonAnswer, pairs, quantity, text } from "./json-response.js";
-import { pickAnswer } from "./pick-response.js";
+import { differenceResponse } from "./difference-response.js";
+import { type DeepReadonly, JsonResponse, pairs, quantity, text } from "./json-response.js";
+import { pickResponse } from "./pick-response.js";
 
 const count = z.int().nonnegative();
 const timeMs = z.number();
@@ -18,69 +18,78 @@ const notice = z.object({ receiver: text, state: z.enum(NOTICE_STATES), atMs: ti
 
 const alert = z.object({
   trigger: text,
-  labels: pairs.describe("what it is about: cluster and host, cluster alone, source, disk"),
+  labels: pairs.describe("labels that identify the alert's subject: a host, cluster, source or disk"),
   severity,
-  state: z.enum(["pending", "firing", "unknown"]).describe("unknown: it fired, and its data is missing now"),
-  condition: text.describe("as configured"),
-  evidence: text.describe("what the condition compared last"),
+  state: z
+    .enum(["pending", "firing", "unknown"])
+    .describe("unknown means that the alert fired but its data is now missing"),
+  condition: text.describe("the condition as written in the configuration"),
+  evidence: text.describe("the values from the most recent evaluation of the condition"),
   description: text.exactOptional(),
   added: pairs.exactOptional().describe("labels that the trigger adds for receivers and routes"),
   activeAtMs: timeMs.describe("when the condition became true"),
-  firedAtMs: timeMs.describe("0 while pending"),
-  incident: text.describe("its id, from firing to its end; empty while pending"),
+  firedAtMs: timeMs.describe("when the alert fired; 0 while it is pending"),
+  incident: text.describe("incident ID, set from when the alert fires until it is resolved; empty while pending"),
   audience: z
-    .object({ notices: z.array(notice), held: text.exactOptional().describe("why nobody is notified for now") })
+    .object({
+      notices: z.array(notice),
+      held: text.exactOptional().describe("why notifications are currently being held"),
+    })
     .exactOptional(),
 }) satisfies z.ZodType<Alert>;
 
 const incident = z.object({
-  id: text.describe("never reused"),
-  version: count.describe("grows with each alert that fires; an acknowledgement covers those up to a version"),
+  id: text.describe("unique ID that is never reused"),
+  version: count.describe(
+    "incremented whenever an alert fires; an acknowledgement covers all alerts up to a given version",
+  ),
   trigger: text,
   severity,
   condition: text,
   forMs: z.number().describe("how long the condition had to hold"),
-  cluster: text.describe("empty if its alerts are in none, or in several"),
+  cluster: text.describe("the incident's cluster; empty unless all of its alerts belong to the same cluster"),
   place: text,
-  firing: count.describe("alerts that fire now"),
-  total: count.describe("alerts that joined it so far"),
-  returns: count.describe("how often it fired again after it had cleared"),
+  firing: count.describe("number of alerts that are currently firing"),
+  total: count.describe("number of alerts that have joined the incident so far"),
+  returns: count.describe("number of times the incident fired again after clearing"),
   openedMs: timeMs,
-  clearedMs: timeMs.describe("when its last alert ended; 0 while alerts are firing"),
-  sending: z.enum(SENDING),
+  clearedMs: timeMs.describe("when the incident's last alert was resolved; 0 while alerts are firing"),
+  sending: z.enum(SENDING_MODES),
   acknowledgement: z
     .object({
       by: text,
       note: text,
       atMs: timeMs,
-      untilMs: timeMs.describe("0: until it is over"),
-      covered: count.describe("how many of the firing alerts it covers"),
-      silenced: text.exactOptional().describe("the silence or maintenance that applies to them too"),
+      untilMs: timeMs.describe("when the acknowledgement expires; 0 if it lasts until the incident is resolved"),
+      covered: count.describe("number of firing alerts that the acknowledgement covers"),
+      silenced: text.exactOptional().describe("the silence or maintenance that also applies to these alerts"),
     })
     .exactOptional(),
   notified: z.array(z.object({ receiver: text, lastMs: timeMs, isEnded: z.boolean() })),
   next: z
     .object({ receiver: text, kind: z.enum(REPORT_KINDS), atMs: timeMs })
     .exactOptional()
-    .describe("what is sent next if nothing changes"),
-  suppressed: z.array(z.object({ reason: text, count })).describe("why nobody is notified, with the number of alerts"),
+    .describe("the next notification that will be sent if nothing changes"),
+  suppressed: z
+    .array(z.object({ reason: text, count }))
+    .describe("reasons why notifications are suppressed, and the number of alerts affected by each"),
 }) satisfies z.ZodType<IncidentStatus>;
 
 const silence = z.object({
   id: text,
   kind: z.enum(["silence", "maintenance"]),
-  what: text.describe("which alerts, in words"),
+  what: text.describe("description of the alerts that the silence covers"),
   fromMs: timeMs,
   untilMs: timeMs,
   by: text,
   why: text,
-  firing: count.describe("alerts that fire now and match"),
-  hosts: text.exactOptional().describe("pattern of the hosts that are covered completely"),
-  clusters: text.exactOptional().describe("pattern of their clusters"),
+  firing: count.describe("number of matching alerts that are currently firing"),
+  hosts: text.exactOptional().describe("pattern for the hosts on which all alerts are silenced"),
+  clusters: text.exactOptional().describe("pattern for the clusters of the silenced hosts"),
 }) satisfies z.ZodType<SilenceStatus>;
 
 const event = z.object({
-  sequence: count.describe("grows with each event, even across restarts"),
+  sequence: count.describe("event sequence number, which keeps increasing across restarts"),
   timeMs,
   kind: z.enum(ALERT_EVENT_KINDS),
   trigger: text,
@@ -94,68 +103,65 @@ const event = z.object({
 
 const note = z.object({
   id: text,
-  cluster: text.describe("empty if it is not about a single cluster"),
-  host: text.describe("empty if it is about the whole cluster"),
-  incident: text.describe("empty if it is about none"),
+  cluster: text.describe("cluster name; empty unless the note applies to a single cluster"),
+  host: text.describe("host name; empty if the note applies to the whole cluster"),
+  incident: text.describe("incident ID; empty unless the note relates to an incident"),
   text,
   by: text,
-  atMs: timeMs.describe("its place on the time axis; 0: unknown"),
-  closedMs: timeMs.describe("0: open"),
-  isDraining: z.literal(true).exactOptional().describe("for a drain reason: jobs are still running there"),
+  atMs: timeMs.describe("the time that the note refers to; 0 if unknown"),
+  closedMs: timeMs.describe("when the note was closed; 0 while it is open"),
+  isDraining: z.literal(true).exactOptional().describe("set on a drain reason if jobs are still running on the host"),
 }) satisfies z.ZodType<Note>;
 
-export const alertsAnswer = new JsonAnswer("alerts", {
+export const alertsResponse = new JsonResponse("alerts", {
   alerts: z.array(alert),
-  incidents: z.array(incident).describe("alerts that began together"),
+  incidents: z.array(incident).describe("groups of alerts that began together"),
   silences: z.array(silence),
-  notes: z
-    .array(note)
-    .default([])
-    .describe("by people, and the scheduler's reasons for draining hosts; open ones first"),
-  events: z.array(event).describe("newest first"),
+  notes: z.array(note).default([]).describe("user notes and the scheduler's drain reasons, with open notes first"),
+  events: z.array(event).describe("events, newest first"),
 });
-export type Alerts = Frozen<z.output<typeof alertsAnswer.schema>>;
+export type Alerts = DeepReadonly<z.output<typeof alertsResponse.schema>>;
 
 const trigger = z.object({
   name: text,
   severity,
-  condition: text.describe("PromQL, with $limit if hosts have different limits"),
-  recover: text.describe("PromQL; empty if an alert ends with the condition"),
+  condition: text.describe("PromQL condition; contains the placeholder $limit if the limit varies by host"),
+  recover: text.describe("PromQL recovery condition; empty if an alert is resolved as soon as the condition is false"),
   forMs: z.number().describe("how long the condition must hold"),
-  group: text.exactOptional().describe("of a Prometheus rule"),
-  runbook: text.exactOptional().describe("an address, or the path of a page of Grate"),
+  group: text.exactOptional().describe("rule group name, for Prometheus rules"),
+  runbook: text.exactOptional().describe("runbook URL, or the path of a Grate page"),
   nearest: z
     .object({
-      measure: text.describe("PromQL that is compared with the limit"),
+      measure: text.describe("PromQL expression whose value is compared with the limit"),
       units: text,
       value: quantity,
       limit: quantity,
-      share: quantity.describe("how close the value is to the limit; 1: reached"),
+      share: quantity.describe("how close the value is to the limit; 1 means that the limit has been reached"),
       labels: pairs,
     })
     .exactOptional()
-    .describe("the series closest to its limit; absent if several comparisons decide"),
+    .describe("the series closest to its limit; absent if the condition has several comparisons"),
 });
 
 const recording = z.object({ name: text, expression: text, group: text, intervalMs: z.number(), labels: pairs });
 
-export const triggersAnswer = new JsonAnswer("triggers", {
+export const triggersResponse = new JsonResponse("triggers", {
   triggers: z.array(trigger),
-  receivers: count.describe("of notifications; 0: nobody is notified"),
+  receivers: count.describe("number of notification receivers; if 0, no notifications are sent"),
   recordings: z.array(recording).exactOptional(),
 });
-triggersAnswer.schema satisfies z.ZodType<TriggerList>;
+triggersResponse.schema satisfies z.ZodType<TriggerList>;
 
 const source = z.object({
   name: text,
   type: text,
   state: z.enum(["starting", "ok", "failing", "stopped"]),
-  message: text.describe("the last error; empty while all is well"),
-  lastFrameMs: timeMs.describe("0: none yet"),
+  message: text.describe("the most recent error; empty while healthy"),
+  lastFrameMs: timeMs.describe("time of the most recent frame; 0 if there is none yet"),
   frames: count,
-  failures: count.describe("polls or reads that failed since the start"),
-  malformed: count.describe("hosts, metrics or datagrams that were malformed, since the start"),
-  skewMs: z.number().describe("its clock minus the collector's"),
+  failures: count.describe("number of failed polls or reads since startup"),
+  malformed: count.describe("number of malformed hosts, metrics or datagrams since startup"),
+  skewMs: z.number().describe("offset of the source's clock from the collector's clock"),
   address: text,
   hosts: count.exactOptional(),
 }) satisfies z.ZodType<SourceHealth>;
@@ -164,12 +170,18 @@ const clusterStatus = z.object({
   name: text,
   hostsUp: count,
   hostsDown: count,
-  hostsUnknown: count.default(0).describe("they were up when its sources last answered"),
-  metrics: count.describe("distinct metrics seen"),
-  frame: count.describe("newest frame that touched it; 0: none yet"),
+  hostsUnknown: count.default(0).describe("number of hosts that were up when the cluster's sources last responded"),
+  metrics: count.describe("number of distinct metrics seen"),
+  frame: count.describe("most recent frame that updated the cluster; 0 if there is none yet"),
   frameTimeMs: timeMs,
-  answeredMs: timeMs.optional().describe("when its sources last answered; absent if hosts report on their own"),
-  silentSources: z.array(text).readonly().optional().describe("its sources while none of them answers"),
+  answeredMs: timeMs
+    .optional()
+    .describe("when the cluster's sources last responded; absent if hosts push their own values"),
+  silentSources: z
+    .array(text)
+    .readonly()
+    .optional()
+    .describe("the cluster's sources; present only if none of them is responding"),
 });
 
 const summariesStatus = z.object({
@@ -177,39 +189,41 @@ const summariesStatus = z.object({
   name: text,
   source: text,
   hostsUp: count,
-  hostsDown: count.describe("all of them if the summaries were not renewed in time"),
-  metrics: count.describe("metrics with a sum"),
-  timeMs: timeMs.describe("when they were read"),
+  hostsDown: count.describe("number of hosts that are down; all hosts count as down if the summaries are stale"),
+  metrics: count.describe("number of metrics that have a sum"),
+  timeMs: timeMs.describe("when the summaries were read"),
 });
 
 const stores = z.array(
   z.object({
     name: text,
     isFailing: z.boolean(),
-    behindMs: z.number().describe("age of the oldest sample that is not stored yet"),
+    behindMs: z.number().describe("age of the oldest sample that has not been stored yet"),
   }) satisfies z.ZodType<StoreStatus>,
 );
 const receivers = z.array(
   z.object({ name: text, isFailing: z.boolean(), queued: count }) satisfies z.ZodType<ReceiverStatus>,
 );
 
-export const statusAnswer = new JsonAnswer("status", {
-  version: text.describe("of the program"),
+export const statusResponse = new JsonResponse("status", {
+  version: text.describe("Grate version"),
   startedMs: timeMs,
   uptimeMs: z.number(),
   frame: count.describe("number of the newest frame"),
   sources: z.array(source),
   clusters: z.array(clusterStatus),
-  summaries: z.array(summariesStatus).optional().describe("clusters and grids of which only summaries are known"),
+  summaries: z.array(summariesStatus).optional().describe("clusters and grids for which only summaries are available"),
   stores,
   receivers,
-  faultCount: count.describe("problems that keep the collector from working; the control port has the details"),
+  faultCount: count.describe(
+    "number of problems that prevent the collector from working; the control port has the details",
+  ),
   noteCount: count,
 });
-export type Status = Frozen<z.output<typeof statusAnswer.schema>>;
-export type ClusterStatus = Frozen<z.output<typeof clusterStatus>>;
-/** A grid or cluster known only by summaries. */
-export type SummariesStatus = Frozen<z.output<typeof summariesStatus>>;
+export type Status = DeepReadonly<z.output<typeof statusResponse.schema>>;
+export type ClusterStatus = DeepReadonly<z.output<typeof clusterStatus>>;
+/** A grid or cluster for which only summaries are available. */
+export type SummariesStatus = DeepReadonly<z.output<typeof summariesStatus>>;
 
 const metricMeta = z.object({
   name: text,
@@ -223,24 +237,31 @@ const metricMeta = z.object({
 
 const clusterMetadata = z.object({
   name: text,
-  hosts: count.describe("of the current state, up or down"),
-  hostNames: z.array(text).describe("if requested"),
+  hosts: count.describe("number of known hosts, whether up or down"),
+  hostNames: z.array(text).describe("host names; empty unless requested"),
   metrics: z.array(
     z.object({
       name: text,
       kind: z.enum(["number", "text"]),
-      meta: metricMeta.optional().describe("as reported by the first host"),
-      hosts: count.describe("hosts that have a value at the moment"),
+      meta: metricMeta.optional().describe("metric metadata, as reported by the first host"),
+      hosts: count.describe("number of hosts that currently have a value"),
     }),
   ),
 });
-export type ClusterMetadata = Frozen<z.output<typeof clusterMetadata>>;
+export type ClusterMetadata = DeepReadonly<z.output<typeof clusterMetadata>>;
 
-export const metadataAnswer = new JsonAnswer("metadata", { clusters: z.array(clusterMetadata) });
+export const metadataResponse = new JsonResponse("metadata", { clusters: z.array(clusterMetadata) });
 
-/** JSON Schema of all JSON answers, by verb. */
-export function jsonSchemas(): string {
-  const answers = [alertsAnswer, triggersAnswer, statusAnswer, metadataAnswer, differenceAnswer, pickAnswer];
-  const schemas = answers.map(({ verb, schema }) => [verb, z.toJSONSchema(schema, { io: "input" })]);
+/** Returns the JSON Schemas of all JSON responses, keyed by verb, as formatted text. */
+export function formatJsonSchemas(): string {
+  const responses = [
+    alertsResponse,
+    triggersResponse,
+    statusResponse,
+    metadataResponse,
+    differenceResponse,
+    pickResponse,
+  ];
+  const schemas = responses.map(({ verb, schema }) => [verb, z.toJSONSchema(schema, { io: "input" })]);
   return `${JSON.stringify(Object.fromEntries(schemas), undefined, 2)}\n`;
 }

@@ -1,25 +1,28 @@
 /**
- * The lists in Grate's documents: rows ("0-2 5"), values with runs ("16*40 8 -") and, in the same form, ages. Hosts of a
- * cluster have much in common, so most columns of metadata are a single run.
+ * The list formats in Grate's documents: rows ("0-2 5"), and run-length encoded values ("16*40 8 -") and ages. The
+ * hosts of a cluster have much in common, so most metadata columns are a single run.
  */
-import { DECIMALS_SHORTEST, decimalsOf, formatNumber, parseNumber } from "../../model/hosts/number-text.js";
-import { ExtensionError } from "./errors.js";
+import { countDecimals, DECIMALS_SHORTEST, formatNumber, parseNumber } from "../../model/hosts/number-text.js";
+import { ProtocolError } from "./errors.js";
 import { formatSeconds, parseSeconds } from "./seconds.js";
 
-/** Stands for "no value". */
+/** The token for a missing value. */
 export const MISSING = "-";
 
-/** Results that are not finite, as written by PromQL. */
+/** Non-finite results, spelled as in PromQL. */
 const NOT_FINITE: readonly (readonly [word: string, value: number])[] = [
   ["NaN", Number.NaN],
   ["Inf", Number.POSITIVE_INFINITY],
   ["-Inf", Number.NEGATIVE_INFINITY],
 ];
 
-/** The limit of toFixed. Only a faulty sender exceeds it. */
+/** Maximum number of decimals that toFixed accepts. Only a broken sender exceeds it. */
 const TO_FIXED_MAX = 100;
 
-/** @param rows ascending, without duplicates */
+/**
+ * Formats rows as a list of numbers and ranges, such as "0-2 5".
+ * @param rows ascending, without duplicates
+ */
 export function formatRows(rows: ArrayLike<number>): string {
   const parts: string[] = [];
   for (let i = 0; i < rows.length; ) {
@@ -32,8 +35,8 @@ export function formatRows(rows: ArrayLike<number>): string {
 }
 
 /**
- * @param limit rows must be below this, which limits how many a short text can claim
- * @returns rows, ascending, without duplicates
+ * Parses a list of numbers and ranges into ascending rows without duplicates.
+ * @param limit exclusive upper bound for rows, which also limits how many rows a short string can declare
  */
 export function parseRows(text: string, limit: number): Uint32Array {
   if (text === "") return new Uint32Array(0);
@@ -44,7 +47,9 @@ export function parseRows(text: string, limit: number): Uint32Array {
     const first = Number(match?.[1] ?? Number.NaN);
     const last = match?.[2] === undefined ? first : Number(match[2]);
     if (!(first >= next && last >= first && last < limit)) {
-      throw new ExtensionError(`${quote(part)} in a list of rows, expected rising numbers below ${limit}`);
+      throw new ProtocolError(
+        `invalid entry ${quote(part)} in a list of rows, expected ascending numbers below ${limit}`,
+      );
     }
     for (let row = first; row <= last; row++) rows.push(row);
     next = last + 1;
@@ -52,7 +57,7 @@ export function parseRows(text: string, limit: number): Uint32Array {
   return Uint32Array.from(rows);
 }
 
-/** Joins equal consecutive tokens into runs. */
+/** Run-length encodes consecutive equal tokens. */
 export class RunWriter {
   readonly #parts: string[] = [];
   #token = "";
@@ -76,29 +81,29 @@ export class RunWriter {
 
   #flush(): void {
     if (this.#count === 1) this.#parts.push(this.#token);
-    // A run of two is no shorter than two short tokens.
+    // The run form is never longer than the repeated tokens, even for a run of two.
     else if (this.#count > 1) this.#parts.push(`${this.#token}*${this.#count}`);
   }
 }
 
 /**
- * Reads a list with runs.
+ * Parses a run-length encoded list.
  * @param count expected number of entries
- * @param take receives each token with the index of its first entry, and the index after its last
+ * @param onRun called with each token and the start (inclusive) and end (exclusive) index of its run
  */
-function parseRuns(text: string, count: number, take: (token: string, from: number, to: number) => void): void {
+function parseRuns(text: string, count: number, onRun: (token: string, from: number, to: number) => void): void {
   let at = 0;
   for (const part of text === "" ? [] : text.split(" ")) {
     const star = part.indexOf("*");
     const token = star < 0 ? part : part.slice(0, star);
     const run = star < 0 ? 1 : parseCount(part.slice(star + 1));
     if (token === "" || !(run >= 1) || at + run > count) {
-      throw new ExtensionError(`${quote(part)} in a list, expected ${count} entries in all`);
+      throw new ProtocolError(`invalid entry ${quote(part)} in a list, expected ${count} entries in total`);
     }
-    take(token, at, at + run);
+    onRun(token, at, at + run);
     at += run;
   }
-  if (at !== count) throw new ExtensionError(`a list has ${at} entries, expected ${count}`);
+  if (at !== count) throw new ProtocolError(`a list has ${at} entries, expected ${count}`);
 }
 
 function parseCount(text: string): number {
@@ -106,8 +111,8 @@ function parseCount(text: string): number {
 }
 
 /**
- * Writes a number that can be read without losing a bit, with its original decimals if these do not cost precision.
- * "0.8899999856948853/2" is a number displayed with two decimals.
+ * Formats a number losslessly. If rounding to `decimals` would lose precision, the full value is written, followed by a
+ * slash and the number of decimals to display, as in "0.8899999856948853/2".
  */
 export function formatValue(value: number, decimals: number): string {
   if (!Number.isFinite(value)) return MISSING;
@@ -123,6 +128,7 @@ export interface NumberList {
   readonly decimals: Uint8Array;
 }
 
+/** Parses a list of exactly `count` values with their decimals. Missing values become NaN. */
 export function parseValues(text: string, count: number): NumberList {
   const values = new Float64Array(count);
   const decimals = new Uint8Array(count);
@@ -134,61 +140,69 @@ export function parseValues(text: string, count: number): NumberList {
     const slash = token.indexOf("/");
     const digits = slash < 0 ? token : token.slice(0, slash);
     const value = parseNumber(digits);
-    const shown = slash < 0 ? decimalsOf(digits) : Number(/^\d{1,3}$/.exec(token.slice(slash + 1))?.[0] ?? Number.NaN);
-    if (Number.isNaN(value) || !(shown <= DECIMALS_SHORTEST)) {
-      throw new ExtensionError(`${quote(token)} in a list of values, expected a number or ${MISSING}`);
+    const displayDecimals =
+      slash < 0 ? countDecimals(digits) : Number(/^\d{1,3}$/.exec(token.slice(slash + 1))?.[0] ?? Number.NaN);
+    if (Number.isNaN(value) || !(displayDecimals <= DECIMALS_SHORTEST)) {
+      throw new ProtocolError(`invalid entry ${quote(token)} in a list of values, expected a number or ${MISSING}`);
     }
     values.fill(value, from, to);
-    decimals.fill(shown, from, to);
+    decimals.fill(displayDecimals, from, to);
   });
   return { values, decimals };
 }
 
-/** Writes values with full precision and the shortest text. */
+/** Formats values as compactly as possible without losing precision. */
 export function formatValues(values: Float64Array): string {
   const runs = new RunWriter();
   for (const value of values) runs.push(formatValue(value, DECIMALS_SHORTEST));
   return runs.toString();
 }
 
-/** Results of a query. Unlike measured values, they may be NaN or infinite, which differs from missing. */
+/** Query results. Unlike measured values, they may be NaN or infinite, which is distinct from being missing. */
 export interface ResultList {
   readonly values: Float64Array;
   /** 1 if there is a value, 0 if not. */
   readonly present: Uint8Array;
 }
 
-/** @param present absent if there are no missing values */
+/** Formats query results as a run-length encoded list. `present` may be omitted if no values are missing. */
 export function formatResults({ values, present }: Partial<ResultList> & Pick<ResultList, "values">): string {
   const runs = new RunWriter();
   for (let i = 0; i < values.length; i++) {
     const value = values[i] as number;
     if (present?.[i] === 0) runs.push(MISSING);
-    else if (Number.isFinite(value)) runs.push(hundredthsText(value) ?? formatValue(value, DECIMALS_SHORTEST));
+    else if (Number.isFinite(value)) runs.push(formatHundredths(value) ?? formatValue(value, DECIMALS_SHORTEST));
     else runs.push(NOT_FINITE.find(([, number]) => Object.is(number, value))?.[0] ?? "");
   }
   return runs.toString();
 }
 
-/** Texts for 0.01 to 100, created when first needed. Most values are in this range, and there may be millions of them. */
+/**
+ * Cached strings for 0.01 to 100, created on first use. Most values are in this range, and there may be millions of
+ * them.
+ */
 const HUNDREDTHS: (string | undefined)[] = new Array(10_001);
 
-/** @returns undefined for all other values */
-function hundredthsText(value: number): string | undefined {
+/** Formats a multiple of 0.01 between 0.01 and 100 using the cache. Returns undefined for all other values. */
+function formatHundredths(value: number): string | undefined {
   const hundredths = Math.round(value * 100);
   if (hundredths / 100 !== value || hundredths <= 0 || hundredths >= HUNDREDTHS.length) return undefined;
-  const known = HUNDREDTHS[hundredths];
-  if (known !== undefined) return known;
+  const cached = HUNDREDTHS[hundredths];
+  if (cached !== undefined) return cached;
   const text = String(value);
   HUNDREDTHS[hundredths] = text;
   return text;
 }
 
-export function emptyResults(count: number): ResultList {
+/** Creates a list of `count` results that are all missing. */
+export function createEmptyResults(count: number): ResultList {
   return { values: new Float64Array(count), present: new Uint8Array(count) };
 }
 
-/** @param list receives the values; its length is the expected number, and it must be empty @returns the same list */
+/**
+ * Parses query results into `list` and returns it. The list must be empty, and its length is the expected number of
+ * values.
+ */
 export function parseResults(text: string, list: ResultList): ResultList {
   const { values, present } = list;
   if (parsePlainResults(text, values, present)) return list;
@@ -198,7 +212,9 @@ export function parseResults(text: string, list: ResultList): ResultList {
     if (token === MISSING) return;
     const value = NOT_FINITE.find(([word]) => word === token)?.[1] ?? parseNumber(token);
     if (Number.isNaN(value) && token !== "NaN") {
-      throw new ExtensionError(`${quote(token)} in a list of results, expected a number, NaN, Inf, -Inf or ${MISSING}`);
+      throw new ProtocolError(
+        `invalid entry ${quote(token)} in a list of results, expected a number, NaN, Inf, -Inf or ${MISSING}`,
+      );
     }
     values.fill(value, from, to);
     present.fill(1, from, to);
@@ -212,13 +228,17 @@ const MINUS = 0x2d;
 const POINT = 0x2e;
 const ZERO = 0x30;
 const NINE = 0x39;
-/** A decimal number with this many digits is an exact integer divided by a power of ten, which is rounded like Number(). */
+/**
+ * Maximum number of digits on the fast path. Up to this length, the digits form an exact integer, so dividing by a
+ * power of ten gives the same result as Number().
+ */
 const DIGITS_MAX = 15;
-const POWERS = Float64Array.from({ length: DIGITS_MAX }, (_, power) => Number(`1e${power}`));
+const POWERS_OF_TEN = Float64Array.from({ length: DIGITS_MAX }, (_, power) => Number(`1e${power}`));
 
 /**
- * Reads simple lists, which nearly all are, in one pass and without creating a string for each value.
- * @returns false for any other list, valid or not; the contents of the arrays are then undefined
+ * Fast path that parses a list of plain numbers in one pass, without creating a string for each value. It handles
+ * nearly all lists.
+ * @returns false for any other list, valid or not; the contents of the arrays are then unspecified
  */
 function parsePlainResults(text: string, values: Float64Array, present: Uint8Array): boolean {
   const { length } = text;
@@ -255,9 +275,9 @@ function parsePlainResults(text: string, values: Float64Array, present: Uint8Arr
       entry += run;
       continue;
     }
-    const absolute = pointAt < 0 ? digits : digits / (POWERS[end - pointAt - 1] as number);
+    const absolute = pointAt < 0 ? digits : digits / (POWERS_OF_TEN[end - pointAt - 1] as number);
     const value = isNegative ? -absolute : absolute;
-    // Most runs have one entry, for which fill() would take longer than everything else.
+    // Most runs have a single entry, for which the overhead of fill() would dominate.
     for (const after = entry + run; entry < after; entry++) {
       values[entry] = value;
       present[entry] = 1;
@@ -266,21 +286,21 @@ function parsePlainResults(text: string, values: Float64Array, present: Uint8Arr
   return entry === values.length;
 }
 
-/** Writes ages in seconds before a base; negative for later times. */
+/** Formats times as ages in seconds before a base; later times are negative. */
 export function formatAges(timesMs: ArrayLike<number>, baseMs: number): string {
   const runs = new RunWriter();
   for (let i = 0; i < timesMs.length; i++) runs.push(formatSeconds(baseMs - (timesMs[i] as number)));
   return runs.toString();
 }
 
-/** @returns times, epoch ms */
+/** Parses a list of ages in seconds before `baseMs` into times in epoch ms. */
 export function parseAges(text: string, count: number, baseMs: number): Float64Array {
   const timesMs = new Float64Array(count);
-  parseRuns(text, count, (token, from, to) => timesMs.fill(baseMs - seconds(token), from, to));
+  parseRuns(text, count, (token, from, to) => timesMs.fill(baseMs - parseSecondsToken(token), from, to));
   return timesMs;
 }
 
-/** Writes the distance from each time to the next, in seconds; one entry fewer than there are times. */
+/** Formats the intervals between consecutive times, in seconds. For n times, there are n - 1 entries. */
 export function formatSteps(timesMs: ArrayLike<number>): string {
   const runs = new RunWriter();
   for (let i = 1; i < timesMs.length; i++) {
@@ -289,20 +309,24 @@ export function formatSteps(timesMs: ArrayLike<number>): string {
   return runs.toString();
 }
 
-/** @param count number of times, including the first */
+/**
+ * Parses a list of intervals in seconds into times in epoch ms.
+ * @param count number of times, including the first
+ */
 export function parseSteps(text: string, count: number, firstMs: number): Float64Array {
   const timesMs = new Float64Array(count);
   if (count > 0) timesMs[0] = firstMs;
   parseRuns(text, Math.max(0, count - 1), (token, from, to) => {
-    const stepMs = seconds(token);
+    const stepMs = parseSecondsToken(token);
     for (let i = from; i < to; i++) timesMs[i + 1] = (timesMs[i] as number) + stepMs;
   });
   return timesMs;
 }
 
-function seconds(token: string): number {
+function parseSecondsToken(token: string): number {
   const valueMs = parseSeconds(token);
-  if (Number.isNaN(valueMs)) throw new ExtensionError(`${quote(token)} in a list of times, expected seconds`);
+  if (Number.isNaN(valueMs))
+    throw new ProtocolError(`invalid entry ${quote(token)} in a list of times, expected seconds`);
   return valueMs;
 }
 

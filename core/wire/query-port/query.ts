@@ -1,16 +1,16 @@
-/** The answer to `query`: the results of a PromQL expression at one or several points in time. */
-import { type DocumentFacts, openDocument, openTag, textTag, writeDocument } from "./document.js";
+/** The response to `query`: the results of a PromQL expression at one or more points in time. */
+import { type DocumentFacts, formatOpenTag, formatTextTag, openDocument, writeDocument } from "./document.js";
 import type { XmlElement } from "./element.js";
-import { ExtensionError } from "./errors.js";
-import { emptyResults, formatResults, formatSteps, parseResults, parseSteps, type ResultList } from "./lists.js";
+import { ProtocolError } from "./errors.js";
+import { createEmptyResults, formatResults, formatSteps, parseResults, parseSteps, type ResultList } from "./lists.js";
 import { formatSeconds } from "./seconds.js";
 import { openSeries, readSeriesName, type SeriesName, type SeriesToWrite } from "./series.js";
 
-/** Points in time, evenly spaced. */
+/** Evenly spaced evaluation times. */
 export interface QuerySteps {
-  /** Epoch ms. */
+  /** The first evaluation time, epoch ms. */
   readonly startMs: number;
-  /** Positive, even if there is only one. */
+  /** Interval between evaluations. Always positive, even if there is only one evaluation. */
   readonly stepMs: number;
   readonly count: number;
 }
@@ -18,14 +18,14 @@ export interface QuerySteps {
 /** A series with one value for each step. */
 export interface ResultSeries extends SeriesName, ResultList {}
 
-interface Sampled {
-  /** Ascending, epoch ms. */
+interface Samples {
+  /** Sample timestamps in ascending order, epoch ms. */
   readonly timesMs: Float64Array;
   readonly values: Float64Array;
 }
 
-/** A series of samples with their own times. */
-export interface SampledSeries extends SeriesName, Sampled {}
+/** A series whose samples have their own timestamps. */
+export interface SampledSeries extends SeriesName, Samples {}
 
 export type QueryValue =
   | { readonly kind: "vector"; readonly series: readonly ResultSeries[] }
@@ -41,19 +41,20 @@ export interface QueryDocument extends DocumentFacts, QueryResult {}
 
 type ValueToWrite =
   | { readonly kind: "vector"; readonly series: Iterable<SeriesToWrite & ResultList> }
-  | { readonly kind: "matrix"; readonly series: Iterable<SeriesToWrite & Sampled> }
+  | { readonly kind: "matrix"; readonly series: Iterable<SeriesToWrite & Samples> }
   | Exclude<QueryValue, { kind: "vector" | "matrix" }>;
 
 /** Maximum number of values in a document, including missing ones. */
 export const RESULT_VALUES_MAX = 2 ** 22;
 
+/** Writes the response to `query`, with one chunk per series. */
 export function writeQuery(facts: DocumentFacts, steps: QuerySteps, value: ValueToWrite): Generator<string> {
   return writeDocument(facts, writeBody(steps, value));
 }
 
 function* writeBody({ startMs, stepMs, count }: QuerySteps, value: ValueToWrite): Generator<string> {
   const steps = { START: formatSeconds(startMs), STEP: formatSeconds(stepMs), COUNT: count };
-  yield `${openTag("QUERY", { KIND: value.kind, ...steps })}\n`;
+  yield `${formatOpenTag("QUERY", { KIND: value.kind, ...steps })}\n`;
   switch (value.kind) {
     case "vector":
       for (const series of value.series) yield `${openSeries(series)}<V>${formatResults(series)}</V></SERIES>\n`;
@@ -65,22 +66,25 @@ function* writeBody({ startMs, stepMs, count }: QuerySteps, value: ValueToWrite)
       yield `<V>${formatResults({ values: value.values })}</V>\n`;
       break;
     case "string":
-      yield `${textTag("V", {}, value.text)}\n`;
+      yield `${formatTextTag("V", {}, value.text)}\n`;
   }
   yield "</QUERY>\n";
 }
 
-function writeSamples(series: SeriesToWrite & Sampled): string {
+function writeSamples(series: SeriesToWrite & Samples): string {
   const { timesMs, values } = series;
   const open = openSeries(series, { COUNT: timesMs.length, START: formatSeconds(timesMs[0] ?? 0) });
   return `${open}<STEPS>${formatSteps(timesMs)}</STEPS><V>${formatResults({ values })}</V></SERIES>\n`;
 }
 
-/** @throws ExtensionError, RejectedError like the other readers */
+/**
+ * Parses the response to `query`.
+ * @throws ProtocolError for an incomplete or invalid document, RejectedError for an error response
+ */
 export function readQuery(document: string): QueryDocument {
   const { facts, body } = openDocument(document, "QUERY");
   const stepMs = body.ms("STEP");
-  if (stepMs <= 0) throw new ExtensionError("<QUERY> with a STEP that is not positive");
+  if (stepMs <= 0) throw new ProtocolError("STEP in <QUERY> must be positive");
   const count = body.count("COUNT", RESULT_VALUES_MAX);
   return { ...facts, startMs: body.ms("START"), stepMs, count, value: readValue(body, count) };
 }
@@ -93,46 +97,46 @@ function readValue(body: XmlElement, count: number): QueryValue {
     case "matrix":
       return { kind, series: readSamples(body) };
     case "scalar":
-      return { kind, values: parseResults(body.need("V").text, emptyResults(count)).values };
+      return { kind, values: parseResults(body.required("V").text, createEmptyResults(count)).values };
     case "string":
-      return { kind, text: body.need("V").text };
+      return { kind, text: body.required("V").text };
     default:
-      throw new ExtensionError(
-        `<QUERY> with KIND ${JSON.stringify(kind.slice(0, 40))}, expected vector, matrix, scalar or string`,
+      throw new ProtocolError(
+        `<QUERY> has KIND ${JSON.stringify(kind.slice(0, 40))}, expected vector, matrix, scalar or string`,
       );
   }
 }
 
 function readSeries(body: XmlElement, count: number): ResultSeries[] {
   const elements = [...body.all("SERIES")];
-  // Runs let a short text claim many values.
+  // Limit the total, because run-length encoding lets a short document declare a huge number of values.
   if (elements.length * count > RESULT_VALUES_MAX) {
-    throw new ExtensionError(
-      `<QUERY> with ${elements.length} series of ${count} values, at most ${RESULT_VALUES_MAX} are read`,
+    throw new ProtocolError(
+      `<QUERY> has ${elements.length} series of ${count} values, which exceeds the limit of ${RESULT_VALUES_MAX} values`,
     );
   }
-  // Allocated once for all series, because creating a thousand small arrays takes longer than reading their numbers.
+  // Allocate once for all series, because creating a thousand small arrays takes longer than parsing their numbers.
   const values = new Float64Array(elements.length * count);
   const present = new Uint8Array(elements.length * count);
   return elements.map((element, i) => {
-    const own = [i * count, (i + 1) * count] as const;
-    const list = { values: values.subarray(...own), present: present.subarray(...own) };
-    parseResults(element.need("V").text, list);
+    const range = [i * count, (i + 1) * count] as const;
+    const list = { values: values.subarray(...range), present: present.subarray(...range) };
+    parseResults(element.required("V").text, list);
     return { ...readSeriesName(element), ...list };
   });
 }
 
 function readSamples(body: XmlElement): SampledSeries[] {
-  let left = RESULT_VALUES_MAX;
+  let remaining = RESULT_VALUES_MAX;
   return [...body.all("SERIES")].map((element) => {
-    // Runs let a short text claim many values.
-    const count = element.count("COUNT", left);
-    left -= count;
-    const timesMs = parseSteps(element.need("STEPS").text, count, element.ms("START"));
+    // Limit the count, because run-length encoding lets a short document declare a huge number of values.
+    const count = element.count("COUNT", remaining);
+    remaining -= count;
+    const timesMs = parseSteps(element.required("STEPS").text, count, element.ms("START"));
     return {
       ...readSeriesName(element),
       timesMs,
-      values: parseResults(element.need("V").text, emptyResults(count)).values,
+      values: parseResults(element.required("V").text, createEmptyResults(count)).values,
     };
   });
 }

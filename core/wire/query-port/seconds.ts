@@ -1,8 +1,8 @@
 /** Times and durations in Grate's documents are in seconds, as in Ganglia, with up to three decimals. */
 
-const SHAPE = /^-?\d{1,12}(?:\.\d{1,9})?$/;
+const SECONDS_PATTERN = /^-?\d{1,12}(?:\.\d{1,9})?$/;
 
-/** @param valueMs milliseconds, rounded to a whole one */
+/** Formats milliseconds as seconds, after rounding to a whole millisecond. */
 export function formatSeconds(valueMs: number): string {
   const wholeMs = Math.round(valueMs);
   // Adding 0 converts -0 to 0.
@@ -10,7 +10,7 @@ export function formatSeconds(valueMs: number): string {
   return (wholeMs / 1_000).toFixed(3).replace(/0+$/, "");
 }
 
-/** @returns whole milliseconds; NaN if the text is not a number of seconds */
+/** Parses seconds into whole milliseconds. Returns NaN if the text is not a number of seconds. */
 export function parseSeconds(text: string): number {
-  return SHAPE.test(text) ? Math.round(Number(text) * 1_000) + 0 : Number.NaN;
+  return SECONDS_PATTERN.test(text) ? Math.round(Number(text) * 1_000) + 0 : Number.NaN;
 }

@@ -1,9 +1,16 @@
-/** The answer to `series`: names and labels of series. */
-import { type Attributes, type DocumentFacts, emptyTag, openDocument, openTag, writeDocument } from "./document.js";
+/** The response to `series`: the names and labels of series. */
+import {
+  type Attributes,
+  type DocumentFacts,
+  formatEmptyTag,
+  formatOpenTag,
+  openDocument,
+  writeDocument,
+} from "./document.js";
 import type { XmlElement } from "./element.js";
-import { ExtensionError } from "./errors.js";
+import { ProtocolError } from "./errors.js";
 
-/** Labels to write, without duplicate names, such as a Map. */
+/** A collection of labels to write, such as a Map. Names must be unique. */
 export interface LabelEntries {
   entries(): Iterable<readonly [name: string, value: string]>;
 }
@@ -22,35 +29,40 @@ export interface SeriesDocument extends DocumentFacts {
   readonly series: readonly SeriesName[];
 }
 
-/** Maximum number of labels; a valid series has fewer. */
+/** Maximum number of labels per series. Valid series stay below this limit. */
 const LABELS_MAX = 256;
 
+/** Writes the response to `series`, with one chunk per series. */
 export function writeSeriesNames(facts: DocumentFacts, series: Iterable<SeriesToWrite>): Generator<string> {
   return writeDocument(facts, writeBody(series));
 }
 
 function* writeBody(series: Iterable<SeriesToWrite>): Generator<string> {
   yield "<NAMES>\n";
-  for (const one of series) yield `${openSeries(one)}</SERIES>\n`;
+  for (const entry of series) yield `${openSeries(entry)}</SERIES>\n`;
   yield "</NAMES>\n";
 }
 
-/** @returns an open tag, followed by its labels */
-export function openSeries({ name, labels }: SeriesToWrite, more: Attributes = {}): string {
-  let text = openTag("SERIES", { NAME: name, ...more });
-  for (const [label, value] of labels.entries()) text += emptyTag("LABEL", { NAME: label, VAL: value });
+/** Formats the opening tag of a SERIES, followed by its labels. */
+export function openSeries({ name, labels }: SeriesToWrite, extraAttributes: Attributes = {}): string {
+  let text = formatOpenTag("SERIES", { NAME: name, ...extraAttributes });
+  for (const [label, value] of labels.entries()) text += formatEmptyTag("LABEL", { NAME: label, VAL: value });
   return text;
 }
 
-/** @throws ExtensionError, RejectedError like the other readers */
+/**
+ * Parses the response to `series`.
+ * @throws ProtocolError for an incomplete or invalid document, RejectedError for an error response
+ */
 export function readSeriesNames(document: string): SeriesDocument {
   const { facts, body } = openDocument(document, "NAMES");
   return { ...facts, series: [...body.all("SERIES")].map(readSeriesName) };
 }
 
+/** Reads the metric name and labels of a SERIES element. */
 export function readSeriesName(element: XmlElement): SeriesName {
   const labels = new Map<string, string>();
   for (const label of element.all("LABEL")) labels.set(label.string("NAME"), label.string("VAL"));
-  if (labels.size > LABELS_MAX) throw new ExtensionError(`<SERIES> with more than ${LABELS_MAX} labels`);
+  if (labels.size > LABELS_MAX) throw new ProtocolError(`<SERIES> has more than ${LABELS_MAX} labels`);
   return { name: element.string("NAME"), labels };
 }

@@ -1,17 +1,17 @@
-/** Grids and clusters known only by summaries, as part of the answer to `changes`. */
+/** The part of the `changes` response that covers summary-only grids and clusters. */
 import type { ClusterFacts } from "../../model/hosts/host.js";
 import { UNSPECIFIED } from "../../model/hosts/host.js";
 import { isMetricType, isSlope } from "../../model/hosts/metric.js";
 import type { MetricSum, ReportedSummary } from "../../model/hosts/summary.js";
-import { emptyTag, openTag, yesNo } from "./document.js";
+import { formatEmptyTag, formatOpenTag, formatYesNo } from "./document.js";
 import type { XmlElement } from "./element.js";
 import { formatValue, parseValues } from "./lists.js";
 import { formatSeconds } from "./seconds.js";
 
-/** The changes of one of them to write. */
+/** The changes to write for one summary-only grid or cluster. */
 export interface SummariesChanges {
   readonly summaries: ReportedSummary;
-  /** The reader does not have its metrics yet. */
+  /** Whether to include the metric sums, because the reader does not have them yet. */
   readonly full: boolean;
 }
 
@@ -21,18 +21,19 @@ export interface SummariesDelta extends Omit<ReportedSummary, "summary"> {
   readonly hostsUp: number;
   readonly hostsDown: number;
   /**
-   * Each replaces the previous one with this name. The metadata are those that Ganglia includes in sums: type, units and
-   * slope.
+   * Each sum replaces the previous sum with the same name. The metadata is limited to what Ganglia includes in sums:
+   * type, units and slope.
    */
   readonly metrics: readonly MetricSum[];
 }
 
+/** Writes a SUMMARY element, including its sums only if `full` is set. */
 export function writeSummaries({ summaries, full }: SummariesChanges): string {
   const isGrid = summaries.kind === "grid";
-  const open = openTag("SUMMARY", {
+  const open = formatOpenTag("SUMMARY", {
     KIND: summaries.kind,
     NAME: summaries.name,
-    FULL: yesNo(full),
+    FULL: formatYesNo(full),
     SOURCE: summaries.source,
     AUTHORITY: isGrid ? summaries.authority : undefined,
     OWNER: isGrid ? undefined : summaries.facts.owner,
@@ -47,7 +48,7 @@ export function writeSummaries({ summaries, full }: SummariesChanges): string {
 }
 
 function writeSum({ meta, sum, num, decimals }: MetricSum): string {
-  return `${emptyTag("METRICS", {
+  return `${formatEmptyTag("METRICS", {
     NAME: meta.name,
     SUM: formatValue(sum, decimals),
     NUM: num,
@@ -57,7 +58,7 @@ function writeSum({ meta, sum, num, decimals }: MetricSum): string {
   })}\n`;
 }
 
-/** @returns undefined for a kind of a later version */
+/** Parses a SUMMARY element. Returns undefined if its kind was added in a newer version. */
 export function readSummaries(element: XmlElement): SummariesDelta | undefined {
   const kind = element.string("KIND");
   if (kind !== "grid" && kind !== "cluster") return undefined;
@@ -81,7 +82,7 @@ export function readSummaries(element: XmlElement): SummariesDelta | undefined {
   };
 }
 
-/** @returns undefined for a type or slope of a later version, or an invalid sum */
+/** Parses a METRICS element. Returns undefined if the sum is invalid, or its type or slope is not recognised. */
 function readSum(element: XmlElement): MetricSum | undefined {
   const type = element.string("TYPE");
   const slope = element.string("SLOPE");

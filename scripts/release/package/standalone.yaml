@@ -2,10 +2,10 @@
 # After a change: grate check /etc/grate/grate.yaml && systemctl reload grate-collector
 sources:
   - { name: self, type: sensor, cluster: local }
-  # Any gmond or gmetad of a cluster; then use the trigger pack "cluster" below.
+  # To monitor a cluster, add any of its gmonds or gmetads, and use the trigger pack "cluster" below.
   # - { name: cluster, type: ganglia-xml, address: "10.0.0.1:8649" }
 trigger-packs: [machine]
 
-# Without a receiver, alerts only appear on the pages. To test it: grate notify-test ops
+# Without a receiver, alerts appear only in the web interface. To test the receiver: grate notify-test ops
 # receivers:
 #   ops: { type: email, smtp: "smtp://mail.example.org:25", from: grate@example.org, to: [root@example.org] }

@@ -1,7 +1,10 @@
-/** Addresses on the channel: which ones are groups, and which are the same host. */
+/** Recognises multicast addresses, and different forms of the same address. */
 import { isIPv4, isIPv6 } from "node:net";
 
-/** @param host a numeric address, IPv6 without brackets, with or without a zone */
+/**
+ * Checks whether an address is a multicast group.
+ * @param host a numeric address, IPv6 without brackets, with or without a zone
+ */
 export function isMulticast(host: string): boolean {
   if (isIPv4(host)) {
     const first = Number(host.slice(0, host.indexOf(".")));
@@ -13,11 +16,11 @@ export function isMulticast(host: string): boolean {
 const MAPPED_PREFIX = "::ffff:";
 
 /**
- * @returns one key for all forms of an address: an IPv6 socket shows IPv4 hosts as mapped addresses, and gmond omits the
- * interface of link-local ones
+ * Returns the same key for all forms of an address: an IPv6 socket reports IPv4 hosts as mapped addresses, and gmond
+ * omits the interface from link-local ones.
  * @param address may also be a name; anything but IPv6 is returned unchanged
  */
-export function addressKey(address: string): string {
+export function toAddressKey(address: string): string {
   if (!address.includes(":")) return address;
   const zone = address.indexOf("%");
   const plain = (zone < 0 ? address : address.slice(0, zone)).toLowerCase();

@@ -1,57 +1,57 @@
-/**
- * The hosts on the channel. Like gmond, we ignore the name in an ordinary packet and identify its host by the source address,
- * shown under its reverse DNS name; only spoofed packets name their host. So a host is the same whether it comes from packets
- * or from documents.
- *
- * While a name is being looked up the host's packets wait, up to a limit.
- */
 import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
 import { DEFAULT_HOST_TMAX_S, type HostFacts } from "../../../core/model/hosts/host.js";
-import { nameFault } from "../../../core/model/hosts/names.js";
-import { addressKey } from "./addresses.js";
+import { findNameProblem } from "../../../core/model/hosts/names.js";
+import { toAddressKey } from "./addresses.js";
 import type { HeldPacket, ListenerHost } from "./listener-host.js";
 
 export interface HostLimits {
   readonly hostsMax: number;
-  /** Packets of all hosts that wait for names; further ones are dropped. */
+  /** Maximum number of packets waiting for names, across all hosts; additional packets are dropped. */
   readonly heldMax: number;
 }
 
 /**
- * As many hosts as an index holds, and the packets that 1,000 hosts send in the first five seconds after a restart of all
- * gmonds, the longest that a name may take: some 10 MB.
+ * Default limits. hostsMax matches the capacity of an index. heldMax (about 10 MB) covers the packets that 1,000 hosts
+ * send in the first five seconds after all gmonds restart; a name lookup never takes longer than five seconds.
  */
 export const DEFAULT_HOST_LIMITS: HostLimits = Object.freeze({ hostsMax: 65_536, heldMax: 20_000 });
 
 /**
- * How often names that we looked up are compared with those of documents, in ticks of a second. A duplicate host must disappear
- * before it counts as down, which takes 80 s.
+ * How often resolved names are compared with the names in documents, in one-second ticks. A duplicate host must be
+ * removed before it counts as down, which happens after 80 s.
  */
 const REVIEW_TICKS = 10;
 
-/** DMAX of a host that turned out to be a duplicate, so that its cluster soon forgets it. */
+/** The DMAX assigned to a host that turns out to be a duplicate, so that it soon expires from its cluster. */
 const WITHDRAWN_DMAX_S = 1;
 
 export interface HostEvents {
-  /** The host now has a name and a row, so its waiting packets can be processed. */
+  /** Called when the host has a name and a row, so that its held packets can be processed. */
   onNamed(host: ListenerHost, held: readonly HeldPacket[]): void;
-  /** The host was forgotten, and nothing about it may be used any more. */
+  /** Called when a host has been removed. Its state must not be used afterwards. */
   onForgotten(host: ListenerHost): void;
 }
 
-/** Where names come from. Neither promise may reject. */
+/** Provides host names. Its methods must never reject. */
 export interface NameSource {
-  /** Resolves once documents have had time to provide names; only then is nameOf called. */
+  /** Resolves once the initial metadata poll has had time to provide host names. lookUp is not called before then. */
   ready(): Promise<void>;
-  /** @returns the name of an address, undefined if it has none */
-  nameOf(ip: string): Promise<string | undefined>;
+  /** Resolves to the name of an address, or to undefined if it has none. */
+  lookUp(ip: string): Promise<string | undefined>;
 }
 
-/** Replaces the name if several hosts of the cluster have the address. No host has an empty name. */
+/** Placeholder name for an address that several hosts in the cluster share. No real host has an empty name. */
 const AMBIGUOUS = "";
 
+/**
+ * Tracks the hosts on the channel. Like gmond, we ignore the name in an ordinary packet, identify its host by the
+ * source address, and show it under its reverse DNS name; only spoofed packets specify the host name. A host therefore
+ * has the same identity in packets and in documents.
+ *
+ * While a name is being looked up, the host's packets are held, up to a limit.
+ */
 export class ListenerHosts {
-  /** Packets dropped because of a limit or a name that is rejected. */
+  /** Number of packets dropped because of a limit or a rejected name. */
   dropped = 0;
   readonly #index: ClusterIndex;
   readonly #source: string;
@@ -59,9 +59,9 @@ export class ListenerHosts {
   readonly #events: HostEvents;
   readonly #limits: HostLimits;
   readonly #hosts = new Map<string, ListenerHost>();
-  /** Packets that wait for a name. */
+  /** Number of packets waiting for a name. */
   held = 0;
-  /** Names of the index's hosts by their addresses, as of one of its versions. */
+  /** Names of the index's hosts by address, as of #indexedVersion. */
   #nameByIp = new Map<string, string>();
   #indexedVersion = -1;
   #indexedRows = 0;
@@ -84,7 +84,7 @@ export class ListenerHosts {
     this.#limits = limits;
   }
 
-  /** @returns the host if it is known; undefined if it is not, or was forgotten by its cluster */
+  /** Returns the host, or undefined if it is unknown or has been removed from the cluster's index. */
   find(key: string): ListenerHost | undefined {
     const host = this.#hosts.get(key);
     if (host === undefined || host.row === NONE) return host;
@@ -93,34 +93,34 @@ export class ListenerHosts {
     return undefined;
   }
 
-  /** @returns the host if it has a node sensor */
-  sensorOf(name: string): ListenerHost | undefined {
+  /** Returns the host with this name, if it has a node sensor. */
+  findSensor(name: string): ListenerHost | undefined {
     for (const host of this.#hosts.values()) if (host.name === name && host.sensorPort !== 0) return host;
     return undefined;
   }
 
   /**
-   * Adds a host that is named by its packet. A name from documents takes precedence, as gmond also keeps the name of a host
-   * whose address it knows.
-   * @returns undefined if there is no room or the name is rejected
+   * Adds a host whose packet specifies its name. A name from an XML document takes precedence, just as gmond keeps the
+   * existing name of a known address.
+   * @returns undefined if the host limit is reached or the name is rejected
    */
-  admitNamed(key: string, name: string): ListenerHost | undefined {
+  addNamed(key: string, name: string): ListenerHost | undefined {
     const host = this.#add(key, true);
     if (host === undefined) return undefined;
-    return this.#place(host, this.#knownName(key) ?? name) ? host : undefined;
+    return this.#assignRow(host, this.#findKnownName(key) ?? name) ? host : undefined;
   }
 
   /** Adds a host by its address. Its row is NONE while its name is being looked up. */
-  admit(ip: string): ListenerHost | undefined {
+  addByAddress(ip: string): ListenerHost | undefined {
     const host = this.#add(ip, false);
     if (host === undefined) return undefined;
-    const known = this.#knownName(ip);
-    if (known !== undefined) return this.#place(host, known) ? host : undefined;
+    const known = this.#findKnownName(ip);
+    if (known !== undefined) return this.#assignRow(host, known) ? host : undefined;
     void this.#lookUp(host);
     return host;
   }
 
-  /** Keeps the packet until the host has its name. */
+  /** Holds the packet until the host has a name. */
   hold(host: ListenerHost, packet: HeldPacket): void {
     if (this.held >= this.#limits.heldMax) {
       this.dropped++;
@@ -130,20 +130,20 @@ export class ListenerHosts {
     host.held.push(packet);
   }
 
-  /** Call once a second. Allows work that is too expensive to do for every packet. */
+  /** Performs work that is too expensive to do for every packet. Call once a second. */
   tick(): void {
     this.#mayIndexAll = true;
     this.#maySweep = true;
-    if (++this.#ticks % REVIEW_TICKS === 0) this.#review();
+    if (++this.#ticks % REVIEW_TICKS === 0) this.#reviewNames();
   }
 
   #add(key: string, spoofed: boolean): ListenerHost | undefined {
     if (this.#hosts.size >= this.#limits.hostsMax) this.#sweep();
-    if (this.#hosts.size >= this.#limits.hostsMax || nameFault(key) !== undefined) {
+    if (this.#hosts.size >= this.#limits.hostsMax || findNameProblem(key) !== undefined) {
       this.dropped++;
       return undefined;
     }
-    const host = newHost(key, spoofed);
+    const host = createHost(key, spoofed);
     this.#hosts.set(key, host);
     return host;
   }
@@ -151,20 +151,20 @@ export class ListenerHosts {
   async #lookUp(host: ListenerHost): Promise<void> {
     const ip = host.key;
     await this.#names.ready();
-    const name = this.#knownName(ip) ?? (await this.#names.nameOf(ip));
+    const name = this.#findKnownName(ip) ?? (await this.#names.lookUp(ip));
     // A document may have provided the name meanwhile.
-    this.#named(host, this.#knownName(ip) ?? name ?? ip);
+    this.#onNameResolved(host, this.#findKnownName(ip) ?? name ?? ip);
   }
 
-  #named(host: ListenerHost, name: string): void {
-    if (this.#hosts.get(host.key) !== host || !this.#place(host, name)) return;
+  #onNameResolved(host: ListenerHost, name: string): void {
+    if (this.#hosts.get(host.key) !== host || !this.#assignRow(host, name)) return;
     const { held } = host;
     host.held = [];
     this.held -= held.length;
     this.#events.onNamed(host, held);
   }
 
-  #place(host: ListenerHost, name: string, wasMoved = false): boolean {
+  #assignRow(host: ListenerHost, name: string, wasRenamed = false): boolean {
     const row = this.#index.row(name, this.#source);
     if (row === NONE) {
       this.dropped += 1 + host.held.length;
@@ -173,14 +173,14 @@ export class ListenerHosts {
     }
     host.name = name;
     host.row = row;
-    // A later document may still rename the host, unless documents already gave its address several names.
-    host.provisional = !wasMoved && this.#nameByIp.get(host.key) !== AMBIGUOUS;
+    // A later document may still rename the host, unless documents already list several names for its address.
+    host.provisional = !wasRenamed && this.#nameByIp.get(host.key) !== AMBIGUOUS;
     const facts = this.#index.host(row);
     if (facts === undefined) return true;
     const ip = facts.ip === "" ? host.key : facts.ip;
-    // The host was withdrawn under this name, and is back.
+    // If the row was marked to expire as a duplicate, cancel the expiry, because the name is in use again.
     const dmaxS = isWithdrawn(facts) ? 0 : facts.dmaxS;
-    this.#index.describeHost(row, { ...facts, ip, dmaxS });
+    this.#index.setHostFacts(row, { ...facts, ip, dmaxS });
     return true;
   }
 
@@ -191,13 +191,13 @@ export class ListenerHosts {
     this.#events.onForgotten(host);
   }
 
-  /** @returns the host's name in documents, undefined if there is none or more than one */
-  #knownName(ip: string): string | undefined {
+  /** Returns the name that XML documents list for this address, or undefined if they list no name or several. */
+  #findKnownName(ip: string): string | undefined {
     if (this.#indexedVersion !== this.#index.version) this.#indexAddresses();
     return this.#nameByIp.get(ip) || undefined;
   }
 
-  /** Reads new rows each time, but rows that may have changed only once a second. */
+  /** Updates #nameByIp. New rows are read on every call; existing rows are rechecked only once a second. */
   #indexAddresses(): void {
     if (this.#mayIndexAll) {
       this.#mayIndexAll = false;
@@ -208,45 +208,50 @@ export class ListenerHosts {
     for (; this.#indexedRows < this.#index.rowCount; this.#indexedRows++) {
       const facts = this.#index.host(this.#indexedRows);
       if (facts === undefined || facts.ip === "") continue;
-      const ip = addressKey(facts.ip);
-      if (!this.#isOurs(facts, ip)) this.#nameByIp.set(ip, betterName(this.#nameByIp.get(ip), facts.name, ip));
+      const ip = toAddressKey(facts.ip);
+      if (!this.#isSelfAssigned(facts, ip))
+        this.#nameByIp.set(ip, chooseBetterName(this.#nameByIp.get(ip), facts.name, ip));
     }
   }
 
-  /** Whether the row exists only because we gave the host this name, so that it confirms nothing. */
-  #isOurs(facts: HostFacts, ip: string): boolean {
+  /**
+   * Checks whether the row's name is just our own provisional name for the host. Such a row is not independent
+   * confirmation of the name.
+   */
+  #isSelfAssigned(facts: HostFacts, ip: string): boolean {
     const host = this.#hosts.get(ip);
     return host?.provisional === true && host.name === facts.name;
   }
 
   /**
-   * Renames hosts for which a document has since provided another name. From then on their packets count for the new name, and
-   * the host with the old name, a duplicate of the same machine, is withdrawn. This is done once for each host, so that two
-   * documents that disagree do not rename it back and forth.
+   * Renames hosts for which a document has since provided a different name. Their packets are then attributed to the
+   * new name, and the duplicate host with the old name is withdrawn. Each host is renamed at most once, so that two
+   * conflicting documents cannot make it flip back and forth.
    */
-  #review(): void {
+  #reviewNames(): void {
     if (this.#reviewedVersion === this.#index.version) return;
     this.#indexedVersion = -1;
     this.#indexAddresses();
     this.#mayIndexAll = true;
     for (const host of [...this.#hosts.values()]) {
-      const better = host.provisional && host.row !== NONE ? this.#nameByIp.get(host.key) : undefined;
-      if (better !== undefined && better !== AMBIGUOUS && better !== host.key) this.#move(host, better);
+      const betterName = host.provisional && host.row !== NONE ? this.#nameByIp.get(host.key) : undefined;
+      if (betterName !== undefined && betterName !== AMBIGUOUS && betterName !== host.key)
+        this.#renameHost(host, betterName);
     }
     this.#reviewedVersion = this.#index.version;
   }
 
-  #move(host: ListenerHost, name: string): void {
+  #renameHost(host: ListenerHost, name: string): void {
     const before = this.#index.host(host.row);
     if (before?.name !== host.name || this.#index.row(name) === NONE) return;
     this.#events.onForgotten(host);
     if (isOnlyFromChannels(before)) {
-      this.#index.describeHost(host.row, { ...before, dmaxS: WITHDRAWN_DMAX_S });
+      this.#index.setHostFacts(host.row, { ...before, dmaxS: WITHDRAWN_DMAX_S });
     }
-    this.#place(host, name, true);
+    this.#assignRow(host, name, true);
   }
 
-  /** Makes room by dropping hosts that their cluster has forgotten. */
+  /** Frees capacity by dropping hosts that have been removed from the cluster's index. */
   #sweep(): void {
     if (!this.#maySweep) return;
     this.#maySweep = false;
@@ -254,7 +259,7 @@ export class ListenerHosts {
   }
 }
 
-function newHost(key: string, spoofed: boolean): ListenerHost {
+function createHost(key: string, spoofed: boolean): ListenerHost {
   return {
     key,
     spoofed,
@@ -271,8 +276,8 @@ function newHost(key: string, spoofed: boolean): ListenerHost {
   };
 }
 
-/** An address in place of a name says only that the name was not found. */
-function betterName(known: string | undefined, name: string, ip: string): string {
+/** Chooses between two names for an address. A name that equals the address only means that no name was found. */
+function chooseBetterName(known: string | undefined, name: string, ip: string): string {
   if (known === undefined || known === name || known === ip) return name;
   return name === ip ? known : AMBIGUOUS;
 }
@@ -281,7 +286,10 @@ function isWithdrawn(facts: HostFacts): boolean {
   return facts.dmaxS === WITHDRAWN_DMAX_S && isOnlyFromChannels({ ...facts, dmaxS: 0 });
 }
 
-/** Hosts in documents have more attributes, or are described again by the next document. */
+/**
+ * Checks whether a host appears to be known only from packets. Hosts from XML documents usually have non-default
+ * attributes; if one does not, the next document restores its attributes anyway.
+ */
 function isOnlyFromChannels(facts: HostFacts): boolean {
   return facts.tags === "" && facts.tmaxS === DEFAULT_HOST_TMAX_S && facts.dmaxS === 0;
 }

@@ -1,32 +1,33 @@
-/**
- * Puts values from the channel into frames. A value packet has neither type nor units: those come in a metadata packet, which a
- * gmond by default sends only when it starts. Missing metadata is looked up in the cluster's index, which polls and other hosts
- * fill, then in the table of gmond's own metrics; otherwise the latest value waits until metadata arrives.
- */
 import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
 import type { Frame } from "../../../core/model/hosts/frame.js";
-import { kindOf, type MetricMeta } from "../../../core/model/hosts/metric.js";
-import { decimalsOf, formatNumber, parseNumber } from "../../../core/model/hosts/number-text.js";
-import { BUILTIN_METRICS, builtinMeta } from "../../../core/wire/ganglia/builtin-metrics.js";
+import { getValueKind, type MetricMeta } from "../../../core/model/hosts/metric.js";
+import { countDecimals, formatNumber, parseNumber } from "../../../core/model/hosts/number-text.js";
+import { BUILTIN_METRICS, getBuiltinMeta } from "../../../core/wire/ganglia/builtin-metrics.js";
 import type { ValueShape, ValueShapes } from "../../../core/wire/ganglia/packets/shapes.js";
-import type { ListenerHost, MetricSlot, PacketValue, ReadText } from "./listener-host.js";
+import type { ListenerHost, MetricSlot, PacketValue, ParsedText } from "./listener-host.js";
 
 const BUILTIN: ReadonlyMap<string, MetricMeta> = new Map(
-  BUILTIN_METRICS.map((builtin) => [builtin.name, builtinMeta(builtin)]),
+  BUILTIN_METRICS.map((builtin) => [builtin.name, getBuiltinMeta(builtin)]),
 );
 
 export interface MetricLimits {
-  /** Metrics of all hosts together; those of further ones are dropped. */
+  /** Maximum number of metrics across all hosts; values of additional metrics are dropped. */
   readonly slotsMax: number;
-  /** Metrics that wait for metadata; values of further ones are dropped. */
+  /** Maximum number of metrics waiting for metadata; values of additional metrics are dropped. */
   readonly waitingMax: number;
 }
 
-/** 50,000 hosts, the largest cluster known, with 40 metrics each. */
+/** The default limits allow for the largest known cluster: 50,000 hosts with 40 metrics each. */
 export const DEFAULT_METRIC_LIMITS: MetricLimits = Object.freeze({ slotsMax: 2_000_000, waitingMax: 10_000 });
 
+/**
+ * Adds values from the channel to frames. A value packet contains neither type nor units; these come in a metadata
+ * packet, which by default gmond sends only at startup. Missing metadata is looked up first in the cluster's index,
+ * which is populated by polls and other hosts, and then in the table of gmond's built-in metrics. Failing that, the
+ * latest value is held until metadata arrives.
+ */
 export class ListenerMetrics {
-  /** Values dropped because of a limit. */
+  /** Number of values dropped because a limit was reached. */
   dropped = 0;
   readonly #index: ClusterIndex;
   readonly #frame: Frame;
@@ -40,79 +41,86 @@ export class ListenerMetrics {
     this.#limits = limits;
   }
 
-  /** Metrics whose latest value waits for metadata. */
+  /** Number of metrics whose latest value is waiting for metadata. */
   get waiting(): number {
     return this.#waiting.size;
   }
 
-  /** Takes a value of a host that has a row. @returns the metric's slot; undefined if a limit is reached */
-  value(host: ListenerHost, name: string, value: PacketValue, timeMs: number): MetricSlot | undefined {
-    const slot = host.metrics.get(name) ?? this.#newSlot(host, name);
+  /**
+   * Records a value for a host that has a row.
+   * @returns the metric's slot; undefined if a limit is reached
+   */
+  recordValue(host: ListenerHost, name: string, value: PacketValue, timeMs: number): MetricSlot | undefined {
+    const slot = host.metrics.get(name) ?? this.#createSlot(host, name);
     if (slot === undefined) {
       this.dropped++;
       return undefined;
     }
     this.#checkColumn(slot);
-    if (slot.column === NONE) this.#lookUp(slot, value);
-    if (slot.column === NONE) this.#wait(slot, value, timeMs);
+    if (slot.column === NONE) this.#lookUpMetadata(slot, value);
+    if (slot.column === NONE) this.#holdValue(slot, value, timeMs);
     else this.#push(slot, value, timeMs);
     return slot;
   }
 
-  /** Metrics whose values wait for metadata, in the order in which they came. */
-  waitingSlots(): Iterable<MetricSlot> {
+  /** Returns the metrics whose values are waiting for metadata, in order of arrival. */
+  getWaitingSlots(): Iterable<MetricSlot> {
     return this.#waiting;
   }
 
   /**
-   * The hot path, for a value packet of a known shape. In a running cluster nearly all packets are, so it allocates no objects.
+   * Records a value packet of a known shape. This is the hot path for nearly all packets in a running cluster, so it
+   * avoids allocations.
    * @returns false if the packet needs full decoding
    */
-  knownValue(slot: MetricSlot, shape: ValueShape, shapes: ValueShapes, timeMs: number): boolean {
+  addKnownValue(slot: MetricSlot, shape: ValueShape, shapes: ValueShapes, timeMs: number): boolean {
     this.#checkColumn(slot);
     if (slot.column === NONE) return false;
     const { row } = slot.host;
     if (!shape.isText) {
       if (!slot.isNumber) return false;
-      const number = shapes.number(shape);
-      if (shapes.isCut) return false;
+      const number = shapes.readNumericValue(shape);
+      if (shapes.isTruncated) return false;
       this.#frame.pushNumber(row, slot.column, number, timeMs, shape.decimals);
       return true;
     }
     const known = slot.text;
-    const text = shapes.text(known === undefined ? "" : known.text);
-    if (shapes.isCut) return false;
+    const text = shapes.readTextValue(known === undefined ? "" : known.text);
+    if (shapes.isTruncated) return false;
     if (!slot.isNumber) {
       if (known === undefined || known.text !== text) slot.text = { text, number: Number.NaN, decimals: 0 };
       this.#frame.pushText(row, slot.column, text, timeMs);
     } else {
-      const read = known !== undefined && known.text === text ? known : readText(text);
-      slot.text = read;
-      this.#frame.pushNumber(row, slot.column, read.number, timeMs, read.decimals);
+      const parsed = known !== undefined && known.text === text ? known : parseText(text);
+      slot.text = parsed;
+      this.#frame.pushNumber(row, slot.column, parsed.number, timeMs, parsed.decimals);
     }
     return true;
   }
 
-  /** The column of a metric that has not been sent for long may have been reused. */
+  /**
+   * Resets the slot's column if the index has reassigned the column to another metric. This can happen when a metric
+   * has not been sent for a long time.
+   */
   #checkColumn(slot: MetricSlot): void {
     if (slot.releases === this.#index.releases) return;
-    if (slot.column !== NONE && !this.#index.isSince(slot.column, slot.releases)) slot.column = NONE;
+    if (slot.column !== NONE && !this.#index.isUnchangedSince(slot.column, slot.releases)) slot.column = NONE;
     slot.releases = this.#index.releases;
   }
 
-  /** Takes metadata of a host that has a row. */
-  describe(host: ListenerHost, meta: MetricMeta): void {
-    const slot = host.metrics.get(meta.name) ?? this.#newSlot(host, meta.name);
+  /** Records metadata for a host that has a row. */
+  recordMetadata(host: ListenerHost, meta: MetricMeta): void {
+    const slot = host.metrics.get(meta.name) ?? this.#createSlot(host, meta.name);
     if (slot === undefined) this.dropped++;
-    else this.#describe(slot, meta);
+    else this.#applyMetadata(slot, meta);
   }
 
-  /** Looks up missing metadata again, because the index may have learnt it. */
+  /** Retries the lookup of missing metadata, which may have been added to the index since. */
   retryWaiting(): void {
     for (const slot of this.#waiting) {
-      // The row of a host that its cluster has forgotten may have been reused.
+      // If the host was removed from the index, its row may have been reused.
       const isCurrent = this.#index.host(slot.host.row)?.name === slot.host.name;
-      if (isCurrent && slot.waiting !== undefined) this.#lookUp(slot, slot.waiting);
+      if (isCurrent && slot.waiting !== undefined) this.#lookUpMetadata(slot, slot.waiting);
     }
   }
 
@@ -124,7 +132,7 @@ export class ListenerMetrics {
     host.byShape.length = 0;
   }
 
-  #newSlot(host: ListenerHost, name: string): MetricSlot | undefined {
+  #createSlot(host: ListenerHost, name: string): MetricSlot | undefined {
     if (this.#slots >= this.#limits.slotsMax) return undefined;
     const slot: MetricSlot = {
       host,
@@ -140,42 +148,45 @@ export class ListenerMetrics {
     return slot;
   }
 
-  #lookUp(slot: MetricSlot, value: PacketValue): void {
-    const meta = this.#fromDirectory(slot, value) ?? BUILTIN.get(slot.name);
-    if (meta !== undefined) this.#describe(slot, meta);
+  #lookUpMetadata(slot: MetricSlot, value: PacketValue): void {
+    const meta = this.#findInIndex(slot, value) ?? BUILTIN.get(slot.name);
+    if (meta !== undefined) this.#applyMetadata(slot, meta);
   }
 
-  /** A metric may be a number on one host and text on another; then the value decides. */
-  #fromDirectory(slot: MetricSlot, value: PacketValue): MetricMeta | undefined {
-    const number = this.#meta(slot, "number");
-    const text = this.#meta(slot, "text");
+  /**
+   * Finds the metric's metadata in the index. The index may have both a numeric and a string entry, because hosts can
+   * disagree on the type. In that case, the type of the value selects the entry.
+   */
+  #findInIndex(slot: MetricSlot, value: PacketValue): MetricMeta | undefined {
+    const number = this.#findMeta(slot, "number");
+    const text = this.#findMeta(slot, "text");
     if (number === undefined || text === undefined) return number ?? text;
     return value.isText && Number.isNaN(parseNumber(value.text)) ? text : number;
   }
 
-  #meta(slot: MetricSlot, kind: "number" | "text"): MetricMeta | undefined {
-    const column = this.#index.findColumn(this.#index.nameOf(slot.name), kind);
+  #findMeta(slot: MetricSlot, kind: "number" | "text"): MetricMeta | undefined {
+    const column = this.#index.findColumn(this.#index.resolveName(slot.name), kind);
     return column === NONE ? undefined : this.#index.meta(slot.host.row, column);
   }
 
-  #describe(slot: MetricSlot, meta: MetricMeta): void {
-    const kind = kindOf(meta.type);
+  #applyMetadata(slot: MetricSlot, meta: MetricMeta): void {
+    const kind = getValueKind(meta.type);
     slot.column = this.#index.column(meta.name, kind, this.#frame.source);
     slot.releases = this.#index.releases;
     slot.isNumber = kind === "number";
     slot.text = undefined;
     if (slot.column === NONE) {
-      // A bad name or too many metrics: the index counts it as rejected.
+      // The name is invalid or there are too many metrics; the index counts it as rejected.
       this.dropped++;
     } else {
-      this.#index.describeMetric(slot.host.row, slot.column, meta);
+      this.#index.setMetricMeta(slot.host.row, slot.column, meta);
       if (slot.waiting !== undefined) this.#push(slot, slot.waiting, slot.waiting.timeMs);
     }
     slot.waiting = undefined;
     this.#waiting.delete(slot);
   }
 
-  #wait(slot: MetricSlot, value: PacketValue, timeMs: number): void {
+  #holdValue(slot: MetricSlot, value: PacketValue, timeMs: number): void {
     if (slot.waiting === undefined && this.#waiting.size >= this.#limits.waitingMax) {
       this.dropped++;
       return;
@@ -188,9 +199,9 @@ export class ListenerMetrics {
   #push(slot: MetricSlot, value: PacketValue, timeMs: number): void {
     const { row } = slot.host;
     if (slot.isNumber) {
-      // gmetric sends every value as text, whatever its type.
+      // gmetric sends every value as a string, regardless of its type.
       const { number, decimals } = value.isText
-        ? readText(value.text)
+        ? parseText(value.text)
         : { number: value.value, decimals: value.decimals };
       this.#frame.pushNumber(row, slot.column, number, timeMs, decimals);
     } else if (value.isText) {
@@ -202,6 +213,6 @@ export class ListenerMetrics {
   }
 }
 
-function readText(text: string): ReadText {
-  return { text, number: parseNumber(text), decimals: decimalsOf(text.trim()) };
+function parseText(text: string): ParsedText {
+  return { text, number: parseNumber(text), decimals: countDecimals(text.trim()) };
 }

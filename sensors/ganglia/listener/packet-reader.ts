@@ -1,27 +1,26 @@
-/** Turns datagrams of the channel into frames. Uses no socket and no timer; the time comes with each datagram. */
 import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
 import { Frame, type FrameSink } from "../../../core/model/hosts/frame.js";
 import { parseNumber } from "../../../core/model/hosts/number-text.js";
 import { SENSOR_VERSION } from "../../../core/model/jobs/host-processes.js";
 import type { LegacySystem } from "../../../core/wire/ganglia/packets/legacy-metrics.js";
 import { type GangliaPacket, PacketDecoder } from "../../../core/wire/ganglia/packets/packet-decoder.js";
-import { addressKey } from "./addresses.js";
+import { toAddressKey } from "./addresses.js";
 import type { HeldPacket, ListenerHost, MetricSlot } from "./listener-host.js";
 import { DEFAULT_HOST_LIMITS, type HostLimits, ListenerHosts, type NameSource } from "./listener-hosts.js";
 import { DEFAULT_METRIC_LIMITS, ListenerMetrics, type MetricLimits } from "./listener-metrics.js";
 
-/** Counted since the start, except for the two that say how much is waiting now. */
+/** Packet statistics. All are totals since startup, except the two `held` counts, which are current values. */
 export interface PacketCounters {
   readonly packets: number;
-  /** Of those, messages of Ganglia 3.0 and 2.5. */
+  /** Number of packets in the Ganglia 3.0 and 2.5 formats; included in `packets`. */
   readonly legacy: number;
-  /** Datagrams that are not Ganglia packets, or are truncated. */
+  /** Number of datagrams that were truncated or were not Ganglia packets. */
   readonly malformed: number;
-  /** Packets or values dropped because of a limit or an invalid name. */
+  /** Number of packets or values dropped because of a limit or an invalid name. */
   readonly dropped: number;
-  /** Packets that are now waiting for the name of their host. */
+  /** Number of packets currently waiting for their host's name. */
   readonly heldForName: number;
-  /** Metrics that are now waiting for metadata. */
+  /** Number of metrics currently waiting for metadata. */
   readonly heldForMetadata: number;
 }
 
@@ -30,26 +29,26 @@ export interface PacketReaderOptions {
   readonly source: string;
   readonly sink: Pick<FrameSink, "accept">;
   readonly names: NameSource;
-  /** Whether the sender may report the host with this address; default: always. */
+  /** Whether the sender may report on the host with this address. By default, any sender may. */
   readonly mayReport?: (sender: string, host: string) => boolean;
-  /** A datagram was skipped; called for each one, so it must not log each one. */
+  /** Called for every skipped datagram, so it must not log on every call. */
   readonly onRejected: (reason: string, senderIp: string) => void;
-  /** Two names were sent with one address, which gmond and we treat as one host; called for each such packet. */
+  /** Called for each packet when two names share one address. Both gmond and Grate treat them as one host. */
   readonly onSharedAddress?: (address: string, names: readonly [first: string, other: string]) => void;
-  /** The first packet of a host's node sensor has arrived; absent if sensors take no requests. */
+  /** Called for the first packet from a host's node sensor; absent if sensors do not accept requests. */
   readonly onSensor?: (host: ListenerHost) => void;
-  /** Operating system of any gmond 2.5 among the senders. */
+  /** The operating system to assume for senders that run gmond 2.5. */
   readonly legacySystem?: LegacySystem;
   readonly limits?: Partial<HostLimits & MetricLimits>;
 }
 
 /**
- * gmond composes messages of at most 1,464 bytes and by default reads no more than 1,472. Nothing longer than this comes from a
- * gmond.
+ * Maximum datagram size. No gmond exceeds it: its messages are at most 1,464 bytes, and by default it reads at most
+ * 1,472.
  */
 export const DATAGRAM_BYTES_MAX = 4_096;
 
-/** A frame with this many cells is handed over early: about three seconds at 20,000 packets a second. */
+/** Number of cells at which a frame is flushed early: about three seconds' worth at 20,000 packets per second. */
 const FRAME_CELLS_MAX = 65_536;
 
 interface Arrival {
@@ -58,6 +57,10 @@ interface Arrival {
   readonly timeMs: number;
 }
 
+/**
+ * Converts datagrams from the channel into frames. It does not use sockets or timers; the time is passed in with each
+ * datagram.
+ */
 export class PacketReader {
   readonly #options: PacketReaderOptions;
   readonly #index: ClusterIndex;
@@ -82,7 +85,7 @@ export class PacketReader {
       options.source,
       options.names,
       {
-        onNamed: (host, held) => this.#takeHeld(host, held),
+        onNamed: (host, held) => this.#handleHeld(host, held),
         onForgotten: (host) => this.#forget(host),
       },
       { ...DEFAULT_HOST_LIMITS, ...options.limits },
@@ -101,52 +104,56 @@ export class PacketReader {
   }
 
   /**
-   * @param timeMs arrival, epoch ms
-   * @param port of the sender
-   * @returns whether it was a message of Ganglia
+   * Processes one datagram.
+   * @param timeMs arrival time, epoch ms
+   * @param port the sender's port
+   * @returns whether it was a Ganglia message
    */
-  take(datagram: Uint8Array, senderIp: string, timeMs: number, port = 0): boolean {
+  receive(datagram: Uint8Array, senderIp: string, timeMs: number, port = 0): boolean {
     this.#packets++;
     if (datagram.length > DATAGRAM_BYTES_MAX) {
-      return this.#reject(`it has ${datagram.length} bytes, at most ${DATAGRAM_BYTES_MAX} are allowed`, senderIp);
+      return this.#reject(`datagram of ${datagram.length} bytes exceeds the limit of ${DATAGRAM_BYTES_MAX}`, senderIp);
     }
-    const sender = addressKey(senderIp);
-    if (this.#takeKnown(datagram, sender, timeMs)) return true;
+    const sender = toAddressKey(senderIp);
+    if (this.#handleKnown(datagram, sender, timeMs)) return true;
     const packet = this.#decoder.decode(datagram);
     switch (packet.kind) {
       case "value":
       case "metadata":
         if (packet.family === "legacy") this.#legacy++;
-        this.#takePacket(packet, datagram, { sender, port, timeMs });
+        this.#handlePacket(packet, datagram, { sender, port, timeMs });
         return true;
       case "request":
-        this.#takeRequest(sender, timeMs);
+        this.#handleRequest(sender, timeMs);
         return true;
       default:
         return this.#reject(packet.reason, senderIp);
     }
   }
 
-  /** The hot path, for a value of a known host in a known shape. @returns false if the packet needs full decoding */
-  #takeKnown(datagram: Uint8Array, sender: string, timeMs: number): boolean {
+  /**
+   * Handles a value from a known host in a known shape. This is the hot path.
+   * @returns false if the packet needs full decoding
+   */
+  #handleKnown(datagram: Uint8Array, sender: string, timeMs: number): boolean {
     const host = this.#hosts.find(sender);
     if (host === undefined || host.identity === undefined) return false;
     const { shapes } = this.#decoder;
     const shape = shapes.find(datagram, host.identity);
     const slot = shape === undefined ? undefined : host.byShape[shape.index];
     if (shape === undefined || slot === undefined) return false;
-    if (!this.#metrics.knownValue(slot, shape, shapes, timeMs)) return false;
-    this.#see(host, timeMs);
-    if (this.#frame.count >= FRAME_CELLS_MAX) this.handOver(timeMs);
+    if (!this.#metrics.addKnownValue(slot, shape, shapes, timeMs)) return false;
+    this.#markSeen(host, timeMs);
+    if (this.#frame.count >= FRAME_CELLS_MAX) this.flush(timeMs);
     return true;
   }
 
-  /** Hands over everything received as one frame, if there is anything. */
-  handOver(nowMs: number): void {
+  /** Delivers everything received so far as one frame. Does nothing if nothing was received. */
+  flush(nowMs: number): void {
     const frame = this.#frame;
     frame.timeMs = nowMs;
     for (const host of this.#seen) {
-      if (this.#index.host(host.row)?.name === host.name) frame.seen(host.row, host.seenMs);
+      if (this.#index.host(host.row)?.name === host.name) frame.markSeen(host.row, host.seenMs);
       host.seenMs = 0;
     }
     this.#seen = [];
@@ -154,95 +161,98 @@ export class PacketReader {
     try {
       if (frame.count > 0 || frame.seenCount > 0) this.#options.sink.accept(frame);
     } finally {
-      // A frame that the sink rejects is dropped; otherwise it would grow until the sink accepts one.
+      // Clear the frame even if the sink rejects it, so that a rejected frame cannot grow without limit.
       frame.clear();
     }
   }
 
-  /** @returns the host if it has a node sensor */
-  sensorOf(name: string): ListenerHost | undefined {
-    return this.#hosts.sensorOf(name);
+  /** Returns the host with this name, if it has a node sensor. */
+  findSensor(name: string): ListenerHost | undefined {
+    return this.#hosts.findSensor(name);
   }
 
-  /** Metrics whose values wait for metadata. */
-  waitingSlots(): Iterable<MetricSlot> {
-    return this.#metrics.waitingSlots();
+  /** Returns the metrics whose values are waiting for metadata. */
+  getWaitingSlots(): Iterable<MetricSlot> {
+    return this.#metrics.getWaitingSlots();
   }
 
-  /** Call when the index may have learnt metadata that values are waiting for. */
+  /** Retries values that are waiting for metadata. Call this when the index may have gained new metadata. */
   retryWaiting(): void {
     this.#metrics.retryWaiting();
   }
 
-  #takePacket(packet: GangliaPacket, datagram: Uint8Array, { sender, port, timeMs }: Arrival): void {
-    const key = packet.spoof ? addressKey(packet.spoofIp) : sender;
+  #handlePacket(packet: GangliaPacket, datagram: Uint8Array, { sender, port, timeMs }: Arrival): void {
+    const key = packet.spoof ? toAddressKey(packet.spoofIp) : sender;
     if (this.#options.mayReport?.(sender, key) === false) return;
-    const host = this.#hosts.find(key) ?? this.#admit(key, packet);
+    const host = this.#hosts.find(key) ?? this.#addHost(key, packet);
     if (host === undefined) return;
-    if (packet.spoof) this.#compareNames(host, packet.spoofName);
-    // A sensor with a configured name sends it like a spoofed packet, but with its own address.
-    if (packet.metric === SENSOR_VERSION && key === sender) this.#noteSensor(host, port);
+    if (packet.spoof) this.#detectSharedAddress(host, packet.spoofName);
+    // A sensor with a configured host name uses the spoofed packet format, but gives its own address.
+    if (packet.metric === SENSOR_VERSION && key === sender) this.#recordSensor(host, port);
     if (host.row === NONE) {
       // The decoder reuses the object for the next datagram.
       this.#hosts.hold(host, { packet: { ...packet }, timeMs });
       return;
     }
-    this.#see(host, timeMs);
+    this.#markSeen(host, timeMs);
     const slot = this.#apply(host, packet, timeMs);
-    // Version packets are always decoded, because their port matters.
-    if (slot !== undefined && packet.metric !== SENSOR_VERSION) this.#learn(host, slot, datagram);
-    if (this.#frame.count >= FRAME_CELLS_MAX) this.handOver(timeMs);
+    // Version packets are always fully decoded, because their source port is needed.
+    if (slot !== undefined && packet.metric !== SENSOR_VERSION) this.#cacheShape(host, slot, datagram);
+    if (this.#frame.count >= FRAME_CELLS_MAX) this.flush(timeMs);
   }
 
-  #noteSensor(host: ListenerHost, port: number): void {
+  #recordSensor(host: ListenerHost, port: number): void {
     const { onSensor } = this.#options;
     if (onSensor === undefined) return;
     const isNew = host.sensorPort === 0;
-    // Any user of the host can send packets, but only root can use a privileged port.
-    const isOfRoot = (one: number) => one > 0 && one < 1_024;
-    if (!isOfRoot(host.sensorPort) || isOfRoot(port)) host.sensorPort = port;
+    // Prefer a privileged port. Any user on the host can send packets, but only root can send from such a port.
+    const isPrivileged = (candidate: number) => candidate > 0 && candidate < 1_024;
+    if (!isPrivileged(host.sensorPort) || isPrivileged(port)) host.sensorPort = port;
     if (isNew) onSensor(host);
   }
 
-  #compareNames(host: ListenerHost, name: string): void {
+  #detectSharedAddress(host: ListenerHost, name: string): void {
     if (host.claimedName === "") host.claimedName = name;
     else if (host.claimedName !== name) this.#options.onSharedAddress?.(host.key, [host.claimedName, name]);
   }
 
-  /** Lets takeKnown handle the next packet like this one. */
-  #learn(host: ListenerHost, slot: MetricSlot, datagram: Uint8Array): void {
-    const shape = this.#decoder.learnShape(datagram);
+  /** Caches the packet's shape, so that #handleKnown can process later packets of the same shape. */
+  #cacheShape(host: ListenerHost, slot: MetricSlot, datagram: Uint8Array): void {
+    const shape = this.#decoder.cacheShape(datagram);
     if (shape === undefined) return;
-    host.identity = this.#decoder.identityOf(datagram);
+    host.identity = this.#decoder.getIdentity(datagram);
     host.byShape[shape.index] = slot;
   }
 
-  #admit(key: string, packet: GangliaPacket): ListenerHost | undefined {
-    return packet.spoof ? this.#hosts.admitNamed(key, packet.spoofName) : this.#hosts.admit(key);
+  #addHost(key: string, packet: GangliaPacket): ListenerHost | undefined {
+    return packet.spoof ? this.#hosts.addNamed(key, packet.spoofName) : this.#hosts.addByAddress(key);
   }
 
   /**
-   * A request for metadata shows that its sender is alive, but not the host that it names. A sender that has never sent
-   * anything else is a listener like us, not a host of the cluster.
+   * Handles a metadata request by marking the sender as alive. The host named in the request is not affected. Unknown
+   * senders are ignored, because they are other listeners rather than cluster hosts.
    */
-  #takeRequest(sender: string, timeMs: number): void {
+  #handleRequest(sender: string, timeMs: number): void {
     const host = this.#hosts.find(sender);
-    if (host !== undefined && host.row !== NONE) this.#see(host, timeMs);
+    if (host !== undefined && host.row !== NONE) this.#markSeen(host, timeMs);
   }
 
-  #takeHeld(host: ListenerHost, held: readonly HeldPacket[]): void {
+  #handleHeld(host: ListenerHost, held: readonly HeldPacket[]): void {
     for (const { packet, timeMs } of held) {
-      this.#see(host, timeMs);
+      this.#markSeen(host, timeMs);
       this.#apply(host, packet, timeMs);
     }
   }
 
-  /** @returns the slot of the metric if the packet contained a value */
+  /**
+   * Applies a packet to its host.
+   * @returns the metric's slot if the packet contained a value
+   */
   #apply(host: ListenerHost, packet: Readonly<GangliaPacket>, timeMs: number): MetricSlot | undefined {
-    const special = specialName(packet.metric);
+    const special = matchSpecialName(packet.metric);
     if (special === undefined) {
-      if (packet.meta !== undefined) this.#metrics.describe(host, packet.meta);
-      return packet.kind === "value" ? this.#metrics.value(host, packet.metric, packet, timeMs) : undefined;
+      if (packet.meta !== undefined) this.#metrics.recordMetadata(host, packet.meta);
+      return packet.kind === "value" ? this.#metrics.recordValue(host, packet.metric, packet, timeMs) : undefined;
     }
     if (packet.kind !== "value") return undefined;
     if (special === "heartbeat") this.#setStarted(host, packet.isText ? parseNumber(packet.text) : packet.value);
@@ -250,21 +260,21 @@ export class PacketReader {
     return undefined;
   }
 
-  /** `gmetric -H` sends 0: alive, start unknown. */
+  /** Records the host's start time. `gmetric -H` sends 0, which means alive with an unknown start time. */
   #setStarted(host: ListenerHost, startedS: number): void {
     const facts = this.#index.host(host.row);
     const isTime = Number.isInteger(startedS) && startedS > 0 && startedS < 2 ** 32;
     if (!isTime || facts === undefined || facts.startedS === startedS) return;
-    this.#index.describeHost(host.row, { ...facts, startedS });
+    this.#index.setHostFacts(host.row, { ...facts, startedS });
   }
 
   #setLocation(host: ListenerHost, location: string): void {
     const facts = this.#index.host(host.row);
     if (facts === undefined || facts.location === location) return;
-    this.#index.describeHost(host.row, { ...facts, location });
+    this.#index.setHostFacts(host.row, { ...facts, location });
   }
 
-  #see(host: ListenerHost, timeMs: number): void {
+  #markSeen(host: ListenerHost, timeMs: number): void {
     if (host.seenMs === 0) this.#seen.push(host);
     host.seenMs = timeMs;
   }
@@ -282,9 +292,12 @@ export class PacketReader {
   }
 }
 
-/** These two describe the host and are not metrics. Like gmond, ignores upper and lower case. */
-function specialName(metric: string): "heartbeat" | "location" | undefined {
-  // Nearly all packets are told apart by the length alone.
+/**
+ * Matches "heartbeat" and "location", which describe the host and are not metrics. The match is case-insensitive, as in
+ * gmond.
+ */
+function matchSpecialName(metric: string): "heartbeat" | "location" | undefined {
+  // The length alone rules out nearly all packets.
   if (metric.length === 9 && metric.toLowerCase() === "heartbeat") return "heartbeat";
   if (metric.length === 8 && metric.toLowerCase() === "location") return "location";
   return undefined;

@@ -1,66 +1,75 @@
 /**
- * The socket that listens to gmonds. It sends nothing except requests to node sensors.
+ * The UDP socket that receives packets from gmonds. It sends only requests to node sensors.
  *
- * For a group, the socket is bound to the group's address, never to the wildcard: it then gets a copy of what is sent to the
- * group and nothing else, and a gmond on the same machine still gets its own. A unicast address is not shared: only one of two
- * sockets would receive, and gmond would lose its packets to us. A group is not joined if another program on this machine would
- * then begin to hear it (neighbours.ts).
+ * For multicast, the socket is bound to the group's address, never to the wildcard address. It then receives only the
+ * group's packets, and a gmond on the same machine still receives its own copy. A unicast address is never shared with
+ * gmond, because each packet would reach only one of the two sockets and gmond would lose data. A group is not joined
+ * if that would make another local process receive the group's packets (see neighbours.ts).
  */
 import { createSocket, type Socket } from "node:dgram";
 import { isIP, isIPv6 } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
-import { codeOf, GrateError, messageOf } from "../../../core/base/errors.js";
+import { GrateError, getErrorCode, getErrorMessage } from "../../../core/base/errors.js";
 import { type Address, formatAddress } from "../../../core/net/address.js";
 import { isMulticast } from "./addresses.js";
-import { isOverheard, type ReadNeighbours, readNeighbours } from "./neighbours.js";
+import { hasUnintendedReceiver, type ReadNeighbours, readNeighbours } from "./neighbours.js";
 
 export interface ListenerOptions {
   readonly listen: Address;
-  /** Name or address of the interface to join the group on; undefined leaves it to the kernel. */
+  /** Name or address of the interface on which to join the group. If undefined, the kernel chooses. */
   readonly interface: string | undefined;
   readonly receiveBufferBytes: number;
 }
 
 export interface ListenerHandlers {
-  /** The handler may keep the bytes. */
+  /** Called for each datagram. The handler may retain the bytes. */
   onDatagram(bytes: Uint8Array, senderIp: string, senderPort: number): void;
-  /** The socket can no longer be used. */
+  /** Called when the socket can no longer be used. */
   onError(error: Error): void;
 }
 
 export interface Channel {
-  /** Size granted by the kernel; may be less than requested. */
+  /** The receive buffer size granted by the kernel, which may be less than requested. */
   readonly receiveBufferBytes: number;
-  /** Where it listens; the port is the kernel's choice if 0 was requested. */
+  /** The address that the socket listens on. The kernel chooses the port if 0 was requested. */
   readonly local: Address;
   /**
-   * Joins the group, or leaves it and joins again. Does nothing for unicast.
-   * @throws GrateError if the interface is missing or down: worth trying again later
-   * @throws UnusableAddressError if another program would hear the group because of us
+   * Joins the group, or leaves and rejoins it. Does nothing for unicast.
+   * @throws GrateError if the interface is missing or down, which is worth retrying later
+   * @throws UnusableAddressError if another process would receive the group's packets because of us
    */
   join(): void;
-  /** Never throws; what cannot be sent is lost. */
+  /** Sends a datagram. Never throws; a datagram that cannot be sent is lost. */
   send(bytes: Uint8Array, to: Address): void;
-  /** Leaves the group if another program has begun to hear it because of us. @throws UnusableAddressError then */
+  /**
+   * Leaves the group if our membership has caused another process to receive its packets.
+   * @throws UnusableAddressError if the group was left for that reason
+   */
   checkNeighbours(): void;
-  /** Idempotent. No handler is called afterwards. */
+  /** Closes the socket; idempotent. No handler is called afterwards. */
   close(): Promise<void>;
 }
 
 /**
- * @throws UnusableAddressError if another program listens there or this one may not: waiting does not help
- * @throws GrateError for anything else, such as an address that this machine does not have yet
+ * Opens a channel.
+ * @throws UnusableAddressError if the address is in use or permission is denied; retrying will not help
+ * @throws GrateError for any other failure, such as an address that is not yet assigned to this machine
  */
 export type OpenChannel = (options: ListenerOptions, handlers: ListenerHandlers) => Promise<Channel>;
 
+/** Thrown if an address cannot be used and retrying will not help. */
 export class UnusableAddressError extends GrateError {
   override readonly name = "UnusableAddressError";
 }
 
-export const openChannel: OpenChannel = (options, handlers) => openBeside(options, handlers, readNeighbours);
+/** Opens a channel, using the kernel's socket tables to detect other processes that joining the group would affect. */
+export const openChannel: OpenChannel = (options, handlers) => openChannelWith(options, handlers, readNeighbours);
 
-/** @param read replaced in tests */
-export async function openBeside(
+/**
+ * Like openChannel, but with an injectable reader for the kernel's tables.
+ * @param read reads the kernel's tables; replaced in tests
+ */
+export async function openChannelWith(
   options: ListenerOptions,
   handlers: ListenerHandlers,
   read: ReadNeighbours,
@@ -87,7 +96,7 @@ export async function openBeside(
       if (!multicast || closed) return;
       if (joined) leave(socket, options);
       joined = false;
-      if (isOverheard(listen, 0, read)) throw overheardError(listen);
+      if (hasUnintendedReceiver(listen, 0, read)) throw createUnintendedReceiverError(listen);
       join(socket, options);
       joined = true;
     },
@@ -95,10 +104,10 @@ export async function openBeside(
       if (!closed) socket.send(bytes, to.port, to.host, () => {});
     },
     checkNeighbours() {
-      if (!joined || closed || !isOverheard(listen, 1, read)) return;
+      if (!joined || closed || !hasUnintendedReceiver(listen, 1, read)) return;
       leave(socket, options);
       joined = false;
-      throw overheardError(listen);
+      throw createUnintendedReceiverError(listen);
     },
     close() {
       if (closed) return Promise.resolve();
@@ -108,10 +117,10 @@ export async function openBeside(
   };
 }
 
-function overheardError({ host, port }: Address): UnusableAddressError {
+function createUnintendedReceiverError({ host, port }: Address): UnusableAddressError {
   return new UnusableAddressError(
-    `Cannot join ${host}: a program on this machine receives on port ${port} of every address, most likely a gmond ` +
-      "that receives unicast, and would get all packets of the group too. " +
+    `Cannot join ${host}: a process on this machine is listening on port ${port} on all addresses, most likely a gmond ` +
+      "that receives unicast, and would get all of the group's packets too. " +
       "Poll a gmond of the group instead (type: ganglia-xml, on its TCP port, 8649 by default), " +
       'or let that gmond receive on one address (bind = "..." in its udp_recv_channel)',
   );
@@ -122,7 +131,7 @@ function bind(socket: Socket, options: ListenerOptions, multicast: boolean): Pro
   return new Promise((resolve, reject) => {
     socket.once("error", (error) => {
       socket.close();
-      reject(bindError(error, listen));
+      reject(createBindError(error, listen));
     });
     socket.bind({ address: multicast ? withZone(options) : listen.host, port: listen.port }, () => {
       socket.removeAllListeners("error");
@@ -131,47 +140,51 @@ function bind(socket: Socket, options: ListenerOptions, multicast: boolean): Pro
   });
 }
 
-function bindError(error: Error, listen: Address): GrateError {
-  const at = formatAddress(listen);
-  const code = codeOf(error);
-  if (code === "EACCES") return new UnusableAddressError(`Cannot listen on ${at}: this user may not use the port`);
-  if (code !== "EADDRINUSE") return new GrateError(`Cannot listen on ${at}: ${messageOf(error)}`);
+function createBindError(error: Error, listen: Address): GrateError {
+  const address = formatAddress(listen);
+  const code = getErrorCode(error);
+  if (code === "EACCES")
+    return new UnusableAddressError(`Cannot listen on ${address}: this user is not permitted to use the port`);
+  if (code !== "EADDRINUSE") return new GrateError(`Cannot listen on ${address}: ${getErrorMessage(error)}`);
   return new UnusableAddressError(
-    `Cannot listen on ${at}: another program receives there, most likely gmond, and packets cannot be shared. ` +
+    `Cannot listen on ${address}: the address is in use by another process, most likely gmond, and packets cannot be shared. ` +
       `Poll it instead (type: ganglia-xml, on its TCP port, 8649 by default), ` +
       `or give the gmonds a second udp_send_channel to another port and listen on that`,
   );
 }
 
-/** A link-local group is only valid together with its interface. @returns the host to bind or to send to */
+/**
+ * Returns the address to bind or send to, including the IPv6 zone. A link-local group address is only valid with a
+ * zone.
+ */
 export function withZone({ listen, interface: wanted }: ListenerOptions): string {
   if (!isIPv6(listen.host) || listen.host.includes("%") || wanted === undefined) return listen.host;
-  return `${listen.host}%${interfaceOfAddress(networkInterfaces(), wanted) ?? wanted}`;
+  return `${listen.host}%${findInterfaceName(networkInterfaces(), wanted) ?? wanted}`;
 }
 
 function join(socket: Socket, options: ListenerOptions): void {
   const { listen, interface: wanted } = options;
-  const local = localAddress(options);
+  const local = getLocalAddress(options);
   try {
     socket.addMembership(listen.host, local);
   } catch (error) {
     const on = wanted === undefined ? "" : ` on ${wanted}`;
-    throw new GrateError(`Cannot join ${listen.host}${on}: ${messageOf(error)}`);
+    throw new GrateError(`Cannot join ${listen.host}${on}: ${getErrorMessage(error)}`);
   }
 }
 
 function leave(socket: Socket, options: ListenerOptions): void {
   try {
-    socket.dropMembership(options.listen.host, localAddress(options));
+    socket.dropMembership(options.listen.host, getLocalAddress(options));
   } catch {
-    // The interface went away and took the membership with it.
+    // The interface no longer exists, so the membership is already gone.
   }
 }
 
-/** What the kernel expects: an address for IPv4, "::%eth0" for IPv6. */
-export function localAddress({ listen, interface: wanted }: ListenerOptions): string | undefined {
+/** Returns the interface in the form that the kernel expects: an address for IPv4, "::%eth0" for IPv6. */
+export function getLocalAddress({ listen, interface: wanted }: ListenerOptions): string | undefined {
   if (wanted === undefined) return undefined;
-  const found = addressOfInterface(networkInterfaces(), wanted, isIPv6(listen.host) ? 6 : 4);
+  const found = findInterfaceAddress(networkInterfaces(), wanted, isIPv6(listen.host) ? 6 : 4);
   if (found === undefined) {
     const family = isIPv6(listen.host) ? "IPv6" : "IPv4";
     throw new GrateError(
@@ -184,7 +197,7 @@ export function localAddress({ listen, interface: wanted }: ListenerOptions): st
 function enlargeBuffer(socket: Socket, wantedBytes: number): number {
   try {
     socket.setRecvBufferSize(wantedBytes);
-    // Linux adds its own overhead: it reports twice the size that was set.
+    // Linux reports twice the size that was set, to allow for its bookkeeping overhead.
     const reported = socket.getRecvBufferSize();
     return process.platform === "linux" ? reported / 2 : reported;
   } catch {
@@ -196,12 +209,12 @@ function enlargeBuffer(socket: Socket, wantedBytes: number): number {
 type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;
 
 /**
- * An interface in the form that a socket option takes.
+ * Returns an interface in the form that socket options expect.
  * @param wanted a name such as "eth0", or an address of the interface
  * @returns an address for IPv4, "::%eth0" for IPv6; undefined if there is no such interface
  */
-export function addressOfInterface(interfaces: Interfaces, wanted: string, version: 4 | 6): string | undefined {
-  const name = isIP(wanted) === 0 ? wanted : interfaceOfAddress(interfaces, wanted);
+export function findInterfaceAddress(interfaces: Interfaces, wanted: string, version: 4 | 6): string | undefined {
+  const name = isIP(wanted) === 0 ? wanted : findInterfaceName(interfaces, wanted);
   const family = `IPv${version}`;
   const address = name && interfaces[name]?.find((entry) => entry.family === family)?.address;
   if (name === undefined || address === undefined) return undefined;
@@ -209,23 +222,27 @@ export function addressOfInterface(interfaces: Interfaces, wanted: string, versi
   return isIP(wanted) === 4 ? wanted : address;
 }
 
-/** @returns the name of the interface that has the address */
-export function interfaceOfAddress(interfaces: Interfaces, address: string): string | undefined {
-  const entry = Object.entries(interfaces).find(([, addresses]) => addresses?.some((one) => one.address === address));
+/** Returns the name of the interface that has the address. */
+export function findInterfaceName(interfaces: Interfaces, address: string): string | undefined {
+  const entry = Object.entries(interfaces).find(([, addresses]) => addresses?.some((info) => info.address === address));
   return entry?.[0];
 }
 
-/** Sends requests to the channel, on a socket of its own. Opened only if `request-metadata` is set. */
+/** Sends requests to the channel from its own socket. Opened only if `request-metadata` is set. */
 export interface ListenerSender {
-  /** Never throws; what cannot be sent is passed to the handler. */
+  /** Sends a datagram. Never throws; errors are passed to the error handler. */
   send(bytes: Uint8Array): void;
-  /** Idempotent. */
+  /** Closes the socket; idempotent. */
   close(): Promise<void>;
 }
 
-/** @param onError called if something cannot be sent or the socket fails */
+/**
+ * Opens a sender.
+ * @param onError called if a datagram cannot be sent or the socket fails
+ */
 export type OpenSender = (options: ListenerOptions, onError: (error: unknown) => void) => ListenerSender;
 
+/** Opens a UDP socket for sending to the channel. Datagrams are dropped until it is bound. */
 export const openSender: OpenSender = (options, onError) => {
   const { listen } = options;
   const socket = createSocket(isIPv6(listen.host) ? { type: "udp6", ipv6Only: true } : { type: "udp4" });
@@ -239,8 +256,8 @@ export const openSender: OpenSender = (options, onError) => {
     send(bytes) {
       if (closed || !bound) return;
       try {
-        // Set each time, because the interface may have disappeared and come back.
-        const local = localAddress(options);
+        // The interface is set on every send, because it may have been removed and recreated.
+        const local = getLocalAddress(options);
         if (local !== undefined) socket.setMulticastInterface(local);
         socket.send(bytes, listen.port, withZone(options), (error) => {
           if (error !== null && !closed) onError(error);

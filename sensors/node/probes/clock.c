@@ -6,22 +6,24 @@
 
 enum { MODEL_LENGTH_MAX = 100, WORD_BYTES = 64, CPUS_MAX = 65536 };
 
-/** CPUs to read. The kernel asks each one for its clock rate, which interrupts the job there and may take 10 ms. */
-enum { SAMPLED = 8 };
+/** Number of CPUs to sample. Reading a CPU's clock rate interrupts the job running on that CPU and may take 10 ms. */
+enum { SAMPLE_COUNT = 8 };
 
 struct mean {
   double sum;
   unsigned count;
 };
 
-/** @param value NaN if there is none */
+/** Adds a value to the mean, unless it is NaN. */
 static void add_value(struct mean *mean, double value) {
   if (isnan(value)) return;
   mean->sum += value;
   mean->count++;
 }
 
-/** Reads "model name : ..." of x86, "cpu : ..." of POWER or "CPU part : ..." of ARM. @returns false if the line is another one */
+/**
+ * Parses "model name : ..." on x86, "cpu : ..." on POWER or "CPU part : ..." on ARM. Returns false for any other line.
+ */
 static bool parse_model(char *line, char model[MODEL_LENGTH_MAX + 1]) {
   static const char *const KEYS[] = {"model name", "cpu", "CPU part"};
   for (unsigned i = 0; i < sizeof KEYS / sizeof *KEYS; i++) {
@@ -42,12 +44,14 @@ static bool parse_model(char *line, char model[MODEL_LENGTH_MAX + 1]) {
 static void read_model(char model[MODEL_LENGTH_MAX + 1]) {
   struct lines file;
   if (!open_proc(&file, "cpuinfo")) return;
-  // An empty line ends the first processor.
+  // An empty line ends the first processor's section.
   for (char *line; (line = next_line(&file)) != NULL && *line != '\0' && !parse_model(line, model);) continue;
   close_lines(&file);
 }
 
-/** @returns one more than the last number of "0-63"; 0 if there is none */
+/**
+ * Returns the number of CPUs, which is one more than the last number in a list such as "0-63", or 0 if it is unknown.
+ */
 static unsigned count_cpus(void) {
   char text[WORD_BYTES];
   read_sys(text, sizeof text, "devices/system/cpu/present");
@@ -63,9 +67,9 @@ bool measure_clock(struct instant at) {
   if (*model == '\0') read_model(model);
   struct mean kilohertz = {0}, throttled = {0};
   unsigned cpu_count = count_cpus();
-  unsigned size = cpu_count <= SAMPLED ? 1 : cpu_count / SAMPLED;
-  for (unsigned i = 0; i < SAMPLED && i < cpu_count; i++) {
-    // On many machines, even numbers belong to one processor and odd ones to the other.
+  unsigned size = cpu_count <= SAMPLE_COUNT ? 1 : cpu_count / SAMPLE_COUNT;
+  for (unsigned i = 0; i < SAMPLE_COUNT && i < cpu_count; i++) {
+    // Sample both even and odd CPU numbers, because many machines assign them to different sockets.
     unsigned cpu = i * size + i % size;
     char text[WORD_BYTES];
     read_sys(text, sizeof text, "devices/system/cpu/cpu%u/cpufreq/scaling_cur_freq", cpu);

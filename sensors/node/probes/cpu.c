@@ -4,13 +4,16 @@
 #include "../files.h"
 #include "../probes.h"
 
-/** In the order of /proc/stat. */
+/** CPU states, in the order of /proc/stat. */
 enum { USER, NICE, SYSTEM, IDLE, IOWAIT, IRQ, SOFTIRQ, STEAL, STATE_COUNT };
-/** Linux 2.4 had only these. */
+/** Minimum number of states. Linux 2.4 had only the first four. */
 enum { STATE_COUNT_MIN = 4 };
 
-/** Idle time and time spent waiting for disks may step back a little; after a larger step, other CPUs are counted. */
-enum { STEP_BACK_TICKS_MAX = 300 };
+/**
+ * Maximum tolerated decrease. Idle and I/O wait times may decrease slightly, but a larger decrease means that the set
+ * of CPUs has changed.
+ */
+enum { DECREASE_TICKS_MAX = 300 };
 
 /** Reads "cpu  10683 0 2712 212860 336 0 47 12 0 0", the sum of all CPUs. */
 static bool read_times(double times[STATE_COUNT]) {
@@ -41,7 +44,7 @@ static double sum(const double times[STATE_COUNT]) {
 static void report_shares(const double before[STATE_COUNT], const double now[STATE_COUNT]) {
   double spent[STATE_COUNT];
   for (unsigned i = 0; i < STATE_COUNT; i++) {
-    if (before[i] - now[i] > STEP_BACK_TICKS_MAX) return;
+    if (before[i] - now[i] > DECREASE_TICKS_MAX) return;
     spent[i] = fmax(0, now[i] - before[i]);
   }
   double total = sum(spent);
@@ -59,12 +62,12 @@ static void report_shares(const double before[STATE_COUNT], const double now[STA
 bool measure_cpu(struct instant at) {
   (void)at;
   static double before[STATE_COUNT];
-  static bool has_before;
+  static bool has_previous;
   double now[STATE_COUNT] = {0};
   if (!read_times(now)) return false;
-  if (has_before) report_shares(before, now);
+  if (has_previous) report_shares(before, now);
   memcpy(before, now, sizeof before);
-  has_before = true;
+  has_previous = true;
   double total = sum(now);
   if (total > 0) report_number(CPU_AIDLE, 100 * now[IDLE] / total);
   return true;

@@ -1,6 +1,7 @@
 /**
- * Custom metrics, from files with lines "name value [units]": each file of /run/grate/metrics, written by cron or by hand. The
- * text format of Prometheus, as for node_exporter's textfile collector, has the same lines for metrics without labels.
+ * Reads custom metrics from the files in /run/grate/metrics, which are written by cron jobs or manually. Lines have the
+ * form "name value [units]". For metrics without labels, this matches the Prometheus text format used by
+ * node_exporter's textfile collector.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -16,12 +17,12 @@
 #include "../log.h"
 #include "../probes.h"
 
-enum { FILES_MAX = 64, METRICS_MAX = 200, ALL_BYTES_MAX = 65536, NAME_CHARS_MAX = 100, DIGITS_MAX = 100 };
+enum { FILES_MAX = 64, METRICS_MAX = 200, TOTAL_BYTES_MAX = 65536, NAME_CHARS_MAX = 100, DIGITS_MAX = 100 };
 enum { VALID_S = 300, VALID_S_MAX = 86400, TMAX_S = 60 };
 
 const char *metrics_folder;
 
-/** What has been read in this round. */
+/** Totals for the current round. */
 struct totals {
   unsigned files;
   size_t bytes;
@@ -29,31 +30,34 @@ struct totals {
   uint32_t names[METRICS_MAX];
 };
 
-/** @returns whether the sensor itself sends a metric of this name. Ganglia knows some in upper case, too, such as HEARTBEAT. */
-static bool is_own_name(const char *name) {
+/**
+ * Whether the sensor itself sends a metric with this name. Case is ignored, because Ganglia also recognises some names
+ * in upper case, such as HEARTBEAT.
+ */
+static bool is_builtin_name(const char *name) {
   size_t length = strlen(name);
   for (size_t i = 0; i < METRIC_COUNT; i++) {
-    // "grate-sensor gpu" writes those of NVIDIA's GPUs into a file.
+    // "grate-sensor gpu" writes the metrics of NVIDIA GPUs to a file.
     if (strcmp(SPECS[i].group, "gpu") == 0) continue;
-    const char *own = SPECS[i].name;
-    size_t before = strcspn(own, "*");
-    const char *after = own[before] == '*' ? own + before + 1 : "";
-    bool is_family = own[before] == '*';
-    if (strncasecmp(name, own, before) != 0 || length < before + strlen(after)) continue;
+    const char *builtin = SPECS[i].name;
+    size_t before = strcspn(builtin, "*");
+    const char *after = builtin[before] == '*' ? builtin + before + 1 : "";
+    bool is_family = builtin[before] == '*';
+    if (strncasecmp(name, builtin, before) != 0 || length < before + strlen(after)) continue;
     if (is_family ? strcasecmp(name + length - strlen(after), after) == 0 : length == before) return true;
   }
   return false;
 }
 
-/** @returns NULL, or why there cannot be such a metric */
-static const char *name_fault(const char *name, const struct totals *totals) {
-  static const char USUAL[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-";
-  // A gmetad makes a file of this name.
-  if (*name == '.' || strspn(name, USUAL) != strlen(name)) return "must consist of letters, digits, \"_\", \"-\" and \".\"";
-  if (strlen(name) > NAME_CHARS_MAX) return "has more than 100 characters";
-  if (is_own_name(name)) return "is a metric of grate-sensor itself";
+/** Returns why the name is not allowed, or NULL if it is valid. */
+static const char *validate_name(const char *name, const struct totals *totals) {
+  static const char ALLOWED[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-";
+  // The characters are restricted because gmetad uses the metric name as a file name.
+  if (*name == '.' || strspn(name, ALLOWED) != strlen(name)) return "must consist of letters, digits, \"_\", \"-\" and \".\"";
+  if (strlen(name) > NAME_CHARS_MAX) return "is longer than 100 characters";
+  if (is_builtin_name(name)) return "is a built-in metric of grate-sensor";
   for (unsigned i = 0; i < totals->metrics; i++) {
-    if (totals->names[i] == hash(name)) return "occurs twice";
+    if (totals->names[i] == hash(name)) return "appears more than once";
   }
   return NULL;
 }
@@ -64,7 +68,7 @@ static size_t skip_digits(const char **word) {
   return digits;
 }
 
-/** Accepts "-1.5e+09", up to 1e99. strtod would make up a tenth of this program. */
+/** Accepts numbers such as "-1.5e+09", up to 1e99. strtod is avoided because it would make up a tenth of the binary. */
 static bool is_number(const char *word) {
   if (*word == '+' || *word == '-') word++;
   size_t digits = skip_digits(&word);
@@ -82,12 +86,16 @@ static bool is_number(const char *word) {
   return *word == '\0';
 }
 
-/** Exporters write these for missing values. */
-static bool is_no_number(const char *word) {
+/** Whether the word is a placeholder that exporters write for a missing value. */
+static bool is_missing_value(const char *word) {
   return strcmp(word, "NaN") == 0 || strcmp(word, "+Inf") == 0 || strcmp(word, "-Inf") == 0;
 }
 
-/** @param rest of the line after the name @param dmax_s after which collectors forget the metric */
+/**
+ * Parses and reports one custom metric.
+ * @param rest the part of the line after the name
+ * @param dmax_s the time after which collectors forget the metric
+ */
 static void report_custom(const char *name, char *rest, uint32_t dmax_s) {
   rest += strspn(rest, " \t");
   for (size_t end = strlen(rest); end > 0 && strchr(" \t\r", rest[end - 1]) != NULL;) rest[--end] = '\0';
@@ -97,11 +105,11 @@ static void report_custom(const char *name, char *rest, uint32_t dmax_s) {
   size_t length = strcspn(rest, " \t");
   char after = rest[length];
   rest[length] = '\0';
-  if (is_no_number(rest)) return;
+  if (is_missing_value(rest)) return;
   if (is_number(rest)) {
     spec.type = TYPE_DOUBLE;
     const char *units = after == '\0' ? "" : rest + length + 1 + strspn(rest + length + 1, " \t");
-    // Prometheus has the time of the value there.
+    // In the Prometheus format, this field is a timestamp.
     spec.units = is_number(units) ? "" : units;
   } else {
     spec.type = TYPE_STRING;
@@ -110,10 +118,12 @@ static void report_custom(const char *name, char *rest, uint32_t dmax_s) {
   report(&value);
 }
 
-/** Reports the metrics of one file, and of its faults only the first. @param age_s time since the file was written */
+/**
+ * Reports the metrics in one file and logs only its first invalid line. `age_s` is the time since the file was written.
+ */
 static void read_metrics(struct lines *file, const char *path, double age_s, struct totals *totals) {
   double valid_s = VALID_S;
-  bool has_fault = false;
+  bool has_error = false;
   char *line;
   for (unsigned number = 1; (line = next_line(file)) != NULL; number++) {
     char *name = next_word(&line);
@@ -121,22 +131,22 @@ static void read_metrics(struct lines *file, const char *path, double age_s, str
     if (number == 1 && strcmp(name, "max-age") == 0) {
       valid_s = parse_duration(next_word(&line));
       if (valid_s >= 1 && valid_s <= VALID_S_MAX) continue;
-      complain("%s:1: \"max-age\" must be between 1s and 24h", path);
+      log_line("%s:1: \"max-age\" must be between 1s and 24h", path);
       break;
     }
     if (age_s > valid_s) {
-      complain("%s was written more than %.0f s ago: its metrics are not sent (a first line \"max-age 1h\" allows more)", path, valid_s);
+      log_line("%s was written more than %.0f s ago: its metrics are not being sent (put \"max-age 1h\" on the first line to allow more time)", path, valid_s);
       break;
     }
-    const char *fault = name_fault(name, totals);
-    if (fault == NULL && line[strspn(line, " \t\r")] == '\0') fault = "has no value";
-    if (fault != NULL) {
-      if (!has_fault) complain("%s:%u: \"%.40s\" %s", path, number, name, fault);
-      has_fault = true;
+    const char *error = validate_name(name, totals);
+    if (error == NULL && line[strspn(line, " \t\r")] == '\0') error = "has no value";
+    if (error != NULL) {
+      if (!has_error) log_line("%s:%u: \"%.40s\" %s", path, number, name, error);
+      has_error = true;
       continue;
     }
     if (totals->metrics == METRICS_MAX) {
-      complain("%s:%u: there are more than %d custom metrics; the others are not sent", path, number, METRICS_MAX);
+      log_line("%s:%u: there are more than %d custom metrics; the rest are ignored", path, number, METRICS_MAX);
       break;
     }
     totals->names[totals->metrics++] = hash(name);
@@ -146,21 +156,21 @@ static void read_metrics(struct lines *file, const char *path, double age_s, str
 }
 
 static void read_file(const char *path, struct instant at, struct totals *totals) {
-  struct lines file = {.left = ALL_BYTES_MAX};
+  struct lines file = {.left = TOTAL_BYTES_MAX};
   struct stat status;
-  // Neither a pipe without a writer may block, nor a link to a file server that does not respond.
+  // This must not block on a pipe without a writer, or on a symlink to an unresponsive file server.
   file.fd = open(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC);
   if (file.fd < 0) {
-    complain("cannot read %s: %s", path, errno == ELOOP ? "it is a link" : strerror(errno));
+    log_line("cannot read %s: %s", path, errno == ELOOP ? "it is a symbolic link" : strerror(errno));
     return;
   }
   if (fstat(file.fd, &status) == 0 && S_ISREG(status.st_mode)) {
     totals->bytes += (size_t)status.st_size;
-    if (totals->bytes <= ALL_BYTES_MAX) {
+    if (totals->bytes <= TOTAL_BYTES_MAX) {
       read_metrics(&file, path, (double)at.wall_ms / 1000 - (double)status.st_mtime, totals);
       return;
     }
-    complain("the files in %s have more than 64 kB: %s is not read", metrics_folder, path);
+    log_line("the files in %s exceed 64 kB in total: skipping %s", metrics_folder, path);
     totals->bytes -= (size_t)status.st_size;
   }
   close_lines(&file);
@@ -171,12 +181,12 @@ bool measure_custom(struct instant at) {
   struct totals totals = {0};
   struct folder folder;
   if (!open_folder(&folder, metrics_folder)) {
-    if (errno != ENOENT) complain("cannot read %s: %s", metrics_folder, strerror(errno));
+    if (errno != ENOENT) log_line("cannot read %s: %s", metrics_folder, strerror(errno));
     return true;
   }
   for (const char *name; (name = next_name(&folder)) != NULL;) {
     if (totals.files++ == FILES_MAX) {
-      complain("%s has more than %d files; the others are not read", metrics_folder, FILES_MAX);
+      log_line("%s has more than %d files; the rest are ignored", metrics_folder, FILES_MAX);
       close_folder(&folder);
       break;
     }

@@ -5,20 +5,20 @@
 #include "../mounts.h"
 #include "../probes.h"
 
-/** A machine with ZFS may have hundreds. */
+/** Maximum number of mounts. A machine with ZFS may have hundreds. */
 enum { MOUNTS_MAX = 1024 };
 
 /** The space of a file system, or of several that share a disk. */
 struct space {
-  /** Hashes of names. */
+  /** Hashes of the device and disk names. */
   uint32_t device;
   uint32_t disk;
-  /** It lies on top of others, as in a container or on a diskless node. */
+  /** Whether the file system is layered on top of others, as in a container or on a diskless node. */
   bool is_layer;
   double block_bytes;
   double blocks;
   double free;
-  /** To users other than root. */
+  /** Blocks available to users other than root. */
   double available;
 };
 
@@ -30,16 +30,16 @@ static void identify(struct space *space, const struct mount *mount) {
   space->disk = hash(space->is_layer ? mount->type : mount->device);
 }
 
-/** Bind mounts and subvolumes show the same space again. */
-static bool is_known(const struct space *spaces, unsigned count, uint32_t device) {
+/** Whether the device was already counted. Bind mounts and subvolumes report the same space again. */
+static bool is_already_counted(const struct space *spaces, unsigned count, uint32_t device) {
   for (unsigned i = 0; i < count; i++) {
     if (spaces[i].device == device) return true;
   }
   return false;
 }
 
-/** A layer on top of a disk that is mounted elsewhere too has the same space as that one. */
-static bool is_elsewhere(const struct space *spaces, unsigned count, const struct space *layer) {
+/** Whether the disk under a layer is also mounted elsewhere, in which case both report the same space. */
+static bool is_mounted_elsewhere(const struct space *spaces, unsigned count, const struct space *layer) {
   for (unsigned i = 0; i < count; i++) {
     const struct space *other = &spaces[i];
     if (!other->is_layer && other->block_bytes == layer->block_bytes && other->blocks == layer->blocks &&
@@ -50,7 +50,10 @@ static bool is_elsewhere(const struct space *spaces, unsigned count, const struc
   return false;
 }
 
-/** Adds the data of another file system of the same pool, in its blocks. What is free is free for all of them. */
+/**
+ * Adds the usage of another file system in the same pool, converting to the block size of `other`. All file systems in
+ * a pool share the free space.
+ */
 static void merge(struct space *disk, const struct space *other) {
   double scale = disk->block_bytes / other->block_bytes;
   double used = other->blocks - other->free + (disk->blocks - disk->free) * scale;
@@ -61,7 +64,7 @@ static void merge(struct space *disk, const struct space *other) {
   disk->available = other->available > available ? other->available : available;
 }
 
-/** Moves one space for each disk to the front. @returns their number */
+/** Merges the entries of each disk and moves the results to the front. Returns the number of disks. */
 static unsigned merge_disks(struct space *spaces, unsigned count) {
   unsigned disks = 0;
   for (unsigned i = 0; i < count; i++) {
@@ -76,11 +79,11 @@ static unsigned merge_disks(struct space *spaces, unsigned count) {
   return disks;
 }
 
-/** Sums as in gmond: a GB is 10^9 bytes, and space that is reserved for root counts as used. */
+/** Reports totals as gmond does: a GB is 10^9 bytes, and space reserved for root counts as used. */
 static void report_space(struct space *spaces, unsigned count) {
   double total = 0, available = 0, used_max = 0;
   for (unsigned i = 0; i < count; i++) {
-    if (spaces[i].is_layer && is_elsewhere(spaces, count, &spaces[i])) spaces[i].blocks = 0;
+    if (spaces[i].is_layer && is_mounted_elsewhere(spaces, count, &spaces[i])) spaces[i].blocks = 0;
   }
   unsigned disks = merge_disks(spaces, count);
   for (const struct space *disk = spaces; disk < spaces + disks; disk++) {
@@ -107,19 +110,19 @@ bool measure_disk(struct instant at) {
     if (!is_writable_disk(&shared, &mount) || count == MOUNTS_MAX) continue;
     struct space *space = &spaces[count];
     identify(space, &mount);
-    if (is_known(spaces, count, space->device)) continue;
-    struct statfs answer;
-    if (statfs(mount.path, &answer) != 0) {
-      // Only root may see it, so that it is never included.
+    if (is_already_counted(spaces, count, space->device)) continue;
+    struct statfs stats;
+    if (statfs(mount.path, &stats) != 0) {
+      // Only root can access this file system, so it is always excluded.
       if (errno == EACCES) continue;
-      // A sum without one disk would look like a disk that vanished.
+      // Fail the whole reading, because a partial total would look as if a disk had vanished.
       close_lines(&file);
       return false;
     }
-    space->block_bytes = (double)answer.f_bsize;
-    space->blocks = (double)answer.f_blocks;
-    space->free = (double)answer.f_bfree;
-    space->available = (double)answer.f_bavail;
+    space->block_bytes = (double)stats.f_bsize;
+    space->blocks = (double)stats.f_blocks;
+    space->free = (double)stats.f_bfree;
+    space->available = (double)stats.f_bavail;
     count++;
   }
   // Without disks there is nothing to report.

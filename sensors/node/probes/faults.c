@@ -6,7 +6,7 @@
 
 enum { COUNT_BYTES = 32 };
 
-/** Reports sums over all memory controllers; nothing if none can be read. */
+/** Reports totals over all memory controllers, or nothing if none can be read. */
 static void report_memory_errors(void) {
   struct folder controllers;
   double corrected = 0, uncorrected = 0;
@@ -14,7 +14,7 @@ static void report_memory_errors(void) {
   if (!open_sys_folder(&controllers, "devices/system/edac/mc")) return;
   for (const char *name; (name = next_name(&controllers)) != NULL;) {
     unsigned number;
-    const char *rest = after_number(name, "mc", &number);
+    const char *rest = parse_prefixed_number(name, "mc", &number);
     if (rest == NULL || *rest != '\0') continue;
     char text[COUNT_BYTES];
     read_sys(text, sizeof text, "devices/system/edac/mc/%s/ce_count", name);

@@ -5,7 +5,7 @@
 #include "../probes.h"
 
 enum { CARDS_MAX = 64, FREE_PERCENT = 5, FAULTS_BYTES = 301 };
-/** Integrated graphics have less memory of their own, and nobody computes on them. */
+/** Minimum dedicated memory of a compute GPU. Integrated GPUs have less, and are not used for computing. */
 static const double MEMORY_BYTES_MIN = 4294967296.0;
 
 static double read_count(unsigned card, const char *name) {
@@ -13,7 +13,7 @@ static double read_count(unsigned card, const char *name) {
   return read_sys(text, sizeof text, "class/drm/card%u/device/%s", card, name) ? parse_count(text) : NAN;
 }
 
-/** @returns degrees Celsius, NaN if unknown */
+/** Returns the card's temperature in degrees Celsius, or NaN if it is unknown. */
 static double read_temperature(unsigned card) {
   char path[64];
   struct folder folder;
@@ -27,25 +27,25 @@ static double read_temperature(unsigned card) {
   return celsius > 0 && celsius < 127 ? celsius : NAN;
 }
 
-/** @returns 0 if it has none, or does not count them */
+/** Returns the number of uncorrected memory errors, or 0 if the card does not count them. */
 static double read_memory_errors(unsigned card) {
   char text[32], *rest = text;
-  // "ue: 0", and further lines with errors that were corrected
+  // The first line is "ue: 0"; later lines count corrected errors.
   read_sys(text, sizeof text, "class/drm/card%u/device/ras/umc_err_count", card);
   next_word(&rest);
   double count = parse_count(next_word(&rest));
   return count > 0 ? count : 0;
 }
 
-/** @returns the numbers of the cards as bits */
+/** Returns the card numbers as a bit mask. */
 static uint64_t find_cards(void) {
   uint64_t cards = 0;
   struct folder folder;
   if (!open_sys_folder(&folder, "class/drm")) return 0;
   for (const char *name; (name = next_name(&folder)) != NULL;) {
     unsigned card;
-    const char *rest = after_number(name, "card", &card);
-    // Screens have folders of their own, such as card0-DP-1.
+    const char *rest = parse_prefixed_number(name, "card", &card);
+    // Display connectors have their own directories, such as card0-DP-1.
     if (rest != NULL && *rest == '\0' && card < CARDS_MAX) cards |= (uint64_t)1 << card;
   }
   return cards;

@@ -5,16 +5,19 @@
 #include "../probes.h"
 #include "../rates.h"
 
-/** Unit of the kernel's counts, whatever sectors the disk has. */
+/** The sector size used in the kernel's counters, regardless of the disk's actual sector size. */
 enum { SECTOR_BYTES = 512 };
 
-/** A line has a name and counts: "   8       0 sda 1034 12 82750 310 920 455 60432 840 0 900 1150 ...". */
+/** Field positions in a line such as "8 0 sda 1034 12 82750 310 920 455 60432 840 0 900 1150 ...". */
 enum { NAME_WORD = 2, READS, READS_MERGED, SECTORS_READ, READ_MS, WRITES, WRITES_MERGED, SECTORS_WRITTEN, WRITE_MS, PENDING, BUSY_MS, WORDS };
 
-/** The order of our own counts. */
+/** The order of the counters passed to count_device. */
 enum { BYTES_READ, BYTES_WRITTEN, READ_COUNT, WRITE_COUNT, WAITED, BUSY };
 
-/** Whole disks. Partitions, and what is built on disks (dm-0, md0, loop0), would count the same bytes again. */
+/**
+ * Whether the name is that of a whole disk. Partitions and stacked devices (dm-0, md0, loop0) would count the same
+ * bytes again.
+ */
 static bool is_disk(const char *name) {
   static const char *const LETTERED[] = {"sd", "hd", "vd", "xvd"};
   for (unsigned i = 0; i < sizeof LETTERED / sizeof *LETTERED; i++) {
@@ -24,8 +27,8 @@ static bool is_disk(const char *name) {
     return letters > 0 && name[length + letters] == '\0';
   }
   unsigned number;
-  const char *end = after_number(name, "nvme", &number);
-  end = end != NULL ? after_number(end, "n", &number) : after_number(name, "mmcblk", &number);
+  const char *end = parse_prefixed_number(name, "nvme", &number);
+  end = end != NULL ? parse_prefixed_number(end, "n", &number) : parse_prefixed_number(name, "mmcblk", &number);
   return end != NULL && *end == '\0';
 }
 
@@ -38,7 +41,7 @@ static void report_busiest(const struct rates *rates, int64_t elapsed_ms) {
     wait = fmax(wait, added[WAITED] / operations / 1000);
     service = fmax(service, added[BUSY] / operations / 1000);
   }
-  // The kernel counts whole milliseconds, which may add up to slightly more than 100 %.
+  // The kernel counts whole milliseconds, which may add up to slightly more than 100%.
   report_number(IO_BUSYMAX, fmin(busy, 100));
   report_number(IO_MAX_WAIT_TIME, wait);
   report_number(IO_MAX_SVC_TIME, service);

@@ -6,16 +6,16 @@
 #include "../packets.h"
 #include "../probes.h"
 
-/** More do not fit into the text. */
+/** Maximum number of jobs. More would not fit in the metric's string value. */
 enum { JOBS_MAX = 100 };
 
 struct job {
   unsigned number;
-  /** The user's folder in version 1 of control groups; "" in version 2. */
+  /** The user's directory with cgroup v1; "" with cgroup v2. */
   char user[24];
 };
 
-/** The newest ones, the newest first. */
+/** The most recent jobs, newest first. */
 struct jobs {
   unsigned count;
   struct job list[JOBS_MAX];
@@ -24,19 +24,19 @@ struct jobs {
 static void add_jobs(struct jobs *jobs, struct folder *folder, const char *user) {
   struct job job;
   for (const char *name; (name = next_name(folder)) != NULL;) {
-    const char *end = after_number(name, "job_", &job.number);
+    const char *end = parse_prefixed_number(name, "job_", &job.number);
     if (end == NULL || *end != '\0') continue;
     snprintf(job.user, sizeof job.user, "%s", user);
-    unsigned place = jobs->count;
-    while (place > 0 && job.number > jobs->list[place - 1].number) place--;
-    if (place == JOBS_MAX) continue;
+    unsigned position = jobs->count;
+    while (position > 0 && job.number > jobs->list[position - 1].number) position--;
+    if (position == JOBS_MAX) continue;
     if (jobs->count < JOBS_MAX) jobs->count++;
-    memmove(&jobs->list[place + 1], &jobs->list[place], (jobs->count - 1 - place) * sizeof job);
-    jobs->list[place] = job;
+    memmove(&jobs->list[position + 1], &jobs->list[position], (jobs->count - 1 - position) * sizeof job);
+    jobs->list[position] = job;
   }
 }
 
-/** @returns false without Slurm's control groups */
+/** Lists the jobs on this host. Returns false if Slurm's control groups do not exist. */
 static bool find_jobs(struct jobs *jobs) {
   struct folder users, folder;
   if (open_sys_folder(&folder, "fs/cgroup/system.slice/slurmstepd.scope")) {
@@ -52,39 +52,39 @@ static bool find_jobs(struct jobs *jobs) {
   return true;
 }
 
-/** @returns NaN if the file is missing or malformed */
-static double cpu_tenths(const struct job *job) {
+/** Returns the job's CPU time in tenths of a second, or NaN if the file is missing or malformed. */
+static double read_cpu_tenths(const struct job *job) {
   char text[64];
   if (*job->user != '\0') {
     read_sys(text, sizeof text, "fs/cgroup/cpuacct/slurm/%s/job_%u/cpuacct.usage", job->user, job->number);
     return floor(parse_count(text) / 1e8);
   }
-  // "usage_usec 83712345"
+  // The first line looks like "usage_usec 83712345".
   read_sys(text, sizeof text, "fs/cgroup/system.slice/slurmstepd.scope/job_%u/cpu.stat", job->number);
   char *rest = text;
   const char *name = next_word(&rest);
   return name != NULL && strcmp(name, "usage_usec") == 0 ? floor(parse_count(next_word(&rest)) / 1e5) : NAN;
 }
 
-/** @returns MB without the cache of files; NaN if it is not measured */
-static double memory_mb(const struct job *job) {
-  bool is_old = *job->user != '\0';
+/** Returns the job's memory in MB, excluding the page cache, or NaN if it is not measured. */
+static double read_memory_mb(const struct job *job) {
+  bool is_v1 = *job->user != '\0';
   char path[PATH_BYTES];
-  if (is_old) {
+  if (is_v1) {
     snprintf(path, sizeof path, "%s/fs/cgroup/memory/slurm/%s/job_%u/memory.stat", roots.sysfs, job->user, job->number);
   } else {
     snprintf(path, sizeof path, "%s/fs/cgroup/system.slice/slurmstepd.scope/job_%u/memory.stat", roots.sysfs, job->number);
   }
   struct lines file;
   if (!open_lines(&file, path)) return NAN;
-  double own = NAN, shared = 0;
+  double anonymous = NAN, shared = 0;
   for (char *line; (line = next_line(&file)) != NULL;) {
     const char *name = next_word(&line);
     if (name == NULL) continue;
-    if (strcmp(name, is_old ? "total_rss" : "anon") == 0) own = parse_count(next_word(&line));
-    if (strcmp(name, is_old ? "total_shmem" : "shmem") == 0) shared = parse_count(next_word(&line));
+    if (strcmp(name, is_v1 ? "total_rss" : "anon") == 0) anonymous = parse_count(next_word(&line));
+    if (strcmp(name, is_v1 ? "total_shmem" : "shmem") == 0) shared = parse_count(next_word(&line));
   }
-  return floor((own + shared) / 1048576);
+  return floor((anonymous + shared) / 1048576);
 }
 
 bool measure_jobs(struct instant at) {
@@ -96,7 +96,7 @@ bool measure_jobs(struct instant at) {
   size_t length = 0;
   for (unsigned i = 0; i < jobs.count; i++) {
     char part[64], memory[24] = "-";
-    double tenths = cpu_tenths(&jobs.list[i]), mb = memory_mb(&jobs.list[i]);
+    double tenths = read_cpu_tenths(&jobs.list[i]), mb = read_memory_mb(&jobs.list[i]);
     // The job has just ended.
     if (isnan(tenths)) continue;
     if (!isnan(mb)) snprintf(memory, sizeof memory, "%.0f", mb);

@@ -11,7 +11,7 @@ bool measure_load(struct instant at) {
   double one = parse_decimal(next_word(&line));
   double five = parse_decimal(next_word(&line));
   double fifteen = parse_decimal(next_word(&line));
-  // NaN fails the comparison too.
+  // This comparison also rejects NaN.
   if (!(one >= 0 && five >= 0 && fifteen >= 0)) return false;
   report_number(LOAD_ONE, one);
   report_number(LOAD_FIVE, five);

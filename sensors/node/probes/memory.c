@@ -21,7 +21,7 @@ static const struct {
 };
 enum { FIELD_COUNT = sizeof FIELDS / sizeof *FIELDS, TOTAL = 0, SHARED = 2 };
 
-/** Reads lines such as "MemTotal:       24684084 kB". */
+/** Reports memory and swap usage from /proc/meminfo, which has lines such as "MemTotal: 24684084 kB". */
 bool measure_memory(struct instant at) {
   (void)at;
   struct lines file;
@@ -38,7 +38,7 @@ bool measure_memory(struct instant at) {
     }
   }
   if (isnan(values[TOTAL])) return false;
-  // Missing since Linux 2.5.52; gmond reports 0 too.
+  // Linux has not reported MemShared since 2.5.52. Report 0, as gmond does.
   if (isnan(values[SHARED])) values[SHARED] = 0;
   for (unsigned i = 0; i < FIELD_COUNT; i++) {
     if (!isnan(values[i])) report_number(FIELDS[i].metric, values[i]);

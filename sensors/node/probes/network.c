@@ -5,17 +5,20 @@
 #include "../probes.h"
 #include "../rates.h"
 
-/** Where a line has its counts: "  eth0: 339563635    9538    0 ...", sixteen of them. */
+/** Positions among the sixteen counters in a line such as "eth0: 339563635 9538 0 ...". */
 enum { BYTES_IN_WORD = 0, PACKETS_IN_WORD = 1, BYTES_OUT_WORD = 8, PACKETS_OUT_WORD = 9 };
 
-/** Like gmond, leaves out the loopback, and bonds, whose traffic their interfaces already count. */
+/**
+ * Whether the interface's traffic is counted. As in gmond, loopback and bond interfaces are excluded. Bond traffic is
+ * already counted on the member interfaces.
+ */
 static bool is_counted(const char *name) {
   return strcmp(name, "lo") != 0 && strncmp(name, "bond", 4) != 0;
 }
 
-/** @returns false if the line is malformed */
+/** Records the counters of one interface. Returns false if the line is malformed. */
 static bool count_interface(struct rates *rates, char *line) {
-  // Aliases such as "eth0:1" have a colon of their own; the counts never do.
+  // Aliases such as "eth0:1" contain a colon, but the counters never do.
   char *rest = strrchr(line, ':');
   if (rest == NULL) return false;
   *rest++ = '\0';
@@ -37,7 +40,7 @@ bool measure_network(struct instant at) {
   begin_rates(&rates);
   char *line = next_line(&file);
   bool is_valid = line != NULL && strncmp(line, "Inter-|", 7) == 0;
-  // The second line of the heading.
+  // Skip the second line of the header.
   if (is_valid) next_line(&file);
   while (is_valid && (line = next_line(&file)) != NULL) {
     is_valid = line[strspn(line, " \t\r")] == '\0' || count_interface(&rates, line);

@@ -4,7 +4,7 @@
 #include "../files.h"
 #include "../probes.h"
 
-/** Reads the fourth word of "0.20 0.18 0.12 1/80 11206": tasks that can run and tasks that exist. */
+/** Reads the fourth word of "0.20 0.18 0.12 1/80 11206": the numbers of runnable tasks and of all tasks. */
 bool measure_processes(struct instant at) {
   (void)at;
   struct lines file;
@@ -20,7 +20,7 @@ bool measure_processes(struct instant at) {
   double running = parse_count(word);
   double total = parse_count(slash + 1);
   if (isnan(running + total)) return false;
-  // The task that reads the file counts as running; like gmond, we leave it out.
+  // The task that reads the file counts as running; like gmond, we exclude it.
   report_number(PROC_RUN, fmax(0, running - 1));
   report_number(PROC_TOTAL, total);
   return true;

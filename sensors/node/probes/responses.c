@@ -1,5 +1,6 @@
 /**
- * Whether shared file systems respond. The sensor for Node.js does not measure this: it would need a process for each query.
+ * Checks whether shared file systems respond. The Node.js sensor does not measure this, because it would need a process
+ * for each query.
  */
 #include <errno.h>
 #include <sys/vfs.h>
@@ -9,76 +10,79 @@
 #include "../mounts.h"
 #include "../probes.h"
 
-enum { ASKED_MAX = 16, FILES_MAX = 64 };
+enum { CHECKS_MAX = 16, FILES_MAX = 64 };
 
-/** A file system that is queried. */
-struct asked {
-  /** The hash of its mount point; 0 if this place is free. */
+/** A file system that is being checked. */
+struct check {
+  /** The hash of its mount point; 0 if this slot is free. */
   uint32_t key;
-  /** The process that waits for the answer; 0 if there is none. */
+  /** The process that is waiting for statfs; 0 if there is none. */
   pid_t child;
   bool is_silent;
   bool is_mounted;
 };
-static struct asked asked[ASKED_MAX];
+static struct check checks[CHECKS_MAX];
 
-/** @returns the place for the key, which may be a free one; NULL if there is none */
-static struct asked *find_place(uint32_t key) {
-  struct asked *place = NULL;
-  for (struct asked *one = asked; one < asked + ASKED_MAX; one++) {
-    if (one->key == key) return one;
-    if (one->key == 0 && place == NULL) place = one;
+/** Returns the slot with this key, or a free slot if there is none, or NULL if all slots are in use. */
+static struct check *find_slot(uint32_t key) {
+  struct check *slot = NULL;
+  for (struct check *check = checks; check < checks + CHECKS_MAX; check++) {
+    if (check->key == key) return check;
+    if (check->key == 0 && slot == NULL) slot = check;
   }
-  return place;
+  return slot;
 }
 
-/** statfs may never return, and a process that hangs cannot be killed: there is only one for each file system. */
-static void ask(struct asked *one, const char *path) {
+/**
+ * Calls statfs in a child process. The call may never return, and a hung process cannot be killed, so at most one child
+ * is started per file system.
+ */
+static void start_check(struct check *check, const char *path) {
   pid_t child = fork();
   if (child != 0) {
-    one->child = child;
-    // There are too many processes, so that nothing is known about it.
-    if (child < 0) *one = (struct asked){0};
+    check->child = child;
+    // If fork fails because there are too many processes, the file system's state is unknown.
+    if (child < 0) *check = (struct check){0};
     return;
   }
-  // Otherwise the sensor's port would stay in use after its end.
+  // Close inherited descriptors, so that a hung child does not keep the sensor's port bound after the sensor exits.
   for (int fd = 0; fd < FILES_MAX; fd++) close(fd);
   struct statfs space;
-  // A refusal is an answer, too.
+  // "Permission denied" counts as a response too.
   _exit(statfs(path, &space) != 0 && errno != EACCES);
 }
 
-/** The answer is due in the round after the query. */
-static void hear(struct asked *one) {
-  if (one->child == 0) return;
+/** Collects the child's result. A child that is still running one round after it started counts as unresponsive. */
+static void collect_result(struct check *check) {
+  if (check->child == 0) return;
   int status;
-  pid_t ended = waitpid(one->child, &status, WNOHANG);
-  one->is_silent = ended == 0 || (ended > 0 && WIFEXITED(status) && WEXITSTATUS(status) != 0);
-  if (ended != 0) one->child = 0;
+  pid_t exited = waitpid(check->child, &status, WNOHANG);
+  check->is_silent = exited == 0 || (exited > 0 && WIFEXITED(status) && WEXITSTATUS(status) != 0);
+  if (exited != 0) check->child = 0;
 }
 
 bool measure_responses(struct instant at) {
   (void)at;
   struct names silent = {.count = 0};
-  unsigned answers = 0;
-  for (struct asked *one = asked; one < asked + ASKED_MAX; one++) {
-    hear(one);
-    one->is_mounted = false;
+  unsigned checked_count = 0;
+  for (struct check *check = checks; check < checks + CHECKS_MAX; check++) {
+    collect_result(check);
+    check->is_mounted = false;
   }
   struct shared_search search;
   begin_search(&search);
   for (const char *path; (path = next_shared(&search)) != NULL;) {
-    struct asked *one = find_place(hash(path) | 1);
-    if (one == NULL) continue;
-    if (one->key != 0) answers++;
-    if (one->is_silent) add_name(&silent, path, "");
-    one->key = hash(path) | 1;
-    one->is_mounted = true;
-    if (one->child == 0) ask(one, path);
+    struct check *check = find_slot(hash(path) | 1);
+    if (check == NULL) continue;
+    if (check->key != 0) checked_count++;
+    if (check->is_silent) add_name(&silent, path, "");
+    check->key = hash(path) | 1;
+    check->is_mounted = true;
+    if (check->child == 0) start_check(check, path);
   }
-  for (struct asked *one = asked; one < asked + ASKED_MAX; one++) {
-    if (!one->is_mounted && one->child == 0) *one = (struct asked){0};
+  for (struct check *check = checks; check < checks + CHECKS_MAX; check++) {
+    if (!check->is_mounted && check->child == 0) *check = (struct check){0};
   }
-  if (answers > 0) report_names(FS_RESPONDING, FS_SILENT, &silent);
+  if (checked_count > 0) report_names(FS_RESPONDING, FS_SILENT, &silent);
   return true;
 }

@@ -7,7 +7,7 @@
 #include "../files.h"
 #include "../probes.h"
 
-/** The kernel's own texts are shorter. */
+/** Size of a string buffer. The kernel's own strings are shorter. */
 enum { WORD_BYTES = 128 };
 
 static void report_kernel_text(enum metric metric, const char *name) {
@@ -16,7 +16,7 @@ static void report_kernel_text(enum metric metric, const char *name) {
   if (read_text(path, text, sizeof text) && *text != '\0') report_text(metric, text);
 }
 
-/** Reads "cpu MHz : 2596.990", or "clock : 2500.0MHz" on POWER. @returns whole MHz; NaN if there is none */
+/** Parses "cpu MHz : 2596.990", or "clock : 2500.0MHz" on POWER. Returns whole MHz, or NaN for any other line. */
 static double parse_clock(char *line) {
   char *value = strchr(line, ':');
   if (value == NULL || (strncmp(line, "cpu MHz", 7) != 0 && strncmp(line, "clock", 5) != 0)) return NAN;
@@ -27,7 +27,7 @@ static double parse_clock(char *line) {
   return parse_count(word);
 }
 
-/** @returns MHz, rounded down as in gmond; NaN if the kernel has no such value */
+/** Returns the CPU speed in MHz, rounded down as in gmond, or NaN if the kernel does not report it. */
 static double read_cpu_speed(void) {
   char text[WORD_BYTES];
   if (read_sys(text, sizeof text, "devices/system/cpu/cpu0/cpufreq/scaling_max_freq")) {
@@ -37,13 +37,14 @@ static double read_cpu_speed(void) {
   struct lines file;
   if (!open_proc(&file, "cpuinfo")) return NAN;
   double speed = NAN;
-  // An empty line ends the first processor. The kernel needs milliseconds for all those of a large machine.
+  // Stop at the empty line after the first processor. On a large machine, the kernel takes milliseconds to list all
+  // processors.
   for (char *line; isnan(speed) && (line = next_line(&file)) != NULL && *line != '\0';) speed = parse_clock(line);
   close_lines(&file);
   return speed;
 }
 
-/** @returns the smallest of all interfaces that are up, bytes; NaN if none is */
+/** Returns the smallest MTU of all interfaces that are up, in bytes, or NaN if none is up. */
 static double read_mtu(void) {
   enum { IS_UP = 1 };
   struct folder folder;
@@ -60,7 +61,9 @@ static double read_mtu(void) {
   return smallest;
 }
 
-/** @returns false without "btime" and at least one processor */
+/**
+ * Reads the boot time and the number of CPUs. Returns false unless there is a "btime" line and at least one processor.
+ */
 static bool read_stat(double *boot_time_s, unsigned *cpu_count) {
   struct lines file;
   *boot_time_s = NAN;
@@ -68,7 +71,7 @@ static bool read_stat(double *boot_time_s, unsigned *cpu_count) {
   if (!open_proc(&file, "stat")) return false;
   for (char *line; (line = next_line(&file)) != NULL;) {
     unsigned number;
-    const char *rest = after_number(line, "cpu", &number);
+    const char *rest = parse_prefixed_number(line, "cpu", &number);
     if (rest != NULL && *rest == ' ') ++*cpu_count;
     if (strncmp(line, "btime ", 6) == 0 && isnan(*boot_time_s)) *boot_time_s = parse_count(line + 6);
   }

@@ -8,33 +8,33 @@
 #include "../files.h"
 #include "../probes.h"
 
-/** Two sockets of 128 cores have some 270 sensors. */
+/** Limits on chips and sensors. Two sockets with 128 cores each have about 270 sensors. */
 enum { CHIPS_MAX = 256, CHIP_SENSORS_MAX = 256, SENSORS_MAX = 512, LABEL_BYTES = 48, PART_BYTES = 64 };
 
-/** Sensors rarely change, and finding them costs more than reading them. */
-enum { LOOK_AGAIN_MS = 5 * 60 * 1000 };
+/** Interval between sensor scans. Sensors rarely change, and finding them is more expensive than reading them. */
+enum { RESCAN_MS = 5 * 60 * 1000 };
 
-/** A chip below class/hwmon, or a thermal zone. */
+/** A chip under class/hwmon, or a thermal zone. */
 struct chip {
-  /** Its driver, such as "coretemp", or the zone's type. */
+  /** The driver name, such as "coretemp", or the zone's type. */
   char name[LABEL_BYTES];
-  /** Unlike the folder's number, it is the same after each boot; "" for a zone. */
+  /** The device name, which is stable across reboots, unlike the directory's number; "" for a zone. */
   char device[LABEL_BYTES];
-  /** Number of its folder. */
+  /** The number in the chip's directory name. */
   uint16_t number;
   bool is_zone;
-  /** 2 for the second device of this name. */
+  /** The chip's 1-based position among devices with the same name. */
   uint16_t order;
 };
 
 struct sensor {
-  /** As shown to users, such as "coretemp 2 Core 0". The metric's name follows from it. */
+  /** The title shown to users, such as "coretemp 2 Core 0". The metric's name is derived from it. */
   char title[LABEL_BYTES];
   /** Hash of the metric's name, to find duplicates. */
   uint32_t part_hash;
-  /** 2 for the second sensor of this name. */
+  /** The sensor's 1-based position among sensors with the same name. */
   uint16_t copy;
-  /** Where its file is: hwmon<number>/temp<channel>_input, or thermal_zone<number>/temp. */
+  /** Identifies the sensor's file: hwmon<number>/temp<channel>_input, or thermal_zone<number>/temp. */
   uint16_t number;
   uint16_t channel;
   bool is_zone;
@@ -45,7 +45,7 @@ struct sensor {
 static struct sensor sensors[SENSORS_MAX];
 static unsigned sensor_count;
 
-/** Compares numbers in the texts by their value: "nvme10" comes after "nvme2". */
+/** Compares names in natural order: "nvme10" comes after "nvme2". */
 static int compare_names(const char *a, const char *b) {
   while (*a != '\0' && *b != '\0') {
     if (isdigit((unsigned char)*a) && isdigit((unsigned char)*b)) {
@@ -72,7 +72,7 @@ static int compare_chips(const void *left, const void *right) {
   return order != 0 ? order : a->number - b->number;
 }
 
-/** Reads the last part of the path behind the link, such as "coretemp.0". */
+/** Reads the last component of the device symlink's target, such as "coretemp.0". */
 static void read_device(struct chip *chip) {
   char path[PATH_BYTES], target[PATH_BYTES];
   snprintf(path, sizeof path, "%s/class/hwmon/hwmon%u/device", roots.sysfs, chip->number);
@@ -86,8 +86,8 @@ static void read_device(struct chip *chip) {
   snprintf(chip->device, sizeof chip->device, "%s", slash == NULL ? target : slash + 1);
 }
 
-/** A zone that has a hwmon folder inside is found as a chip. */
-static bool is_chip_too(unsigned zone) {
+/** Whether the zone contains a hwmon directory, in which case it is also found as a chip. */
+static bool is_also_chip(unsigned zone) {
   char name[PATH_BYTES];
   struct folder folder;
   snprintf(name, sizeof name, "class/thermal/thermal_zone%u", zone);
@@ -100,19 +100,19 @@ static bool is_chip_too(unsigned zone) {
   return false;
 }
 
-/** @returns the new number of chips */
+/** Appends the chips or thermal zones to `chips`, and returns the new count. */
 static unsigned find_chips(struct chip chips[CHIPS_MAX], unsigned count, bool is_zone) {
   struct folder folder;
   if (!open_sys_folder(&folder, is_zone ? "class/thermal" : "class/hwmon")) return count;
   for (const char *entry; count < CHIPS_MAX && (entry = next_name(&folder)) != NULL;) {
     unsigned number;
-    const char *rest = after_number(entry, is_zone ? "thermal_zone" : "hwmon", &number);
+    const char *rest = parse_prefixed_number(entry, is_zone ? "thermal_zone" : "hwmon", &number);
     if (rest == NULL || *rest != '\0' || number > UINT16_MAX) continue;
     struct chip *chip = &chips[count];
     *chip = (struct chip){.number = (uint16_t)number, .is_zone = is_zone};
     const char *format = is_zone ? "class/thermal/thermal_zone%u/type" : "class/hwmon/hwmon%u/name";
     read_sys(chip->name, sizeof chip->name, format, number);
-    if (*chip->name == '\0' || (is_zone && is_chip_too(number))) continue;
+    if (*chip->name == '\0' || (is_zone && is_also_chip(number))) continue;
     if (!is_zone) read_device(chip);
     count++;
   }
@@ -120,7 +120,7 @@ static unsigned find_chips(struct chip chips[CHIPS_MAX], unsigned count, bool is
   return count;
 }
 
-/** Numbers the devices of each name. */
+/** Numbers the devices that share a name. */
 static void number_devices(struct chip *chips, unsigned count) {
   for (struct chip *chip = chips; chip < chips + count; chip++) {
     chip->order = 1;
@@ -133,7 +133,7 @@ static void number_devices(struct chip *chips, unsigned count) {
   }
 }
 
-/** Writes "coretemp_2_core_0" for "coretemp 2 Core 0". */
+/** Converts the title to part of a metric name: "coretemp 2 Core 0" becomes "coretemp_2_core_0". */
 static void write_part(const struct sensor *sensor, char part[PART_BYTES]) {
   size_t length = 0;
   for (const char *from = sensor->title; *from != '\0'; from++) {
@@ -155,7 +155,7 @@ static bool is_taken(uint32_t part_hash) {
   return false;
 }
 
-/** Also "cpu_thermal", "cpu0-thermal" and "cpu-big-thermal" of ARM boards. */
+/** Whether the chip measures a CPU. This includes "cpu_thermal", "cpu0-thermal" and "cpu-big-thermal" on ARM boards. */
 static bool is_cpu_chip(const char *name) {
   static const char *const NAMES[] = {"coretemp", "k8temp", "k10temp", "zenpower", "via_cputemp", "x86_pkg_temp"};
   for (unsigned i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
@@ -198,7 +198,7 @@ static void add_chip(const struct chip *chip) {
   if (!open_sys_folder(&folder, name)) return;
   for (const char *entry; count < CHIP_SENSORS_MAX && (entry = next_name(&folder)) != NULL;) {
     unsigned channel;
-    const char *rest = after_number(entry, "temp", &channel);
+    const char *rest = parse_prefixed_number(entry, "temp", &channel);
     if (rest != NULL && strcmp(rest, "_input") == 0 && channel <= UINT16_MAX) channels[count++] = (uint16_t)channel;
   }
   close_folder(&folder);
@@ -211,11 +211,11 @@ static void add_chip(const struct chip *chip) {
     if (strcmp(label, "Tctl") == 0) control = sensor_count;
     add_sensor(chip, channels[i], label);
   }
-  // On some AMD processors Tctl is Tdie plus up to 27 degrees, made for the fan control.
+  // On some AMD processors, Tctl is Tdie plus an offset of up to 27 degrees for fan control.
   if (has_die && control >= first && control < sensor_count) sensors[control].is_cpu = false;
 }
 
-/** Finds sensors in an order that changes only with the hardware. */
+/** Discovers the sensors. Their order is stable unless the hardware changes. */
 static void find_sensors(void) {
   static struct chip chips[CHIPS_MAX];
   unsigned count = find_chips(chips, find_chips(chips, 0, false), true);
@@ -231,7 +231,7 @@ static void find_sensors(void) {
   }
 }
 
-/** @returns degrees Celsius; NaN if the sensor is broken or not connected */
+/** Returns the temperature in degrees Celsius, or NaN if the sensor is broken or not connected. */
 static double read_sensor(const struct sensor *sensor) {
   char text[16];
   if (sensor->has_fault_file) {
@@ -245,17 +245,17 @@ static double read_sensor(const struct sensor *sensor) {
   }
   bool is_negative = *text == '-';
   double celsius = parse_count(text + is_negative) / (is_negative ? -1000 : 1000);
-  // Inputs without a sensor show 0, 127, 128, 255 or far below zero.
+  // Unconnected inputs read 0, 127, 128, 255 or far below zero.
   return celsius != 0 && celsius > -55 && celsius < 127 ? celsius : NAN;
 }
 
 bool measure_temperature(struct instant at) {
-  static bool has_looked;
-  static int64_t looked_ms;
-  if (!has_looked || at.monotonic_ms - looked_ms >= LOOK_AGAIN_MS) {
+  static bool has_scanned;
+  static int64_t scanned_ms;
+  if (!has_scanned || at.monotonic_ms - scanned_ms >= RESCAN_MS) {
     find_sensors();
-    has_looked = true;
-    looked_ms = at.monotonic_ms;
+    has_scanned = true;
+    scanned_ms = at.monotonic_ms;
   }
   double hottest = -INFINITY;
   for (const struct sensor *sensor = sensors; sensor < sensors + sensor_count; sensor++) {

@@ -1,57 +1,69 @@
-/** Space on the local disks of this machine. */
+/** Local disk space of this machine. */
 import { statfs } from "node:fs/promises";
 import { type Clock, withDeadline } from "../../../core/base/clock.js";
-import { codeOf, GrateError, messageOf } from "../../../core/base/errors.js";
-import { cannotParse, gmondSpec, type Probe, type Roots, readProc, words } from "../probe.js";
+import { GrateError, getErrorCode, getErrorMessage } from "../../../core/base/errors.js";
+import { createParseError, gmondSpec, type Probe, type Roots, readProc, splitWords } from "../probe.js";
 
 /** A GB is 10^9 bytes here, as in gmond. */
 // biome-ignore format: a table is read by columns
 export const DISK_SPECS = {
-  total:   gmondSpec("disk_total",    3, "Total Disk Space",        "Size of all local file systems together"),
-  free:    gmondSpec("disk_free",     3, "Disk Space Available",    "Free space for users on all local file systems together"),
-  maxUsed: gmondSpec("part_max_used", 1, "Maximum Disk Space Used", "How full the fullest local file system is"),
+  total:   gmondSpec("disk_total",    3, "Total Disk Space",        "Total size of all local file systems"),
+  free:    gmondSpec("disk_free",     3, "Disk Space Available",    "Total space available to users on local file systems"),
+  maxUsed: gmondSpec("part_max_used", 1, "Maximum Disk Space Used", "Percentage of space used on the fullest local file system"),
 };
 
-/** A healthy file system answers in microseconds, a disk that spins up in seconds. */
-const ANSWER_LIMIT_MS = 2_000;
+/**
+ * Timeout for statfs. A healthy file system responds within microseconds, and a disk that has to spin up responds
+ * within seconds.
+ */
+const STATFS_TIMEOUT_MS = 2_000;
 
 /**
- * @returns a function that queries one file system and rejects if that takes too long. Its result is undefined if only root may see
- * the file system, so that it is never included.
+ * Creates a function that queries one file system and rejects on timeout. The function resolves to undefined if
+ * permission is denied, so root-only file systems are always excluded.
  */
-export function spaceReader(clock: Clock, ask: (path: string) => Promise<Space>) {
-  /** Mounts that have not answered yet; each occupies one of the four threads of Node's pool, so none is queried twice. */
-  const waiting = new Set<string>();
+export function createSpaceReader(clock: Clock, querySpace: (path: string) => Promise<Space>) {
+  /**
+   * Mounts that have not responded yet. Each pending query occupies one of the four threads in Node's pool, so these
+   * mounts are not queried again.
+   */
+  const pendingPaths = new Set<string>();
 
   return async (path: string): Promise<Space | undefined> => {
-    const silent = () => new GrateError(`Cannot determine the free space of ${path}: its file system does not answer`);
-    if (waiting.has(path)) throw silent();
-    waiting.add(path);
-    const answer = ask(path).finally(() => waiting.delete(path));
+    const createTimeoutError = () =>
+      new GrateError(`Cannot determine the free space of ${path}: its file system is not responding`);
+    if (pendingPaths.has(path)) throw createTimeoutError();
+    pendingPaths.add(path);
+    const query = querySpace(path).finally(() => pendingPaths.delete(path));
     try {
-      return await withDeadline(clock, answer, ANSWER_LIMIT_MS, silent);
+      return await withDeadline(clock, query, STATFS_TIMEOUT_MS, createTimeoutError);
     } catch (error) {
-      if (codeOf(error) === "EACCES") return undefined;
+      if (getErrorCode(error) === "EACCES") return undefined;
       if (error instanceof GrateError) throw error;
-      throw new GrateError(`Cannot determine the free space of ${path}: ${messageOf(error)}`);
+      throw new GrateError(`Cannot determine the free space of ${path}: ${getErrorMessage(error)}`);
     }
   };
 }
 
-export function createDiskProbe(roots: Roots, clock: Clock, ask: (path: string) => Promise<Space> = statfs): Probe {
-  const spaceOf = spaceReader(clock, ask);
+/** Creates a probe for the total and free space of the local disks, and the usage of the fullest one. */
+export function createDiskProbe(
+  roots: Roots,
+  clock: Clock,
+  querySpace: (path: string) => Promise<Space> = statfs,
+): Probe {
+  const readSpace = createSpaceReader(clock, querySpace);
   return {
     name: "disk",
     async measure() {
       const spaces: [LocalDisk, Space][] = [];
-      // One at a time, so that disks that hang occupy at most one thread.
-      for (const mount of localDisks(parseMounts(await readProc(roots, "mounts")))) {
-        const space = await spaceOf(mount.path);
+      // The disks are queried one at a time, so that hung disks occupy at most one thread.
+      for (const mount of findLocalDisks(parseMounts(await readProc(roots, "mounts")))) {
+        const space = await readSpace(mount.path);
         if (space !== undefined) spaces.push([mount, space]);
       }
       // Without disks there is nothing to report.
       if (spaces.length === 0) return [];
-      const { totalGb, freeGb, usedMaxPercent } = sumSpace(byDisk(spaces));
+      const { totalGb, freeGb, usedMaxPercent } = sumSpace(mergeByDisk(spaces));
       return [
         { spec: DISK_SPECS.total, value: totalGb },
         { spec: DISK_SPECS.free, value: freeGb },
@@ -61,7 +73,7 @@ export function createDiskProbe(roots: Roots, clock: Clock, ask: (path: string) 
   };
 }
 
-/** /proc/mounts: "/dev/vda / ext4 rw,relatime 0 0". */
+/** A line of /proc/mounts, such as "/dev/vda / ext4 rw,relatime 0 0". */
 export interface Mount {
   readonly device: string;
   readonly path: string;
@@ -70,13 +82,13 @@ export interface Mount {
 }
 
 interface LocalDisk extends Mount {
-  /** A device, or a pool of ZFS, whose space all of its file systems share. */
+  /** The device or ZFS pool, whose space is shared by all of its file systems. */
   readonly disk: string;
 }
 
 /**
- * File systems on a disk of this machine. Querying others (NFS, Lustre, GPFS, anything in user space) can hang forever, so
- * types that are not listed here are never queried.
+ * Local file system types. Querying other types (NFS, Lustre, GPFS, anything in user space) can hang forever, so types
+ * that are not listed here are never queried.
  */
 const LOCAL_TYPES: ReadonlySet<string> = new Set([
   "bcachefs",
@@ -97,7 +109,9 @@ const LOCAL_TYPES: ReadonlySet<string> = new Set([
   "xfs",
 ]);
 
-/** File systems that hosts share. Those of users, such as sshfs, come and go. */
+/**
+ * File system types that are shared between hosts. User mounts such as sshfs are excluded, because they are transient.
+ */
 const SHARED_TYPES: ReadonlySet<string> = new Set([
   "afs",
   "beegfs",
@@ -114,37 +128,43 @@ const SHARED_TYPES: ReadonlySet<string> = new Set([
   "wekafs",
 ]);
 
-/** Whether a user other than root mounted it, and so chose its device and type: it may look like any other file system. */
-export const isOfUser = ({ type, options }: Mount) => type.startsWith("fuse") && !options.includes("user_id=0");
+/**
+ * Returns whether a non-root user created the mount. Such a mount can impersonate any other file system, because the
+ * user chooses its device and type.
+ */
+export const isUserMount = ({ type, options }: Mount) => type.startsWith("fuse") && !options.includes("user_id=0");
 
-export const isShared = (mount: Mount) => SHARED_TYPES.has(mount.type) && !isOfUser(mount);
+/** Returns whether the mount is a network or cluster file system that was not mounted by a user. */
+export const isShared = (mount: Mount) => SHARED_TYPES.has(mount.type) && !isUserMount(mount);
 
-/** Also queried if they are the root file system, as on diskless nodes and in containers. */
+/** Additional types that are queried when used as the root file system, as on diskless nodes and in containers. */
 const ROOT_TYPES: ReadonlySet<string> = new Set(["aufs", "overlay", "tmpfs"]);
 
-/** @returns undefined if it is not a disk of this machine */
-function diskOf(mount: Mount): string | undefined {
+/** Returns the device or pool that holds the file system, or undefined if it is not on a local disk. */
+function identifyDisk(mount: Mount): string | undefined {
   const { device, path, type } = mount;
   if (type === "zfs") return device.split("/", 1)[0];
   if (path === "/" && ROOT_TYPES.has(type)) return type;
   return isOnLocalDevice(mount) ? device : undefined;
 }
 
+/** Returns whether the mount has a disk file system type and a device under /dev. */
 export function isOnLocalDevice({ device, type }: Mount): boolean {
   return device.startsWith("/dev/") && LOCAL_TYPES.has(type);
 }
 
 /**
- * @returns writable local disks, each device once: bind mounts and subvolumes show the same space again. Those below a shared file
- * system are left out, because its server is asked for the path and may not respond.
+ * Selects the writable local disks. Each device is listed only once, since bind mounts and subvolumes report the same
+ * space. Disks mounted below a shared file system are omitted, because resolving their paths would hang if the file
+ * server were down.
  */
-export function localDisks(all: readonly Mount[]): LocalDisk[] {
+export function findLocalDisks(mounts: readonly Mount[]): LocalDisk[] {
   const disks = new Map<string, LocalDisk>();
   const shared: string[] = [];
-  for (const mount of all) {
+  for (const mount of mounts) {
     if (isShared(mount) && mount.path !== "/") shared.push(`${mount.path}/`);
     if (shared.some((path) => `${mount.path}/`.startsWith(path))) continue;
-    const disk = diskOf(mount);
+    const disk = identifyDisk(mount);
     const isWritable = mount.options[0] === "rw";
     if (isWritable && disk !== undefined && !disks.has(mount.device)) disks.set(mount.device, { ...mount, disk });
   }
@@ -152,35 +172,37 @@ export function localDisks(all: readonly Mount[]): LocalDisk[] {
 }
 
 /**
+ * Parses the mount table, skipping malformed lines.
  * @param text /proc/mounts
- * @throws SyntaxError if no line has the form of a mount
+ * @throws SyntaxError if no line is a valid mount entry
  */
 export function parseMounts(text: string): Mount[] {
   const mounts = text.split("\n").flatMap((line) => parseMount(line) ?? []);
-  if (mounts.length === 0) throw cannotParse("/proc/mounts", text, 'lines such as "/dev/vda / ext4 rw,relatime 0 0"');
+  if (mounts.length === 0)
+    throw createParseError("/proc/mounts", text, 'lines such as "/dev/vda / ext4 rw,relatime 0 0"');
   return mounts;
 }
 
-/** @param line of /proc/mounts or /etc/fstab @returns undefined if it has fewer than four words */
+/** Parses a line of /proc/mounts or /etc/fstab. Returns undefined if it has fewer than four fields. */
 export function parseMount(line: string): Mount | undefined {
-  const [device, path, type, options] = words(line).map(unescapeOctal);
+  const [device, path, type, options] = splitWords(line).map(unescapeOctal);
   if (device === undefined || path === undefined || type === undefined || options === undefined) return undefined;
   return { device, path, type, options: options.split(",") };
 }
 
-/** The kernel writes blanks, tabs, line ends and backslashes as three octal digits. */
+/** Decodes the three-digit octal escapes that the kernel writes for spaces, tabs, newlines and backslashes. */
 function unescapeOctal(word: string): string {
   return word.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)));
 }
 
-/** The answer of statfs(2) for one file system. */
+/** The result of statfs(2) for one file system. */
 export interface Space {
   readonly bsize: number;
   readonly blocks: number;
   readonly bfree: number;
-  /** Free blocks that users other than root may use. */
+  /** Free blocks available to non-root users. */
   readonly bavail: number;
-  /** Inodes; 0 or absent if their number is not limited. */
+  /** Total number of inodes; 0 or absent if there is no limit. */
   readonly files?: number;
   readonly ffree?: number;
 }
@@ -188,36 +210,37 @@ export interface Space {
 interface DiskSpace {
   readonly totalGb: number;
   readonly freeGb: number;
-  /** Of the fullest file system. */
+  /** The usage of the fullest file system. */
   readonly usedMaxPercent: number;
 }
 
 /**
- * Combines file systems that share a disk: in a pool, each one reports its own data and the free space of the whole pool. The
- * root file system of a container reports the same space as the disk below it, if that is mounted as well.
+ * Combines file systems that share a disk. In a pool, each file system reports its own used space and the free space of
+ * the whole pool. The root file system of a container reports the same space as the underlying disk, which may be
+ * mounted as well.
  */
-function byDisk(spaces: readonly (readonly [LocalDisk, Space])[]): Space[] {
+function mergeByDisk(spaces: readonly (readonly [LocalDisk, Space])[]): Space[] {
   const disks = new Map<string, Space>();
   for (const [{ disk, type }, { bsize, blocks, bfree, bavail }] of spaces) {
-    const isElsewhere = ([other, space]: readonly [LocalDisk, Space]) =>
+    const isSameSpace = ([other, space]: readonly [LocalDisk, Space]) =>
       !ROOT_TYPES.has(other.type) && space.bsize === bsize && space.blocks === blocks && space.bfree === bfree;
-    if (ROOT_TYPES.has(type) && spaces.some(isElsewhere)) continue;
-    const known = disks.get(disk);
-    // In blocks of this file system: block sizes may differ within a pool.
-    const scale = known === undefined ? 0 : known.bsize / bsize;
-    const used = blocks - bfree + (known === undefined ? 0 : (known.blocks - known.bfree) * scale);
-    const free = Math.max(bfree, (known?.bfree ?? 0) * scale);
+    if (ROOT_TYPES.has(type) && spaces.some(isSameSpace)) continue;
+    const existing = disks.get(disk);
+    // Convert the totals to this file system's block size, because block sizes may differ within a pool.
+    const scale = existing === undefined ? 0 : existing.bsize / bsize;
+    const used = blocks - bfree + (existing === undefined ? 0 : (existing.blocks - existing.bfree) * scale);
+    const free = Math.max(bfree, (existing?.bfree ?? 0) * scale);
     disks.set(disk, {
       bsize,
       blocks: used + free,
       bfree: free,
-      bavail: Math.max(bavail, (known?.bavail ?? 0) * scale),
+      bavail: Math.max(bavail, (existing?.bavail ?? 0) * scale),
     });
   }
   return [...disks.values()];
 }
 
-/** Sums as in gmond: a GB is 10^9 bytes, and space that is reserved for root counts as used. */
+/** Sums the space as gmond does: a GB is 10^9 bytes, and space reserved for root counts as used. */
 export function sumSpace(spaces: readonly Space[]): DiskSpace {
   let totalBytes = 0;
   let freeBytes = 0;

@@ -1,6 +1,6 @@
-/** The load averages of this machine. It is the model for other probes; see ../probe.ts. */
+/** The load averages of this machine. This is the template for other probes; see ../probe.ts. */
 import { parseNumber } from "../../../core/model/hosts/number-text.js";
-import { cannotParse, gmondSpec, type ProbeFactory, readProc, words } from "../probe.js";
+import { createParseError, gmondSpec, type ProbeFactory, readProc, splitWords } from "../probe.js";
 
 interface LoadAverages {
   readonly one: number;
@@ -9,13 +9,14 @@ interface LoadAverages {
 }
 
 /**
+ * Parses the load averages over one, five and fifteen minutes.
  * @param text /proc/loadavg: "0.20 0.18 0.12 1/80 11206"
- * @throws SyntaxError if it does not begin with three numbers that are not negative
+ * @throws SyntaxError if it does not begin with three non-negative numbers
  */
 export function parseLoadAverages(text: string): LoadAverages {
-  const [one, five, fifteen] = words(text).slice(0, 3).map(parseNumber);
+  const [one, five, fifteen] = splitWords(text).slice(0, 3).map(parseNumber);
   if (!isLoad(one) || !isLoad(five) || !isLoad(fifteen)) {
-    throw cannotParse("/proc/loadavg", text, 'three averages such as "0.20 0.18 0.12"');
+    throw createParseError("/proc/loadavg", text, 'three averages such as "0.20 0.18 0.12"');
   }
   return { one, five, fifteen };
 }
@@ -26,11 +27,12 @@ function isLoad(value: number | undefined): value is number {
 
 // biome-ignore format: a table is read by columns
 export const LOAD_SPECS = {
-  one:     gmondSpec("load_one",     2, "One Minute Load Average",     "Tasks that run, wait to run or wait for the disk, averaged over one minute"),
-  five:    gmondSpec("load_five",    2, "Five Minute Load Average",    "Tasks that run, wait to run or wait for the disk, averaged over five minutes"),
-  fifteen: gmondSpec("load_fifteen", 2, "Fifteen Minute Load Average", "Tasks that run, wait to run or wait for the disk, averaged over fifteen minutes"),
+  one:     gmondSpec("load_one",     2, "One Minute Load Average",     "Number of tasks that are runnable or waiting for disk I/O, averaged over one minute"),
+  five:    gmondSpec("load_five",    2, "Five Minute Load Average",    "Number of tasks that are runnable or waiting for disk I/O, averaged over five minutes"),
+  fifteen: gmondSpec("load_fifteen", 2, "Fifteen Minute Load Average", "Number of tasks that are runnable or waiting for disk I/O, averaged over fifteen minutes"),
 };
 
+/** Creates a probe that reports the three load averages from /proc/loadavg. */
 export const createLoadProbe: ProbeFactory = (roots) => ({
   name: "load",
   async measure() {

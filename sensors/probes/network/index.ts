@@ -1,8 +1,8 @@
-/** How much this machine received and sent since the last reading, per second. */
+/** Network receive and transmit rates of this machine since the last reading. */
 import { Rates } from "../counters.js";
-import { cannotParse, gmondSpec, type ProbeFactory, parseCount, readProc, words } from "../probe.js";
+import { createParseError, gmondSpec, type ProbeFactory, parseCount, readProc, splitWords } from "../probe.js";
 
-/** Counted since the interface came up. */
+/** An interface's counters since it came up. */
 interface Traffic {
   readonly bytesIn: number;
   readonly packetsIn: number;
@@ -11,31 +11,35 @@ interface Traffic {
 }
 
 /**
- * @param text /proc/net/dev: "  eth0: 339563635    9538    0 ...", sixteen counts after each interface
- * @returns traffic by interface
- * @throws SyntaxError if the heading is missing or an interface has fewer than ten counts
+ * Parses the counters of each monitored interface, keyed by interface name.
+ * @param text /proc/net/dev: " eth0: 339563635 9538 0 ...", with sixteen counters after each interface
+ * @throws SyntaxError if the header is missing or an interface has fewer than ten counters
  */
 export function parseInterfaces(text: string): ReadonlyMap<string, Traffic> {
   const lines = text.split("\n");
-  if (!lines[0]?.startsWith("Inter-|")) throw cannotParse("/proc/net/dev", text, 'a heading beginning with "Inter-|"');
+  if (!lines[0]?.startsWith("Inter-|"))
+    throw createParseError("/proc/net/dev", text, 'a header beginning with "Inter-|"');
   const interfaces = new Map<string, Traffic>();
   for (const line of lines.slice(2)) {
     if (line.trim() === "") continue;
-    // Aliases such as "eth0:1" have a colon of their own; the counts never do.
+    // Split at the last colon, because aliases such as "eth0:1" contain one too.
     const colon = line.lastIndexOf(":");
     const name = line.slice(0, colon).trim();
-    const counts = words(line.slice(colon + 1)).map(parseCount);
-    const [bytesIn, packetsIn] = counts;
-    const [bytesOut, packetsOut] = counts.slice(8);
+    const counters = splitWords(line.slice(colon + 1)).map(parseCount);
+    const [bytesIn, packetsIn] = counters;
+    const [bytesOut, packetsOut] = counters.slice(8);
     if (colon < 1 || !isCount(bytesIn) || !isCount(packetsIn) || !isCount(bytesOut) || !isCount(packetsOut)) {
-      throw cannotParse("a line of /proc/net/dev", line, "a name, a colon and sixteen counts");
+      throw createParseError("a line of /proc/net/dev", line, "a name, a colon and sixteen counters");
     }
     if (isCounted(name)) interfaces.set(name, { bytesIn, packetsIn, bytesOut, packetsOut });
   }
   return interfaces;
 }
 
-/** Like gmond, leaves out the loopback, and bonds, whose traffic their interfaces already count. */
+/**
+ * Returns whether an interface's traffic is included in the totals. Like gmond, it excludes the loopback interface and
+ * bonds, whose traffic is already counted on their member interfaces.
+ */
 export function isCounted(name: string): boolean {
   return name !== "lo" && !name.startsWith("bond");
 }
@@ -46,12 +50,13 @@ function isCount(value: number | undefined): value is number {
 
 // biome-ignore format: a table is read by columns
 export const TRAFFIC_SPECS = [
-  { counter: "bytesIn",    spec: gmondSpec("bytes_in",  2, "Bytes Received",   "Bytes received on all interfaces together") },
-  { counter: "bytesOut",   spec: gmondSpec("bytes_out", 2, "Bytes Sent",       "Bytes sent on all interfaces together") },
-  { counter: "packetsIn",  spec: gmondSpec("pkts_in",   2, "Packets Received", "Packets received on all interfaces together") },
-  { counter: "packetsOut", spec: gmondSpec("pkts_out",  2, "Packets Sent",     "Packets sent on all interfaces together") },
+  { counter: "bytesIn",    spec: gmondSpec("bytes_in",  2, "Bytes Received",   "Total bytes received on all interfaces") },
+  { counter: "bytesOut",   spec: gmondSpec("bytes_out", 2, "Bytes Sent",       "Total bytes sent on all interfaces") },
+  { counter: "packetsIn",  spec: gmondSpec("pkts_in",   2, "Packets Received", "Total packets received on all interfaces") },
+  { counter: "packetsOut", spec: gmondSpec("pkts_out",  2, "Packets Sent",     "Total packets sent on all interfaces") },
 ] as const;
 
+/** Creates a probe for the byte and packet rates, summed over the network interfaces. */
 export const createNetworkProbe: ProbeFactory = (roots) => {
   const rates = new Rates(TRAFFIC_SPECS);
   return {

@@ -1,41 +1,45 @@
-/** How full each local file system is, by mount point. */
+/** Usage of each local file system, by mount point. */
 import { statfs } from "node:fs/promises";
 import type { Clock } from "../../../core/base/clock.js";
 import { getOrInsert } from "../../../core/base/maps.js";
-import { localDisks, type Mount, parseMounts, type Space, spaceReader } from "../disk/index.js";
-import { type MetricSpec, type Probe, type Reading, type Roots, readProc, specOfPart } from "../probe.js";
+import { createSpaceReader, findLocalDisks, type Mount, parseMounts, type Space } from "../disk/index.js";
+import { createPartSpec, type MetricSpec, type Probe, type Reading, type Roots, readProc } from "../probe.js";
 
-const shared = { type: "float", units: "%", slope: "both", tmaxS: 180, decimals: 1, group: "disk" } as const;
+const commonProperties = { type: "float", units: "%", slope: "both", tmaxS: 180, decimals: 1, group: "disk" } as const;
 
 // biome-ignore format: a table is read by columns
 export const PARTITION_SPECS = {
-  space:     { ...shared, name: "part_used_*",     title: "Disk Space Used on *", description: "How full the file system at * is" },
-  inodes:    { ...shared, name: "inodes_used_*",   title: "Inodes Used on *",     description: "Inodes in use at *, in %" },
-  maxInodes: { ...shared, name: "inodes_max_used", title: "Maximum Inodes Used",  description: "Inodes in use on the local file system with the highest share, in %" },
+  space:     { ...commonProperties, name: "part_used_*",     title: "Disk Space Used on *", description: "Percentage of space used on *" },
+  inodes:    { ...commonProperties, name: "inodes_used_*",   title: "Inodes Used on *",     description: "Percentage of inodes used on *" },
+  maxInodes: { ...commonProperties, name: "inodes_max_used", title: "Maximum Inodes Used",  description: "Highest percentage of inodes used on any local file system" },
 } satisfies Record<string, MetricSpec>;
 
-/** A node has about five, and those of the operating system come first. */
+/**
+ * Maximum number of file systems to report. A typical node has about five, and the operating system's own file systems
+ * are listed first.
+ */
 const PARTITIONS_MAX = 16;
 
+/** Creates a probe for the space and inode usage of each local file system. */
 export function createPartitionsProbe(
   roots: Roots,
   clock: Clock,
-  ask: (path: string) => Promise<Space> = statfs,
+  querySpace: (path: string) => Promise<Space> = statfs,
 ): Probe {
-  const spaceOf = spaceReader(clock, ask);
+  const readSpace = createSpaceReader(clock, querySpace);
   const specs = new Map<string, Record<"space" | "inodes", MetricSpec>>();
   return {
     name: "partitions",
     async measure() {
       const mounts = parseMounts(await readProc(roots, "mounts"));
       const readings = new Map<MetricSpec, number>();
-      for (const { path } of localDisks(mounts.filter(isOfMachine)).slice(0, PARTITIONS_MAX)) {
-        // The probe "disk" queries the same ones and reports errors.
-        const space = await spaceOf(path).catch(() => undefined);
+      for (const { path } of findLocalDisks(mounts.filter(isOutsideEtc)).slice(0, PARTITIONS_MAX)) {
+        // The "disk" probe queries the same file systems and reports any errors.
+        const space = await readSpace(path).catch(() => undefined);
         if (space === undefined || space.blocks === 0) continue;
-        const spec = getOrInsert(specs, nameOf(path), () => ({
-          space: specOfPart(PARTITION_SPECS.space, nameOf(path), path),
-          inodes: specOfPart(PARTITION_SPECS.inodes, nameOf(path), path),
+        const spec = getOrInsert(specs, toPartName(path), () => ({
+          space: createPartSpec(PARTITION_SPECS.space, toPartName(path), path),
+          inodes: createPartSpec(PARTITION_SPECS.inodes, toPartName(path), path),
         }));
         readings.set(spec.space, (100 * (space.blocks - space.bavail)) / space.blocks);
         const { files = 0, ffree = 0 } = space;
@@ -49,11 +53,11 @@ export function createPartitionsProbe(
   };
 }
 
-/** In a container, single files such as /etc/hosts are mounts of the host's disk. */
-const isOfMachine = ({ path }: Mount) => !path.startsWith("/etc/");
+/** In a container, individual files such as /etc/hosts are mounted from the host's disk. */
+const isOutsideEtc = ({ path }: Mount) => !path.startsWith("/etc/");
 
-/** "rootfs" is what Ganglia's module for disks calls it. */
-function nameOf(path: string): string {
+/** Converts a mount point to part of a metric name. The root is "rootfs", as in Ganglia's disk module. */
+function toPartName(path: string): string {
   return path === "/"
     ? "rootfs"
     : path

@@ -1,5 +1,5 @@
-/** How many processes run and exist on this machine. */
-import { cannotParse, gmondSpec, type ProbeFactory, readProc, words } from "../probe.js";
+/** Running and total process counts of this machine. */
+import { createParseError, gmondSpec, type ProbeFactory, readProc, splitWords } from "../probe.js";
 
 interface ProcessCounts {
   readonly running: number;
@@ -7,22 +7,24 @@ interface ProcessCounts {
 }
 
 /**
- * @param text /proc/loadavg, whose fourth word is "1/80": tasks that can run and tasks that exist
- * @throws SyntaxError if there is no such word
+ * Parses the running and total task counts.
+ * @param text /proc/loadavg, whose fourth field, such as "1/80", holds the runnable and total task counts
+ * @throws SyntaxError if that field is missing
  */
 function parseProcessCounts(text: string): ProcessCounts {
-  const match = /^(\d{1,10})\/(\d{1,10})$/.exec(words(text)[3] ?? "");
-  if (match === null) throw cannotParse("/proc/loadavg", text, 'a fourth word such as "1/80"');
-  // The task that reads the file counts as running; like gmond, we leave it out.
+  const match = /^(\d{1,10})\/(\d{1,10})$/.exec(splitWords(text)[3] ?? "");
+  if (match === null) throw createParseError("/proc/loadavg", text, 'a fourth field such as "1/80"');
+  // The task that reads the file counts as running; like gmond, we exclude it.
   return { running: Math.max(0, Number(match[1]) - 1), total: Number(match[2]) };
 }
 
 // biome-ignore format: a table is read by columns
 export const PROCESS_SPECS = {
-  running: gmondSpec("proc_run",   0, "Total Running Processes", "Tasks that run or wait to run, except for the sensor itself"),
-  total:   gmondSpec("proc_total", 0, "Total Processes",         "All tasks, including threads"),
+  running: gmondSpec("proc_run",   0, "Total Running Processes", "Number of runnable tasks, excluding the sensor itself"),
+  total:   gmondSpec("proc_total", 0, "Total Processes",         "Total number of tasks, including threads"),
 };
 
+/** Creates a probe that reports the running and total task counts from /proc/loadavg. */
 export const createProcessesProbe: ProbeFactory = (roots) => ({
   name: "processes",
   async measure() {

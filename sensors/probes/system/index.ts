@@ -2,9 +2,9 @@
 import { machine } from "node:os";
 import { join } from "node:path";
 import {
-  cannotParse,
+  createParseError,
   gmondSpec,
-  listFolder,
+  listDirectory,
   type MetricSpec,
   type ProbeFactory,
   parseCount,
@@ -15,45 +15,48 @@ import {
   readProc,
 } from "../probe.js";
 
-interface StatFacts {
-  /** Epoch seconds. */
+interface StatInfo {
+  /** Boot time, as Unix time in seconds. */
   readonly bootTimeS: number;
   readonly cpuCount: number;
 }
 
-/** @throws SyntaxError if /proc/stat has no line "btime" or no processor */
-function parseStatFacts(text: string): StatFacts {
+/**
+ * Parses the boot time and the number of CPUs.
+ * @throws SyntaxError if /proc/stat has no "btime" line or does not list any CPUs
+ */
+function parseStatInfo(text: string): StatInfo {
   const bootTimeS = parseCount(/^btime (\d+)$/m.exec(text)?.[1]);
   const cpuCount = text.match(/^cpu\d+ /gm)?.length ?? 0;
   if (Number.isNaN(bootTimeS) || cpuCount === 0) {
-    throw cannotParse("/proc/stat", text, 'lines such as "cpu0 ..." and "btime 1795294485"');
+    throw createParseError("/proc/stat", text, 'lines such as "cpu0 ..." and "btime 1795294485"');
   }
   return { bootTimeS, cpuCount };
 }
 
 /**
- * @param maxFrequency text of cpufreq/scaling_max_freq: kHz; undefined if the driver has none
- * @param cpuinfo the beginning of /proc/cpuinfo: "cpu MHz : 2596.990", "clock : 2500.0MHz" on POWER
- * @returns MHz, rounded down as in gmond
+ * Returns the CPU speed in MHz, rounded down as in gmond, or NaN if it is unknown.
+ * @param maxFrequency the contents of cpufreq/scaling_max_freq, in kHz; undefined if the driver has none
+ * @param cpuinfo the beginning of /proc/cpuinfo: "cpu MHz : 2596.990", or "clock : 2500.0MHz" on POWER
  */
 export function parseCpuSpeed(maxFrequency: string | undefined, cpuinfo: string | undefined): number {
-  const kiloHertz = parseCount(maxFrequency);
-  if (kiloHertz > 0) return Math.floor(kiloHertz / 1_000);
+  const kilohertz = parseCount(maxFrequency);
+  if (kilohertz > 0) return Math.floor(kilohertz / 1_000);
   return parseCount(/^(?:cpu MHz|clock)[ \t]*:[ \t]*(\d+)/m.exec(cpuinfo ?? "")?.[1]);
 }
 
-/** Texts from /sys/class/net. */
-interface InterfaceFacts {
-  /** "0x1003" */
+/** The contents of an interface's files in /sys/class/net. */
+interface InterfaceInfo {
+  /** The interface flags, such as "0x1003". */
   readonly flags: string | undefined;
   readonly mtu: string | undefined;
 }
 
-/** IFF_UP of the kernel's if.h. */
+/** IFF_UP in the kernel's if.h. */
 const FLAG_UP = 1;
 
-/** @returns the smallest MTU of all interfaces that are up, bytes; NaN if none is */
-export function smallestMtu(interfaces: readonly InterfaceFacts[]): number {
+/** Returns the smallest MTU of all interfaces that are up, in bytes, or NaN if none is up. */
+export function findSmallestMtu(interfaces: readonly InterfaceInfo[]): number {
   let smallest = Number.NaN;
   for (const { flags, mtu } of interfaces) {
     const isUp = (Number.parseInt(flags ?? "", 16) & FLAG_UP) !== 0;
@@ -68,49 +71,53 @@ function readKernelName(roots: Roots, name: "ostype" | "osrelease"): Promise<str
   return readOptional(join(roots.procfs, "sys/kernel", name));
 }
 
-/** Only the first processor is read: on a large machine, the kernel takes milliseconds to write the whole file. */
+/**
+ * Number of bytes of /proc/cpuinfo to read. Only the first processor is needed, and on a large machine the kernel takes
+ * milliseconds to generate the whole file.
+ */
 const FIRST_PROCESSOR_BYTES = 4096;
 
-async function readInterfaces(roots: Roots): Promise<InterfaceFacts[]> {
+async function readInterfaces(roots: Roots): Promise<InterfaceInfo[]> {
   const folder = join(roots.sysfs, "class/net");
-  const facts: InterfaceFacts[] = [];
-  for (const name of await listFolder(folder)) {
+  const interfaces: InterfaceInfo[] = [];
+  for (const name of await listDirectory(folder)) {
     const flags = await readOptional(join(folder, name, "flags"));
-    facts.push({ flags, mtu: await readOptional(join(folder, name, "mtu")) });
+    interfaces.push({ flags, mtu: await readOptional(join(folder, name, "mtu")) });
   }
-  return facts;
+  return interfaces;
 }
 
 // biome-ignore format: a table is read by columns
 export const SYSTEM_SPECS = {
-  bootTime:    gmondSpec("boottime",     0, "Last Boot Time",           "When the machine was started, seconds since 1970"),
-  clock:       gmondSpec("sys_clock",    0, "System Clock",             "The machine's own clock, seconds since 1970"),
-  machineType: gmondSpec("machine_type", 0, "Machine Type",             "Architecture of the processor"),
+  bootTime:    gmondSpec("boottime",     0, "Last Boot Time",           "Time of the last boot (Unix time)"),
+  clock:       gmondSpec("sys_clock",    0, "System Clock",             "Current system time (Unix time)"),
+  machineType: gmondSpec("machine_type", 0, "Machine Type",             "Processor architecture"),
   osName:      gmondSpec("os_name",      0, "Operating System",         "Name of the operating system"),
-  osRelease:   gmondSpec("os_release",   0, "Operating System Release", "Version of the kernel"),
+  osRelease:   gmondSpec("os_release",   0, "Operating System Release", "Kernel version"),
   cpuCount:    gmondSpec("cpu_num",      0, "CPU Count",                "Online processors, including hardware threads"),
-  cpuSpeed:    gmondSpec("cpu_speed",    0, "CPU Speed",                "Highest clock rate of the first processor"),
-  // gmond's default configuration does not collect it; if collected, it has no units.
-  mtu: { ...gmondSpec("mtu", 0, "Maximum Transmission Unit", "Smallest of all interfaces that are up, bytes"), units: "" },
+  cpuSpeed:    gmondSpec("cpu_speed",    0, "CPU Speed",                "Maximum clock rate of the first processor"),
+  // gmond does not collect this metric by default, and reports it without units when enabled.
+  mtu: { ...gmondSpec("mtu", 0, "Maximum Transmission Unit", "Smallest MTU of any active interface, in bytes"), units: "" },
 };
 
+/** Creates a probe for the boot time, clock, CPU count and speed, architecture, kernel and MTU. */
 export const createSystemProbe: ProbeFactory = (roots) => {
-  /** The highest clock rate does not change while the machine runs. */
+  /** Cached, because the maximum clock rate does not change while the machine is running. */
   let cpuSpeed: number | undefined;
   return {
     name: "system",
     async measure(at) {
-      const stat = parseStatFacts(await readProc(roots, "stat"));
+      const stat = parseStatInfo(await readProc(roots, "stat"));
       cpuSpeed ??= await readCpuSpeed(roots);
       return [
         { spec: SYSTEM_SPECS.bootTime, value: stat.bootTimeS },
         { spec: SYSTEM_SPECS.clock, value: Math.floor(at.wallMs / 1_000) },
         { spec: SYSTEM_SPECS.cpuCount, value: stat.cpuCount },
         { spec: SYSTEM_SPECS.machineType, value: machine() },
-        ...known(SYSTEM_SPECS.cpuSpeed, cpuSpeed),
-        ...known(SYSTEM_SPECS.osName, await readKernelName(roots, "ostype")),
-        ...known(SYSTEM_SPECS.osRelease, await readKernelName(roots, "osrelease")),
-        ...known(SYSTEM_SPECS.mtu, smallestMtu(await readInterfaces(roots))),
+        ...toReadings(SYSTEM_SPECS.cpuSpeed, cpuSpeed),
+        ...toReadings(SYSTEM_SPECS.osName, await readKernelName(roots, "ostype")),
+        ...toReadings(SYSTEM_SPECS.osRelease, await readKernelName(roots, "osrelease")),
+        ...toReadings(SYSTEM_SPECS.mtu, findSmallestMtu(await readInterfaces(roots))),
       ];
     },
   };
@@ -123,7 +130,7 @@ async function readCpuSpeed(roots: Roots): Promise<number> {
   return parseCpuSpeed(maxFrequency, cpuinfo);
 }
 
-/** Leaves out what could not be read. */
-function known(spec: MetricSpec, value: number | string | undefined): Reading[] {
+/** Returns a list containing a single reading, or an empty list if the value could not be read. */
+function toReadings(spec: MetricSpec, value: number | string | undefined): Reading[] {
   return value === undefined || value === "" || Number.isNaN(value) ? [] : [{ spec, value }];
 }

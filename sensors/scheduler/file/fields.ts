@@ -1,90 +1,102 @@
-/** Typed access to the fields of a node or job in the file. Unknown fields are ignored. */
 import { parseDuration } from "../../../core/model/util/duration.js";
 
+/** Typed access to the fields of a node or job in the file. Unknown fields are ignored. */
 export class Fields {
   readonly #kind: string;
   readonly #values: Readonly<Record<string, unknown>>;
 
-  /** @throws if the value is not a map */
+  /**
+   * Wraps one entry of the file.
+   * @throws Error if the value is not a map
+   */
   constructor(kind: string, value: unknown) {
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
-      throw new Error(`a ${kind} that is not a map of fields`);
+      throw new Error(`a ${kind} must be a map of fields`);
     }
     this.#kind = kind;
     this.#values = value as Readonly<Record<string, unknown>>;
   }
 
-  /** Also accepts numbers, such as the id 4711. @returns "" if absent */
-  text(name: string): string {
-    const value = this.#value(name);
+  /** Returns a string field, or "" if it is absent. Also accepts numbers, such as the id 4711. */
+  getString(name: string): string {
+    const value = this.#getValue(name);
     if (value === undefined) return "";
-    if (typeof value !== "string" && typeof value !== "number") throw this.#unexpected(name, "text");
+    if (typeof value !== "string" && typeof value !== "number") throw this.#createError(name, "text");
     return String(value);
   }
 
-  /** @returns 0 if absent */
-  count(name: string): number {
-    const value = this.#value(name) ?? 0;
+  /** Returns a non-negative integer field, or 0 if it is absent. */
+  getCount(name: string): number {
+    const value = this.#getValue(name) ?? 0;
     if (typeof value !== "number" || !Number.isSafeInteger(value) || value < 0) {
-      throw this.#unexpected(name, "a whole number from 0");
+      throw this.#createError(name, "a non-negative integer");
     }
     return value;
   }
 
-  /** Entries of any kind. */
-  list(name: string): readonly unknown[] {
-    const value = this.#value(name) ?? [];
-    if (!Array.isArray(value)) throw this.#unexpected(name, "a list");
+  /** Returns a list with entries of any type; empty if the field is absent. */
+  getList(name: string): readonly unknown[] {
+    const value = this.#getValue(name) ?? [];
+    if (!Array.isArray(value)) throw this.#createError(name, "a list");
     return value;
   }
 
   has(name: string): boolean {
-    return this.#value(name) !== undefined;
+    return this.#getValue(name) !== undefined;
   }
 
-  /** Also accepts a single text. */
-  texts(name: string): string[] {
-    const value = this.#value(name) ?? [];
+  /** Returns a list of strings. Also accepts a single string. */
+  getStrings(name: string): string[] {
+    const value = this.#getValue(name) ?? [];
     const list: unknown[] = Array.isArray(value) ? value : [value];
-    if (!list.every((one) => typeof one === "string")) throw this.#unexpected(name, "a text or a list of them");
+    if (!list.every((item) => typeof item === "string")) throw this.#createError(name, "a string or a list of strings");
     return list;
   }
 
-  oneOf<T extends string>(name: string, known: readonly T[], otherwise: T): T {
-    const text = this.text(name);
-    const found = text === "" ? otherwise : known.find((one) => one === text);
-    if (found === undefined) throw this.#unexpected(name, known.join(", "));
-    return found;
+  getEnum<T extends string>(name: string, known: readonly T[], fallback: T): T {
+    const value = this.getString(name);
+    const match = value === "" ? fallback : known.find((item) => item === value);
+    if (match === undefined) throw this.#createError(name, known.join(", "));
+    return match;
   }
 
-  /** "2026-12-22T05:30:00Z" or epoch seconds. @returns epoch ms, 0 if absent */
-  timeMs(name: string): number {
-    const value = this.#value(name);
+  /**
+   * Parses "2026-12-22T05:30:00Z" or a Unix time.
+   * @returns epoch ms; 0 if absent
+   */
+  getTimeMs(name: string): number {
+    const value = this.#getValue(name);
     if (value === undefined) return 0;
-    const timeMs =
+    const parsedMs =
       typeof value === "number" ? value * 1_000 : ISO_TIME.test(String(value)) ? Date.parse(String(value)) : NaN;
-    if (Number.isNaN(timeMs)) throw this.#unexpected(name, "a time such as 2026-12-22T05:30:00Z, or epoch seconds");
-    return timeMs;
+    if (Number.isNaN(parsedMs)) throw this.#createError(name, "a time such as 2026-12-22T05:30:00Z, or a Unix time");
+    return parsedMs;
   }
 
-  /** "1h30m" or seconds. @returns ms, 0 if absent */
-  spanMs(name: string): number {
-    const value = this.#value(name) ?? 0;
-    const spanMs = typeof value === "number" && value >= 0 ? value * 1_000 : parseDuration(String(value));
-    if (spanMs === undefined) throw this.#unexpected(name, 'a duration such as "12h", or seconds');
-    return spanMs;
+  /**
+   * Parses "1h30m" or a number of seconds.
+   * @returns ms; 0 if absent
+   */
+  getDurationMs(name: string): number {
+    const value = this.#getValue(name) ?? 0;
+    const durationMs = typeof value === "number" && value >= 0 ? value * 1_000 : parseDuration(String(value));
+    if (durationMs === undefined) throw this.#createError(name, 'a duration such as "12h", or seconds');
+    return durationMs;
   }
 
-  #value(name: string): unknown {
+  #getValue(name: string): unknown {
     const value = Object.hasOwn(this.#values, name) ? this.#values[name] : undefined;
     return value ?? undefined;
   }
 
-  #unexpected(name: string, expected: string): Error {
+  #createError(name: string, expected: string): Error {
     const shown = JSON.stringify(this.#values[name])?.slice(0, 40);
-    return new Error(`a ${this.#kind} with ${name} ${shown}, expected ${expected}`);
+    return new Error(`a ${this.#kind} has ${name} ${shown}, expected ${expected}`);
   }
 }
 
-/** The zone is required: without it, the time would depend on where the collector runs. */
+/**
+ * Matches an ISO 8601 time. The time zone is required, because otherwise the time would depend on where the collector
+ * runs.
+ */
 const ISO_TIME = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)$/;

@@ -1,29 +1,35 @@
-/** Reads nodes and jobs from a file that the site writes itself, for other schedulers. */
 import { stat } from "node:fs/promises";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { readTextFile } from "../../../core/base/read-text-file.js";
 import { formatDuration } from "../../../core/model/util/duration.js";
 import { EntryReader } from "../entry-reader.js";
-import { type MakeReader, readWithDeadline, type SchedulerAnswer } from "../reader.js";
+import { type ReaderFactory, readWithDeadline, type SchedulerResponse } from "../reader.js";
 import { parseReport } from "./parse-report.js";
 
-/** 100,000 jobs in JSON. */
+/** Maximum file size, which is enough for 100,000 jobs in JSON. */
 export const BYTES_MAX = 64 * 2 ** 20;
-/** An older file is out of date: a host that was drained then may have died since. */
-const OLD_MS = 10 * 60_000;
+/**
+ * Age after which the file is considered stale. Outdated node states could hide failures that occurred after the file
+ * was written.
+ */
+const STALE_MS = 10 * 60_000;
 
-interface Read extends SchedulerAnswer {
-  /** Changes whenever the file does. */
+interface FileSnapshot extends SchedulerResponse {
+  /** A string that changes whenever the file changes. */
   readonly version: string;
-  /** Epoch ms. */
+  /** When the file was written, in epoch ms. */
   readonly writtenMs: number;
 }
 
-export const createFileReader: MakeReader = ({ file: path = "", every: everyMs }, { clock }) => {
-  const oldMs = Math.max(OLD_MS, 3 * everyMs);
-  let last: Read | undefined;
+/**
+ * Creates a reader for unsupported schedulers, which takes nodes and jobs from a file that the site generates. A read
+ * fails if the file is stale.
+ */
+export const createFileReader: ReaderFactory = ({ file: path = "", every: everyMs }, { clock }) => {
+  const staleMs = Math.max(STALE_MS, 3 * everyMs);
+  let last: FileSnapshot | undefined;
 
-  async function readChanges(): Promise<Read> {
+  async function readChanges(): Promise<FileSnapshot> {
     const { mtimeMs, size, ino } = await stat(path);
     const version = `${mtimeMs} ${size} ${ino}`;
     if (last?.version === version) return last;
@@ -31,22 +37,22 @@ export const createFileReader: MakeReader = ({ file: path = "", every: everyMs }
     const entries = new EntryReader();
     try {
       const { nodes, jobs, writtenMs } = parseReport(text, entries);
-      // A copy is newer than its content, so the time in the content counts, unless it is later than the file's own.
+      // Prefer the timestamp inside the file, because copying a file updates its mtime. Use the mtime if it is earlier.
       return { nodes, jobs, warning: entries.warning, version, writtenMs: Math.min(writtenMs || mtimeMs, mtimeMs) };
     } catch (error) {
-      throw new Error(`${path}: ${messageOf(error)}`);
+      throw new Error(`${path}: ${getErrorMessage(error)}`);
     }
   }
 
-  const readPatiently = readWithDeadline(path, readChanges, clock);
+  const readWithTimeout = readWithDeadline(path, readChanges, clock);
   return {
     async read(signal) {
-      last = await readPatiently(signal);
+      last = await readWithTimeout(signal);
       const { nodes, jobs, warning, writtenMs } = last;
       const ageMs = clock.nowMs() - writtenMs;
-      if (ageMs <= oldMs) return { nodes, jobs, warning };
-      const limit = formatDuration(oldMs);
-      throw new Error(`${path} was written ${formatDuration(ageMs)} ago, expected a new one every ${limit}`);
+      if (ageMs <= staleMs) return { nodes, jobs, warning };
+      const limit = formatDuration(staleMs);
+      throw new Error(`${path} was written ${formatDuration(ageMs)} ago, but must be updated at least every ${limit}`);
     },
   };
 };

@@ -1,33 +1,39 @@
-/** What OpenPBS and Torque have in common. */
+/** Code shared by OpenPBS and Torque. */
 
 import type { NodeState } from "../../../core/model/jobs/scheduler.js";
-import { countTasks, shownText } from "../entry-reader.js";
+import { countTasks, toDisplayText } from "../entry-reader.js";
 
 /**
- * Where a job runs: "cn01/0*16+cn02/0*16" of OpenPBS, "cn01/0-15+cn02/0,2-4" or "cn01/1+cn01/0" of Torque. A host is followed
- * by the numbers of its slots, or by one number and the count of cores.
+ * Where a job runs: "cn01/0*16+cn02/0*16" in OpenPBS, "cn01/0-15+cn02/0,2-4" or "cn01/1+cn01/0" in Torque. A host is
+ * followed by its slot numbers, or by one number and a core count.
  */
 interface Placement {
-  /** Each once, in the order of the text. */
+  /** Distinct names, in order of appearance. */
   readonly nodes: readonly string[];
   readonly cores: number;
 }
 
-/** @throws if a slot has no host */
+/**
+ * Parses a job's exec_host into its nodes and total cores.
+ * @throws Error if a slot has no host
+ */
 export function parseExecHost(text: string): Placement {
   const nodes = new Set<string>();
   let cores = 0;
   for (const part of text.split("+")) {
     const [host = "", slots = ""] = part.trim().split("/", 2);
-    if (host === "") throw new Error(`a place without host in ${JSON.stringify(text.slice(0, 40))}`);
+    if (host === "") throw new Error(`a slot has no host in ${JSON.stringify(text.slice(0, 40))}`);
     nodes.add(host);
-    const times = /\*(\d+)$/.exec(slots)?.[1];
-    cores += times === undefined ? countTasks(slots) : Number(times);
+    const multiplier = /\*(\d+)$/.exec(slots)?.[1];
+    cores += multiplier === undefined ? countTasks(slots) : Number(multiplier);
   }
   return { nodes: [...nodes], cores };
 }
 
-/** States and their words; the first match counts. Decisions of administrators come before what the server noticed. */
+/**
+ * Node states and their PBS keywords; the first match wins. States set by an administrator take precedence over states
+ * that the server has observed.
+ */
 const STATES: readonly (readonly [NodeState, readonly string[]])[] = [
   ["powered-down", ["sleep", "standby", "suspend", "hibernate", "shutdown"]],
   ["maintenance", ["maintenance"]],
@@ -39,24 +45,28 @@ const STATES: readonly (readonly [NodeState, readonly string[]])[] = [
   ["available", ["free", "job-busy", "job-exclusive", "job-sharing", "busy", "time-shared"]],
 ];
 
-/** @param text words separated by commas; "" is unknown */
-export function nodeStateOf(text: string, hasJobs: boolean): NodeState {
-  const words = wordsOf(text);
+/**
+ * Converts PBS state keywords to a node state.
+ * @param text keywords separated by commas; "" means unknown
+ */
+export function parseNodeState(text: string, hasJobs: boolean): NodeState {
+  const words = splitWords(text);
   const state = STATES.find(([, names]) => names.some((name) => words.includes(name)))?.[0] ?? "unknown";
   return state === "drained" && hasJobs ? "draining" : state;
 }
 
-/** Whether jobs occupy the whole node, however little they requested. */
-export const isExclusive = (text: string) => wordsOf(text).includes("job-exclusive");
+/** Checks whether jobs occupy the whole node, regardless of the resources that they requested. */
+export const isExclusive = (text: string) => splitWords(text).includes("job-exclusive");
 
-const wordsOf = (text: string) => text.toLowerCase().split(/[\s,]+/);
+const splitWords = (text: string) => text.toLowerCase().split(/[\s,]+/);
 
 /**
- * @param letter state of the job
- * @param comment "Not Running: Insufficient amount of resource: ncpus (R: 64 A: 8 T: 512)"
+ * Returns the reason why a job is waiting.
+ * @param letter the job's state
+ * @param comment such as "Not Running: Insufficient amount of resource: ncpus (R: 64 A: 8 T: 512)"
  * @returns "" if there is no reason; undefined if the job is not waiting
  */
-export function waitingReason(letter: string, comment: string): string | undefined {
+export function getWaitingReason(letter: string, comment: string): string | undefined {
   switch (letter) {
     case "H":
       return "held";
@@ -64,8 +74,8 @@ export function waitingReason(letter: string, comment: string): string | undefin
       return "begins later";
     case "Q":
     case "T":
-      // With numbers, each job would have its own reason.
-      return shownText(comment.replace(/^Not Running: /, "").replace(/\s*\(.*$/s, ""));
+      // Strip the numbers; otherwise, every job would have a distinct reason.
+      return toDisplayText(comment.replace(/^Not Running: /, "").replace(/\s*\(.*$/s, ""));
     default:
       return undefined;
   }

@@ -1,19 +1,24 @@
-/** Queries OpenPBS (PBS Professional) or Torque, whose commands have the same names. The first answer shows which one it is. */
 import type { Clock } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { isEnded, type Job, type SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import { EntryReader } from "../entry-reader.js";
-import { askerOf, type MakeReader, schedulerEnvironment } from "../reader.js";
+import { createCommandRunner, createSchedulerEnvironment, type ReaderFactory } from "../reader.js";
 import { parseOpenPbsJobs, parseOpenPbsNodes } from "./openpbs.js";
 import { parseTorqueJobs, parseTorqueNodes } from "./torque.js";
 
 interface Dialect {
   readonly nodes: readonly string[];
   readonly parseNodes: (text: string, entries: EntryReader) => SchedulerNode[];
-  /** -t: each job of an array, as they run on different nodes. */
+  /**
+   * The command that lists jobs. The -t option lists each subjob of an array separately, because subjobs run on
+   * different nodes.
+   */
   readonly jobs: readonly string[];
   readonly parseJobs: (text: string, entries: EntryReader) => Job[];
-  /** Followed by ids; absent if the list of jobs includes those that ended. */
+  /**
+   * The command that looks up finished jobs. Job IDs are appended as arguments. Absent if the job list already includes
+   * finished jobs.
+   */
   readonly history?: readonly string[];
 }
 
@@ -33,54 +38,61 @@ const DIALECTS: readonly Dialect[] = [
   },
 ];
 
-/** Printed by the commands of one for options of the other. */
-const OTHER_DIALECT = /usage|option/i;
+/** Matches the error that one dialect's commands print when given the other dialect's options. */
+const WRONG_DIALECT_ERROR = /usage|option/i;
 
-export const createPbsReader: MakeReader = (config, { run, clock }) => {
-  const ask = askerOf(config, run, schedulerEnvironment([config], process.env));
-  const endedSince = endedJobs(clock);
-  let known: Dialect | undefined;
+/**
+ * Creates a reader for OpenPBS (PBS Professional) or Torque, whose commands have the same names. The dialect is
+ * detected from the first response.
+ */
+export const createPbsReader: ReaderFactory = (config, { run, clock }) => {
+  const runCommand = createCommandRunner(config, run, createSchedulerEnvironment([config], process.env));
+  const findEnded = createEndedJobFinder(clock);
+  let detected: Dialect | undefined;
 
-  /** @throws errors of parsing, after the name of the command */
-  async function answerOf<T>(argv: readonly string[], parse: (text: string) => T, signal: AbortSignal): Promise<T> {
-    const text = await ask(argv, signal);
+  /**
+   * Runs a command and parses its output.
+   * @throws parse errors, prefixed with the command name
+   */
+  async function query<T>(argv: readonly string[], parse: (text: string) => T, signal: AbortSignal): Promise<T> {
+    const text = await runCommand(argv, signal);
     try {
       return parse(text);
     } catch (error) {
-      throw new Error(`${argv[0]}: ${messageOf(error)}`);
+      throw new Error(`${argv[0]}: ${getErrorMessage(error)}`);
     }
   }
 
-  async function nodesOf(
+  async function readNodes(
     entries: EntryReader,
     signal: AbortSignal,
   ): Promise<{ dialect: Dialect; nodes: SchedulerNode[] }> {
-    const faults: string[] = [];
-    for (const dialect of known === undefined ? DIALECTS : [known]) {
+    const errors: string[] = [];
+    for (const dialect of detected === undefined ? DIALECTS : [detected]) {
       try {
-        const nodes = await answerOf(dialect.nodes, (text) => dialect.parseNodes(text, entries), signal);
-        known = dialect;
+        const nodes = await query(dialect.nodes, (text) => dialect.parseNodes(text, entries), signal);
+        detected = dialect;
         return { dialect, nodes };
       } catch (error) {
-        faults.push(messageOf(error));
+        errors.push(getErrorMessage(error));
         if (signal.aborted) break;
       }
     }
-    throw new Error(faults.find((fault) => !OTHER_DIALECT.test(fault)) ?? faults[0]);
+    throw new Error(errors.find((message) => !WRONG_DIALECT_ERROR.test(message)) ?? errors[0]);
   }
 
   return {
     async read(signal) {
       const entries = new EntryReader();
-      const { dialect, nodes } = await nodesOf(entries, signal);
+      const { dialect, nodes } = await readNodes(entries, signal);
       const { parseJobs, history } = dialect;
-      const jobs = await answerOf(dialect.jobs, (text) => parseJobs(text, entries), signal);
+      const jobs = await query(dialect.jobs, (text) => parseJobs(text, entries), signal);
       const running = jobs.filter((job) => !isEnded(job)).map(({ id }) => id);
       const ended =
         history === undefined
           ? []
-          : await endedSince(running, (ids) =>
-              answerOf([...history, ...ids], (text) => parseJobs(text, new EntryReader()), signal),
+          : await findEnded(running, (ids) =>
+              query([...history, ...ids], (text) => parseJobs(text, new EntryReader()), signal),
             );
       const { waiting, warning } = entries;
       return { nodes, jobs: [...jobs, ...ended.filter(isEnded)], waiting: waiting.all, warning };
@@ -88,31 +100,40 @@ export const createPbsReader: MakeReader = (config, { run, clock }) => {
   };
 };
 
-/** The server looks up each job separately. If more end at once, the others have no exit code. */
+/**
+ * Maximum number of jobs per history query, because the server looks up each job separately. If more jobs end at once,
+ * the rest are reported without an exit code.
+ */
 const JOBS_MAX = 200;
-/** After an answer without any of the jobs: there is no history, or asking again soon would not help. */
+/**
+ * How long to suspend history queries after a response that contains none of the requested jobs. Such a response
+ * usually means that the server keeps no history.
+ */
 const PAUSE_MS = 10 * 60_000;
 
-/** @returns those of the jobs that the server still knows */
-type AskHistory = (ids: readonly string[]) => Promise<readonly Job[]>;
+/** Looks up the given jobs and returns those that are still in the server's history. */
+type QueryHistory = (ids: readonly string[]) => Promise<readonly Job[]>;
 
 /**
- * Finds out how jobs ended that are no longer listed. OpenPBS keeps this only if `job_history_enable` is set, and for two
- * weeks. All of it would be a hundred times as long as the list of running jobs, so only the jobs that have just disappeared
- * are queried.
+ * Creates a function that determines how jobs ended once they are no longer listed. OpenPBS retains this information
+ * for two weeks, and only if `job_history_enable` is set. The full history would be a hundred times as long as the list
+ * of running jobs, so only the jobs that have just disappeared are queried.
  */
-function endedJobs(clock: Clock) {
-  let before: ReadonlySet<string> = new Set();
+function createEndedJobFinder(clock: Clock) {
+  let previous: ReadonlySet<string> = new Set();
   let pausedUntilMs = 0;
-  /** @param running ids of all jobs that run now */
-  return async (running: readonly string[], ask: AskHistory): Promise<readonly Job[]> => {
-    const now = new Set(running);
-    // An id is an argument of the command, and must not be an option.
-    const gone = [...before].filter((id) => !now.has(id) && /^\d/.test(id)).slice(0, JOBS_MAX);
-    before = now;
-    if (gone.length === 0 || clock.monotonicMs() < pausedUntilMs) return [];
-    // If this fails, the jobs only lack an exit code.
-    const ended = await ask(gone).catch((): readonly Job[] => []);
+  /**
+   * Returns the jobs that have ended since the last call.
+   * @param running ids of all jobs that are running now
+   */
+  return async (running: readonly string[], runCommand: QueryHistory): Promise<readonly Job[]> => {
+    const current = new Set(running);
+    // An id is passed as a command argument, so it must not look like an option.
+    const vanishedIds = [...previous].filter((id) => !current.has(id) && /^\d/.test(id)).slice(0, JOBS_MAX);
+    previous = current;
+    if (vanishedIds.length === 0 || clock.monotonicMs() < pausedUntilMs) return [];
+    // Ignore failures; the only effect is that the jobs have no exit code.
+    const ended = await runCommand(vanishedIds).catch((): readonly Job[] => []);
     if (ended.length === 0) pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
     return ended;
   };

@@ -1,58 +1,67 @@
-/** Answers of OpenPBS to `pbsnodes -a -F json` and `qstat -f -F json`. */
-import { messageOf } from "../../../core/base/errors.js";
+/** Parses the output of OpenPBS's `pbsnodes -a -F json` and `qstat -f -F json`. */
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { printable } from "../../../core/base/printable.js";
 import { isEnded, type Job, type JobState, type SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import {
-  checkedName,
   type EntryReader,
-  parseSpanMs,
+  parseSchedulerDurationMs,
   parseTimeMs,
-  shownText,
-  type WaitingCount,
+  toDisplayText,
+  validateName,
+  type WaitingCounter,
 } from "../entry-reader.js";
-import { type JsonObject, objectOf, textOf } from "../json-values.js";
-import { isExclusive, nodeStateOf, parseExecHost, waitingReason } from "./common.js";
+import { asObject, asText, type JsonObject } from "../json-values.js";
+import { getWaitingReason, isExclusive, parseExecHost, parseNodeState } from "./common.js";
 
-/** A host may have several vnodes: "cn01", "cn01[0]". @throws Error with a one-line reason if the answer is incomplete */
+/**
+ * Parses the nodes, merging the vnodes of each host, such as "cn01" and "cn01[0]".
+ * @throws Error with a one-line reason if the output is incomplete
+ */
 export function parseOpenPbsNodes(text: string, entries: EntryReader): SchedulerNode[] {
-  const vnodes = entries.all("node", Object.entries(objectOf(parsePbsJson(text)["nodes"])), parseVnode);
+  const vnodes = entries.readAll("node", Object.entries(asObject(parsePbsJson(text)["nodes"])), parseVnode);
   const hosts = new Map<string, SchedulerNode>();
   for (const vnode of vnodes) {
     const known = hosts.get(vnode.name);
-    hosts.set(vnode.name, known === undefined ? vnode : joined(known, vnode));
+    hosts.set(vnode.name, known === undefined ? vnode : mergeVnodes(known, vnode));
   }
   return [...hosts.values()];
 }
 
 function parseVnode([vnode, value]: [string, unknown]): SchedulerNode {
-  const node = objectOf(value);
-  const available = objectOf(node["resources_available"]);
-  const name = textOf(available["host"]) || vnode.replace(/\[\d+\]$/, "");
-  const words = textOf(node["state"]);
+  const node = asObject(value);
+  const available = asObject(node["resources_available"]);
+  const name = asText(available["host"]) || vnode.replace(/\[\d+\]$/, "");
+  const words = asText(node["state"]);
   const jobs = Array.isArray(node["jobs"]) ? node["jobs"].length : 0;
-  const state = nodeStateOf(words, jobs > 0);
+  const state = parseNodeState(words, jobs > 0);
   const cores = Number(available["ncpus"] ?? node["pcpus"] ?? 0) || 0;
-  const assigned = Number(objectOf(node["resources_assigned"])["ncpus"] ?? 0) || 0;
+  const assigned = Number(asObject(node["resources_assigned"])["ncpus"] ?? 0) || 0;
   return {
-    name: checkedName("node", name),
+    name: validateName("node", name),
     state,
-    reason: shownText(textOf(node["comment"])),
+    reason: toDisplayText(asText(node["comment"])),
     reasonSinceMs: state === "available" ? 0 : (Number(node["last_state_change_time"]) || 0) * 1_000,
     cores,
     allocatedCores: isExclusive(words) ? Math.max(cores, assigned) : assigned,
-    partitions: queuesOf(node, available),
+    partitions: listQueues(node, available),
     features: Object.keys(available).filter((resource) => available[resource] === "True"),
   };
 }
 
-/** A node can belong to only one queue; sites that need more usually list them in a custom resource, Qlist. */
-function queuesOf(node: JsonObject, available: JsonObject): string[] {
-  const names = [node["queue"], available["Qlist"]].flatMap((value) => textOf(value).split(","));
-  return [...new Set(names.map(shownText).filter((name) => name !== ""))];
+/**
+ * Lists a node's queues. A node can belong to only one queue, so sites that need more usually list them in the custom
+ * resource Qlist.
+ */
+function listQueues(node: JsonObject, available: JsonObject): string[] {
+  const names = [node["queue"], available["Qlist"]].flatMap((value) => asText(value).split(","));
+  return [...new Set(names.map(toDisplayText).filter((name) => name !== ""))];
 }
 
-/** Combines two vnodes of a host. One that takes jobs decides the state, unless it has no cores, like many hosts' own vnode. */
-function joined(a: SchedulerNode, b: SchedulerNode): SchedulerNode {
+/**
+ * Merges two vnodes of a host. If either vnode is available and has cores, its state is used. The vnode that represents
+ * the host itself often has no cores.
+ */
+function mergeVnodes(a: SchedulerNode, b: SchedulerNode): SchedulerNode {
   const [first, second] = a.cores === 0 && b.cores > 0 ? [b, a] : [a, b];
   return {
     ...(second.cores > 0 && second.state === "available" ? second : first),
@@ -63,58 +72,64 @@ function joined(a: SchedulerNode, b: SchedulerNode): SchedulerNode {
   };
 }
 
-/** Project of jobs that were not given one. */
+/** The project name that PBS assigns to jobs submitted without a project. */
 const NO_PROJECT = "_pbs_project_default";
 
-/** @returns jobs that run or have run @throws Error with a one-line reason if the answer is incomplete */
+/**
+ * Parses the jobs that are running or have run, and counts the waiting ones.
+ * @throws Error with a one-line reason if the output is incomplete
+ */
 export function parseOpenPbsJobs(text: string, entries: EntryReader): Job[] {
-  return entries.all("job", Object.entries(objectOf(parsePbsJson(text)["Jobs"])), (entry) => {
+  return entries.readAll("job", Object.entries(asObject(parsePbsJson(text)["Jobs"])), (entry) => {
     countWaiting(entry, entries.waiting);
     return parseJob(entry);
   });
 }
 
-/** An array says how many of its jobs are waiting, because they may not be listed. */
-function countWaiting([id, value]: [string, unknown], waiting: WaitingCount): void {
-  const job = objectOf(value);
-  const reason = waitingReason(textOf(job["job_state"]), textOf(job["comment"]));
-  const ofArray = /\bQueued:(\d{1,9})/.exec(textOf(job["array_state_count"]))?.[1];
-  if (ofArray !== undefined) waiting.add(reason ?? "", Number(ofArray));
+/**
+ * Counts a job if it is waiting. For a job array, the array's own count is used, because its waiting subjobs may not be
+ * listed.
+ */
+function countWaiting([id, value]: [string, unknown], waiting: WaitingCounter): void {
+  const job = asObject(value);
+  const reason = getWaitingReason(asText(job["job_state"]), asText(job["comment"]));
+  const queuedInArray = /\bQueued:(\d{1,9})/.exec(asText(job["array_state_count"]))?.[1];
+  if (queuedInArray !== undefined) waiting.add(reason ?? "", Number(queuedInArray));
   else if (reason !== undefined && !/\[\d+\]/.test(id)) waiting.add(reason);
 }
 
 function parseJob([id, value]: [string, unknown]): Job | undefined {
-  const job = objectOf(value);
-  const place = textOf(job["exec_host"]);
-  const state = stateOf(job);
-  // Only the jobs of an array run on hosts, not the array itself. A job that was deleted while waiting has none either.
-  if (state === undefined || place === "") return undefined;
-  const asked = objectOf(job["Resource_List"]);
-  const { nodes, cores } = parseExecHost(place);
-  const project = textOf(job["project"]);
-  const exitCode = Number(textOf(job["Exit_status"]) || Number.NaN);
-  const isOver = isEnded({ state });
+  const job = asObject(value);
+  const execHost = asText(job["exec_host"]);
+  const state = toJobState(job);
+  // Skip entries without hosts: job arrays (only their subjobs run on hosts) and jobs that were deleted while waiting.
+  if (state === undefined || execHost === "") return undefined;
+  const requested = asObject(job["Resource_List"]);
+  const { nodes, cores } = parseExecHost(execHost);
+  const project = asText(job["project"]);
+  const exitCode = Number(asText(job["Exit_status"]) || Number.NaN);
+  const hasEnded = isEnded({ state });
   return {
-    id: checkedName("job", id),
-    name: shownText(textOf(job["Job_Name"])),
-    user: shownText(textOf(job["Job_Owner"]).replace(/@.*$/s, "")),
-    account: shownText(project === NO_PROJECT || project === "" ? textOf(job["Account_Name"]) : project),
-    partition: shownText(textOf(job["queue"])),
+    id: validateName("job", id),
+    name: toDisplayText(asText(job["Job_Name"])),
+    user: toDisplayText(asText(job["Job_Owner"]).replace(/@.*$/s, "")),
+    account: toDisplayText(project === NO_PROJECT || project === "" ? asText(job["Account_Name"]) : project),
+    partition: toDisplayText(asText(job["queue"])),
     state,
-    nodes: nodes.map((node) => checkedName("node", node)),
-    cores: Number(asked["ncpus"]) || cores,
-    gpus: Number(asked["ngpus"]) || 0,
-    submitMs: parseTimeMs(textOf(job["ctime"])),
-    startMs: parseTimeMs(textOf(job["stime"])),
-    endMs: isOver ? parseTimeMs(textOf(job["obittime"]) || textOf(job["mtime"])) : 0,
-    limitMs: parseSpanMs(textOf(asked["walltime"])),
-    ...(isOver && exitCode >= 0 && { exitCode }),
+    nodes: nodes.map((node) => validateName("node", node)),
+    cores: Number(requested["ncpus"]) || cores,
+    gpus: Number(requested["ngpus"]) || 0,
+    submitMs: parseTimeMs(asText(job["ctime"])),
+    startMs: parseTimeMs(asText(job["stime"])),
+    endMs: hasEnded ? parseTimeMs(asText(job["obittime"]) || asText(job["mtime"])) : 0,
+    limitMs: parseSchedulerDurationMs(asText(requested["walltime"])),
+    ...(hasEnded && exitCode >= 0 && { exitCode }),
   };
 }
 
-/** @returns undefined for waiting jobs, for jobs that moved to another server, and for arrays */
-function stateOf(job: JsonObject): JobState | undefined {
-  switch (textOf(job["job_state"])) {
+/** Returns the job's state, or undefined for waiting jobs, jobs that moved to another server, and arrays. */
+function toJobState(job: JsonObject): JobState | undefined {
+  switch (asText(job["job_state"])) {
     case "R":
     case "E":
       return "running";
@@ -123,14 +138,17 @@ function stateOf(job: JsonObject): JobState | undefined {
       return "suspended";
     case "F":
     case "X":
-      return endOf(textOf(job["Exit_status"]), textOf(job["substate"]));
+      return toEndState(asText(job["Exit_status"]), asText(job["substate"]));
     default:
       return undefined;
   }
 }
 
-/** By exit status, which is negative if the server ended the job. Deleted jobs have a substate. */
-const ENDS: Readonly<Record<string, JobState>> = Object.freeze({
+/**
+ * Job states by exit status, which is negative if the server killed the job. Deleted jobs are identified by their
+ * substate.
+ */
+const END_STATES: Readonly<Record<string, JobState>> = Object.freeze({
   "0": "completed",
   "-26": "out-of-memory",
   "-27": "out-of-memory",
@@ -139,46 +157,46 @@ const ENDS: Readonly<Record<string, JobState>> = Object.freeze({
   "-14": "node-failed",
   "-20": "node-failed",
 });
-const DELETED = "91";
-/** Ended by SIGTERM, as qdel does. */
-const TERMINATED = "271";
+const DELETED_SUBSTATE = "91";
+/** The exit status of a job killed by SIGTERM, which qdel sends. */
+const SIGTERM_EXIT_STATUS = "271";
 
-function endOf(exitStatus: string, substate: string): JobState {
-  if (exitStatus === "") return substate === DELETED ? "cancelled" : "ended";
-  const known = ENDS[exitStatus];
+function toEndState(exitStatus: string, substate: string): JobState {
+  if (exitStatus === "") return substate === DELETED_SUBSTATE ? "cancelled" : "ended";
+  const known = END_STATES[exitStatus];
   if (known !== undefined && known !== "completed") return known;
-  return substate === DELETED || exitStatus === TERMINATED ? "cancelled" : (known ?? "failed");
+  return substate === DELETED_SUBSTATE || exitStatus === SIGTERM_EXIT_STATUS ? "cancelled" : (known ?? "failed");
 }
 
-const FAULT_LENGTH_MAX = 120;
+const ERROR_LENGTH_MAX = 120;
 
 /**
- * Older versions do not escape comments and users' environment variables correctly, so that one job would make the whole answer
- * unreadable: `"A":005`, `"B":"\'x\'"`, `"C":"say "hi""`.
- * @throws Error with a one-line reason if the answer is incomplete, or not JSON at all
+ * Parses PBS's JSON, repairing it if necessary. Older versions do not escape comments and users' environment variables
+ * correctly, so one job could make the whole output unreadable: `"A":005`, `"B":"\'x\'"`, `"C":"say "hi""`.
+ * @throws Error with a one-line reason if the output is incomplete, or not JSON at all
  */
 function parsePbsJson(text: string): JsonObject {
-  let fault: unknown;
-  for (const attempt of [() => text, () => withoutBadValues(text)]) {
+  let firstError: unknown;
+  for (const attempt of [() => text, () => repairValues(text)]) {
     try {
-      return objectOf(JSON.parse(attempt()));
+      return asObject(JSON.parse(attempt()));
     } catch (error) {
-      fault ??= error;
+      firstError ??= error;
     }
   }
-  throw new Error(`the answer is cut off or not JSON: ${printable(messageOf(fault), FAULT_LENGTH_MAX)}`);
+  throw new Error(`the output is truncated or not JSON: ${printable(getErrorMessage(firstError), ERROR_LENGTH_MAX)}`);
 }
 
-/** A job's environment variables, up to the closing brace with the same indentation. */
+/** Matches a job's environment variables, up to the closing brace with the same indentation. */
 const VARIABLES = /^([ \t]*)"Variable_List":\s*\{$[\s\S]*?^\1\}/gm;
-/** Each value has a line of its own. */
-const VALUE = /^([ \t]*"(?:[^"\\]|\\.)*":[ \t]*)(.*?)(,?)$/gm;
-const GOOD_VALUE = /^(?:[[{]|\{\}|\[\]|"(?:[^"\\]|\\["\\/bfnrtu])*"|-?(?:0|[1-9]\d*)(?:\.\d+)?|true|false|null)$/;
+/** Matches a key and its value, which are always on a line of their own. */
+const KEY_VALUE_LINE = /^([ \t]*"(?:[^"\\]|\\.)*":[ \t]*)(.*?)(,?)$/gm;
+const VALID_JSON_VALUE = /^(?:[[{]|\{\}|\[\]|"(?:[^"\\]|\\["\\/bfnrtu])*"|-?(?:0|[1-9]\d*)(?:\.\d+)?|true|false|null)$/;
 
-function withoutBadValues(text: string): string {
+function repairValues(text: string): string {
   return text
     .replace(VARIABLES, '$1"Variable_List":{}')
-    .replace(VALUE, (line, key: string, value: string, comma: string) =>
-      GOOD_VALUE.test(value) ? line : `${key}${JSON.stringify(value.replace(/^"|"$/g, ""))}${comma}`,
+    .replace(KEY_VALUE_LINE, (line, key: string, value: string, comma: string) =>
+      VALID_JSON_VALUE.test(value) ? line : `${key}${JSON.stringify(value.replace(/^"|"$/g, ""))}${comma}`,
     );
 }

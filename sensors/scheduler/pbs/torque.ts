@@ -1,102 +1,108 @@
-/** Answers of Torque to `pbsnodes -x` and `qstat -x`. It still lists jobs for some minutes after their end. */
+/** Parses the output of Torque's `pbsnodes -x` and `qstat -x`. Torque lists jobs for a few minutes after they end. */
 import { isEnded, type Job, type JobState, type SchedulerNode } from "../../../core/model/jobs/scheduler.js";
 import type { XmlElement } from "../../../core/wire/query-port/element.js";
 import {
-  checkedName,
   countTasks,
   type EntryReader,
-  parseSpanMs,
+  parseSchedulerDurationMs,
   parseTimeMs,
-  shownText,
-  type WaitingCount,
+  toDisplayText,
+  validateName,
+  type WaitingCounter,
 } from "../entry-reader.js";
 import { SchedulerXml } from "../scheduler-xml.js";
-import { isExclusive, nodeStateOf, parseExecHost, waitingReason } from "./common.js";
+import { getWaitingReason, isExclusive, parseExecHost, parseNodeState } from "./common.js";
 
 /** Power states of a node that is awake. */
-const AWAKE = ["", "Running"];
+const AWAKE_STATES = ["", "Running"];
 
-/** @throws Error with a one-line reason if the answer is incomplete */
+/**
+ * Parses the output of `pbsnodes -x` into nodes.
+ * @throws Error with a one-line reason if the output is incomplete
+ */
 export function parseTorqueNodes(text: string, entries: EntryReader): SchedulerNode[] {
   const document = new SchedulerXml(text, "Data");
-  return entries.all("node", document.top.all("Node"), (node) => parseNode(document.fieldsOf(node)));
+  return entries.readAll("node", document.root.all("Node"), (node) => parseNode(document.getFields(node)));
 }
 
 function parseNode(value: (name: string) => string): SchedulerNode {
   const words = value("state");
   const power = value("power_state");
-  const held = slotsHeld(value("jobs"));
+  const usedSlots = countUsedSlots(value("jobs"));
   const cores = Number(value("np")) || 0;
   return {
-    name: checkedName("node", value("name")),
-    state: nodeStateOf(AWAKE.includes(power) ? words : `${words},${power}`, held > 0),
-    reason: shownText(value("note")),
+    name: validateName("node", value("name")),
+    state: parseNodeState(AWAKE_STATES.includes(power) ? words : `${words},${power}`, usedSlots > 0),
+    reason: toDisplayText(value("note")),
     reasonSinceMs: 0,
     cores,
-    allocatedCores: isExclusive(words) ? Math.max(cores, held) : held,
+    allocatedCores: isExclusive(words) ? Math.max(cores, usedSlots) : usedSlots,
     partitions: [],
     features: value("properties")
       .split(",")
-      .map(shownText)
+      .map(toDisplayText)
       .filter((name) => name !== ""),
   };
 }
 
-/** @param text "0/17.srv, 1/17.srv" or "0-15/17.srv,16,18/19.srv" */
-function slotsHeld(text: string): number {
+/** Counts the slots in use, given text such as "0/17.srv, 1/17.srv" or "0-15/17.srv,16,18/19.srv". */
+function countUsedSlots(text: string): number {
   if (text === "") return 0;
   return text.split(",").reduce((sum, part) => sum + countTasks(part.replace(/\/.*$/s, "").trim()), 0);
 }
 
-/** @returns jobs that run or have run @throws Error with a one-line reason if the answer is incomplete */
+/**
+ * Parses the jobs that are running or have run, and counts the waiting ones.
+ * @throws Error with a one-line reason if the output is incomplete
+ */
 export function parseTorqueJobs(text: string, entries: EntryReader): Job[] {
   // Before version 6.1, Torque prints nothing if there are no jobs.
   if (text.trim() === "") return [];
   const document = new SchedulerXml(text, "Data");
-  return entries.all("job", document.top.all("Job"), (job) => parseJob(job, document, entries.waiting));
+  return entries.readAll("job", document.root.all("Job"), (job) => parseJob(job, document, entries.waiting));
 }
 
-function parseJob(job: XmlElement, document: SchedulerXml, waiting: WaitingCount): Job | undefined {
-  const value = document.fieldsOf(job);
-  const reason = waitingReason(value("job_state"), value("comment"));
+function parseJob(job: XmlElement, document: SchedulerXml, waiting: WaitingCounter): Job | undefined {
+  const value = document.getFields(job);
+  const reason = getWaitingReason(value("job_state"), value("comment"));
   if (reason !== undefined) waiting.add(reason);
-  const state = stateOf(value("job_state"), value("exit_status"));
-  const place = value("exec_host");
-  if (state === undefined || place === "") return undefined;
-  const asked = job.first("Resource_List");
-  const { nodes, cores } = parseExecHost(place);
-  const isOver = isEnded({ state });
+  const state = toJobState(value("job_state"), value("exit_status"));
+  const execHost = value("exec_host");
+  if (state === undefined || execHost === "") return undefined;
+  const requested = job.first("Resource_List");
+  const { nodes, cores } = parseExecHost(execHost);
+  const hasEnded = isEnded({ state });
   const exitCode = Number(value("exit_status") || Number.NaN);
   return {
-    id: checkedName("job", value("Job_Id")),
-    name: shownText(value("Job_Name")),
-    user: shownText(value("euser") || value("Job_Owner").replace(/@.*$/s, "")),
-    account: shownText(value("Account_Name")),
-    partition: shownText(value("queue")),
+    id: validateName("job", value("Job_Id")),
+    name: toDisplayText(value("Job_Name")),
+    user: toDisplayText(value("euser") || value("Job_Owner").replace(/@.*$/s, "")),
+    account: toDisplayText(value("Account_Name")),
+    partition: toDisplayText(value("queue")),
     state,
-    nodes: nodes.map((node) => checkedName("node", node)),
+    nodes: nodes.map((node) => validateName("node", node)),
     cores,
     gpus: value("exec_gpus")
       .split("+")
       .filter((gpu) => gpu !== "").length,
     submitMs: parseTimeMs(value("ctime")),
     startMs: parseTimeMs(value("start_time")),
-    endMs: isOver ? parseTimeMs(value("comp_time") || value("mtime")) : 0,
-    limitMs: asked === undefined ? 0 : parseSpanMs(document.fieldsOf(asked)("walltime")),
-    ...(isOver && exitCode >= 0 && { exitCode }),
+    endMs: hasEnded ? parseTimeMs(value("comp_time") || value("mtime")) : 0,
+    limitMs: requested === undefined ? 0 : parseSchedulerDurationMs(document.getFields(requested)("walltime")),
+    ...(hasEnded && exitCode >= 0 && { exitCode }),
   };
 }
 
-/** @returns undefined for waiting jobs */
-function stateOf(letter: string, exitStatus: string): JobState | undefined {
+/** Returns the job's state, or undefined if it is waiting. */
+function toJobState(letter: string, exitStatus: string): JobState | undefined {
   if (letter === "R" || letter === "E") return "running";
   if (letter === "S") return "suspended";
-  if (letter === "C") return ENDS[exitStatus] ?? "failed";
+  if (letter === "C") return END_STATES[exitStatus] ?? "failed";
   return undefined;
 }
 
-/** By exit status, which is negative if the server ended the job; 271 is SIGTERM, as sent by qdel. */
-const ENDS: Readonly<Record<string, JobState>> = Object.freeze({
+/** Job states by exit status, which is negative if the server killed the job; 271 is SIGTERM, as sent by qdel. */
+const END_STATES: Readonly<Record<string, JobState>> = Object.freeze({
   "": "ended",
   "0": "completed",
   "-10": "out-of-memory",

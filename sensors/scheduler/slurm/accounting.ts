@@ -1,96 +1,103 @@
-/**
- * Queries Slurm's accounting for jobs that ended, one window of end times after another. Its database serves the whole site and
- * is rarely queried: the controller also knows which jobs ended in the last few minutes.
- */
 import type { Clock } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import type { Job } from "../../../core/model/jobs/scheduler.js";
 import { HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import { EntryReader } from "../entry-reader.js";
-import type { Ask } from "../reader.js";
+import type { RunCommand } from "../reader.js";
 import { parseJobs } from "./job-lines.js";
-import { accountingQuestion } from "./job-queries.js";
+import { createAccountingQuery } from "./job-queries.js";
 
-/** Delay of the first query, so that a collector that is restarted again and again does not query each time. */
-const FIRST_MS = MINUTE_MS;
-const EVERY_MS = 5 * MINUTE_MS;
-/** The database is kept busy for at most this share of the time. */
-const BUSY_SHARE = 1 / 60;
-const FAILING_MS_MAX = HOUR_MS;
-/** Only a change in Slurm's configuration would help. */
-const DISABLED_MS = 24 * HOUR_MS;
-const DISABLED = /accounting storage is disabled/i;
+/** Delay before the first query, so that a collector in a restart loop does not query the database on every start. */
+const INITIAL_DELAY_MS = MINUTE_MS;
+const INTERVAL_MS = 5 * MINUTE_MS;
+/** Maximum fraction of the time that the database may spend on these queries. */
+const BUSY_FRACTION_MAX = 1 / 60;
+const BACKOFF_MS_MAX = HOUR_MS;
+/**
+ * Retry interval if accounting is disabled. The interval is long because enabling accounting requires a change to
+ * Slurm's configuration.
+ */
+const DISABLED_RETRY_MS = 24 * HOUR_MS;
+const DISABLED_MESSAGE = /accounting storage is disabled/i;
 
-/** After a longer gap, such as a night, several queries catch up. */
+/** Maximum time range of one query. After a longer gap, such as overnight, it takes several queries to catch up. */
 const WINDOW_MS_MAX = 6 * HOUR_MS;
 const WINDOW_MS_MIN = 30 * MINUTE_MS;
-/** The controller may report the end of a job to the database with some delay. */
+/**
+ * Overlap between consecutive queries, because the controller may report the end of a job to the database with some
+ * delay.
+ */
 const OVERLAP_MS = 10 * MINUTE_MS;
 
+/**
+ * Queries Slurm's accounting database for finished jobs, in consecutive windows of end times. The database serves the
+ * whole site, so it is queried infrequently. Jobs that ended in the last few minutes are also available from the
+ * controller.
+ */
 export class Accounting {
-  /** What is wrong, for users; "" while accounting answers, or if it is disabled. */
+  /** A user-facing description of the problem; "" if accounting is responding or is disabled. */
   warning = "";
-  readonly #ask: Ask;
+  readonly #runCommand: RunCommand;
   readonly #clock: Clock;
-  /** All jobs that ended before this time are known, epoch ms. */
-  #answeredMs: number;
+  /** All jobs that ended before this time (epoch ms) have been fetched. */
+  #coveredUntilMs: number;
   #windowMs = WINDOW_MS_MAX;
-  /** Monotonic. */
+  /** When the next query is due, in monotonic ms. */
   #nextMs: number;
-  #pauseMs = EVERY_MS;
+  #pauseMs = INTERVAL_MS;
   #isBusy = false;
-  #found: readonly Job[] = [];
+  #foundJobs: readonly Job[] = [];
 
-  constructor(ask: Ask, clock: Clock) {
-    this.#ask = ask;
+  constructor(runCommand: RunCommand, clock: Clock) {
+    this.#runCommand = runCommand;
     this.#clock = clock;
-    this.#answeredMs = clock.nowMs() - WINDOW_MS_MAX;
-    this.#nextMs = clock.monotonicMs() + FIRST_MS;
+    this.#coveredUntilMs = clock.nowMs() - WINDOW_MS_MAX;
+    this.#nextMs = clock.monotonicMs() + INITIAL_DELAY_MS;
   }
 
   /**
-   * Never waits: starts a query in the background if it is time.
-   * @returns jobs found by earlier queries, each once
+   * Returns the jobs that were found since the last call. It never blocks, but starts a query in the background if one
+   * is due.
    */
-  take(signal: AbortSignal): readonly Job[] {
-    const found = this.#found;
-    this.#found = [];
+  takeEndedJobs(signal: AbortSignal): readonly Job[] {
+    const found = this.#foundJobs;
+    this.#foundJobs = [];
     if (!this.#isBusy && this.#clock.monotonicMs() >= this.#nextMs) void this.#check(signal);
     return found;
   }
 
-  /** Never rejects. */
+  /** Runs one query and schedules the next. Never rejects. */
   async #check(signal: AbortSignal): Promise<void> {
     const startedMs = this.#clock.monotonicMs();
     this.#isBusy = true;
     try {
-      await this.#askForWindow(signal);
-      this.#pauseMs = Math.max(EVERY_MS, (this.#clock.monotonicMs() - startedMs) / BUSY_SHARE);
+      await this.#queryWindow(signal);
+      this.#pauseMs = Math.max(INTERVAL_MS, (this.#clock.monotonicMs() - startedMs) / BUSY_FRACTION_MAX);
       this.#windowMs = Math.min(WINDOW_MS_MAX, 2 * this.#windowMs);
     } catch (error) {
-      this.#failed(messageOf(error));
+      this.#handleFailure(getErrorMessage(error));
     }
     this.#isBusy = false;
     this.#nextMs = this.#clock.monotonicMs() + this.#pauseMs;
   }
 
-  async #askForWindow(signal: AbortSignal): Promise<void> {
+  async #queryWindow(signal: AbortSignal): Promise<void> {
     const nowMs = this.#clock.nowMs();
     // The clock may have been set back.
-    const fromMs = Math.min(this.#answeredMs, nowMs) - OVERLAP_MS;
+    const fromMs = Math.min(this.#coveredUntilMs, nowMs) - OVERLAP_MS;
     const toMs = Math.min(nowMs, fromMs + OVERLAP_MS + this.#windowMs);
-    const question = accountingQuestion(fromMs, toMs);
+    const query = createAccountingQuery(fromMs, toMs);
     const entries = new EntryReader();
-    const jobs = parseJobs(await this.#ask(question.argv, signal), question, entries);
-    this.#found = [...this.#found, ...jobs];
-    this.#answeredMs = toMs;
+    const jobs = parseJobs(await this.#runCommand(query.argv, signal), query, entries);
+    this.#foundJobs = [...this.#foundJobs, ...jobs];
+    this.#coveredUntilMs = toMs;
     this.warning = entries.warning;
   }
 
-  #failed(message: string): void {
-    const isDisabled = DISABLED.test(message);
-    this.warning = isDisabled ? "" : `ended jobs are known only from squeue: ${message}`;
-    this.#pauseMs = isDisabled ? DISABLED_MS : Math.min(FAILING_MS_MAX, 2 * this.#pauseMs);
+  #handleFailure(message: string): void {
+    const isDisabled = DISABLED_MESSAGE.test(message);
+    this.warning = isDisabled ? "" : `falling back to squeue for finished jobs: ${message}`;
+    this.#pauseMs = isDisabled ? DISABLED_RETRY_MS : Math.min(BACKOFF_MS_MAX, 2 * this.#pauseMs);
     this.#windowMs = Math.max(WINDOW_MS_MIN, this.#windowMs / 2);
   }
 }

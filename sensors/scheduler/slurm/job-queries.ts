@@ -1,16 +1,19 @@
-/** Queries to squeue and sacct. Both print text, a line for each job, because their JSON contains every core and step of it. */
+/**
+ * Queries for squeue and sacct. Both request text with one line per job, because their JSON lists every core and step
+ * of a job.
+ */
 import { randomBytes } from "node:crypto";
 import { isEnded, type JobState } from "../../../core/model/jobs/scheduler.js";
 
-/** States of jobs, by Slurm's words for them. */
+/** Job states, keyed by Slurm state name. */
 const STATES: ReadonlyMap<string, JobState> = new Map([
   ["SUSPENDED", "suspended"],
   ["STOPPED", "suspended"],
-  // The job holds its nodes until the last of its processes is gone.
+  // The job holds its nodes until its last process has exited.
   ["COMPLETING", "running"],
   ["CONFIGURING", "running"],
   ["RUNNING", "running"],
-  // Shown in place of RUNNING for a moment.
+  // These states are shown briefly in place of RUNNING.
   ["RESIZING", "running"],
   ["SIGNALING", "running"],
   ["COMPLETED", "completed"],
@@ -24,21 +27,25 @@ const STATES: ReadonlyMap<string, JobState> = new Map([
   ["BOOT_FAIL", "node-failed"],
 ]);
 
-/** States of waiting jobs, before their first run or another one. */
-const WAITING = ["PENDING", "REQUEUED", "REQUEUE_HOLD", "REQUEUE_FED", "SPECIAL_EXIT"];
+/** States of jobs that are waiting for their first run or a rerun. */
+const WAITING_STATES = ["PENDING", "REQUEUED", "REQUEUE_HOLD", "REQUEUE_FED", "SPECIAL_EXIT"];
 
-export const isWaiting = (text: string) => WAITING.includes(text);
+/** Checks whether a Slurm state name denotes a waiting job. */
+export const isWaiting = (text: string) => WAITING_STATES.includes(text);
 
-/** For --state. */
-const LISTED_STATES = [...STATES.keys(), ...WAITING].join(",");
+/** The values for squeue's --states and sacct's --state. */
+const LISTED_STATES = [...STATES.keys(), ...WAITING_STATES].join(",");
 const ENDED_STATES = [...STATES].flatMap(([word, state]) => (isEnded({ state }) ? [word] : [])).join(",");
 
-/** @param text "RUNNING", "CANCELLED by 1000" @returns undefined for a waiting job, even if it ran before */
-export const jobStateOf = (text: string): JobState | undefined => STATES.get(text.split(" ", 1)[0] ?? "");
+/**
+ * Parses a state such as "RUNNING" or "CANCELLED by 1000". Returns undefined for a waiting job, even if it has run
+ * before.
+ */
+export const parseJobState = (text: string): JobState | undefined => STATES.get(text.split(" ", 1)[0] ?? "");
 
 /**
- * squeue's name of each column, in the order of the line. Id, state and the reason for waiting come first. The name of the job
- * comes last, because it may contain line breaks.
+ * squeue's name for each column, in output order. The id, state and wait reason come first. The job name comes last,
+ * because it may contain line breaks.
  */
 const QUEUE_COLUMNS = {
   id: "JobArrayID",
@@ -51,7 +58,7 @@ const QUEUE_COLUMNS = {
   partition: "Partition",
   cores: "NumCPUs",
   resources: "tres-alloc",
-  // At sites that do not account for GPUs, only these columns mention them.
+  // At sites that do not track GPUs in accounting, GPU requests appear only in these columns.
   tasks: "NumTasks",
   gresPerJob: "tres-per-job",
   gresPerNode: "tres-per-node",
@@ -69,7 +76,7 @@ const QUEUE_COLUMNS = {
 };
 export type JobColumn = keyof typeof QUEUE_COLUMNS;
 
-/** The same for sacct, which lists no waiting jobs. */
+/** sacct's name for each column. sacct does not list waiting jobs. */
 const ACCOUNTING_COLUMNS: Partial<Record<JobColumn, string>> = {
   id: "JobID",
   state: "State",
@@ -87,29 +94,31 @@ const ACCOUNTING_COLUMNS: Partial<Record<JobColumn, string>> = {
   name: "JobName",
 };
 
-export interface JobQuestion {
+export interface JobQuery {
   readonly argv: readonly string[];
   readonly columns: readonly string[];
   readonly delimiter: string;
-  /** What warnings call one of the jobs. */
+  /** The noun that warnings use for a job from this query. */
   readonly kind: string;
 }
 
-/** Users choose the names of jobs, so each query uses a separator that nobody can guess. */
-const newDelimiter = () => `|${randomBytes(6).toString("base64url")}|`;
+/** Creates a random delimiter. Users choose job names, so each query needs a delimiter that cannot be guessed. */
+const createDelimiter = () => `|${randomBytes(6).toString("base64url")}|`;
 
-/** Queries running, waiting and recently ended jobs. */
-export function queueQuestion(delimiter = newDelimiter()): JobQuestion {
-  // Width 0 is as wide as the value; what follows the width is printed after it.
+/** Builds the squeue query for running, waiting and recently ended jobs. */
+export function createQueueQuery(delimiter = createDelimiter()): JobQuery {
+  // A width of 0 means no padding or truncation. Any text after the width is printed as a suffix.
   const format = Object.values(QUEUE_COLUMNS).map((column) => `${column}:0`);
   const argv = ["squeue", "--all", "--noheader", `--states=${LISTED_STATES}`];
   const columns = Object.keys(QUEUE_COLUMNS);
   return { argv: [...argv, `--Format=${format.join(`${delimiter},`)}`], columns, delimiter, kind: "job" };
 }
 
-/** Queries jobs that ended from fromMs up to toMs, epoch ms. Each run of a requeued job is listed. */
-export function accountingQuestion(fromMs: number, toMs: number, delimiter = newDelimiter()): JobQuestion {
-  // In UTC, as the command's environment says.
+/**
+ * Builds the sacct query for jobs that ended between fromMs and toMs (epoch ms). Each run of a requeued job is listed.
+ */
+export function createAccountingQuery(fromMs: number, toMs: number, delimiter = createDelimiter()): JobQuery {
+  // The times are in UTC, matching the command's environment.
   const [from, to] = [fromMs, toMs].map((timeMs) => new Date(timeMs).toISOString().slice(0, 19));
   const options = ["--allusers", "--allocations", "--duplicates", "--noheader", "--parsable2"];
   const window = [`--starttime=${from}`, `--endtime=${to}`, `--state=${ENDED_STATES}`];

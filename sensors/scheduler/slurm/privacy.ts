@@ -1,70 +1,91 @@
-/** Whether Slurm shows jobs only to their users (PrivateData), and who coordinates which accounts. Both rarely change. */
-
 import type { Clock } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { getOrInsert } from "../../../core/base/maps.js";
 import type { JobPrivacy } from "../../../core/model/jobs/scheduler.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
-import type { Ask } from "../reader.js";
+import type { RunCommand } from "../reader.js";
 
-const EVERY_MS = HOUR_MS;
+const INTERVAL_MS = HOUR_MS;
 const RETRY_MS = 5 * 60_000;
-/** --parsable2 leaves out the separator at the end. */
-const COORDINATORS = ["sacctmgr", "--noheader", "--parsable2", "show", "account", "withcoord", "format=account,coord"];
+/** The command that lists account coordinators. --parsable2 omits the trailing separator. */
+const COORDINATORS_COMMAND = [
+  "sacctmgr",
+  "--noheader",
+  "--parsable2",
+  "show",
+  "account",
+  "withcoord",
+  "format=account,coord",
+];
 
-/** Until Slurm has answered, jobs are shown only to their users. */
-const UNKNOWN: JobPrivacy = Object.freeze({ isPrivate: true, coordinators: new Map() });
+/** The settings that apply until Slurm has responded: jobs are shown only to their owners. */
+const DEFAULT_PRIVACY: JobPrivacy = Object.freeze({ isPrivate: true, coordinators: new Map() });
 
+/**
+ * Tracks Slurm's PrivateData setting, which restricts jobs to their owners, and the account coordinators. Both rarely
+ * change.
+ */
 export class Privacy {
-  /** What is wrong, for users; "" while Slurm answers. */
+  /** A user-facing description of the problem; "" if Slurm is responding. */
   warning = "";
-  readonly #ask: Ask;
+  readonly #runCommand: RunCommand;
   readonly #clock: Clock;
-  #known = UNKNOWN;
-  /** Monotonic. */
+  #cached = DEFAULT_PRIVACY;
+  /** When the next query is due, in monotonic ms. */
   #nextMs = Number.NEGATIVE_INFINITY;
 
-  constructor(ask: Ask, clock: Clock) {
-    this.#ask = ask;
+  constructor(runCommand: RunCommand, clock: Clock) {
+    this.#runCommand = runCommand;
     this.#clock = clock;
   }
 
-  /** Never rejects; the last answer stays valid until the next one. */
+  /**
+   * Returns the settings, refreshing them first if a refresh is due. Never rejects; the last response remains valid
+   * until the next one arrives.
+   */
   async read(signal: AbortSignal): Promise<JobPrivacy> {
-    if (this.#clock.monotonicMs() < this.#nextMs) return this.#known;
-    let pauseMs = EVERY_MS;
+    if (this.#clock.monotonicMs() < this.#nextMs) return this.#cached;
+    let pauseMs = INTERVAL_MS;
     this.warning = "";
     try {
-      const settings = parseSettings(await this.#ask(["scontrol", "show", "config"], signal));
+      const settings = parseSettings(await this.#runCommand(["scontrol", "show", "config"], signal));
       const isPrivate = (settings.get("privatedata") ?? "")
         .split(",")
-        .some((what) => what === "jobs" || what === "all");
-      this.#known = { ...this.#known, isPrivate };
+        .some((category) => category === "jobs" || category === "all");
+      this.#cached = { ...this.#cached, isPrivate };
       const hasAccounts = settings.get("accountingstoragetype")?.endsWith("/slurmdbd") === true;
-      const coordinators = hasAccounts ? parseCoordinators(await this.#ask(COORDINATORS, signal)) : new Map();
-      this.#known = { isPrivate, coordinators };
+      const coordinators = hasAccounts
+        ? parseCoordinators(await this.#runCommand(COORDINATORS_COMMAND, signal))
+        : new Map();
+      this.#cached = { isPrivate, coordinators };
     } catch (error) {
       pauseMs = RETRY_MS;
-      this.warning = `cannot determine who may see which jobs: ${messageOf(error)}`;
+      this.warning = `cannot determine who may see which jobs: ${getErrorMessage(error)}`;
     }
     this.#nextMs = this.#clock.monotonicMs() + pauseMs;
-    return this.#known;
+    return this.#cached;
   }
 }
 
-/** @param text "PrivateData             = jobs,usage", one setting per line @returns names and values in lower case */
+/**
+ * Parses one setting per line, such as "PrivateData = jobs,usage".
+ * @returns names and values in lower case
+ */
 export function parseSettings(text: string): ReadonlyMap<string, string> {
   const lines = text.matchAll(/^(\w+) *= *(.*?) *$/gm);
   return new Map(Array.from(lines, ([, name = "", value = ""]) => [name.toLowerCase(), value.toLowerCase()]));
 }
 
-/** @param text "physics|user1,user2", a line for each account @returns accounts by person */
+/**
+ * Parses one line per account, such as "physics|user1,user2".
+ * @returns the accounts that each user coordinates
+ */
 export function parseCoordinators(text: string): ReadonlyMap<string, readonly string[]> {
   const accounts = new Map<string, string[]>();
   for (const line of text.split("\n")) {
-    const [account = "", people = ""] = line.trim().split("|");
-    for (const person of people.split(",").filter((name) => name !== "")) {
-      getOrInsert(accounts, person, () => []).push(account);
+    const [account = "", users = ""] = line.trim().split("|");
+    for (const user of users.split(",").filter((name) => name !== "")) {
+      getOrInsert(accounts, user, () => []).push(account);
     }
   }
   return accounts;

@@ -1,7 +1,13 @@
-/** Parses the archives of new files. Separate from the schema, which is not loaded in the store's thread. */
+/**
+ * Parses RRA definitions. This module is separate from the schema, because the schema is not loaded in the store's
+ * thread.
+ */
 import { parseArchive, type RoundRobinArchive } from "rrd-ts";
 
-/** @param rras validated by the schema */
-export function archivesOf(rras: readonly string[], stepS: number): RoundRobinArchive[] {
+/**
+ * Parses the RRA definitions for new files.
+ * @param rras already validated by the schema
+ */
+export function parseArchives(rras: readonly string[], stepS: number): RoundRobinArchive[] {
   return rras.map((text) => parseArchive(text.slice("RRA:".length), stepS));
 }

@@ -1,43 +1,61 @@
 /**
- * Stores the time range covered by a directory of RRD files in a small file next to them, because reading 40,000 files
- * would take minutes. gmetad ignores the file.
+ * Caches the time range covered by an RRD directory in a small file, because scanning 40,000 RRD files would take
+ * minutes. gmetad ignores the cache file.
  */
 import { constants, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { codeOf, messageOf } from "../../../core/base/errors.js";
+import { getErrorCode, getErrorMessage } from "../../../core/base/errors.js";
 import type { Coverage } from "../../../core/model/history/archive.js";
-import { diskCode, StorageError } from "../../errors.js";
+import { StorageError, toDiskErrorCode } from "../../errors.js";
 
-/** Cluster folders never begin with a dot, see file-names.ts. */
-const NAME = ".grate-coverage.json";
+/**
+ * Name of the coverage file. It cannot clash with a cluster directory, because those never start with a dot (see
+ * file-names.ts).
+ */
+const COVERAGE_FILE_NAME = ".grate-coverage.json";
 
-/** Other users may write to the directory: a FIFO with this name would block forever. */
-const READ = constants.O_RDONLY | constants.O_NONBLOCK;
-/** More than enough for two times. */
+/**
+ * The file is opened in non-blocking mode, because other users may write to the directory, and a FIFO with this name
+ * would block forever.
+ */
+const READ_FLAGS = constants.O_RDONLY | constants.O_NONBLOCK;
+/** Maximum file size, which is more than enough for two timestamps. */
 const BYTES_MAX = 1_024;
 
-/** @returns undefined if the file is missing or invalid; the range is then determined again */
+/**
+ * Reads the stored time range. Returns undefined if the file is missing or invalid, in which case the range has to be
+ * recomputed.
+ */
 export function readCoverage(directory: string): Coverage | undefined {
-  const path = join(directory, NAME);
+  const path = join(directory, COVERAGE_FILE_NAME);
   try {
     if (statSync(path).size > BYTES_MAX) return undefined;
-    const { fromMs, toMs } = JSON.parse(readFileSync(path, { encoding: "utf8", flag: READ as unknown as string }));
+    const { fromMs, toMs } = JSON.parse(
+      readFileSync(path, { encoding: "utf8", flag: READ_FLAGS as unknown as string }),
+    );
     return Number.isFinite(fromMs) && fromMs <= toMs ? { fromMs, toMs } : undefined;
   } catch (error) {
-    if (error instanceof SyntaxError || error instanceof TypeError || codeOf(error) === "ENOENT") return undefined;
+    if (error instanceof SyntaxError || error instanceof TypeError || getErrorCode(error) === "ENOENT")
+      return undefined;
     throw error;
   }
 }
 
-/** @throws StorageError */
+/**
+ * Replaces the stored time range atomically.
+ * @throws StorageError
+ */
 export function writeCoverage(directory: string, { fromMs, toMs }: Coverage): void {
-  const path = join(directory, NAME);
-  const temporary = `${path}.new`;
+  const path = join(directory, COVERAGE_FILE_NAME);
+  const temporaryPath = `${path}.new`;
   try {
-    rmSync(temporary, { force: true });
-    writeFileSync(temporary, `${JSON.stringify({ fromMs, toMs })}\n`, { flag: "wx" });
-    renameSync(temporary, path);
+    rmSync(temporaryPath, { force: true });
+    writeFileSync(temporaryPath, `${JSON.stringify({ fromMs, toMs })}\n`, { flag: "wx" });
+    renameSync(temporaryPath, path);
   } catch (error) {
-    throw new StorageError(diskCode(error), `cannot write the time range of the files to ${path}: ${messageOf(error)}`);
+    throw new StorageError(
+      toDiskErrorCode(error),
+      `cannot write the time range of the files to ${path}: ${getErrorMessage(error)}`,
+    );
   }
 }

@@ -1,23 +1,30 @@
 /**
- * Converts names of clusters, hosts and metrics to file names. Names are used unchanged, as by gmetad, if possible. Only
- * characters that a file name cannot contain, or that would lead to another place, are written as %XX, with their UTF-8 bytes
- * in hexadecimal:
- * - slashes and backslashes; a dot at the beginning; a % at the beginning or before two hexadecimal digits
- * - the first letter of a cluster or host called __SummaryInfo__, where gmetad keeps its summaries
+ * Converts cluster, host and metric names to file names. Where possible, names are used unchanged, as in gmetad. Only
+ * characters that are invalid in a file name, or that would point to another location, are percent-encoded as UTF-8
+ * bytes (%XX):
+ * - slashes and backslashes; a leading dot; a % at the beginning or before two hexadecimal digits
+ * - the first character of a cluster or host called __SummaryInfo__, where gmetad keeps its summaries
  *
- * Names longer than a file name may be are split into nested folders, with "%+" before each part and "%=" before the last.
+ * Names that are too long for a file name are split into nested directories, with "%+" before each part and "%=" before
+ * the last.
  */
 
-/** File systems allow 255 bytes, which must include ".rrd", a mark and the suffix of a temporary file. */
+/**
+ * Maximum length of one part of a name. File systems allow 255 bytes, which must also cover ".rrd", a marker and the
+ * temporary file suffix.
+ */
 const PART_BYTES_MAX = 200;
 
-export const SUMMARY_FOLDER = "__SummaryInfo__";
+export const SUMMARY_DIRECTORY = "__SummaryInfo__";
 
-/** @param name validated by nameFault: not empty, no control characters @returns one or more path segments */
+/**
+ * Encodes a name as one or more path segments.
+ * @param name validated by findNameProblem: not empty, and without control characters
+ */
 export function nameToPath(name: string): string {
   const escaped = name
     .replaceAll(/[/\\]|%(?=[0-9a-fA-F]{2})|^[%.]/g, (character) => escapeByte(character.charCodeAt(0)))
-    .replace(new RegExp(`^_(?=${SUMMARY_FOLDER.slice(1)}$)`), escapeByte("_".charCodeAt(0)));
+    .replace(new RegExp(`^_(?=${SUMMARY_DIRECTORY.slice(1)}$)`), escapeByte("_".charCodeAt(0)));
   if (Buffer.byteLength(escaped) <= PART_BYTES_MAX) return escaped;
   const parts: string[] = [];
   let part = "";
@@ -28,7 +35,7 @@ export function nameToPath(name: string): string {
     }
     part += character;
   }
-  return [...parts.map((each) => `%+${each}`), `%=${part}`].join("/");
+  return [...parts.map((segment) => `%+${segment}`), `%=${part}`].join("/");
 }
 
 function escapeByte(code: number): string {

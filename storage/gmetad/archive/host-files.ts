@@ -1,9 +1,3 @@
-/**
- * The files of hosts: finds the file of a series, and converts its samples to updates.
- *
- * For each file, the newest sample and how long it is valid are kept in columns. Series are found by name instead of path,
- * because composing and checking paths took as long as all arithmetic of a spill.
- */
 import { join, sep } from "node:path";
 import type { RoundRobinArchive, RrdDefinition } from "rrd-ts";
 import { getOrInsert } from "../../../core/base/maps.js";
@@ -12,33 +6,36 @@ import type { NumberSeries, SeriesKey } from "../../../core/model/history/series
 import { TMAX_FACTOR } from "../../../core/model/hosts/liveness.js";
 import { FilledSamples } from "../../filled-samples.js";
 import { requireBelow, requireFileBelow } from "./below-root.js";
-import { HEARTBEAT_STEPS, hostDefinition } from "./definitions.js";
+import { createHostDefinition, HEARTBEAT_STEPS } from "./definitions.js";
 import { nameToPath } from "./file-names.js";
 import type { FileSet, LastReading } from "./file-set.js";
-import type { NewestOfHosts } from "./newest-of-hosts.js";
+import type { NewestHostTimes } from "./newest-host-times.js";
 
 export interface HostFilesOptions {
-  /** Absolute. */
+  /** Absolute path of the RRD directory. */
   readonly directory: string;
   readonly files: FileSet;
-  /** Step of new files. */
+  /** The step size for new files. */
   readonly stepS: number;
   readonly archives: readonly RoundRobinArchive[];
   readonly lowerCaseHosts: boolean;
-  /** Runs the work for one file and handles its errors. */
-  readonly guard: (what: string | SeriesKey, work: () => void) => void;
-  /** Called with the time range of written updates. */
+  /** Runs an operation on one file and handles its errors. */
+  readonly guard: (target: string | SeriesKey, work: () => void) => void;
+  /** Called after each write with the time range of the updates. */
   readonly onWritten: (fromS: number, toS: number) => void;
 }
 
 interface Host {
-  /** Ends with a slash. */
+  /** The host's directory, with a trailing slash. */
   readonly folder: string;
-  /** Index in the columns, by metric. */
+  /** Index of each of the host's files in the parallel arrays, keyed by metric. */
   readonly slots: Map<string, number>;
-  /** Time of the newest sample in all its files. */
+  /** Time of the newest sample in any of the host's files. */
   newestS: number;
-  /** Values that were valid when the store started. Their files are opened when the host reports. */
+  /**
+   * Values that were still valid when the store started. The corresponding files are not opened until the host reports
+   * again.
+   */
   held: HeldValue[];
 }
 
@@ -46,62 +43,80 @@ interface HeldValue extends LastReading {
   readonly batch: SeriesBatch;
 }
 
+/**
+ * Manages the per-host RRD files: maps each series to a file, and converts samples to RRD updates.
+ *
+ * Each file's newest sample and validity period are stored in parallel arrays. Series are looked up by name instead of
+ * path, because building and checking paths took as long as all the arithmetic in a spill.
+ */
 export class HostFiles {
   readonly #options: HostFilesOptions;
-  /** By cluster, then by host name as in the path. */
+  /** Hosts by cluster, then by host name as it appears in the path. */
   readonly #clusters = new Map<string, Map<string, Host>>();
-  /** File names by metric, so that all hosts share a string. */
-  readonly #names = new Map<string, string>();
-  /** Columns with a slot for each file: its number in the set, its host, its newest sample, and how long that is valid. */
-  readonly #numbers: number[] = [];
-  readonly #hostOf: Host[] = [];
+  /** File names by metric, so that all hosts share the same string. */
+  readonly #fileNames = new Map<string, string>();
+  /**
+   * Parallel arrays with one slot per file. They hold the file's number in the FileSet, its host, its newest sample,
+   * and that sample's validity period.
+   */
+  readonly #fileNumbers: number[] = [];
+  readonly #slotHosts: Host[] = [];
   readonly #lastTimeS: number[] = [];
   readonly #lastValue: number[] = [];
-  readonly #holdsS: number[] = [];
+  readonly #validitiesS: number[] = [];
   readonly #filled = new FilledSamples();
 
   constructor(options: HostFilesOptions) {
     this.#options = options;
   }
 
-  /** @throws StorageError if the path leads out of the directory */
-  pathOf(key: SeriesKey): string {
-    const path = `${this.#folderOf(key)}${fileName(key.metric)}`;
+  /**
+   * Returns the path of the file for a series.
+   * @throws StorageError if the path escapes the RRD directory
+   */
+  getPath(key: SeriesKey): string {
+    const path = `${this.#getDirectory(key)}${toFileName(key.metric)}`;
     requireFileBelow(this.#options.directory, path);
     return path;
   }
 
-  /** @param newest newest time of each host in the append; the last value is repeated up to this time in the same write */
-  append(batch: SeriesBatch, { timesMs, values }: NumberSeries, newest: NewestOfHosts): void {
+  /**
+   * Writes a batch to its file.
+   * @param newest newest time of each host in the append; the last value is repeated up to this time in the same write
+   */
+  append(batch: SeriesBatch, { timesMs, values }: NumberSeries, newest: NewestHostTimes): void {
     const { files } = this.#options;
-    const host = this.#host(batch.key);
-    const makeDefinition = () => this.#definitionOf(batch);
-    const firstS = secondsOf(timesMs[0] as number);
+    const host = this.#getOrAddHost(batch.key);
+    const makeDefinition = () => this.#createDefinition(batch);
+    const firstS = toSeconds(timesMs[0] as number);
     const slot = host.slots.get(batch.key.metric) ?? this.#open(host, batch.key, makeDefinition, firstS);
-    const number = this.#numbers[slot] as number;
+    const number = this.#fileNumbers[slot] as number;
     const { stepS } = files.definition(number);
-    const afterS = files.lastUpdateS(number);
-    const holdS = holdsS(stepS, batch.tmaxS);
+    const afterS = files.getLastUpdateS(number);
+    const validityS = getValidityS(stepS, batch.tmaxS);
     const filled = this.#filled;
     filled.begin(this.#lastTimeS[slot] as number, this.#lastValue[slot] as number);
     for (let i = 0; i < timesMs.length; i++) {
-      filled.add(secondsOf(timesMs[i] as number), values[i] as number, afterS, stepS, holdS);
+      filled.add(toSeconds(timesMs[i] as number), values[i] as number, afterS, stepS, validityS);
     }
-    filled.carry(secondsOf(newest.ofMs(batch.key)), afterS, stepS, holdS);
+    filled.carryForward(toSeconds(newest.getTimeMs(batch.key)), afterS, stepS, validityS);
     this.#update(number, makeDefinition);
     this.#lastTimeS[slot] = filled.lastTime;
     this.#lastValue[slot] = filled.lastValue;
-    this.#holdsS[slot] = holdS;
+    this.#validitiesS[slot] = validityS;
     host.newestS = Math.max(host.newestS, filled.lastTime);
   }
 
-  /** @param batches one sample each, which the store already has */
+  /**
+   * Records the values that were still valid when the store started.
+   * @param batches one per series, each containing a single sample that has already been stored
+   */
   resume(batches: readonly (SeriesBatch & { readonly series: NumberSeries })[]): void {
     for (const batch of batches) {
-      const host = this.#host(batch.key);
+      const host = this.#getOrAddHost(batch.key);
       if (host.slots.has(batch.key.metric)) continue;
       const { timesMs, values } = batch.series;
-      host.held.push({ batch, timeS: secondsOf(timesMs[0] as number), value: values[0] as number });
+      host.held.push({ batch, timeS: toSeconds(timesMs[0] as number), value: values[0] as number });
     }
   }
 
@@ -109,47 +124,50 @@ export class HostFiles {
     for (const hosts of this.#clusters.values()) {
       for (const host of hosts.values()) {
         if (host.held.length === 0 || host.newestS === Number.NEGATIVE_INFINITY) continue;
-        for (const held of host.held) this.#options.guard(held.batch.key, () => this.#openWith(host, held));
+        for (const held of host.held) this.#options.guard(held.batch.key, () => this.#openWithValue(host, held));
         host.held = [];
       }
     }
   }
 
-  /** Uses the last sample from the history, because the file contains repetitions of it. */
-  #openWith(host: Host, { batch, timeS, value }: HeldValue): void {
+  /**
+   * Opens a file and takes its last sample from the history. The file cannot supply the original timestamp, because it
+   * contains repeated copies of the sample.
+   */
+  #openWithValue(host: Host, { batch, timeS, value }: HeldValue): void {
     if (host.slots.has(batch.key.metric)) return;
-    const slot = this.#open(host, batch.key, () => this.#definitionOf(batch), timeS);
-    const { stepS } = this.#options.files.definition(this.#numbers[slot] as number);
+    const slot = this.#open(host, batch.key, () => this.#createDefinition(batch), timeS);
+    const { stepS } = this.#options.files.definition(this.#fileNumbers[slot] as number);
     this.#lastTimeS[slot] = timeS;
     this.#lastValue[slot] = value;
-    this.#holdsS[slot] = holdsS(stepS, batch.tmaxS);
+    this.#validitiesS[slot] = getValidityS(stepS, batch.tmaxS);
   }
 
   /**
-   * Repeats rarely sent values up to the newest sample of their host, as gmetad does.
-   * @param stepsMin files that are behind by fewer steps are skipped
-   * @param isOver checked before each write; true ends the work
+   * Carries infrequently sent values forward to the time of their host's newest sample, as gmetad does.
+   * @param stepsMin files that are fewer than this many steps behind are skipped
+   * @param shouldStop checked before each write
    */
-  carry(stepsMin: number, isOver: () => boolean = () => false): void {
+  carryForward(stepsMin: number, shouldStop: () => boolean = () => false): void {
     const { files, guard } = this.#options;
     this.#openHeld();
     const filled = this.#filled;
-    for (let slot = 0; slot < this.#numbers.length; slot++) {
-      const number = this.#numbers[slot] as number;
-      const { newestS } = this.#hostOf[slot] as Host;
-      const afterS = files.lastUpdateS(number);
+    for (let slot = 0; slot < this.#fileNumbers.length; slot++) {
+      const number = this.#fileNumbers[slot] as number;
+      const { newestS } = this.#slotHosts[slot] as Host;
+      const afterS = files.getLastUpdateS(number);
       const { stepS } = files.definition(number);
       if (newestS <= afterS || newestS - afterS < stepsMin * stepS) continue;
       filled.begin(this.#lastTimeS[slot] as number, this.#lastValue[slot] as number);
-      filled.carry(newestS, afterS, stepS, this.#holdsS[slot] as number);
+      filled.carryForward(newestS, afterS, stepS, this.#validitiesS[slot] as number);
       if (filled.count === 0) continue;
-      if (isOver()) return;
+      if (shouldStop()) return;
       guard(files.path(number), () => this.#update(number));
     }
   }
 
-  #definitionOf({ type, slope }: SeriesBatch): RrdDefinition {
-    return hostDefinition(this.#options.stepS, this.#options.archives, type, slope);
+  #createDefinition({ type, slope }: SeriesBatch): RrdDefinition {
+    return createHostDefinition(this.#options.stepS, this.#options.archives, type, slope);
   }
 
   #update(number: number, makeDefinition?: () => RrdDefinition): void {
@@ -160,47 +178,50 @@ export class HostFiles {
   }
 
   #open(host: Host, { metric }: SeriesKey, makeDefinition: () => RrdDefinition, firstS: number): number {
-    const name = getOrInsert(this.#names, metric, () => fileName(metric));
+    const name = getOrInsert(this.#fileNames, metric, () => toFileName(metric));
     requireFileBelow(this.#options.directory, `${host.folder}${name}`);
     const { number, last } = this.#options.files.open(host.folder, name, makeDefinition, firstS);
-    const slot = this.#numbers.push(number) - 1;
+    const slot = this.#fileNumbers.push(number) - 1;
     host.slots.set(metric, slot);
-    this.#hostOf.push(host);
+    this.#slotHosts.push(host);
     this.#lastTimeS.push(last?.timeS ?? Number.NaN);
     this.#lastValue.push(last?.value ?? Number.NaN);
-    this.#holdsS.push(0);
+    this.#validitiesS.push(0);
     return slot;
   }
 
-  #host(key: SeriesKey): Host {
+  #getOrAddHost(key: SeriesKey): Host {
     const hosts = getOrInsert(this.#clusters, key.cluster, () => new Map<string, Host>());
-    return getOrInsert(hosts, this.#hostName(key.host), () => {
-      return { folder: this.#folderOf(key), slots: new Map(), newestS: Number.NEGATIVE_INFINITY, held: [] };
+    return getOrInsert(hosts, this.#normalizeHostName(key.host), () => {
+      return { folder: this.#getDirectory(key), slots: new Map(), newestS: Number.NEGATIVE_INFINITY, held: [] };
     });
   }
 
-  /** @throws StorageError like pathOf */
-  #folderOf({ cluster, host }: SeriesKey): string {
+  /**
+   * Returns the directory of a host, with a trailing slash.
+   * @throws StorageError if the path escapes the RRD directory
+   */
+  #getDirectory({ cluster, host }: SeriesKey): string {
     const { directory } = this.#options;
-    const folder = join(directory, nameToPath(cluster), nameToPath(this.#hostName(host)));
+    const folder = join(directory, nameToPath(cluster), nameToPath(this.#normalizeHostName(host)));
     requireBelow(directory, folder, 2);
     return `${folder}${sep}`;
   }
 
-  #hostName(host: string): string {
+  #normalizeHostName(host: string): string {
     return this.#options.lowerCaseHosts ? host.toLowerCase() : host;
   }
 }
 
-/** At least as long as the heartbeat of a file. */
-function holdsS(stepS: number, tmaxS = 0): number {
+/** Returns how long a value stays valid, which is at least the file's heartbeat. */
+function getValidityS(stepS: number, tmaxS = 0): number {
   return Math.max(HEARTBEAT_STEPS * stepS, TMAX_FACTOR * tmaxS);
 }
 
-function fileName(metric: string): string {
+function toFileName(metric: string): string {
   return `${nameToPath(metric)}.rrd`;
 }
 
-function secondsOf(timeMs: number): number {
+function toSeconds(timeMs: number): number {
   return Math.floor(timeMs / 1_000);
 }

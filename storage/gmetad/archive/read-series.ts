@@ -1,23 +1,23 @@
-/** Reads the history of an RRD file's first data source, using the finest archive available for each time. */
+/** Reads the history of an RRD file's first data source, using the finest archive available at each point in time. */
 import {
-  currentRow,
+  getCurrentRow,
+  getLastReading,
+  getLastUpdateS,
+  getNewestRowS,
   isPlainCf,
   type LiveView,
-  lastReadingText,
-  lastUpdateS,
-  liveView,
-  newestRowS,
   RrdError,
   type RrdFile,
-  readSettled,
+  readConsistently,
+  readLiveView,
   withRrdFile,
 } from "rrd-ts";
 import type { Series } from "../../../core/model/history/series.js";
 
-/** Time of a file's newest update, seconds since 1970; undefined if it cannot be read. */
-export function lastUpdateOf(path: string): number | undefined {
+/** Reads the Unix time (in seconds) of a file's newest update. Returns undefined if the file cannot be read. */
+export function readLastUpdateS(path: string): number | undefined {
   try {
-    return withRrdFile(path, "r", path, (file) => lastUpdateS(liveView(file)));
+    return withRrdFile(path, "r", path, (file) => getLastUpdateS(readLiveView(file)));
   } catch (error) {
     if (error instanceof RrdError) return undefined;
     throw error;
@@ -27,37 +27,38 @@ export function lastUpdateOf(path: string): number | undefined {
 interface Span {
   readonly rra: number;
   readonly widthS: number;
-  /** The ends of its rows are in oldestS < end <= newestS. */
+  /** The end times of the span's rows satisfy oldestS < end <= newestS. */
   readonly oldestS: number;
   readonly newestS: number;
 }
 
 /**
- * Returns known rows with fromS <= end < toS. If the last reading is unknown, there is a NaN at its time.
- * @returns undefined if there are none, and for counters, whose files contain rates instead of samples
+ * Reads the rows that have a known value and end in [fromS, toS). If the file's last reading is unknown, a NaN is
+ * appended at the time of that reading.
+ * @returns undefined if no rows match, or if the file is for a counter and therefore contains rates instead of samples
  */
 export function readSeries(file: RrdFile, fromS: number, toS: number): Series | undefined {
   if (file.header.definition.dataSources[0]?.type !== "GAUGE") return undefined;
-  return readSettled(file, (live) => seriesAt(file, live, fromS, toS));
+  return readConsistently(file, (live) => collectSeries(file, live, fromS, toS));
 }
 
-function seriesAt(file: RrdFile, live: LiveView, fromS: number, toS: number): Series | undefined {
+function collectSeries(file: RrdFile, live: LiveView, fromS: number, toS: number): Series | undefined {
   const times: number[] = [];
   const values: number[] = [];
   const { dsCount } = file.header.layout;
-  for (const { rra, widthS, oldestS, newestS } of spansOf(file, live)) {
+  for (const { rra, widthS, oldestS, newestS } of listSpans(file, live)) {
     const firstS = Math.max(oldestS + widthS, Math.ceil(fromS / widthS) * widthS);
     const lastS = Math.min(newestS, (Math.ceil(toS / widthS) - 1) * widthS);
     if (firstS > lastS) continue;
     const rowCount = file.header.definition.archives[rra]?.rowCount as number;
-    const newestOfAllS = newestRowS(live, widthS);
-    const current = currentRow(live, rra);
+    const archiveEndS = getNewestRowS(live, widthS);
+    const currentRow = getCurrentRow(live, rra);
     for (let timeS = firstS; timeS <= lastS; ) {
-      const back = (newestOfAllS - timeS) / widthS;
-      const row = (current - back + rowCount) % rowCount;
-      const run = Math.min((lastS - timeS) / widthS + 1, rowCount - row);
-      const rows = file.readRows(rra, row, run);
-      for (let i = 0; i < run; i++, timeS += widthS) {
+      const rowsBack = (archiveEndS - timeS) / widthS;
+      const row = (currentRow - rowsBack + rowCount) % rowCount;
+      const runLength = Math.min((lastS - timeS) / widthS + 1, rowCount - row);
+      const rows = file.readRows(rra, row, runLength);
+      for (let i = 0; i < runLength; i++, timeS += widthS) {
         const value = rows[i * dsCount] as number;
         if (Number.isNaN(value)) continue;
         times.push(timeS * 1_000);
@@ -65,8 +66,8 @@ function seriesAt(file: RrdFile, live: LiveView, fromS: number, toS: number): Se
       }
     }
   }
-  const lastS = lastUpdateS(live);
-  if (lastS >= fromS && lastS < toS && lastReadingText(live, 0).startsWith("U")) {
+  const lastS = getLastUpdateS(live);
+  if (lastS >= fromS && lastS < toS && getLastReading(live, 0).startsWith("U")) {
     if ((times.at(-1) ?? 0) < lastS * 1_000) {
       times.push(lastS * 1_000);
       values.push(Number.NaN);
@@ -76,20 +77,20 @@ function seriesAt(file: RrdFile, live: LiveView, fromS: number, toS: number): Se
   return { kind: "number", timesMs: Float64Array.from(times), values: Float64Array.from(values) };
 }
 
-/** Returns archives of averages, coarsest and oldest first, each up to the beginning of a finer one. */
-function spansOf(file: RrdFile, live: LiveView): Span[] {
+/** Lists the spans of the AVERAGE archives, coarsest and oldest first. Each span ends where a finer archive begins. */
+function listSpans(file: RrdFile, live: LiveView): Span[] {
   const { stepS, archives } = file.header.definition;
   const finestFirst = archives
     .map(({ cf, pdpCount, rowCount }, rra) => ({ cf, pdpCount, rowCount, rra, widthS: stepS * pdpCount }))
-    // For rows of a single step, all plain functions have the same result.
+    // When a row covers a single step, AVERAGE, MIN, MAX and LAST all give the same result.
     .filter(({ cf, pdpCount }) => cf === "AVERAGE" || (pdpCount === 1 && isPlainCf(cf)))
     .sort((a, b) => a.widthS - b.widthS);
   const spans: Span[] = [];
   let untilS = Number.POSITIVE_INFINITY;
   for (const { rra, widthS, rowCount } of finestFirst) {
-    const newestS = newestRowS(live, widthS);
+    const newestS = getNewestRowS(live, widthS);
     const oldestS = newestS - widthS * rowCount;
-    // Excludes a row that overlaps the finer archive.
+    // Exclude a row that overlaps the finer archive.
     const lastS = Math.min(newestS, Math.floor(untilS / widthS) * widthS);
     if (lastS > oldestS) spans.push({ rra, widthS, oldestS, newestS: lastS });
     untilS = Math.min(untilS, oldestS);

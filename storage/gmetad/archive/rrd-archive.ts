@@ -1,12 +1,13 @@
-/**
- * Stores history in RRD files with gmetad's layout, for ganglia-web and scripts. Calls are synchronous inside, except for
- * requests to rrdcached, so it should run in a worker thread.
- *
- * An unusable file affects only its own metric. A full disk makes the append fail, which can be repeated.
- */
-import { lastUpdateS, liveView, type RandomInteger, type RoundRobinArchive, RrdError, withRrdFile } from "rrd-ts";
+import {
+  getLastUpdateS,
+  type RandomInteger,
+  type RoundRobinArchive,
+  RrdError,
+  readLiveView,
+  withRrdFile,
+} from "rrd-ts";
 import { type Clock, sleep } from "../../../core/base/clock.js";
-import { codeOf, messageOf } from "../../../core/base/errors.js";
+import { getErrorCode, getErrorMessage } from "../../../core/base/errors.js";
 import type {
   Archive,
   ArchiveTraits,
@@ -16,95 +17,122 @@ import type {
   SummaryTable,
 } from "../../../core/model/history/archive.js";
 import type { Series, SeriesKey } from "../../../core/model/history/series.js";
-import { areNames, requireBatches } from "../../batch.js";
-import { diskCode, StorageError } from "../../errors.js";
+import { areValidNames, requireBatches } from "../../batch.js";
+import { StorageError, toDiskErrorCode } from "../../errors.js";
 import type { StoreHealth } from "../../health.js";
-import { widen } from "../../series.js";
+import { mergeRanges } from "../../series.js";
 import type { StoreLog } from "../../store.js";
-import { rrdTraits } from "../../traits.js";
+import { createRrdTraits } from "../../traits.js";
 import type { RunningWriter } from "../takeover/running-writers.js";
 import { readCoverage, writeCoverage } from "./coverage-file.js";
 import type { DaemonFiles } from "./daemon/daemon-files.js";
-import { FileSet, type RoomFault } from "./file-set.js";
+import { FileSet, type SpaceCheck } from "./file-set.js";
 import { GmetadWatch } from "./gmetad-watch.js";
 import { HostFiles } from "./host-files.js";
-import { hasCurve, NewestOfHosts } from "./newest-of-hosts.js";
+import { hasRrdFile, NewestHostTimes } from "./newest-host-times.js";
 import { readSeries } from "./read-series.js";
-import { SpillFault } from "./spill-failure.js";
+import { SpillFailure } from "./spill-failure.js";
 import { SummaryFiles } from "./summary-files.js";
 import { surveyCoverage } from "./survey.js";
 
-/** A running gmetad adds a step every 15 s. The last minute is in the collector's memory anyway. */
+/**
+ * How long the coverage is cached. A running gmetad adds a step every 15 s, but the last minute is in the collector's
+ * memory anyway.
+ */
 const COVERAGE_AGE_MAX_MS = 60_000;
 
-/** At most a hundredth of the time is spent determining the coverage. */
-const SURVEY_SHARE = 100;
 /**
- * After this time, an append pauses for readers, or ends if the store is closed. The first spill of 1,000 hosts creates
- * 35,000 files of 630 kB, about 6,000 of them in one append, which takes seconds.
+ * Ratio of the delay between coverage scans to the duration of a scan. This keeps scanning below 1% of the elapsed
+ * time.
  */
-const TURN_MS_MAX = 50;
-/** How often to look for other writers while writing: it takes 10 us for each process. */
-const WRITER_CHECK_MS = 1_000;
+const SURVEY_BACKOFF_FACTOR = 100;
 /**
- * Files that are behind by fewer steps are not opened again: the next spill fills the gap, and a file tolerates a silence
- * of eight steps. For clusters whose values are a few seconds old, this would be half of all files.
+ * How long an append runs before yielding, so that reads can proceed and a closed store can abort the append. Appends
+ * can take seconds: the first spill for 1,000 hosts creates 35,000 files of 630 kB each, about 6,000 per append.
  */
-const CARRY_STEPS = 3;
-/** For the remaining files on close; a shutdown must finish within seconds. */
-const LAST_CARRY_MS_MAX = 1_000;
-/** Maximum number of logged faults of single files; all are counted. */
-const FAULTS_LOGGED_MAX = 20;
-/** Errors caused by the disk, not by a file. */
-const DISK_CODES = ["ENOSPC", "EDQUOT", "EROFS", "EIO", "EMFILE", "ENFILE"];
-/** Errors caused by missing permissions. If no file has been written since the start, the whole directory is affected. */
-const DENIED_CODES = ["EACCES", "EPERM"];
+const YIELD_AFTER_MS = 50;
+/** Interval between checks for other writers while writing. A check takes 10 us per process. */
+const WRITER_CHECK_INTERVAL_MS = 1_000;
+/**
+ * Minimum number of steps that a file must lag behind its host to be updated at the end of a spill. A smaller gap is
+ * harmless, because the next spill fills it and a file tolerates a gap of eight steps. Without this threshold, half of
+ * all files would be reopened in clusters whose values are a few seconds old.
+ */
+const CARRY_FORWARD_STEPS_MIN = 3;
+/** Time limit for carrying values forward when the store is closed. Shutdown must finish within seconds. */
+const FINAL_CARRY_FORWARD_MS_MAX = 1_000;
+/** Maximum number of per-file errors that are logged; all of them are counted. */
+const LOGGED_ERRORS_MAX = 20;
+/** Error codes that indicate a problem with the disk rather than with a single file. */
+const DISK_ERROR_CODES = ["ENOSPC", "EDQUOT", "EROFS", "EIO", "EMFILE", "ENFILE"];
+/**
+ * Error codes that indicate missing permissions. If no file has been written since startup, the whole directory is
+ * assumed to be unwritable.
+ */
+const PERMISSION_ERROR_CODES = ["EACCES", "EPERM"];
 
 export interface RrdArchiveOptions {
   /** Absolute path of an existing directory. */
   readonly directory: string;
   readonly mode: "read" | "write";
-  /** Whether Grate writes the files, in this process or another, and records their time range. Default: only in mode write. */
+  /**
+   * Whether Grate (in this process or another) writes the files and records their time range. By default, this is true
+   * only in write mode.
+   */
   readonly isOurs?: boolean;
-  /** Step of new files. */
+  /** The step size for new files. */
   readonly stepS: number;
-  readonly archivesOf: (stepS: number) => readonly RoundRobinArchive[];
+  readonly getArchives: (stepS: number) => readonly RoundRobinArchive[];
   readonly lowerCaseHosts: boolean;
-  /** At the end of a spill, files that are behind their host by fewer steps are skipped. */
+  /** At the end of a spill, files that are fewer than this many steps behind their host are skipped. */
   readonly carrySteps?: number | undefined;
   readonly clock: Clock;
   readonly log: StoreLog;
   readonly random: RandomInteger;
-  /** Absent: files are created until the disk is full. */
-  readonly roomFault?: RoomFault;
-  /** Returns other programs that write to the directory. Called every second while writing, every minute in mode read. */
+  /** Checks whether there is room for another file. If absent, files are created until the disk is full. */
+  readonly checkSpace?: SpaceCheck;
+  /**
+   * Returns other programs that write to the directory. Called every second while writing, and every minute in read
+   * mode.
+   */
   readonly writers?: () => readonly RunningWriter[];
-  /** Called when other programs may write to the directory. */
+  /** Called after the store has closed, at which point other programs may write to the directory. */
   readonly onClosed?: () => void;
-  /** rrdcached, if files are written through it, or flushed by it before they are read. */
+  /**
+   * Connection to rrdcached, if configured. Writes go through the daemon, and files are flushed before they are read.
+   */
   readonly daemon?: DaemonFiles;
 }
 
+/**
+ * Stores history in RRD files in gmetad's layout, for ganglia-web and scripts. Apart from requests to rrdcached, its
+ * methods are internally synchronous, so it should run in a worker thread.
+ *
+ * An unusable file affects only its own metric. If the disk is full, the append fails and can be retried.
+ */
 export class RrdArchive implements Archive {
   readonly traits: ArchiveTraits;
   readonly #options: RrdArchiveOptions;
   readonly #files: FileSet;
   readonly #hosts: HostFiles;
   readonly #summaries: SummaryFiles;
-  /** Only in mode read. */
+  /** Watches whether gmetad is still writing. Only set in read mode. */
   readonly #gmetad: GmetadWatch | undefined;
   #coverage: Coverage | undefined;
-  #surveyAtMs: number;
-  #faultCount = 0;
-  readonly #fileFault = new SpillFault();
-  readonly #externalFault = new SpillFault();
+  #nextSurveyMs: number;
+  #errorCount = 0;
+  readonly #fileFailure = new SpillFailure();
+  readonly #externalFailure = new SpillFailure();
   /** Number of external updates already reported. */
   #externalUpdatesSeen = 0;
   #hasWritten = false;
-  /** Until this time, other writers are not searched for again. Monotonic. */
+  /** Earliest time of the next check for other writers, in monotonic ms. */
   #nextWriterCheckMs = Number.NEGATIVE_INFINITY;
-  /** The other program that prevents writing, or reading the newest samples; "" if there is none. */
-  #writerFault = "";
+  /**
+   * Describes a conflict with another program that prevents Grate from writing or from reading the newest samples; ""
+   * if there is no conflict.
+   */
+  #writerConflict = "";
   /** Whether the last spill was written completely. */
   #isSpillComplete = false;
   /** Settles when no append is running. */
@@ -112,31 +140,31 @@ export class RrdArchive implements Archive {
   #isClosed = false;
 
   constructor(options: RrdArchiveOptions) {
-    const { stepS, archivesOf, directory, mode, random, daemon, clock, lowerCaseHosts, roomFault } = options;
+    const { stepS, getArchives, directory, mode, random, daemon, clock, lowerCaseHosts, checkSpace } = options;
     this.#options = options;
-    const files = new FileSet(random, daemon, roomFault);
-    const guard = (what: string | SeriesKey, work: () => void) => void this.#guard(what, work);
+    const files = new FileSet(random, daemon, checkSpace);
+    const guard = (target: string | SeriesKey, work: () => void) => void this.#runFileOperation(target, work);
     this.#files = files;
     this.#hosts = new HostFiles({
       directory,
       files,
       stepS,
-      archives: archivesOf(stepS),
+      archives: getArchives(stepS),
       lowerCaseHosts,
       guard,
       onWritten: (fromS, toS) => {
-        this.#coverage = widen(this.#coverage, { fromMs: fromS * 1_000, toMs: toS * 1_000 });
+        this.#coverage = mergeRanges(this.#coverage, { fromMs: fromS * 1_000, toMs: toS * 1_000 });
       },
     });
-    this.#summaries = new SummaryFiles({ directory, files, stepS, archivesOf, guard });
-    this.traits = rrdTraits(stepS * 1_000, mode);
+    this.#summaries = new SummaryFiles({ directory, files, stepS, getArchives, guard });
+    this.traits = createRrdTraits(stepS * 1_000, mode);
     this.#gmetad = mode === "read" ? new GmetadWatch(directory, clock) : undefined;
     this.#coverage = this.#lookUpCoverage();
-    this.#surveyAtMs = clock.monotonicMs() + COVERAGE_AGE_MAX_MS;
-    // Checked now, so that it is reported before the first spill.
+    this.#nextSurveyMs = clock.monotonicMs() + COVERAGE_AGE_MAX_MS;
+    // Check now, so that a conflict is reported before the first spill.
     if (mode === "write") this.#checkForWriters();
     else this.#checkForDaemon();
-    if (this.#writerFault !== "") options.log.warn(this.#writerFault);
+    if (this.#writerConflict !== "") options.log.warn(this.#writerConflict);
   }
 
   append(batches: readonly SeriesBatch[]): Promise<void> {
@@ -149,82 +177,86 @@ export class RrdArchive implements Archive {
     this.#requireOpen();
     requireBatches(batches);
     if (this.#options.mode === "read") return;
-    this.#requireOnlyWriter();
+    this.#requireSoleWriter();
     const { clock } = this.#options;
     this.#isSpillComplete = false;
-    const newest = new NewestOfHosts(batches);
-    let [tried, denied] = [0, 0];
-    let turnMs = clock.monotonicMs();
+    const newest = new NewestHostTimes(batches);
+    let [attemptCount, deniedCount] = [0, 0];
+    let lastYieldMs = clock.monotonicMs();
     for (const batch of batches) {
-      if (clock.monotonicMs() - turnMs > TURN_MS_MAX) {
+      if (clock.monotonicMs() - lastYieldMs > YIELD_AFTER_MS) {
         await sleep(clock, 0);
         this.#requireOpen();
-        this.#requireOnlyWriter();
-        turnMs = clock.monotonicMs();
+        this.#requireSoleWriter();
+        lastYieldMs = clock.monotonicMs();
       }
-      if (!hasCurve(batch)) continue;
-      const fault = this.#guard(batch.key, () => this.#hosts.append(batch, batch.series, newest));
-      tried++;
-      if (DENIED_CODES.includes(fault)) denied++;
-      else if (fault === "") this.#hasWritten = true;
+      if (!hasRrdFile(batch)) continue;
+      const errorCode = this.#runFileOperation(batch.key, () => this.#hosts.append(batch, batch.series, newest));
+      attemptCount++;
+      if (PERMISSION_ERROR_CODES.includes(errorCode)) deniedCount++;
+      else if (errorCode === "") this.#hasWritten = true;
     }
-    // After a file has been written, only single files can be affected, which must not block the others.
-    if (tried > 0 && denied === tried && !this.#hasWritten) {
-      throw new StorageError("storage-io", `cannot append, no file is writable: ${this.#fileFault.message}`);
+    // Once any file has been written, permission errors are specific to individual files, and must not block the other
+    // files.
+    if (attemptCount > 0 && deniedCount === attemptCount && !this.#hasWritten) {
+      throw new StorageError("storage-io", `cannot append because no file is writable: ${this.#fileFailure.message}`);
     }
-    await this.#written();
+    await this.#finishWrite();
   }
 
   async resume(batches: readonly SeriesBatch[]): Promise<void> {
     this.#requireOpen();
-    if (this.#options.mode === "write") this.#hosts.resume(batches.filter(hasCurve));
+    if (this.#options.mode === "write") this.#hosts.resume(batches.filter(hasRrdFile));
   }
 
-  /** Repeats rarely sent values nearly up to the newest sample of their host, and writes the summaries. */
+  /**
+   * Carries the values of infrequently sent metrics forward to about the time of each host's newest sample, and writes
+   * the summaries.
+   */
   async endSpill(summaries: readonly SummaryTable[]): Promise<void> {
     this.#requireOpen();
     if (this.#options.mode === "read") return;
-    this.#requireOnlyWriter();
-    this.#hosts.carry(this.#options.carrySteps ?? CARRY_STEPS);
+    this.#requireSoleWriter();
+    this.#hosts.carryForward(this.#options.carrySteps ?? CARRY_FORWARD_STEPS_MIN);
     for (const table of summaries) this.#summaries.append(table);
-    await this.#written();
+    await this.#finishWrite();
     await this.#options.daemon?.endSpill();
-    this.#noteExternalUpdates();
-    this.#fileFault.endSpill();
-    this.#externalFault.endSpill();
+    this.#reportExternalUpdates();
+    this.#fileFailure.endSpill();
+    this.#externalFailure.endSpill();
     this.#isSpillComplete = true;
   }
 
   async read({ key, fromMs, toMs }: SeriesQuery): Promise<Series | undefined> {
     this.#requireOpen();
-    if (!(fromMs < toMs) || !areNames(key.cluster, key.host, key.metric)) return undefined;
-    const path = this.#hosts.pathOf(key);
+    if (!(fromMs < toMs) || !areValidNames(key.cluster, key.host, key.metric)) return undefined;
+    const path = this.#hosts.getPath(key);
     const fromS = Math.max(0, fromMs / 1_000);
     const toS = Math.min(toMs / 1_000, Number.MAX_SAFE_INTEGER);
     const { daemon } = this.#options;
     try {
-      if (daemon !== undefined && withRrdFile(path, "r", path, (file) => lastUpdateS(liveView(file))) < toS) {
+      if (daemon !== undefined && withRrdFile(path, "r", path, (file) => getLastUpdateS(readLiveView(file))) < toS) {
         await daemon.flush(path);
       }
       return withRrdFile(path, "r", path, (file) => readSeries(file, fromS, toS));
     } catch (error) {
       if (!(error instanceof RrdError)) throw error;
-      if (["ENOENT", "ENOTDIR"].includes(codeOf(error.cause))) return undefined;
+      if (["ENOENT", "ENOTDIR"].includes(getErrorCode(error.cause))) return undefined;
       throw new StorageError("storage-corrupt", `cannot read: ${error.message}`);
     }
   }
 
-  /** In mode read, it is updated once a minute, because gmetad keeps writing. */
+  /** Returns the time range of the files. In read mode, it is refreshed once a minute, because gmetad keeps writing. */
   async coverage(): Promise<Coverage | undefined> {
     this.#requireOpen();
     const { mode, clock } = this.#options;
     const startMs = clock.monotonicMs();
-    if (mode === "read" && startMs >= this.#surveyAtMs) {
+    if (mode === "read" && startMs >= this.#nextSurveyMs) {
       this.#coverage = this.#lookUpCoverage();
       this.#checkForDaemon();
-      // This examines files, which takes long with many hosts and delays reads of history.
-      const tookMs = clock.monotonicMs() - startMs;
-      this.#surveyAtMs = startMs + Math.max(COVERAGE_AGE_MAX_MS, SURVEY_SHARE * tookMs);
+      // The survey reads files, which is slow with many hosts and delays history reads.
+      const elapsedMs = clock.monotonicMs() - startMs;
+      this.#nextSurveyMs = startMs + Math.max(COVERAGE_AGE_MAX_MS, SURVEY_BACKOFF_FACTOR * elapsedMs);
     }
     return this.#coverage;
   }
@@ -235,52 +267,53 @@ export class RrdArchive implements Archive {
   }
 
   /**
-   * A running append fails at its next pause; its written samples are skipped when it is repeated. After a complete spill,
-   * each file is extended to the newest sample of its host, for a gmetad that continues it. After an incomplete one, the
-   * repeated values would take the place of samples that are not written yet.
+   * Closes the store. An append in progress fails the next time it yields; a retry skips the samples that were already
+   * written. If the last spill completed, each file is extended to its host's newest sample, in case gmetad takes over.
+   * Files are not extended after an incomplete spill, because the repeated values would take the place of samples that
+   * have not been written yet.
    */
   async close(): Promise<void> {
     const isFirst = !this.#isClosed;
     this.#isClosed = true;
     this.#options.daemon?.close();
     await this.#appending;
-    if (isFirst && this.#isSpillComplete && this.#options.daemon === undefined) this.#carryLast();
+    if (isFirst && this.#isSpillComplete && this.#options.daemon === undefined) this.#carryForwardOnClose();
     this.#options.onClosed?.();
   }
 
-  #carryLast(): void {
+  #carryForwardOnClose(): void {
     const { clock, log } = this.#options;
-    const untilMs = clock.monotonicMs() + LAST_CARRY_MS_MAX;
+    const untilMs = clock.monotonicMs() + FINAL_CARRY_FORWARD_MS_MAX;
     try {
-      this.#requireOnlyWriter();
-      this.#hosts.carry(0, () => clock.monotonicMs() >= untilMs);
+      this.#requireSoleWriter();
+      this.#hosts.carryForward(0, () => clock.monotonicMs() >= untilMs);
     } catch (error) {
-      log.warn(`cannot extend the files to the newest samples of their hosts: ${messageOf(error)}`);
+      log.warn(`cannot bring the RRD files up to date with each host's latest sample: ${getErrorMessage(error)}`);
     }
   }
 
   health(): StoreHealth {
-    this.#noteExternalUpdates();
+    this.#reportExternalUpdates();
     const { daemon, directory } = this.#options;
-    const silentSinceS = this.#gmetad?.silentSinceS(daemon !== undefined || this.#writerFault !== "");
-    const silence = silentSinceS
+    const silentSinceS = this.#gmetad?.getSilentSinceS(daemon !== undefined || this.#writerConflict !== "");
+    const silenceMessage = silentSinceS
       ? `gmetad has stopped updating the RRD files in ${directory}: the newest value is from ${new Date(silentSinceS * 1_000).toISOString()}`
       : "";
     const messages = [
-      silence,
-      this.#writerFault,
-      this.#fileFault.message,
-      this.#externalFault.message,
-      ...(daemon?.faults ?? []),
+      silenceMessage,
+      this.#writerConflict,
+      this.#fileFailure.message,
+      this.#externalFailure.message,
+      ...(daemon?.errors ?? []),
     ];
     return {
       store: "rrd",
       message: messages.filter((message) => message !== "").join("; "),
       counters: {
         files: this.#files.count,
-        fileFaultsTotal: this.#faultCount,
+        fileFaultsTotal: this.#errorCount,
         externalUpdatesTotal: this.#externalUpdatesSeen,
-        // Absent while unknown.
+        // The gmetadSilent counter is omitted while gmetad's state is unknown.
         ...(this.#gmetad === undefined || silentSinceS !== undefined ? { gmetadSilent: silentSinceS ? 1 : 0 } : {}),
         ...daemon?.counters,
       },
@@ -288,68 +321,73 @@ export class RrdArchive implements Archive {
   }
 
   /**
-   * Two concurrent writers damage files: rrdtool maps the state of a file into memory. If Grate changes it meanwhile,
-   * rrdtool computes a negative number of steps and overwrites a whole archive (storage/rrd-ts/README.md).
+   * Throws if another program writes to the directory. Two concurrent writers damage files: rrdtool maps the state of a
+   * file into memory, and if Grate changes it in the meantime, rrdtool computes a negative number of steps and
+   * overwrites a whole archive (see storage/rrd-ts/README.md).
    */
-  #requireOnlyWriter(): void {
+  #requireSoleWriter(): void {
     this.#checkForWriters();
-    if (this.#writerFault !== "") throw new StorageError("storage-locked", this.#writerFault);
+    if (this.#writerConflict !== "") throw new StorageError("storage-locked", this.#writerConflict);
   }
 
   #checkForWriters(): void {
     const { clock, writers, directory } = this.#options;
     if (writers === undefined || clock.monotonicMs() < this.#nextWriterCheckMs) return;
     const [other] = writers();
-    this.#writerFault =
+    this.#writerConflict =
       other === undefined
         ? ""
-        : `cannot write the RRD files in ${directory}: process ${other.pid} also writes there, ${other.why}; ` +
-          `stop it, or use its files with "mode: read"`;
-    if (other === undefined) this.#nextWriterCheckMs = clock.monotonicMs() + WRITER_CHECK_MS;
+        : `cannot write the RRD files in ${directory}: process ${other.pid} is also writing to that directory (${other.why}); ` +
+          `stop that process, or set "mode: read" to use the files read-only`;
+    if (other === undefined) this.#nextWriterCheckMs = clock.monotonicMs() + WRITER_CHECK_INTERVAL_MS;
   }
 
-  /** Without flushing through rrdcached, reads miss the newest minutes. */
+  /**
+   * Checks for a running rrdcached that Grate is not configured to use. Unless files are flushed through it, reads miss
+   * the last few minutes.
+   */
   #checkForDaemon(): void {
     const { writers, daemon, directory } = this.#options;
     const holder = daemon === undefined ? writers?.().find(({ program }) => program === "rrdcached") : undefined;
-    this.#writerFault =
+    this.#writerConflict =
       holder === undefined
         ? ""
-        : `rrdcached (process ${holder.pid}) holds back updates of ${directory}: the newest minutes are missing there; ` +
+        : `rrdcached (process ${holder.pid}) is delaying updates to ${directory}, so the last few minutes are missing; ` +
           `set storage.rrd.rrdcached to its address`;
   }
 
-  async #written(): Promise<void> {
+  async #finishWrite(): Promise<void> {
     await this.#options.daemon?.send();
     if (this.#coverage !== undefined) writeCoverage(this.#options.directory, this.#coverage);
   }
 
-  #noteExternalUpdates(): void {
+  #reportExternalUpdates(): void {
     const count = this.#files.externalUpdateCount;
     if (count > this.#externalUpdatesSeen)
-      this.#externalFault.report("another program also updates files in this directory");
+      this.#externalFailure.report("another program is also updating files in this directory");
     this.#externalUpdatesSeen = count;
   }
 
   /**
-   * @param what the path or series that is affected by an error
-   * @returns the system's error code; "" if there was no error, or another kind
+   * Runs an operation on one file and records any error. Disk errors are rethrown.
+   * @param target the path or series that an error affects
+   * @returns the system error code; "" if there was no error or it was not a system error
    */
-  #guard(what: string | SeriesKey, work: () => void): string {
+  #runFileOperation(target: string | SeriesKey, work: () => void): string {
     try {
       work();
       return "";
     } catch (error) {
       const cause = error instanceof RrdError ? error.cause : error;
-      if (DISK_CODES.includes(codeOf(cause))) {
-        throw new StorageError(diskCode(cause), `cannot append: ${messageOf(error)}`);
+      if (DISK_ERROR_CODES.includes(getErrorCode(cause))) {
+        throw new StorageError(toDiskErrorCode(cause), `cannot append: ${getErrorMessage(error)}`);
       }
-      if (!(error instanceof RrdError) && codeOf(error) === "") throw error;
-      const name = typeof what === "string" ? what : `${what.metric} of ${what.host}`;
-      const message = `${name} is not stored: ${messageOf(error)}`;
-      this.#fileFault.report(message);
-      if (this.#faultCount++ < FAULTS_LOGGED_MAX) this.#options.log.warn(message);
-      return codeOf(cause);
+      if (!(error instanceof RrdError) && getErrorCode(error) === "") throw error;
+      const name = typeof target === "string" ? target : `${target.metric} of ${target.host}`;
+      const message = `${name} was not stored: ${getErrorMessage(error)}`;
+      this.#fileFailure.report(message);
+      if (this.#errorCount++ < LOGGED_ERRORS_MAX) this.#options.log.warn(message);
+      return getErrorCode(cause);
     }
   }
 

@@ -1,21 +1,26 @@
-/** Opens the store of RRD files in gmetad's layout. */
 import { realpathSync, statfsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { StorageError } from "../../errors.js";
 import type { Store, StoreContext } from "../../store.js";
-import { runningDaemons } from "../takeover/running-writers.js";
-import { archivesOf } from "./archives.js";
+import { findRunningDaemons } from "../takeover/running-writers.js";
+import { parseArchives } from "./archives.js";
+import { createReadableDirectory } from "./create-directory.js";
 import { parseDaemonAddress } from "./daemon/daemon-address.js";
 import { DaemonFiles } from "./daemon/daemon-files.js";
-import { makeFolder } from "./make-folder.js";
 import { RrdArchive } from "./rrd-archive.js";
 import { WriterLock } from "./writer-lock.js";
 
-/** The share of the file system that new files leave free for existing files and other programs. */
-const FREE_SHARE_MIN = 0.1;
+/**
+ * Minimum fraction of the file system to keep free for existing files and other programs. No new files are created
+ * below this threshold.
+ */
+const FREE_FRACTION_MIN = 0.1;
 
-/** @throws StorageError */
+/**
+ * Opens the store of RRD files in gmetad's layout. In write mode, the directory is created if needed.
+ * @throws StorageError
+ */
 export function openRrdStore({ stateDir, config, clock, log, isReader = false }: StoreContext): Store {
   if (config.rrd === undefined) throw new Error("BUG: the configuration has no storage.rrd");
   const { dir, every, step, rras, rrdcached, "case-sensitive-hosts": isCaseSensitive } = config.rrd;
@@ -24,48 +29,54 @@ export function openRrdStore({ stateDir, config, clock, log, isReader = false }:
   const daemonAddress = rrdcached === undefined ? undefined : parseDaemonAddress(rrdcached);
   const directory = resolve(stateDir, dir);
   try {
-    if (mode === "write") makeFolder(directory);
-    if (!statSync(directory).isDirectory()) throw new Error("it is not a directory");
+    if (mode === "write") createReadableDirectory(directory);
+    if (!statSync(directory).isDirectory()) throw new Error("not a directory");
   } catch (error) {
-    throw new StorageError("storage-io", `cannot open the RRD files in ${directory}: ${messageOf(error)}`);
+    throw new StorageError("storage-io", `cannot open the RRD files in ${directory}: ${getErrorMessage(error)}`);
   }
   const stepS = step / 1_000;
   const lock = new WriterLock(directory, stateDir);
-  const running = () => [...runningDaemons(realDirectory(directory)), ...(mode === "write" ? lock.others() : [])];
+  const findWriters = () => [
+    ...findRunningDaemons(resolveDirectory(directory)),
+    ...(mode === "write" ? lock.acquireOrFindHolder() : []),
+  ];
   const archive = new RrdArchive({
     directory,
     mode,
     isOurs: config.rrd.mode === "write",
     stepS,
-    archivesOf: (ofStepS) => archivesOf(rras, ofStepS),
+    getArchives: (fileStepS) => parseArchives(rras, fileStepS),
     lowerCaseHosts: !isCaseSensitive,
-    // If files are written more often than by default, all of them should be current.
+    // With an explicit write interval, update every file on every spill, even if it is only one step behind.
     carrySteps: every === undefined ? undefined : 1,
     clock,
     log,
-    roomFault(heldBytes) {
-      if (heldBytes >= sizeLimitBytes)
+    checkSpace(totalBytes) {
+      if (totalBytes >= sizeLimitBytes)
         return `the RRD files have reached storage.rrd.size-limit, ${sizeLimitBytes} bytes`;
       const { bavail, blocks } = statfsSync(directory);
-      return bavail < blocks * FREE_SHARE_MIN ? "no new RRD files: less than a tenth of the file system is free" : "";
+      return bavail < blocks * FREE_FRACTION_MIN
+        ? "new RRD files are not being created: less than 10% of the file system is free"
+        : "";
     },
     onClosed: () => lock.release(),
-    random: (below) => Math.floor(Math.random() * below),
+    random: (limit) => Math.floor(Math.random() * limit),
     ...(daemonAddress === undefined
-      ? { writers: running }
+      ? { writers: findWriters }
       : {
           daemon: new DaemonFiles(daemonAddress, clock, log),
-          // rrdcached serializes the updates of all clients, but if two clients update one file, it drops those of one.
-          writers: () => running().filter(({ program }) => program !== "rrdcached"),
+          // rrdcached serializes updates from all clients, but drops one client's updates if two clients write to the
+          // same file.
+          writers: () => findWriters().filter(({ program }) => program !== "rrdcached"),
         }),
   });
-  // In mode read, gmetad may stop writing at any time.
-  const worksAlone = daemonAddress !== undefined || mode === "read";
-  return { archive, worksAlone, health: () => archive.health() };
+  // In read mode, gmetad may stop writing at any time.
+  const hasBackgroundWork = daemonAddress !== undefined || mode === "read";
+  return { archive, hasBackgroundWork, health: () => archive.health() };
 }
 
 /** Resolves symbolic links, unless the directory has been removed. */
-function realDirectory(directory: string): string {
+function resolveDirectory(directory: string): string {
   try {
     return realpathSync(directory);
   } catch {

@@ -1,14 +1,14 @@
-/** An intermittent fault, reported until a whole spill has completed without it. */
-export class SpillFault {
+/** Tracks an intermittent failure. The failure is reported until an entire spill completes without a recurrence. */
+export class SpillFailure {
   #message = "";
   #isNew = false;
 
-  /** "" if there is no fault. */
+  /** The last error message; "" if there is no failure. */
   get message(): string {
     return this.#message;
   }
 
-  /** @returns whether this is the first report */
+  /** Records a failure. Returns true unless a failure was already being reported. */
   report(message: string): boolean {
     const isFirst = this.#message === "";
     this.#message = message;

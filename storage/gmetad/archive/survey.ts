@@ -1,44 +1,47 @@
-/** Determines the time range covered by the files in a directory, from a sample of them. */
 import { opendirSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
 import { RrdError, withRrdFile } from "rrd-ts";
 import type { Coverage } from "../../../core/model/history/archive.js";
-import { SUMMARY_FOLDER } from "./file-names.js";
+import { SUMMARY_DIRECTORY } from "./file-names.js";
 import { readSeries } from "./read-series.js";
 
-/** Number of files to read of each kind below. Each means reading its archives, 630 kB with gmetad's defaults. */
-const READ_MAX = 32;
-/** More than one, because some metrics were added later. */
+/**
+ * Number of files to read from each group: the oldest, the newest, and an evenly spaced sample. Each file is read in
+ * full (630 kB with gmetad's defaults).
+ */
+const FILES_PER_GROUP_MAX = 32;
+/** Maximum number of summary files to read. One is not enough, because some metrics were added later than others. */
 const SUMMARIES_MAX = 8;
-/** Enough for clusters, hosts, and parts of long names. */
+/** Maximum directory depth, which is enough for clusters, hosts, and the parts of long names. */
 const DEPTH_MAX = 24;
 /**
- * Number of files to examine, about 13 us each when cached. 10,000 hosts have 350,000, which take 5 s. Further files are
- * ignored.
+ * Maximum number of files to examine; additional files are ignored. Each takes about 13 us when cached, so the 350,000
+ * files of 10,000 hosts take 5 s.
  */
 const FILES_MAX = 500_000;
 
-interface FoundFile {
+interface FileEntry {
   readonly path: string;
-  /** 0 if the file system does not record it. */
-  readonly bornMs: number;
+  /** The file's creation time; 0 if the file system does not record it. */
+  readonly createdMs: number;
   readonly changedMs: number;
 }
 
 /**
- * Hosts come and go, so the sample consists of the files created first and those written last. In a copied directory, all
- * were created at the same time, so some from the whole directory are read too, and some summaries of the grid, which are
- * as old as its oldest host.
+ * Determines the time range covered by the files in a directory by sampling them.
  *
- * @returns undefined if no file has a sample
+ * Hosts come and go, so the sample consists of the earliest created and the most recently written files. In a copied
+ * directory, all files have the same creation time, so the sample also includes files from across the directory, and
+ * some grid summaries, which are as old as the grid's oldest host.
+ * @returns undefined if no file has any data
  */
 export function surveyCoverage(root: string): Coverage | undefined {
-  const found = filesBelow(root);
-  const summaryFolder = join(root, SUMMARY_FOLDER, sep);
-  const summaries = found.filter(({ path }) => path.startsWith(summaryFolder));
-  const spread = [...someOf(found, READ_MAX), ...someOf(summaries, SUMMARIES_MAX)];
-  const oldest = found.toSorted((a, b) => a.bornMs - b.bornMs).slice(0, READ_MAX);
-  const newest = newestOf(found);
+  const allFiles = listFiles(root);
+  const summaryFolder = join(root, SUMMARY_DIRECTORY, sep);
+  const summaries = allFiles.filter(({ path }) => path.startsWith(summaryFolder));
+  const spread = [...sampleEvenly(allFiles, FILES_PER_GROUP_MAX), ...sampleEvenly(summaries, SUMMARIES_MAX)];
+  const oldest = allFiles.toSorted((a, b) => a.createdMs - b.createdMs).slice(0, FILES_PER_GROUP_MAX);
+  const newest = selectNewest(allFiles);
   let fromMs = Number.POSITIVE_INFINITY;
   let toMs = Number.NEGATIVE_INFINITY;
   for (const { path } of new Set([...oldest, ...newest, ...spread])) {
@@ -54,28 +57,28 @@ export function surveyCoverage(root: string): Coverage | undefined {
   return fromMs <= toMs ? { fromMs, toMs } : undefined;
 }
 
-function someOf(files: readonly FoundFile[], count: number): FoundFile[] {
+function sampleEvenly(files: readonly FileEntry[], count: number): FileEntry[] {
   const stride = Math.ceil(files.length / count);
   return files.filter((_, i) => i % stride === 0);
 }
 
-/** @returns paths of the files written last */
-export function newestFiles(root: string): string[] {
-  return newestOf(filesBelow(root)).map(({ path }) => path);
+/** Returns the paths of the most recently written files. */
+export function findNewestFiles(root: string): string[] {
+  return selectNewest(listFiles(root)).map(({ path }) => path);
 }
 
-function newestOf(files: readonly FoundFile[]): FoundFile[] {
-  return files.toSorted((a, b) => b.changedMs - a.changedMs).slice(0, READ_MAX);
+function selectNewest(files: readonly FileEntry[]): FileEntry[] {
+  return files.toSorted((a, b) => b.changedMs - a.changedMs).slice(0, FILES_PER_GROUP_MAX);
 }
 
-function filesBelow(root: string): FoundFile[] {
-  const found: FoundFile[] = [];
+function listFiles(root: string): FileEntry[] {
+  const allFiles: FileEntry[] = [];
   for (const { path, isFile } of walk(root)) {
     const file = isFile ? statSync(path, { throwIfNoEntry: false }) : undefined;
     if (file === undefined) continue;
-    if (found.push({ path, bornMs: file.birthtimeMs, changedMs: file.mtimeMs }) === FILES_MAX) break;
+    if (allFiles.push({ path, createdMs: file.birthtimeMs, changedMs: file.mtimeMs }) === FILES_MAX) break;
   }
-  return found;
+  return allFiles;
 }
 
 /** Yields the directory, and all directories and RRD files below it. */

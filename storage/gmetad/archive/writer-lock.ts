@@ -1,15 +1,19 @@
-/**
- * Prevents two Grates with different state directories from writing to the same RRD files. A process called node does not
- * reveal which files it writes, so the writer holds a lock in the directory, which also works across containers.
- */
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { type DirectoryLock, lockDirectory } from "../../directory-lock.js";
 import type { RunningWriter } from "../takeover/running-writers.js";
 
-/** Cluster folders never begin with a dot, see file-names.ts. */
-const NAME = ".grate-writer";
+/**
+ * Name of the lock file. It cannot clash with a cluster directory, because those never start with a dot (see
+ * file-names.ts).
+ */
+const LOCK_NAME = ".grate-writer";
 
+/**
+ * Prevents two Grate instances with different state directories from writing to the same RRD files. The process name
+ * "node" does not reveal which files a process writes, so the writer holds a lock in the directory. This also works
+ * across containers.
+ */
 export class WriterLock {
   readonly #directory: string;
   readonly #stateDir: string;
@@ -20,20 +24,23 @@ export class WriterLock {
     this.#stateDir = stateDir;
   }
 
-  /** Takes the lock if it is free. @returns the other Grate that holds it */
-  others(): RunningWriter[] {
+  /** Takes the lock if it is free, and otherwise returns the other Grate instance that holds it. */
+  acquireOrFindHolder(): RunningWriter[] {
     if (this.#lock !== undefined) return [];
-    const path = join(this.#directory, NAME);
+    const path = join(this.#directory, LOCK_NAME);
     const holder = JSON.stringify({ pid: process.pid, host: hostname(), stateDir: this.#stateDir });
     try {
       const lock = lockDirectory({ path: `${path}.db`, holderPath: `${path}.json`, holder, waitMs: 0 });
       if (typeof lock === "string") {
         const { pid, host, stateDir } = JSON.parse(lock);
-        return [{ pid, program: "grate", why: `it is the Grate on ${host} with the state directory ${stateDir}` }];
+        return [
+          { pid, program: "grate", why: `it is the Grate instance on ${host} with the state directory ${stateDir}` },
+        ];
       }
       this.#lock = lock;
     } catch {
-      // The directory is not writable, or the file system has no locks. Writing the files reports the error.
+      // The directory is not writable, or the file system does not support locks. Any error is reported when the files
+      // are written.
     }
     return [];
   }

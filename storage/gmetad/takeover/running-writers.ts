@@ -1,120 +1,141 @@
-/** Finds programs that write RRD files in /proc: by their name, open files, and the directory in their configuration. */
+/**
+ * Searches /proc for processes that write RRD files, based on their name, their open files, and the directory in their
+ * configuration.
+ */
 import { readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 
 export interface RunningWriter {
   readonly pid: number;
-  /** The program's name: gmetad, rrdcached, or any program with an open file; grate for another Grate. */
+  /**
+   * Name of the program: gmetad, rrdcached, "grate" for another Grate instance, or any other program that has an RRD
+   * file open.
+   */
   readonly program: string;
   readonly why: string;
 }
 
 interface Process {
   readonly pid: number;
-  /** Its folder in /proc. */
+  /** The process's directory in /proc. */
   readonly path: string;
 }
 
 const PID = /^\d+$/;
 const SETTING = /^[ \t]*(\w+)[ \t]+(?:"([^"\n]*)"|'([^'\n]*)'|([^\s#]+))/gm;
 const GMETAD_CONFIG = "/etc/ganglia/gmetad.conf";
-/** gmetad's default. */
+/** gmetad's default RRD directory. */
 const GMETAD_ROOT = "/var/lib/ganglia/rrds";
 
 /**
+ * Finds the processes that write to the directory or have a file in it open, as far as permissions allow.
  * @param directory absolute, without symbolic links
- * @param proc the process file system; without it, no programs are found
- * @returns programs that write to the directory or have a file of it open, as far as permissions allow
+ * @param proc the mount point of procfs; if it is not available, no processes are found
  */
-export function runningWriters(directory: string, proc = "/proc"): RunningWriter[] {
-  return processes(proc).flatMap(({ pid, path }) => {
-    const open = entries(`${path}/fd`).some((fd) => isBelow(link(`${path}/fd/${fd}`) ?? "", directory));
-    // A gmetad is reported as such, even if it has a file open at the moment.
-    const why = daemonsReason(path, directory) ?? (open ? `${programOf(path)} has a file of it open` : undefined);
-    return why === undefined ? [] : [{ pid, program: programOf(path), why }];
+export function findRunningWriters(directory: string, proc = "/proc"): RunningWriter[] {
+  return listProcesses(proc).flatMap(({ pid, path }) => {
+    const hasOpenFile = listEntries(`${path}/fd`).some((fd) => isBelow(readLink(`${path}/fd/${fd}`) ?? "", directory));
+    // A gmetad process is reported as gmetad, even if it currently has a file open.
+    const why =
+      describeDaemonConflict(path, directory) ??
+      (hasOpenFile ? `${readProgramName(path)} has a file open in this directory` : undefined);
+    return why === undefined ? [] : [{ pid, program: readProgramName(path), why }];
   });
 }
 
 /**
- * Like runningWriters, but only finds gmetad and rrdcached. It takes 10 us for each process, and ignores programs that only
- * read a file.
+ * Like findRunningWriters, but only finds gmetad and rrdcached. It takes 10 us per process, and ignores programs that
+ * only read a file.
  */
-export function runningDaemons(directory: string, proc = "/proc"): RunningWriter[] {
-  return processes(proc).flatMap(({ pid, path }) => {
-    const why = daemonsReason(path, directory);
-    return why === undefined ? [] : [{ pid, program: programOf(path), why }];
+export function findRunningDaemons(directory: string, proc = "/proc"): RunningWriter[] {
+  return listProcesses(proc).flatMap(({ pid, path }) => {
+    const why = describeDaemonConflict(path, directory);
+    return why === undefined ? [] : [{ pid, program: readProgramName(path), why }];
   });
 }
 
-function processes(proc: string): Process[] {
-  return entries(proc)
+function listProcesses(proc: string): Process[] {
+  return listEntries(proc)
     .filter((name) => PID.test(name) && Number(name) !== process.pid)
     .map((name) => ({ pid: Number(name), path: `${proc}/${name}` }));
 }
 
-function programOf(path: string): string {
-  return (text(`${path}/comm`) ?? "").trim();
+function readProgramName(path: string): string {
+  return (readText(`${path}/comm`) ?? "").trim();
 }
 
-/** @returns why the process writes to the directory; undefined if it is another program or has another directory */
-function daemonsReason(path: string, directory: string): string | undefined {
-  const program = programOf(path);
+/**
+ * Describes the conflict if the process is a daemon that writes to the directory. Returns undefined for other programs,
+ * and for daemons that use a different directory.
+ */
+function describeDaemonConflict(path: string, directory: string): string | undefined {
+  const program = readProgramName(path);
   if (program !== "gmetad" && program !== "rrdcached") return undefined;
-  const words = text(`${path}/cmdline`)?.split("\0") ?? [];
+  const args = readText(`${path}/cmdline`)?.split("\0") ?? [];
   // A zombie has no command line.
-  if (words.every((word) => word === "") || !mayWrite(path, directory) || isContained(path)) return undefined;
+  if (args.every((arg) => arg === "") || !mayWrite(path, directory) || isInContainer(path)) return undefined;
   if (program === "gmetad") {
-    const root = gmetadRoot(path, words);
-    return root !== undefined && real(root) === directory ? "it is the gmetad whose rrd_rootdir this is" : undefined;
+    const root = findGmetadRoot(path, args);
+    return root !== undefined && resolveLinks(root) === directory
+      ? "it is the gmetad that uses this directory as its rrd_rootdir"
+      : undefined;
   }
-  const base = optionOf(words, "-b");
-  const isBase = base !== undefined && isBelow(directory, real(placeOf(path, base)));
-  return isBase ? "it is an rrdcached whose base directory (-b) this is in" : undefined;
+  const base = findOption(args, "-b");
+  const isBase = base !== undefined && isBelow(directory, resolveLinks(resolveProcessPath(path, base)));
+  return isBase ? "it is an rrdcached whose base directory (-b) contains this directory" : undefined;
 }
 
-/** Any user can run a program called gmetad, but only root, our user and the directory's owner can write there. */
+/**
+ * Returns whether the process can write to the directory. Any user can run a program called gmetad, but only root,
+ * Grate's user and the directory's owner have write access.
+ */
 function mayWrite(path: string, directory: string): boolean {
-  const owner = ownerOf(path);
-  return owner === 0 || owner === process.geteuid?.() || owner === ownerOf(directory);
+  const owner = readOwner(path);
+  return owner === 0 || owner === process.geteuid?.() || owner === readOwner(directory);
 }
 
-/** Whether the process runs in a container, where paths have another meaning. */
-function isContained(path: string): boolean {
-  const numbers = /^NSpid:\s+(.*)$/m.exec(text(`${path}/status`) ?? "")?.[1];
+/** Returns whether the process is running in a container, where the same path may refer to a different file. */
+function isInContainer(path: string): boolean {
+  const numbers = /^NSpid:\s+(.*)$/m.exec(readText(`${path}/status`) ?? "")?.[1];
   return numbers !== undefined && numbers.trim().split(/\s+/).length > 1;
 }
 
-/** @param words its command line @returns undefined if it writes no files, or its configuration cannot be read */
-function gmetadRoot(path: string, words: readonly string[]): string | undefined {
-  const given = optionOf(words, "-c") ?? optionOf(words, "--conf");
-  const config = text(placeOf(path, given ?? GMETAD_CONFIG));
-  if (config === undefined) return given === undefined ? GMETAD_ROOT : undefined;
-  // Only exactly this value disables it.
-  if (settingOf(config, "write_rrds") === "off") return undefined;
-  return placeOf(path, settingOf(config, "rrd_rootdir") ?? GMETAD_ROOT);
+/**
+ * Finds the RRD directory of a gmetad process. Returns undefined if it does not write files or its configuration cannot
+ * be read.
+ * @param args the process's command line
+ */
+function findGmetadRoot(path: string, args: readonly string[]): string | undefined {
+  const inputPath = findOption(args, "-c") ?? findOption(args, "--conf");
+  const config = readText(resolveProcessPath(path, inputPath ?? GMETAD_CONFIG));
+  if (config === undefined) return inputPath === undefined ? GMETAD_ROOT : undefined;
+  // Only this exact value disables writing.
+  if (findSetting(config, "write_rrds") === "off") return undefined;
+  return resolveProcessPath(path, findSetting(config, "rrd_rootdir") ?? GMETAD_ROOT);
 }
 
-/** Reads a setting like gmetad: names are case-insensitive, and values may be quoted. */
-function settingOf(config: string, name: string): string | undefined {
+/** Reads a setting the way gmetad does: names are case-insensitive, and values may be quoted. */
+function findSetting(config: string, name: string): string | undefined {
   for (const [, key, double, single, bare] of config.matchAll(SETTING)) {
     if (key?.toLowerCase() === name) return double ?? single ?? bare;
   }
   return undefined;
 }
 
-/** Returns the value of an option, given as the next word or directly after it. */
-function optionOf(words: readonly string[], option: string): string | undefined {
-  const at = words.findIndex((word) => word.startsWith(option));
-  if (at < 0) return undefined;
-  const rest = (words[at] as string).slice(option.length);
-  return rest === "" ? words[at + 1] : rest.replace(/^=/, "");
+/** Returns the value of an option, which is either the next argument or attached to the option. */
+function findOption(args: readonly string[], option: string): string | undefined {
+  const index = args.findIndex((arg) => arg.startsWith(option));
+  if (index < 0) return undefined;
+  const rest = (args[index] as string).slice(option.length);
+  return rest === "" ? args[index + 1] : rest.replace(/^=/, "");
 }
 
 /**
- * Resolves a path as the process sees it. If its working directory is not accessible, relative paths cannot be resolved.
+ * Resolves a path from the point of view of the process. Relative paths can only be resolved if the process's working
+ * directory is accessible.
  */
-function placeOf(path: string, given: string): string {
-  return resolve(link(`${path}/cwd`) ?? "/", given);
+function resolveProcessPath(path: string, inputPath: string): string {
+  return resolve(readLink(`${path}/cwd`) ?? "/", inputPath);
 }
 
 function isBelow(path: string, directory: string): boolean {
@@ -122,17 +143,17 @@ function isBelow(path: string, directory: string): boolean {
   return path === directory || path.startsWith(directory === "/" ? "/" : `${directory}/`);
 }
 
-/** Returns undefined if the process has ended or is not accessible. */
-function known<T>(look: () => T): T | undefined {
+/** Runs a function that reads from /proc. Returns undefined if the process has exited or is not accessible. */
+function tryRead<T>(read: () => T): T | undefined {
   try {
-    return look();
+    return read();
   } catch {
     return undefined;
   }
 }
 
-const entries = (path: string): string[] => known(() => readdirSync(path)) ?? [];
-const text = (path: string): string | undefined => known(() => readFileSync(path, "utf8"));
-const real = (path: string): string => known(() => realpathSync(path)) ?? path;
-const link = (path: string): string | undefined => known(() => readlinkSync(path));
-const ownerOf = (path: string): number | undefined => known(() => statSync(path).uid);
+const listEntries = (path: string): string[] => tryRead(() => readdirSync(path)) ?? [];
+const readText = (path: string): string | undefined => tryRead(() => readFileSync(path, "utf8"));
+const resolveLinks = (path: string): string => tryRead(() => realpathSync(path)) ?? path;
+const readLink = (path: string): string | undefined => tryRead(() => readlinkSync(path));
+const readOwner = (path: string): number | undefined => tryRead(() => statSync(path).uid);

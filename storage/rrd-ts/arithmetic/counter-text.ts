@@ -1,22 +1,22 @@
-/** Computes differences of counters, which are given as text and may have 64 bits or more. */
+/** Computes differences between counters, which are passed as strings and may have 64 bits or more. */
 
-/** Counters with more digits, including leading zeros, are invalid. */
+/** Maximum number of digits in a counter, including leading zeros. Longer counters are invalid. */
 const DIGITS_MAX = 30;
 
-/** Up to this many digits, a double represents every difference exactly. */
+/** Maximum number of digits for which a double can represent every difference exactly. */
 const SAFE_DIGITS = 15;
 
 interface Counter {
   readonly isNegative: boolean;
-  /** Without leading zeros. */
+  /** The counter's digits, without leading zeros. */
   readonly digits: string;
 }
 
 /**
  * Returns the exact difference a - b, converted to a double digit by digit, as in RRD files.
- * @returns NaN if only one is negative, or if one has no digits or too many
+ * @returns NaN if exactly one counter is negative, or if either counter has no digits or too many digits
  */
-export function counterDifference(a: string, b: string): number {
+export function subtractCounters(a: string, b: string): number {
   const first = readCounter(a);
   const second = readCounter(b);
   if (first === undefined || second === undefined || first.isNegative !== second.isNegative) return Number.NaN;
@@ -27,13 +27,13 @@ export function counterDifference(a: string, b: string): number {
   const difference = BigInt(first.digits) - BigInt(second.digits);
   let value = 0;
   for (const digit of String(difference < 0n ? -difference : difference)) value = value * 10 + Number(digit);
-  // In this order, because the difference of equal negative counters is -0.
+  // The order of operations matters: the difference between two equal negative counters must be -0.
   return sign * (difference < 0n ? -value : value);
 }
 
 /**
- * Parses the first digits of the text. Anything before them is skipped, because the last reading may be any text: readings
- * after a silence are stored unchecked.
+ * Parses the first run of digits in the string. Anything before it is skipped, because the last reading may be an
+ * arbitrary string: readings after a gap are stored without validation.
  */
 function readCounter(text: string): Counter | undefined {
   const [, before = "", digits = ""] = /^(\D*)(\d*)/.exec(text) ?? [];

@@ -1,10 +1,3 @@
-/**
- * The state machine of an RRD file: converts readings to rates, rates to steps, and steps to rows. The order of operations is
- * part of the file format, because each division and multiplication rounds, and files must be identical to the bit.
- *
- * One machine serves all files with the same definition; the state of a file is passed as an argument. Hot: allocates nothing
- * per update.
- */
 import { DS_TYPES, PLAIN_CFS, type RrdDefinition } from "../format/definition.js";
 import { RrdError } from "../rrd-error.js";
 import type { PendingRows } from "./pending-rows.js";
@@ -14,16 +7,27 @@ const AVERAGE = PLAIN_CFS.indexOf("AVERAGE");
 const MIN = PLAIN_CFS.indexOf("MIN");
 const MAX = PLAIN_CFS.indexOf("MAX");
 
+/**
+ * The state machine of an RRD file: converts readings to rates, rates to steps, and steps to rows. The order of
+ * operations is part of the file format, because each division and multiplication rounds, and files must be bit-for-bit
+ * identical.
+ *
+ * One machine serves all files with the same definition; a file's state is passed as an argument. It is on the hot path
+ * and allocates nothing per update.
+ */
 export class RrdMachine {
   readonly dsCount: number;
   readonly rraCount: number;
   readonly stepS: number;
-  /** Type of each data source, as an index in DS_TYPES. */
+  /** Type of each data source, as an index into DS_TYPES. */
   readonly types: Uint8Array;
   readonly heartbeatsS: Float64Array;
   readonly mins: Float64Array;
   readonly maxs: Float64Array;
-  /** Input of advance() for each data source: rate times the seconds since the last update; NaN: unknown. */
+  /**
+   * Input to advance(), one entry per data source: the rate multiplied by the seconds since the last update, or NaN if
+   * unknown.
+   */
   readonly amounts: Float64Array;
 
   readonly #cfs: Uint8Array;
@@ -33,17 +37,21 @@ export class RrdMachine {
   readonly #rates: Float64Array;
   readonly #firstAmounts: Float64Array;
 
-  /** @throws RrdError if the definition has parts that are supported only for reading */
+  /**
+   * Creates the machine for a definition.
+   * @throws RrdError if the definition has parts that are supported only for reading
+   */
   constructor({ stepS, dataSources, archives }: RrdDefinition) {
     this.dsCount = dataSources.length;
     this.rraCount = archives.length;
     this.stepS = stepS;
     for (const { name, type } of dataSources) {
-      if (type === "COMPUTE") throw new RrdError(`data source '${name}' is computed: such files are read, not updated`);
+      if (type === "COMPUTE")
+        throw new RrdError(`data source '${name}' is computed: such files can be read but not updated`);
     }
     for (const { cf } of archives) {
       if (!(PLAIN_CFS as readonly string[]).includes(cf)) {
-        throw new RrdError(`an archive keeps ${cf}: files with forecasts are read, not updated`);
+        throw new RrdError(`an archive uses ${cf}: files with forecasts can be read but not updated`);
       }
     }
     this.types = Uint8Array.from(dataSources, ({ type }) => DS_TYPES.indexOf(type));
@@ -59,9 +67,9 @@ export class RrdMachine {
     this.#firstAmounts = new Float64Array(this.dsCount);
   }
 
-  /** Returns the seconds from the last update to a time. */
+  /** Returns the number of seconds between the last update and the given time. */
   intervalS(state: RrdState, timeS: number, timeUs: number): number {
-    return timeS - state.lastUpS + seconds(timeUs - state.lastUpUs);
+    return timeS - state.lastUpS + toSeconds(timeUs - state.lastUpUs);
   }
 
   /**
@@ -79,9 +87,9 @@ export class RrdMachine {
     state.cdpSecondary.fill(0);
     for (let rra = 0; rra < this.rraCount; rra++) {
       const widthS = this.stepS * (this.#pdpCounts[rra] as number);
-      // Steps of the first row before the beginning of the file are unknown.
-      const passed = remainder(startS - remainder(startS, this.stepS), widthS) / this.stepS;
-      state.cdpUnknown.fill(passed, rra * this.dsCount, (rra + 1) * this.dsCount);
+      // In the first row, the steps before the start of the file are unknown.
+      const elapsedSteps = remainder(startS - remainder(startS, this.stepS), widthS) / this.stepS;
+      state.cdpUnknown.fill(elapsedSteps, rra * this.dsCount, (rra + 1) * this.dsCount);
     }
   }
 
@@ -98,22 +106,32 @@ export class RrdMachine {
     if (steps === 0) this.#addToStep(state, intervalS);
     else {
       const newOpenS = newStep * stepS;
-      const beforeS = newOpenS - state.lastUpS - seconds(state.lastUpUs);
-      const afterS = timeS - newOpenS + seconds(timeUs);
-      const ownS = steps === 1 ? 0 : remainder(Math.trunc(beforeS), stepS);
-      if (ownS === 0) {
-        this.#close(state, amounts, intervalS, beforeS, afterS, steps, firstStep, rows);
+      const beforeS = newOpenS - state.lastUpS - toSeconds(state.lastUpUs);
+      const afterS = timeS - newOpenS + toSeconds(timeUs);
+      const currentStepS = steps === 1 ? 0 : remainder(Math.trunc(beforeS), stepS);
+      if (currentStepS === 0) {
+        this.#completeSteps(state, amounts, intervalS, beforeS, afterS, steps, firstStep, rows);
       } else {
-        // The current step gets its share and is completed separately, so that a long silence does not make it unknown.
+        // Complete the current step separately with its share of the amount, so that a long gap after it does not mark
+        // the step as unknown.
         const first = this.#firstAmounts;
         for (let ds = 0; ds < this.dsCount; ds++) {
           const amount = amounts[ds] as number;
-          const share = (amount * ownS) / intervalS;
-          first[ds] = share;
-          amounts[ds] = amount - share;
+          const portion = (amount * currentStepS) / intervalS;
+          first[ds] = portion;
+          amounts[ds] = amount - portion;
         }
-        this.#close(state, first, ownS, ownS, 0, 1, firstStep, rows);
-        this.#close(state, amounts, intervalS - ownS, beforeS - ownS, afterS, steps - 1, firstStep + 1, rows);
+        this.#completeSteps(state, first, currentStepS, currentStepS, 0, 1, firstStep, rows);
+        this.#completeSteps(
+          state,
+          amounts,
+          intervalS - currentStepS,
+          beforeS - currentStepS,
+          afterS,
+          steps - 1,
+          firstStep + 1,
+          rows,
+        );
       }
     }
     state.lastUpS = timeS;
@@ -134,11 +152,13 @@ export class RrdMachine {
   }
 
   /**
-   * Completes the current step, and all further steps up to a boundary.
-   * @param beforeS seconds from the last update to the boundary @param afterS seconds from there to the new time
-   * @param steps number of steps to complete, at least 1 @param firstStep number of the current step since 1970
+   * Completes the current step and all subsequent steps up to a boundary.
+   * @param beforeS seconds from the last update to the boundary
+   * @param afterS seconds from the boundary to the new time
+   * @param steps number of steps to complete, at least 1
+   * @param firstStep number of the current step, counted from the Unix epoch
    */
-  #close(
+  #completeSteps(
     state: RrdState,
     amounts: Float64Array,
     intervalS: number,
@@ -172,7 +192,7 @@ export class RrdMachine {
     }
   }
 
-  /** @returns the number of completed rows */
+  /** Consolidates completed steps into an archive, and returns the number of rows completed as a result. */
   #consolidate(state: RrdState, rra: number, steps: number, firstStep: number): number {
     const { dsCount } = this;
     const rates = this.#rates;
@@ -187,20 +207,20 @@ export class RrdMachine {
       }
       return Math.min(rowCount, steps);
     }
-    const missing = pdpCount - remainder(firstStep, pdpCount);
-    if (missing > steps) {
-      for (let ds = 0; ds < dsCount; ds++) this.#gather(state, rra, begin + ds, rates[ds] as number, steps);
+    const missingSteps = pdpCount - remainder(firstStep, pdpCount);
+    if (missingSteps > steps) {
+      for (let ds = 0; ds < dsCount; ds++) this.#accumulate(state, rra, begin + ds, rates[ds] as number, steps);
       return 0;
     }
-    const carried = remainder(steps - missing, pdpCount);
+    const carriedSteps = remainder(steps - missingSteps, pdpCount);
     for (let ds = 0; ds < dsCount; ds++) {
-      this.#finish(state, rra, begin + ds, rates[ds] as number, missing, carried);
+      this.#completeRow(state, rra, begin + ds, rates[ds] as number, missingSteps, carriedSteps);
     }
-    return Math.min(rowCount, Math.floor((steps - missing) / pdpCount) + 1);
+    return Math.min(rowCount, Math.floor((steps - missingSteps) / pdpCount) + 1);
   }
 
   /** Adds steps to the current row, which remains incomplete. */
-  #gather(state: RrdState, rra: number, cell: number, rate: number, steps: number): void {
+  #accumulate(state: RrdState, rra: number, cell: number, rate: number, steps: number): void {
     const { cdpValue, cdpUnknown } = state;
     if (Number.isNaN(rate)) {
       cdpUnknown[cell] = (cdpUnknown[cell] as number) + steps;
@@ -210,40 +230,50 @@ export class RrdMachine {
     const value = cdpValue[cell] as number;
     if (cf === AVERAGE) cdpValue[cell] = Number.isNaN(value) ? rate * steps : value + rate * steps;
     else if (Number.isNaN(value)) cdpValue[cell] = rate;
-    else if (cf === MIN) cdpValue[cell] = smaller(rate, value);
-    else if (cf === MAX) cdpValue[cell] = larger(rate, value);
+    else if (cf === MIN) cdpValue[cell] = pickMin(rate, value);
+    else if (cf === MAX) cdpValue[cell] = pickMax(rate, value);
     else cdpValue[cell] = rate;
   }
 
   /**
-   * Completes the current row, and possibly further ones. The last steps begin the next row.
-   * @param missing number of steps that the current row lacked @param carried number of steps in the next row
+   * Completes the current row, and possibly additional rows. The remaining steps start the next row.
+   * @param missingSteps number of steps needed to complete the current row
+   * @param carriedSteps number of steps in the next row
    */
-  #finish(state: RrdState, rra: number, cell: number, rate: number, missing: number, carried: number): void {
+  #completeRow(
+    state: RrdState,
+    rra: number,
+    cell: number,
+    rate: number,
+    missingSteps: number,
+    carriedSteps: number,
+  ): void {
     const { cdpValue, cdpUnknown, cdpPrimary, cdpSecondary } = state;
     const cf = this.#cfs[rra] as number;
     const pdpCount = this.#pdpCounts[rra] as number;
     const isUnknown = Number.isNaN(rate);
-    let unknown = cdpUnknown[cell] as number;
-    if (isUnknown) unknown += missing;
+    let unknownSteps = cdpUnknown[cell] as number;
+    if (isUnknown) unknownSteps += missingSteps;
     cdpSecondary[cell] = rate;
-    const neutral = neutralOf(cf);
-    if (unknown > pdpCount * (this.#xffs[rra] as number)) cdpPrimary[cell] = Number.NaN;
+    const identity = getIdentityValue(cf);
+    if (unknownSteps > pdpCount * (this.#xffs[rra] as number)) cdpPrimary[cell] = Number.NaN;
     else {
-      const held = cdpValue[cell] as number;
-      const value = Number.isNaN(held) ? neutral : held;
-      const last = isUnknown ? neutral : rate;
-      if (cf === AVERAGE) cdpPrimary[cell] = (value + last * missing) / (pdpCount - unknown);
-      else if (cf === MAX) cdpPrimary[cell] = larger(last, value);
-      else if (cf === MIN) cdpPrimary[cell] = smaller(last, value);
+      const stored = cdpValue[cell] as number;
+      const value = Number.isNaN(stored) ? identity : stored;
+      const last = isUnknown ? identity : rate;
+      if (cf === AVERAGE) cdpPrimary[cell] = (value + last * missingSteps) / (pdpCount - unknownSteps);
+      else if (cf === MAX) cdpPrimary[cell] = pickMax(last, value);
+      else if (cf === MIN) cdpPrimary[cell] = pickMin(last, value);
       else cdpPrimary[cell] = rate;
     }
-    if (carried === 0 || isUnknown) cdpValue[cell] = neutral;
-    else cdpValue[cell] = cf === AVERAGE ? rate * carried : rate;
-    cdpUnknown[cell] = isUnknown ? carried : 0;
+    if (carriedSteps === 0 || isUnknown) cdpValue[cell] = identity;
+    else cdpValue[cell] = cf === AVERAGE ? rate * carriedSteps : rate;
+    cdpUnknown[cell] = isUnknown ? carriedSteps : 0;
   }
 
-  /** The first row gets the primary values, all others the secondary. */
+  /**
+   * Queues completed rows. The first row receives the primary values, and all other rows receive the secondary values.
+   */
   #writeRows(state: RrdState, rra: number, count: number, rows: PendingRows): void {
     const rowCount = this.#rowCounts[rra] as number;
     const begin = rra * this.dsCount;
@@ -257,32 +287,33 @@ export class RrdMachine {
 }
 
 /**
- * Computes the remainder of integers from 0 to 2^53, exactly: a fractional quotient is never rounded up to an integer. The
- * operator % calls a function for doubles, which took half the time of an update.
+ * Computes the remainder of integers from 0 to 2^53. The result is exact, because a fractional quotient in this range
+ * is never rounded up to an integer. The % operator is avoided because it makes a function call for doubles, which
+ * accounted for half of the update time.
  */
 function remainder(dividend: number, divisor: number): number {
   return dividend - Math.floor(dividend / divisor) * divisor;
 }
 
-/** Converts microseconds to seconds. Updates at whole seconds have none, which saves a division. */
-function seconds(us: number): number {
+/** Converts microseconds to seconds, skipping the division for updates at whole seconds. */
+function toSeconds(us: number): number {
   return us === 0 ? 0 : us / 1e6;
 }
 
-/** Returns the value that changes nothing when it is accumulated; NaN for LAST, which accumulates nothing. */
-function neutralOf(cf: number): number {
+/** Returns the identity value of a consolidation function; NaN for LAST, which accumulates nothing. */
+function getIdentityValue(cf: number): number {
   if (cf === AVERAGE) return 0;
   if (cf === MAX) return Number.NEGATIVE_INFINITY;
   return cf === MIN ? Number.POSITIVE_INFINITY : Number.NaN;
 }
 
-// Not Math.min and Math.max: of 0 and -0, the held value must be kept.
-function smaller(value: number, held: number): number {
+// These replace Math.min and Math.max, because the stored value must win when comparing 0 and -0.
+function pickMin(value: number, stored: number): number {
   // biome-ignore lint/complexity/useMathMinMax: see above
-  return value < held ? value : held;
+  return value < stored ? value : stored;
 }
 
-function larger(value: number, held: number): number {
+function pickMax(value: number, stored: number): number {
   // biome-ignore lint/complexity/useMathMinMax: see above
-  return value > held ? value : held;
+  return value > stored ? value : stored;
 }

@@ -1,23 +1,24 @@
 /**
- * Converts text to doubles as RRD files require, which is not correctly rounded: digits are accumulated in a double from left
- * to right, then scaled by powers of ten that are computed by squaring. One in four decimals with 3, 5 or 6 places differs
- * from the nearest double by one unit in the last place, and all files contain these values.
+ * Converts strings to doubles the way rrdtool does. The result is not always correctly rounded: digits are accumulated
+ * in a double from left to right, then scaled by powers of ten computed by repeated squaring. For one in four decimals
+ * with 3, 5 or 6 places, the result is one ULP away from the nearest double. Existing RRD files contain these inexact
+ * values.
  */
 import { RrdError } from "../rrd-error.js";
 
 const EXPONENT_MIN = -1021;
 const EXPONENT_MAX = 1024;
-/** Further digits of an exponent are ignored, because it is out of range anyway. */
-const EXPONENT_STOP = 100_000;
+/** Once an exponent exceeds this value, its remaining digits are ignored, because it is out of range anyway. */
+const EXPONENT_PARSE_LIMIT = 100_000;
 
-interface Parsed {
+interface ParsedPrefix {
   readonly value: number;
   /** Position after the number. */
   readonly end: number;
 }
 
-/** @returns undefined if the text does not begin with a number, or if it is out of range */
-function parsePrefix(text: string): Parsed | undefined {
+/** Parses the number at the start of a string. Returns undefined if there is no number or it is out of range. */
+function parsePrefix(text: string): ParsedPrefix | undefined {
   let i = 0;
   while (isSpace(text.charCodeAt(i))) i++;
   const sign = text[i];
@@ -36,11 +37,11 @@ function parsePrefix(text: string): Parsed | undefined {
     i++;
     const isNegative = text[i] === "-";
     if (isNegative || text[i] === "+") i++;
-    let written = 0;
+    let explicitExponent = 0;
     for (; isDigit(text.charCodeAt(i)); i++) {
-      if (written < EXPONENT_STOP) written = written * 10 + (text.charCodeAt(i) - 48);
+      if (explicitExponent < EXPONENT_PARSE_LIMIT) explicitExponent = explicitExponent * 10 + (text.charCodeAt(i) - 48);
     }
-    exponent += isNegative ? -written : written;
+    exponent += isNegative ? -explicitExponent : explicitExponent;
   }
   if (exponent < EXPONENT_MIN || exponent > EXPONENT_MAX) return undefined;
   return { value: scaleByTen(mantissa, exponent), end: i };
@@ -58,25 +59,28 @@ export function scaleByTen(mantissa: number, exponent: number): number {
 }
 
 /**
- * The whole text must be a number, but after "nan" or "inf", in any case, anything may follow.
- * @param where prefix of the error message
+ * Parses a number the way rrdtool does. The whole string must be a number, except that anything may follow "nan" or
+ * "inf" (case-insensitive).
+ * @param errorPrefix prefix of the error message
  * @throws RrdError
  */
-export function parseNumber(text: string, where: string): number {
+export function parseNumber(text: string, errorPrefix: string): number {
   const parsed = parsePrefix(text);
   if (parsed !== undefined) {
     if (parsed.end === text.length) return parsed.value;
     const tail = text.slice(parsed.end);
-    throw new RrdError(`${where} - Converted '${text}' to ${sixDecimals(parsed.value)}, but cannot convert '${tail}'`);
+    throw new RrdError(
+      `${errorPrefix} - Converted '${text}' to ${formatSixDecimals(parsed.value)}, but cannot convert '${tail}'`,
+    );
   }
   const special = /^(-?)(nan|inf)/i.exec(text);
-  if (special === null) throw new RrdError(`${where} - Cannot convert '${text}' to float`);
+  if (special === null) throw new RrdError(`${errorPrefix} - Cannot convert '${text}' to float`);
   if (special[2]?.toLowerCase() === "nan") return Number.NaN;
   return special[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
 }
 
 /** Formats like C's %f, even above 1e21, where toFixed would return an exponent. */
-function sixDecimals(value: number): string {
+function formatSixDecimals(value: number): string {
   if (Number.isNaN(value)) return "-nan";
   if (!Number.isFinite(value)) return value < 0 ? "-inf" : "inf";
   if (Object.is(value, -0)) return "-0.000000";
@@ -87,7 +91,7 @@ function isDigit(code: number): boolean {
   return code >= 48 && code <= 57;
 }
 
-/** Spaces, tabs and line ends. */
+/** Returns whether the character is a space, a tab or a line break. */
 function isSpace(code: number): boolean {
   return code === 32 || (code >= 9 && code <= 13);
 }

@@ -1,13 +1,8 @@
-/**
- * Completed rows that are not in the file yet. Those of an archive are consecutive, so that one or two positioned writes are
- * sufficient. If there are more rows than the archive has, only the newest are kept; the file would have overwritten the
- * others.
- */
 import type { RrdDefinition } from "../format/definition.js";
 import { NAN_HIGH } from "../format/words.js";
 
-/** Initial capacity for each archive. A spill of 10 minutes has 40 rows of a single step. */
-const ROOM_ROWS = 64;
+/** Initial capacity for each archive. A 10-minute spill produces 40 single-step rows. */
+const INITIAL_ROWS = 64;
 
 class ArchiveRows {
   /** Index of the first row in the archive. */
@@ -17,15 +12,15 @@ class ArchiveRows {
   readonly #dsCount: number;
   #words: Uint32Array;
   #doubles: Float64Array;
-  /** Bytes of the rows, beginning with the first; valid until the next push. */
+  /** The bytes of the pending rows, starting with the first row; valid until the next push. */
   bytes: Uint8Array;
-  #room: number;
+  #capacity: number;
 
   constructor(dsCount: number, rowCount: number) {
     this.rowCount = rowCount;
     this.#dsCount = dsCount;
-    this.#room = Math.min(rowCount, ROOM_ROWS);
-    this.#doubles = new Float64Array(this.#room * dsCount);
+    this.#capacity = Math.min(rowCount, INITIAL_ROWS);
+    this.#doubles = new Float64Array(this.#capacity * dsCount);
     this.#words = new Uint32Array(this.#doubles.buffer);
     this.bytes = new Uint8Array(this.#doubles.buffer);
   }
@@ -33,22 +28,22 @@ class ArchiveRows {
   push(row: number, values: Float64Array, begin: number): void {
     if (this.count === 0) this.first = row;
     const slot = row >= this.first ? row - this.first : row - this.first + this.rowCount;
-    if (slot >= this.#room) this.#grow(slot + 1);
+    if (slot >= this.#capacity) this.#grow(slot + 1);
     if (slot >= this.count) this.count = slot + 1;
     const dsCount = this.#dsCount;
-    for (let ds = 0, at = slot * dsCount; ds < dsCount; ds++, at++) {
+    for (let ds = 0, index = slot * dsCount; ds < dsCount; ds++, index++) {
       const value = values[begin + ds] as number;
       if (Number.isNaN(value)) {
-        this.#words[2 * at] = 0;
-        this.#words[2 * at + 1] = NAN_HIGH;
-      } else this.#doubles[at] = value;
+        this.#words[2 * index] = 0;
+        this.#words[2 * index + 1] = NAN_HIGH;
+      } else this.#doubles[index] = value;
     }
   }
 
   #grow(rows: number): void {
-    this.#room = Math.min(this.rowCount, Math.max(rows, 2 * this.#room));
-    const doubles = new Float64Array(this.#room * this.#dsCount);
-    // Copied as integers, because copying doubles may change the bits of a NaN.
+    this.#capacity = Math.min(this.rowCount, Math.max(rows, 2 * this.#capacity));
+    const doubles = new Float64Array(this.#capacity * this.#dsCount);
+    // Copy as integers, because copying doubles may change the bits of a NaN.
     const words = new Uint32Array(doubles.buffer);
     words.set(this.#words);
     this.#doubles = doubles;
@@ -57,6 +52,11 @@ class ArchiveRows {
   }
 }
 
+/**
+ * Completed rows that have not been written to the file yet. The rows of an archive are consecutive, so one or two
+ * positioned writes are enough. If there are more rows than the archive holds, only the newest are kept, since the
+ * others would be overwritten.
+ */
 export class PendingRows {
   readonly #archives: readonly ArchiveRows[];
   readonly #rowBytes: number;
@@ -67,14 +67,17 @@ export class PendingRows {
   }
 
   /**
-   * Rows must be consecutive; after the last row of the archive follows its first.
-   * @param begin index of the row's first value; there is one for each data source
+   * Adds a row. Rows must be consecutive, wrapping around from the archive's last row to its first.
+   * @param begin index of the row's first value; there is one value for each data source
    */
   push(rra: number, row: number, values: Float64Array, begin: number): void {
     (this.#archives[rra] as ArchiveRows).push(row, values, begin);
   }
 
-  /** Passes all pending rows to a function, by archive, in runs that are contiguous in the file, and clears them. */
+  /**
+   * Calls `write` for each run of pending rows that is contiguous in the file, one archive at a time. Then clears the
+   * pending rows.
+   */
   drain(write: (rra: number, firstRow: number, bytes: Uint8Array) => void): void {
     for (let rra = 0; rra < this.#archives.length; rra++) {
       const archive = this.#archives[rra] as ArchiveRows;

@@ -1,24 +1,31 @@
 /**
- * The state of an RRD file between two updates, in typed arrays with an entry for each data source, or for each data source of
- * each archive.
+ * The state of an RRD file between updates. It is stored in typed arrays with one entry per data source, or one entry
+ * per archive and data source.
  */
-
 export class RrdState {
-  /** Time of the last update: seconds since 1970, and microseconds from 0 to 999,999. */
+  /** Time of the last update, as Unix time in seconds plus microseconds (0 to 999,999). */
   lastUpS = 0;
   lastUpUs = 0;
-  /** The last reading as given: one character per byte, at most 29. */
+  /** The raw last reading: up to 29 characters, one per byte. */
   readonly lastDs: string[];
-  /** The current step: unknown seconds, and the sum of rate times seconds (NaN: none). */
+  /**
+   * State of the current step: the number of unknown seconds, and the sum of rate * seconds (NaN if there is no data).
+   */
   readonly pdpUnknownS: Float64Array;
   readonly pdpValue: Float64Array;
-  /** The current row of archives with several steps per row: the accumulated value, and the number of unknown steps. */
+  /**
+   * State of the current row in archives with multiple steps per row: the accumulated value and the number of unknown
+   * steps.
+   */
   readonly cdpValue: Float64Array;
   readonly cdpUnknown: Float64Array;
-  /** What the last write put into its first row, and into all further rows. */
+  /**
+   * Values from the most recent write: the primary value went into the first row, and the secondary value into all
+   * subsequent rows.
+   */
   readonly cdpPrimary: Float64Array;
   readonly cdpSecondary: Float64Array;
-  /** The row written last in each archive. */
+  /** The most recently written row of each archive. */
   readonly curRow: Float64Array;
 
   constructor(dsCount: number, rraCount: number) {

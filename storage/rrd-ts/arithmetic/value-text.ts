@@ -1,20 +1,26 @@
 /** Formats numbers as readings. */
 import type { DsType } from "../format/definition.js";
 
-/** @returns only digits for counters, which accept nothing else */
-export function readingText(value: number, type: DsType): string {
-  return type === "COUNTER" || type === "DERIVE" ? counterText(value, type) : gaugeText(value);
+/**
+ * Formats a value as a reading for a data source of the given type. Counters accept only integers, so their values are
+ * formatted as integers.
+ */
+export function formatReading(value: number, type: DsType): string {
+  return type === "COUNTER" || type === "DERIVE" ? formatCounter(value, type) : formatGauge(value);
 }
 
-export function gaugeText(value: number): string {
+/**
+ * Formats a value as the shortest string that represents it. NaN becomes "U", and infinities become "inf" or "-inf".
+ */
+export function formatGauge(value: number): string {
   if (Number.isNaN(value)) return "U";
   if (!Number.isFinite(value)) return value < 0 ? "-inf" : "inf";
   // String() drops the sign of -0.
   return Object.is(value, -0) ? "-0" : String(value);
 }
 
-/** Counters accept only whole numbers, and COUNTER none below 0. */
-function counterText(value: number, type: "COUNTER" | "DERIVE"): string {
+/** Formats a counter value. Counters accept only integers, and COUNTER also rejects negative values. */
+function formatCounter(value: number, type: "COUNTER" | "DERIVE"): string {
   if (!Number.isFinite(value) || (type === "COUNTER" && value < 0)) return "U";
   return String(BigInt(Math.round(value)));
 }

@@ -1,60 +1,70 @@
-/**
- * Updates many RRD files that have the same definition, each with many samples at once. A file needs one open, one read, a few
- * positioned writes and one close. The result is the same as after single updates, byte by byte.
- *
- * Nothing is kept in memory for each file: before each update, its state is read together with its definition, in one read.
- * Keeping the 19 numbers of gmetad's files would take 152 bytes for each and save a tenth of a spill, but changes by another
- * writer, or a replaced file, would not be noticed.
- */
 import { closeSync, constants, openSync } from "node:fs";
 import { RrdMachine } from "../arithmetic/machine.js";
 import { PendingRows } from "../arithmetic/pending-rows.js";
-import { readingOf } from "../arithmetic/reading-value.js";
-import { isOutside, takeReadings } from "../arithmetic/readings.js";
+import { toReading } from "../arithmetic/reading-value.js";
+import { applyReadings, isOutOfRange } from "../arithmetic/readings.js";
 import { RrdState } from "../arithmetic/state.js";
-import { gaugeText, readingText } from "../arithmetic/value-text.js";
-import { systemFault } from "../file/system-error.js";
+import { formatGauge, formatReading } from "../arithmetic/value-text.js";
+import { describeSystemError } from "../file/system-error.js";
 import { readAt, writeAt } from "../file/transfer.js";
 import { DS_TYPES, type DsType, type RrdDefinition } from "../format/definition.js";
 import type { RrdHeader } from "../format/header.js";
-import { rowOffset } from "../format/layout.js";
+import { getRowOffset } from "../format/layout.js";
 import { readLive, readLiveNumbers, writeLive } from "../format/live.js";
 import { RrdError } from "../rrd-error.js";
 
-/** The file was removed, or replaced by one with other data sources or archives. It was not changed. */
-export class ReplacedError extends RrdError {}
+/**
+ * Thrown if a file was removed, or replaced by a file with different data sources or archives. Nothing was written to
+ * it.
+ */
+export class FileReplacedError extends RrdError {}
 
+/**
+ * Bulk-updates RRD files that share a definition, writing many samples to each file at once. Each file takes one open,
+ * one read, a few positioned writes and one close. The result is byte-for-byte identical to that of individual updates.
+ *
+ * No per-file state is cached: before each update, a single read loads the file's state and definition. Caching the 19
+ * numbers in a gmetad file would take 152 bytes per file and make a spill 10% faster, but changes by another writer, or
+ * a replaced file, would go unnoticed.
+ */
 export class RrdFleet {
-  /** Number of updates that found a file changed by another program. */
+  /** Number of updates that detected a write by another program. */
   externalUpdateCount = 0;
 
   readonly #header: RrdHeader;
   readonly #machine: RrdMachine;
   readonly #rows: PendingRows;
-  readonly #isGauges: boolean;
+  readonly #hasOnlyGauges: boolean;
   /** Shared by all files, which are processed one at a time. */
   readonly #state: RrdState;
   readonly #bytes: Uint8Array;
-  /** Parts of #bytes: the definition, which only tune changes, and the live part. */
+  /**
+   * Views into #bytes. One covers the definition, which only the tune command modifies, and the other covers the live
+   * part.
+   */
   readonly #definitionBytes: Uint8Array;
   readonly #live: Uint8Array;
   readonly #liveView: DataView;
   readonly #texts: string[];
-  /** Does not update the access time, which would cost a write of the inode, 1 us per file. Fails for other users' files. */
+  /**
+   * Flags for opening files. O_NOATIME skips the access time update, which would cost an inode write (1 us per file),
+   * but fails on files owned by other users.
+   */
   #flags = constants.O_RDWR | constants.O_NOATIME;
   #descriptor = -1;
   #path = "";
 
   /**
-   * @param header of any file; all files must have the same bytes before their live part
-   * @throws RrdError if such files can only be read
+   * Creates a fleet for the files that match a header.
+   * @param header the header of any of the files; all files must be identical up to their live part
+   * @throws RrdError if files with this definition cannot be updated
    */
   constructor(header: RrdHeader) {
     const { layout, definition } = header;
     this.#header = header;
     this.#machine = new RrdMachine(definition);
     this.#rows = new PendingRows(definition);
-    this.#isGauges = definition.dataSources.every(({ type }) => type === "GAUGE");
+    this.#hasOnlyGauges = definition.dataSources.every(({ type }) => type === "GAUGE");
     this.#state = new RrdState(layout.dsCount, layout.rraCount);
     this.#bytes = new Uint8Array(layout.liveOffset + layout.liveBytes);
     this.#definitionBytes = this.#bytes.subarray(0, layout.liveOffset);
@@ -67,26 +77,26 @@ export class RrdFleet {
     return this.#header.definition;
   }
 
-  /** Time of the newest update in the file that was updated last, seconds since 1970. */
+  /** Unix time, in seconds, of the latest update in the most recently processed file. */
   get lastUpdateS(): number {
     return this.#state.lastUpS;
   }
 
   /** Whether a file with this header has the fleet's definition. */
-  hasDefinitionOf(header: RrdHeader): boolean {
+  matchesHeader(header: RrdHeader): boolean {
     return Buffer.compare(this.#header.bytes, header.bytes) === 0;
   }
 
   /**
-   * Updates a file with samples in order of time. Samples that are not newer than the file are skipped. Counters are rounded to
-   * whole numbers, and NaN is unknown.
-   * @param knownS time of the last known update; if the file has another one, it has another writer
-   * @param timesS whole seconds since 1970
-   * @param values row by row, one for each data source
+   * Updates a file with samples in chronological order. Samples that are not newer than the file's last update are
+   * skipped. Counters are rounded to integers, and NaN means unknown.
+   * @param knownS time of the last known update; a mismatch means that the file has another writer
+   * @param timesS Unix times in whole seconds
+   * @param values in row-major order, one column per data source
    * @param count number of samples to use
    * @returns the number of samples written
-   * @throws ReplacedError; RrdError if the file is unchanged, or has the new rows but not its new state; repeating the call
-   *   is safe
+   * @throws FileReplacedError; or RrdError, in which case the file is either unchanged or has the new rows without the
+   *   new state, and it is safe to retry
    */
   updateMany(
     path: string,
@@ -99,9 +109,11 @@ export class RrdFleet {
     this.#descriptor = this.#open(path);
     try {
       this.#load(knownS);
-      const taken = this.#isGauges ? this.#takeGauges(timesS, values, count) : this.#takeTexts(timesS, values, count);
-      if (taken > 0) this.#write();
-      return taken;
+      const applied = this.#hasOnlyGauges
+        ? this.#applyGauges(timesS, values, count)
+        : this.#applyAsText(timesS, values, count);
+      if (applied > 0) this.#write();
+      return applied;
     } finally {
       this.#rows.clear();
       closeSync(this.#descriptor);
@@ -117,8 +129,10 @@ export class RrdFleet {
         this.#flags = constants.O_RDWR;
         return this.#open(path);
       }
-      const message = `opening '${path}': ${systemFault(error)}`;
-      throw code === "ENOENT" ? new ReplacedError(message, { cause: error }) : new RrdError(message, { cause: error });
+      const message = `opening '${path}': ${describeSystemError(error)}`;
+      throw code === "ENOENT"
+        ? new FileReplacedError(message, { cause: error })
+        : new RrdError(message, { cause: error });
     }
   }
 
@@ -129,9 +143,9 @@ export class RrdFleet {
       throw new RrdError(`'${this.#path}' is too small (should be ${layout.fileBytes} bytes)`);
     }
     if (Buffer.compare(this.#definitionBytes, bytes) !== 0) {
-      throw new ReplacedError(`'${this.#path}' has got other data sources or archives`);
+      throw new FileReplacedError(`'${this.#path}' now has different data sources or archives`);
     }
-    if (this.#isGauges) readLiveNumbers(layout, this.#liveView, this.#state);
+    if (this.#hasOnlyGauges) readLiveNumbers(layout, this.#liveView, this.#state);
     else readLive(layout, this.#live, this.#liveView, this.#state);
     for (let rra = 0; rra < layout.rraCount; rra++) {
       const row = this.#state.curRow[rra] as number;
@@ -142,48 +156,51 @@ export class RrdFleet {
     if (this.#state.lastUpS !== knownS) this.externalUpdateCount++;
   }
 
-  /** Hot: creates no text except that of the last reading. */
-  #takeGauges(timesS: ArrayLike<number>, values: ArrayLike<number>, count: number): number {
+  /**
+   * Applies samples to a file that contains only gauges. This is on the hot path, so only the last reading is converted
+   * to a string.
+   */
+  #applyGauges(timesS: ArrayLike<number>, values: ArrayLike<number>, count: number): number {
     const machine = this.#machine;
     const state = this.#state;
     const { dsCount, amounts, heartbeatsS, mins, maxs } = machine;
-    let taken = 0;
+    let applied = 0;
     let last = -1;
     for (let i = 0; i < count; i++) {
       const timeS = timesS[i] as number;
       if (!(timeS > state.lastUpS)) continue;
       const intervalS = machine.intervalS(state, timeS, 0);
       for (let ds = 0; ds < dsCount; ds++) {
-        const rate = readingOf(values[i * dsCount + ds] as number);
+        const rate = toReading(values[i * dsCount + ds] as number);
         amounts[ds] =
-          (heartbeatsS[ds] as number) < intervalS || isOutside(rate, mins[ds] as number, maxs[ds] as number)
+          (heartbeatsS[ds] as number) < intervalS || isOutOfRange(rate, mins[ds] as number, maxs[ds] as number)
             ? Number.NaN
             : rate * intervalS;
       }
       machine.advance(state, timeS, 0, this.#rows);
-      taken++;
+      applied++;
       last = i;
     }
     for (let ds = 0; ds < dsCount && last >= 0; ds++)
-      state.lastDs[ds] = gaugeText(values[last * dsCount + ds] as number);
-    return taken;
+      state.lastDs[ds] = formatGauge(values[last * dsCount + ds] as number);
+    return applied;
   }
 
-  /** Supports all types of sources, by converting values to text. */
-  #takeTexts(timesS: ArrayLike<number>, values: ArrayLike<number>, count: number): number {
+  /** Applies samples to data sources of any type by converting the values to strings. */
+  #applyAsText(timesS: ArrayLike<number>, values: ArrayLike<number>, count: number): number {
     const { dsCount, types } = this.#machine;
-    let taken = 0;
+    let applied = 0;
     for (let i = 0; i < count; i++) {
       const timeS = timesS[i] as number;
       if (!(timeS > this.#state.lastUpS)) continue;
       for (let ds = 0; ds < dsCount; ds++) {
-        this.#texts[ds] = readingText(values[i * dsCount + ds] as number, DS_TYPES[types[ds] as number] as DsType);
+        this.#texts[ds] = formatReading(values[i * dsCount + ds] as number, DS_TYPES[types[ds] as number] as DsType);
       }
-      takeReadings(this.#machine, this.#state, this.#texts, this.#machine.intervalS(this.#state, timeS, 0));
+      applyReadings(this.#machine, this.#state, this.#texts, this.#machine.intervalS(this.#state, timeS, 0));
       this.#machine.advance(this.#state, timeS, 0, this.#rows);
-      taken++;
+      applied++;
     }
-    return taken;
+    return applied;
   }
 
   /** Writes the rows first, then the state that refers to them; see README.md. */
@@ -195,5 +212,5 @@ export class RrdFleet {
   }
 
   readonly #writeRows = (rra: number, row: number, bytes: Uint8Array): void =>
-    writeAt(this.#descriptor, bytes, rowOffset(this.#header.layout, rra, row), `'${this.#path}'`);
+    writeAt(this.#descriptor, bytes, getRowOffset(this.#header.layout, rra, row), `'${this.#path}'`);
 }

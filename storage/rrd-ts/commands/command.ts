@@ -1,24 +1,25 @@
-/** The interface of rrdtool's commands. */
+/** The common interface of the rrdtool commands. */
 import { RrdError } from "../rrd-error.js";
 
 export interface CommandContext {
-  /** Milliseconds since 1970, with fractions if the clock has them. */
+  /** Returns the Unix time in milliseconds, including a fractional part if the clock provides one. */
   nowMs(): number;
-  /** Returns an integer in [0, below). */
-  random(below: number): number;
-  /** Makes the path of a file absolute. */
+  /** Returns a random integer in [0, limit). */
+  random(limit: number): number;
+  /** Resolves a file path to an absolute path. */
   resolvePath(path: string): string;
 }
 
 /**
- * @param words of the command line, after the name of the command
- * @returns what to print, "" or lines that each end with a line feed
+ * Runs one command.
+ * @param args the arguments after the command name
+ * @returns the output: either "" or newline-terminated lines
  * @throws RrdError
  */
-export type Command = (words: readonly string[], context: CommandContext) => string;
+export type Command = (args: readonly string[], context: CommandContext) => string;
 
-/** For commands that print a time: if they fail, they print -1. */
-export function orMinusOne(work: () => string): string {
+/** Runs a command that prints a time. If the command fails, -1 is printed instead. */
+export function withMinusOneOnError(work: () => string): string {
   try {
     return work();
   } catch (error) {
@@ -26,6 +27,7 @@ export function orMinusOne(work: () => string): string {
   }
 }
 
-export function lines(...texts: readonly string[]): string {
-  return texts.map((text) => `${text}\n`).join("");
+/** Joins lines into a single string, terminating each line with a newline. */
+export function joinLines(...lines: readonly string[]): string {
+  return lines.map((text) => `${text}\n`).join("");
 }

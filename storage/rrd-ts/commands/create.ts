@@ -1,17 +1,19 @@
-/** `create FILE [--start T] [--step S] [--no-overwrite] DS:... RRA:...` */
 import { existsSync } from "node:fs";
 import { createRrdFile } from "../file/create-file.js";
 import { RrdError } from "../rrd-error.js";
 import { parseDefinitions } from "../text/definitions.js";
 import { parseCount } from "../text/duration.js";
-import { EPOCH_MIN_S, parseMoment } from "../text/moment.js";
-import { lastValue, parseOptions } from "../text/options.js";
-import { prefixed } from "../text/prefixed.js";
+import { withErrorPrefix } from "../text/error-prefix.js";
+import { EPOCH_MIN_S, parseTimeExpression } from "../text/moment.js";
+import { getOption, parseOptions } from "../text/options.js";
 import type { Command } from "./command.js";
 
 const DEFAULT_STEP_S = 300;
-/** A new file begins slightly in the past, so that it can be updated immediately. */
-const DEFAULT_START_BACK_S = 10;
+/**
+ * Default start time of a new file, in seconds before now. Starting slightly in the past allows the file to be updated
+ * immediately.
+ */
+const DEFAULT_START_AGO_S = 10;
 
 const RULES = {
   start: { short: "b", takesValue: true },
@@ -22,25 +24,28 @@ const RULES = {
   daemon: { short: "d", takesValue: true },
 };
 
-export const create: Command = (words, context) => {
-  const given = parseOptions(words, RULES);
+/** Creates an RRD file: `create FILE [--start T] [--step S] [--no-overwrite] DS:... RRA:...`. */
+export const create: Command = (args, context) => {
+  const parsed = parseOptions(args, RULES);
   for (const name of ["template", "source"] as const) {
-    if (lastValue(given, name) !== undefined)
+    if (getOption(parsed, name) !== undefined)
       throw new RrdError(`--${name} is not supported: expected DS: and RRA: definitions`);
   }
-  const [path, ...definitions] = given.operands;
+  const [path, ...definitions] = parsed.operands;
   if (path === undefined) throw new RrdError("missing file name");
-  const stepS = prefixed("step size: ", () => parseCount(lastValue(given, "step") ?? String(DEFAULT_STEP_S), 1));
+  const stepS = withErrorPrefix("step size: ", () =>
+    parseCount(getOption(parsed, "step") ?? String(DEFAULT_STEP_S), 1),
+  );
   const nowS = Math.floor(context.nowMs() / 1_000);
-  const startText = lastValue(given, "start");
+  const startText = getOption(parsed, "start");
   const startS =
     startText === undefined
-      ? nowS - DEFAULT_START_BACK_S
-      : prefixed("start time: ", () => parseMoment(startText, { nowS }));
+      ? nowS - DEFAULT_START_AGO_S
+      : withErrorPrefix("start time: ", () => parseTimeExpression(startText, { nowS }));
   if (startS < EPOCH_MIN_S) throw new RrdError("the first entry to the RRD should be after 1980");
   const { dataSources, archives } = parseDefinitions(definitions, stepS);
   const file = context.resolvePath(path);
-  if (lastValue(given, "no-overwrite") !== undefined && existsSync(file)) {
+  if (getOption(parsed, "no-overwrite") !== undefined && existsSync(file)) {
     throw new RrdError(`creating '${path}': File exists`);
   }
   createRrdFile(file, { stepS, dataSources, archives }, startS, context.random);

@@ -1,32 +1,35 @@
-/** `last FILE` and `lastupdate FILE`: the time of the last update, and its readings. */
 import { type RrdFile, withRrdFile } from "../file/rrd-file.js";
 import { RrdError } from "../rrd-error.js";
 import { parseOptions } from "../text/options.js";
-import { type Command, type CommandContext, lines, orMinusOne } from "./command.js";
-import { lastReadingText, lastUpdateS, liveView } from "./times.js";
+import { type Command, type CommandContext, joinLines, withMinusOneOnError } from "./command.js";
+import { getLastReading, getLastUpdateS, readLiveView } from "./times.js";
 
 const RULES = { daemon: { short: "d", takesValue: true } };
 
-export const last: Command = (words, context) =>
-  orMinusOne(() => withOnlyFile("last", words, context, (file) => lines(String(lastUpdateS(liveView(file))))));
+/** Prints the time of the last update: `last FILE`. */
+export const last: Command = (args, context) =>
+  withMinusOneOnError(() =>
+    withSingleFile("last", args, context, (file) => joinLines(String(getLastUpdateS(readLiveView(file))))),
+  );
 
-export const lastupdate: Command = (words, context) =>
-  withOnlyFile("lastupdate", words, context, (file) => {
-    const live = liveView(file);
+/** Prints the time and the readings of the last update: `lastupdate FILE`. */
+export const lastupdate: Command = (args, context) =>
+  withSingleFile("lastupdate", args, context, (file) => {
+    const live = readLiveView(file);
     const { dataSources } = file.header.definition;
     const names = dataSources.map(({ name }) => ` ${name}`).join("");
-    const texts = dataSources.map((_, ds) => ` ${lastReadingText(live, ds)}`).join("");
-    return lines(names, "", `${String(lastUpdateS(live)).padStart(10)}:${texts}`);
+    const texts = dataSources.map((_, ds) => ` ${getLastReading(live, ds)}`).join("");
+    return joinLines(names, "", `${String(getLastUpdateS(live)).padStart(10)}:${texts}`);
   });
 
-function withOnlyFile<T>(
+function withSingleFile<T>(
   name: string,
-  words: readonly string[],
+  args: readonly string[],
   context: CommandContext,
   work: (file: RrdFile) => T,
 ): T {
-  const given = parseOptions(words, RULES);
-  const [path, ...more] = given.operands;
-  if (path === undefined || more.length > 0) throw new RrdError(`Usage: rrdtool ${name} [--daemon|-d <addr>] <file>`);
+  const parsed = parseOptions(args, RULES);
+  const [path, ...extra] = parsed.operands;
+  if (path === undefined || extra.length > 0) throw new RrdError(`Usage: rrdtool ${name} [--daemon|-d <addr>] <file>`);
   return withRrdFile(context.resolvePath(path), "r", path, work);
 }

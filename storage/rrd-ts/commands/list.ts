@@ -1,4 +1,4 @@
-/** All commands by name. */
+/** Registry of all commands, keyed by name. */
 import type { Command } from "./command.js";
 import { create } from "./create.js";
 import { dump } from "./dump.js";

@@ -1,18 +1,14 @@
-/**
- * The protocol of `rrdtool -`, for programs that use rrdtool through a pipe: each line is a command, and is answered by its
- * output and a line that begins with OK or ERROR.
- */
 import { mkdirSync, readdirSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { systemFault } from "../file/system-error.js";
+import { describeSystemError } from "../file/system-error.js";
 import { RrdError } from "../rrd-error.js";
 import type { CommandContext } from "./command.js";
 import { COMMANDS } from "./list.js";
 
-/** Longer lines are answered with an error. A command of 1 MB has about 20,000 readings. */
+/** Maximum line length; longer lines are rejected with an error. A 1 MB command holds about 20,000 readings. */
 export const LINE_LENGTH_MAX = 1_048_576;
 
-/** CPU time and age of the pipe. */
+/** CPU time and wall-clock time used by the pipe session. */
 export interface PipeTimes {
   readonly userS: number;
   readonly systemS: number;
@@ -21,11 +17,15 @@ export interface PipeTimes {
 
 export interface PipeOptions {
   readonly context: Omit<CommandContext, "resolvePath">;
-  /** Relative paths refer to this directory, until "cd" changes it. */
+  /** Initial working directory for relative paths. The "cd" command changes it. */
   readonly directory: string;
   times(): PipeTimes;
 }
 
+/**
+ * Implements the protocol of `rrdtool -`, for programs that use rrdtool through a pipe. Each line is a command, and the
+ * response is its output followed by a line that begins with OK or ERROR.
+ */
 export class RrdPipe {
   readonly #options: PipeOptions;
   #directory: string;
@@ -35,15 +35,15 @@ export class RrdPipe {
     this.#directory = options.directory;
   }
 
-  /** @returns the text to write; undefined to close the pipe */
-  answer(line: string): string | undefined {
+  /** Runs one command line. Returns the response to write, or undefined if the pipe should be closed. */
+  handleLine(line: string): string | undefined {
     try {
-      if (line.length > LINE_LENGTH_MAX) throw new RrdError(`the line has more than ${LINE_LENGTH_MAX} characters`);
+      if (line.length > LINE_LENGTH_MAX) throw new RrdError(`the line exceeds ${LINE_LENGTH_MAX} characters`);
       const words = splitWords(line.replace(/\r$/, ""));
       if (words === undefined) throw new RrdError("creating arguments");
       const [name, ...rest] = words;
       if (name === "quit") return undefined;
-      return `${this.#run(name, rest)}${this.#ok()}`;
+      return `${this.#run(name, rest)}${this.#formatOkLine()}`;
     } catch (error) {
       if (!(error instanceof RrdError)) throw error;
       return `${error.output}ERROR: ${error.message}\n`;
@@ -56,14 +56,14 @@ export class RrdPipe {
     if (command !== undefined) {
       return command(words, { ...this.#options.context, resolvePath: (path) => resolve(this.#directory, path) });
     }
-    const [path, ...more] = words;
-    if (["cd", "mkdir"].includes(name) && (path === undefined || more.length > 0)) {
+    const [path, ...extra] = words;
+    if (["cd", "mkdir"].includes(name) && (path === undefined || extra.length > 0)) {
       throw new RrdError(`invalid parameter count for ${name}`);
     }
     try {
       return this.#runRemote(name, path ?? "");
     } catch (error) {
-      throw error instanceof RrdError ? error : new RrdError(`${name} ${path ?? ""}: ${systemFault(error)}`);
+      throw error instanceof RrdError ? error : new RrdError(`${name} ${path ?? ""}: ${describeSystemError(error)}`);
     }
   }
 
@@ -90,7 +90,7 @@ export class RrdPipe {
     }
   }
 
-  #ok(): string {
+  #formatOkLine(): string {
     const { userS, systemS, realS } = this.#options.times();
     return `OK u:${userS.toFixed(2)} s:${systemS.toFixed(2)} r:${realS.toFixed(2)}\n`;
   }

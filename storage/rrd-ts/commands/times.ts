@@ -1,56 +1,65 @@
 /** Reads the state of a file: its last update, and the times of an archive's rows. */
 import type { RrdFile } from "../file/rrd-file.js";
-import { LAST_DS_BYTES, type Layout, pdpOffset, rowPointerOffset } from "../format/layout.js";
+import { getPdpOffset, getRowPointerOffset, LAST_DS_BYTES, type Layout } from "../format/layout.js";
 import { getCount, getSigned, getText } from "../format/words.js";
 
-/** The part of a file that every update rewrites, at one moment. */
+/** A snapshot of the part of a file that every update rewrites. */
 export interface LiveView {
   readonly bytes: Uint8Array;
   readonly view: DataView;
   readonly layout: Layout;
 }
 
-/** @throws RrdError if the file cannot be read or is damaged */
-export function liveView(file: RrdFile): LiveView {
+/**
+ * Reads a snapshot of the file's live part.
+ * @throws RrdError if the file cannot be read or is damaged
+ */
+export function readLiveView(file: RrdFile): LiveView {
   const bytes = file.readLive();
   return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength), layout: file.header.layout };
 }
 
-/** If a file changes all the time, the last of these reads counts; it may be off by the steps of one update. */
-const READS_MAX = 4;
+/**
+ * Maximum number of read attempts. If the file keeps changing, the last result is used, even though its rows may be
+ * shifted by one update.
+ */
+const READ_ATTEMPTS_MAX = 4;
 
 /**
- * Reads rows while another program may be writing. If the state has changed afterwards, the rows may not match it, and are read
- * again.
+ * Reads rows safely while another program may be writing. Retries if the file's state changes during the read, because
+ * the rows might not match the state.
  */
-export function readSettled<T>(file: RrdFile, read: (live: LiveView) => T): T {
-  let live = liveView(file);
+export function readConsistently<T>(file: RrdFile, read: (live: LiveView) => T): T {
+  let live = readLiveView(file);
   for (let attempt = 1; ; attempt++) {
-    const found = read(live);
-    if (attempt === READS_MAX) return found;
-    const after = liveView(file);
-    if (Buffer.compare(live.bytes, after.bytes) === 0) return found;
+    const result = read(live);
+    if (attempt === READ_ATTEMPTS_MAX) return result;
+    const after = readLiveView(file);
+    if (Buffer.compare(live.bytes, after.bytes) === 0) return result;
     live = after;
   }
 }
 
-/** Time of the newest update, seconds since 1970. */
-export function lastUpdateS({ view }: LiveView): number {
+/** Returns the Unix time of the last update, in seconds. */
+export function getLastUpdateS({ view }: LiveView): number {
   return getSigned(view, 0);
 }
 
-/** The last reading of a data source as given, truncated to 29 characters; "U" if it was unknown. */
-export function lastReadingText({ bytes, layout }: LiveView, ds: number): string {
-  return getText(bytes, pdpOffset(layout, ds), LAST_DS_BYTES);
+/** Returns the raw last reading of a data source, truncated to 29 characters, or "U" if it was unknown. */
+export function getLastReading({ bytes, layout }: LiveView, ds: number): string {
+  return getText(bytes, getPdpOffset(layout, ds), LAST_DS_BYTES);
 }
 
-/** Index of the row that an archive wrote last. */
-export function currentRow({ view, layout }: LiveView, rra: number): number {
-  return getCount(view, rowPointerOffset(layout, rra));
+/** Returns the index of an archive's most recently written row. */
+export function getCurrentRow({ view, layout }: LiveView, rra: number): number {
+  return getCount(view, getRowPointerOffset(layout, rra));
 }
 
-/** @param widthS duration of a row @returns the end of the newest row, seconds since 1970 */
-export function newestRowS(live: LiveView, widthS: number): number {
-  const lastS = lastUpdateS(live);
+/**
+ * Returns the end of the newest row, as Unix time in seconds.
+ * @param widthS duration of a row
+ */
+export function getNewestRowS(live: LiveView, widthS: number): number {
+  const lastS = getLastUpdateS(live);
   return lastS - (lastS % widthS);
 }

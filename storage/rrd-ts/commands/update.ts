@@ -1,14 +1,13 @@
-/** `update FILE [--template A:B] [--skip-past-updates] TIME:VALUE[:VALUE...] ...` */
 import { RrdMachine } from "../arithmetic/machine.js";
 import { parseNumber } from "../arithmetic/number-text.js";
 import { PendingRows } from "../arithmetic/pending-rows.js";
-import { takeReadings } from "../arithmetic/readings.js";
+import { applyReadings } from "../arithmetic/readings.js";
 import { RrdState } from "../arithmetic/state.js";
 import { withRrdFile } from "../file/rrd-file.js";
 import { readLive, writeLive } from "../format/live.js";
 import { RrdError } from "../rrd-error.js";
-import { parseMoment } from "../text/moment.js";
-import { lastValue, parseOptions } from "../text/options.js";
+import { parseTimeExpression } from "../text/moment.js";
+import { getOption, parseOptions } from "../text/options.js";
 import type { Command } from "./command.js";
 
 const RULES = {
@@ -17,12 +16,13 @@ const RULES = {
   daemon: { short: "d", takesValue: true },
 };
 
-export const update: Command = (words, context) => {
-  const given = parseOptions(words, RULES);
-  const [path, ...texts] = given.operands;
+/** Adds readings to a file: `update FILE [--template A:B] [--skip-past-updates] TIME:VALUE[:VALUE...] ...`. */
+export const update: Command = (args, context) => {
+  const parsed = parseOptions(args, RULES);
+  const [path, ...texts] = parsed.operands;
   if (path === undefined || texts.length === 0) throw new RrdError("Not enough arguments");
-  const template = lastValue(given, "template");
-  const skipPast = lastValue(given, "skip-past-updates") !== undefined;
+  const template = getOption(parsed, "template");
+  const skipPast = getOption(parsed, "skip-past-updates") !== undefined;
   withRrdFile(context.resolvePath(path), "r+", path, (file) => {
     const { definition, layout, version } = file.header;
     const machine = new RrdMachine(definition);
@@ -33,12 +33,12 @@ export const update: Command = (words, context) => {
     const names = definition.dataSources.map(({ name }) => name);
     const order = template === undefined ? undefined : parseTemplate(template, names);
     const rows = new PendingRows(definition);
-    let isTouched = false;
+    let isModified = false;
     try {
       for (const text of texts) {
         const reading = splitReading(text, layout.dsCount, order);
         const time = parseTime(reading, context.nowMs());
-        // Files before version 0003 have no fractions of seconds.
+        // Files before version 0003 have no fractional seconds.
         const timeUs = version < "0003" ? 0 : time.timeUs;
         if (time.timeS < state.lastUpS || (time.timeS === state.lastUpS && timeUs <= state.lastUpUs)) {
           if (skipPast) continue;
@@ -46,15 +46,15 @@ export const update: Command = (words, context) => {
             `illegal attempt to update using time ${time.timeS === MIN_TIME_S ? MIN_TIME_TEXT : time.timeS} when last update time is ${state.lastUpS} (minimum one second step)`,
           );
         }
-        isTouched = true;
-        takeReadings(machine, state, reading.values, machine.intervalS(state, time.timeS, timeUs));
+        isModified = true;
+        applyReadings(machine, state, reading.values, machine.intervalS(state, time.timeS, timeUs));
         machine.advance(state, time.timeS, timeUs, rows);
       }
     } catch (error) {
       throw error instanceof RrdError ? new RrdError(`${path}: ${error.message}`) : error;
     } finally {
-      // Also after an error: the updates before it remain. Rows first, see README.md.
-      if (isTouched) {
+      // This also runs after an error, so that the earlier updates are kept. Rows are written first; see README.md.
+      if (isModified) {
         rows.drain((rra, row, bytes) => file.writeRows(rra, row, bytes));
         writeLive(layout, state, live, view);
         file.writeLive(live);
@@ -64,61 +64,64 @@ export const update: Command = (words, context) => {
   return "";
 };
 
-/** The smallest 64-bit integer, which replaces times that are out of range. */
+/** The smallest 64-bit integer, used in place of out-of-range times. */
 const MIN_TIME_S = -(2 ** 63);
 const MIN_TIME_TEXT = "-9223372036854775808";
 
 interface Reading {
   readonly timeText: string;
-  /** Whether the time is given like "end-1d@1:2". */
-  readonly isMoment: boolean;
-  /** One for each data source, in the file's order. */
+  /** Whether the time is an expression, as in "end-1d@1:2". */
+  readonly isTimeExpression: boolean;
+  /** One value for each data source, in the file's order. */
   readonly values: readonly string[];
 }
 
-/** @param order index in the file of each value; undefined: all values are given, in the file's order */
+/**
+ * Splits an argument into its time and values.
+ * @param order the data source index of each value; undefined if all values are given in file order
+ */
 function splitReading(text: string, dsCount: number, order: readonly number[] | undefined): Reading {
-  const isMoment = text.includes("@");
-  const at = text.indexOf(isMoment ? "@" : ":");
-  if (at < 0) throw new RrdError(`expected timestamp not found in data source from ${text}`);
-  const timeText = text.slice(0, at);
-  const given = text.slice(at + 1).split(":");
+  const isTimeExpression = text.includes("@");
+  const separator = text.indexOf(isTimeExpression ? "@" : ":");
+  if (separator < 0) throw new RrdError(`expected timestamp not found in data source from ${text}`);
+  const timeText = text.slice(0, separator);
+  const parsed = text.slice(separator + 1).split(":");
   const expected = order?.length ?? dsCount;
-  if (given.length > expected) {
-    throw new RrdError(`found extra data on update argument: ${given.slice(expected).join(":")}`);
+  if (parsed.length > expected) {
+    throw new RrdError(`found extra data on update argument: ${parsed.slice(expected).join(":")}`);
   }
-  if (given.length < expected) {
-    throw new RrdError(`expected ${expected} data source readings (got ${given.length}) from ${timeText}`);
+  if (parsed.length < expected) {
+    throw new RrdError(`expected ${expected} data source readings (got ${parsed.length}) from ${timeText}`);
   }
   const values = new Array<string>(dsCount).fill("U");
-  given.forEach((value, i) => {
-    values[order?.[i] ?? i] = asBytes(value);
+  parsed.forEach((value, i) => {
+    values[order?.[i] ?? i] = toByteString(value);
   });
-  return { timeText, isMoment, values };
+  return { timeText, isTimeExpression, values };
 }
 
-/** Files contain bytes; each is represented by one character. */
-function asBytes(text: string): string {
+/** Encodes a string as UTF-8 and returns one character per byte, which is how the file stores it. */
+function toByteString(text: string): string {
   return Buffer.from(text, "utf8").toString("latin1");
 }
 
-function parseTime({ timeText, isMoment }: Reading, nowMs: number): { timeS: number; timeUs: number } {
-  if (isMoment) {
+function parseTime({ timeText, isTimeExpression }: Reading, nowMs: number): { timeS: number; timeUs: number } {
+  if (isTimeExpression) {
     try {
-      return { timeS: parseMoment(timeText, { nowS: Math.floor(nowMs / 1_000) }), timeUs: 0 };
+      return { timeS: parseTimeExpression(timeText, { nowS: Math.floor(nowMs / 1_000) }), timeUs: 0 };
     } catch (error) {
       throw new RrdError(`ds time: ${timeText}: ${(error as Error).message}`);
     }
   }
-  if (timeText === "N") return split(nowMs / 1_000);
+  if (timeText === "N") return splitTime(nowMs / 1_000);
   const time = parseNumber(timeText, "error while parsing time in get_time_from_reading");
   if (!(Math.abs(time) < 2 ** 63)) return { timeS: MIN_TIME_S, timeUs: 0 };
-  return split(time < 0 ? nowMs / 1_000 + time : time);
+  return splitTime(time < 0 ? nowMs / 1_000 + time : time);
 }
 
-function split(time: number): { timeS: number; timeUs: number } {
+function splitTime(time: number): { timeS: number; timeUs: number } {
   const timeS = Math.floor(time);
-  // Truncated to microseconds, as exactly as a double allows.
+  // Truncate to microseconds, as precisely as a double allows.
   return { timeS, timeUs: Math.trunc((time - timeS) * 1e6) };
 }
 

@@ -1,6 +1,4 @@
-/** Describes system errors in the words of the C library, which scripts look for. */
-
-const WORDS: Readonly<Record<string, string>> = {
+const MESSAGES: Readonly<Record<string, string>> = {
   ENOENT: "No such file or directory",
   EACCES: "Permission denied",
   EPERM: "Operation not permitted",
@@ -15,7 +13,10 @@ const WORDS: Readonly<Record<string, string>> = {
   EDQUOT: "Disk quota exceeded",
 };
 
-export function systemFault(error: unknown): string {
+/**
+ * Describes a system error using the C library's wording, which scripts depend on. Other errors keep their own message.
+ */
+export function describeSystemError(error: unknown): string {
   const { code, message } = error as { code?: string; message?: string };
-  return WORDS[code ?? ""] ?? message ?? String(error);
+  return MESSAGES[code ?? ""] ?? message ?? String(error);
 }

@@ -1,13 +1,13 @@
 /** The definition of an RRD file: set when it is created, and changed only by tune. */
 
-/** Types of data sources. Typed arrays contain the index. */
+/** Data source types. Typed arrays store indexes into this list. */
 export const DS_TYPES = ["GAUGE", "COUNTER", "DERIVE", "ABSOLUTE", "DCOUNTER", "DDERIVE", "COMPUTE"] as const;
 export type DsType = (typeof DS_TYPES)[number];
 
-/** Consolidation functions that can be computed. Typed arrays contain the index. */
+/** Consolidation functions that this package can compute. Typed arrays store indexes into this list. */
 export const PLAIN_CFS = ["AVERAGE", "MIN", "MAX", "LAST"] as const;
 
-/** Functions of Holt-Winters forecasts, which can only be read. */
+/** Consolidation functions for Holt-Winters forecasts, which are supported for reading only. */
 export const FORECAST_CFS = ["HWPREDICT", "MHWPREDICT", "SEASONAL", "DEVSEASONAL", "DEVPREDICT", "FAILURES"] as const;
 
 export type Cf = (typeof PLAIN_CFS)[number] | (typeof FORECAST_CFS)[number];
@@ -18,9 +18,9 @@ export const DS_NAME_LENGTH_MAX = 19;
 export interface DataSource {
   readonly name: string;
   readonly type: DsType;
-  /** Maximum time between two updates, in seconds. After a longer silence, the time in between is unknown. */
+  /** Maximum time between updates, in seconds. Longer gaps are recorded as unknown. */
   readonly heartbeatS: number;
-  /** Limits of the rate; NaN: none. */
+  /** Lower and upper limits for the rate; NaN means no limit. */
   readonly min: number;
   readonly max: number;
 }
@@ -30,25 +30,28 @@ export interface RoundRobinArchive {
   readonly rowCount: number;
   /** Number of steps (primary data points) per row. */
   readonly pdpCount: number;
-  /** Share of a row that may be unknown. Not used for forecasts. */
+  /** Fraction of a row that may be unknown. Not used for forecasts. */
   readonly xff: number;
 }
 
 export interface RrdDefinition {
-  /** Seconds. */
+  /** Length of a step, in seconds. */
   readonly stepS: number;
   readonly dataSources: readonly DataSource[];
   readonly archives: readonly RoundRobinArchive[];
 }
 
+/** Whether the string is the name of a data source type. */
 export function isDsType(text: string): text is DsType {
   return (DS_TYPES as readonly string[]).includes(text);
 }
 
+/** Whether the string names a consolidation function that this package can compute: AVERAGE, MIN, MAX or LAST. */
 export function isPlainCf(text: string): text is (typeof PLAIN_CFS)[number] {
   return (PLAIN_CFS as readonly string[]).includes(text);
 }
 
+/** Whether the string names any consolidation function, including the forecast functions. */
 export function isCf(text: string): text is Cf {
   return isPlainCf(text) || (FORECAST_CFS as readonly string[]).includes(text);
 }

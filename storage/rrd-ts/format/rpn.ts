@@ -1,12 +1,12 @@
-/** Converts the formula of a computed data source to text. A node is an operation, a padding byte and a 16-bit operand. */
+/** A formula is a sequence of nodes, each consisting of an operation, a padding byte and a 16-bit operand. */
 
 const NODE_BYTES = 4;
-const NUMBER = 0;
-const VARIABLE = 1;
-const END = 32;
-const PREVIOUS_OF = 36;
+const OP_NUMBER = 0;
+const OP_VARIABLE = 1;
+const OP_END = 32;
+const OP_PREV_OTHER = 36;
 
-/** Names by number. */
+/** Operation names, indexed by opcode. */
 // biome-ignore format: a table of numbers is read in rows
 const OPERATIONS: readonly string[] = [
   "", "", "INF", "PREV", "NEGINF", "UNKN", "NOW", "TIME", "+", "%", "-", "*", "/", "SIN", "DUP", "EXC", "POP", "COS",
@@ -16,18 +16,21 @@ const OPERATIONS: readonly string[] = [
   "STEPWIDTH", "NEWDAY", "NEWWEEK", "NEWMONTH", "NEWYEAR", "SMIN", "SMAX", "STDEV", "PERCENT", "POW",
 ];
 
-/** @param names of the data sources, by position */
-export function formulaText(bytes: Uint8Array, names: readonly string[]): string {
+/**
+ * Converts the formula of a computed data source to a string.
+ * @param names the data source names, in file order
+ */
+export function formatFormula(bytes: Uint8Array, names: readonly string[]): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const words: string[] = [];
+  const tokens: string[] = [];
   for (let offset = 0; offset + NODE_BYTES <= bytes.length; offset += NODE_BYTES) {
     const operation = view.getUint8(offset);
     const operand = view.getInt16(offset + 2, true);
-    if (operation === END) break;
-    if (operation === NUMBER) words.push(String(operand));
-    else if (operation === VARIABLE) words.push(names[operand] ?? "?");
-    else if (operation === PREVIOUS_OF) words.push(`PREV(${names[operand] ?? "?"})`);
-    else words.push(OPERATIONS[operation] ?? "?");
+    if (operation === OP_END) break;
+    if (operation === OP_NUMBER) tokens.push(String(operand));
+    else if (operation === OP_VARIABLE) tokens.push(names[operand] ?? "?");
+    else if (operation === OP_PREV_OTHER) tokens.push(`PREV(${names[operand] ?? "?"})`);
+    else tokens.push(OPERATIONS[operation] ?? "?");
   }
-  return words.join(",");
+  return tokens.join(",");
 }

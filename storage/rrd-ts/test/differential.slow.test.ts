@@ -1,12 +1,12 @@
 /** Compares rrd-ts with the installed rrdtool: files and messages must be identical after every command. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Comparison } from "./support/compare.js";
-import { randomCase } from "./support/random-case.js";
+import { generateCase } from "./support/random-case.js";
 import { RRDTOOL } from "./support/rrdtool.js";
 
 const CASES = Number(process.env["RRD_CASES"] ?? 100);
 const UPDATES = 25;
-/** Shown in the name of each test; set RRD_SEED to repeat a run. */
+/** The random seed, which appears in each test name. Set RRD_SEED to reproduce a run. */
 const SEED = Number(process.env["RRD_SEED"] ?? Math.floor(Math.random() * 1e9));
 
 const suite = RRDTOOL === undefined ? describe.skip : describe;
@@ -15,9 +15,12 @@ suite(`compared with rrdtool${RRDTOOL === undefined ? " (rrdtool is not installe
   beforeAll(() => {
     comparison = new Comparison();
   });
-  afterAll(() => comparison.end());
+  afterAll(() => comparison.close());
 
-  test.each(Array.from({ length: CASES }, (_, i) => SEED + i))("random case, RRD_SEED=%d", async (seed) => {
-    expect(await comparison.runCase(randomCase(seed, UPDATES))).toBeUndefined();
-  });
+  test.each(Array.from({ length: CASES }, (_, i) => SEED + i))(
+    "matches rrdtool on a random case (RRD_SEED=%d)",
+    async (seed) => {
+      expect(await comparison.runCase(generateCase(seed, UPDATES))).toBeUndefined();
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** Invalid and rare command lines give the same messages and files as with rrdtool. */
+/** Tests that invalid and unusual command lines produce the same messages and files as in rrdtool. */
 import { existsSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { Comparison } from "./support/compare.js";
@@ -82,7 +82,7 @@ const CREATE = [
   `DS:a:ABSOLUTE:120:0.123:1e23 RRA:MIN:0:2:3 RRA:MAX:0.99:3:2 RRA:LAST:0.5:1:1`,
 ];
 
-/** Arguments of `update`, for a file with a GAUGE a and a COUNTER b. */
+/** Arguments to `update`, for a file with a GAUGE named a and a COUNTER named b. */
 const UPDATE = [
   "x.rrd",
   "x.rrd 999999975",
@@ -146,7 +146,7 @@ const UPDATE = [
   "x.rrd 1000000500:a:-12x 1000000515:7:7",
 ];
 
-/** Arguments after `fetch x.rrd`, for the same file after two updates. */
+/** Arguments after `fetch x.rrd`. The file is the one used for UPDATE, after two updates. */
 const FETCH = [
   "FOO",
   "average",
@@ -227,79 +227,79 @@ suite(`same messages as rrdtool${RRDTOOL === undefined ? " (rrdtool is not insta
   beforeAll(() => {
     comparison = new Comparison();
   });
-  afterAll(() => comparison.end());
+  afterAll(() => comparison.close());
 
-  const same = async (line: string, files?: readonly string[]) =>
+  const expectSame = async (line: string, files?: readonly string[]) =>
     expect(await comparison.run(line, files)).toBeUndefined();
 
   describe("create", () => {
-    test.each(CREATE)("%s", async (words) => {
-      await same(`create x.rrd --start ${START} ${DS} ${RRA}`);
-      await same(`create x.rrd --start ${START} ${words}`);
+    test.each(CREATE)("matches rrdtool for %s", async (words) => {
+      await expectSame(`create x.rrd --start ${START} ${DS} ${RRA}`);
+      await expectSame(`create x.rrd --start ${START} ${words}`);
     });
 
-    test("--no-overwrite does not change the file", async () => {
-      await same(`create x.rrd --start ${START} ${DS} ${RRA}`);
-      await same(`create x.rrd --no-overwrite ${DS} ${RRA} ${RRA}`);
-      await same(`create x.rrd -O ${DS} ${RRA} ${RRA}`);
+    test("--no-overwrite leaves an existing file unchanged", async () => {
+      await expectSame(`create x.rrd --start ${START} ${DS} ${RRA}`);
+      await expectSame(`create x.rrd --no-overwrite ${DS} ${RRA} ${RRA}`);
+      await expectSame(`create x.rrd -O ${DS} ${RRA} ${RRA}`);
     });
   });
 
   describe("update", () => {
-    beforeEach(() => same(`create x.rrd --start ${START} --step 15 ${DS} DS:b:COUNTER:120:U:U ${RRA}`));
-    test.each(UPDATE)("%s", (words) => same(`update ${words}`));
+    beforeEach(() => expectSame(`create x.rrd --start ${START} --step 15 ${DS} DS:b:COUNTER:120:U:U ${RRA}`));
+    test.each(UPDATE)("matches rrdtool for %s", (words) => expectSame(`update ${words}`));
   });
 
-  describe("counters that do not change", () => {
-    beforeEach(() => same(`create x.rrd --start ${START} --step 15 DS:a:DERIVE:120:U:U ${RRA}`));
+  describe("constant counters", () => {
+    beforeEach(() => expectSame(`create x.rrd --start ${START} --step 15 DS:a:DERIVE:120:U:U ${RRA}`));
     test.each(["-5 -5 -5", "5 5 5", "0 -0 0", "-0 -0 -0", "-12345678901234567 -12345678901234567"])(
-      "%s",
+      "matches rrdtool for %s",
       async (readings) => {
         for (const [i, reading] of readings.split(" ").entries())
-          await same(`update x.rrd ${START + 10 * (i + 1)}:${reading}`);
+          await expectSame(`update x.rrd ${START + 10 * (i + 1)}:${reading}`);
       },
     );
   });
 
   describe("fetch", () => {
     beforeEach(async () => {
-      await same(`create x.rrd --start ${START} --step 15 ${DS} DS:b:COUNTER:120:U:U ${RRA} RRA:MIN:0.5:3:4`);
-      await same(`update x.rrd ${START + 15}:1.5:100 ${START + 47}:2.5:200`);
+      await expectSame(`create x.rrd --start ${START} --step 15 ${DS} DS:b:COUNTER:120:U:U ${RRA} RRA:MIN:0.5:3:4`);
+      await expectSame(`update x.rrd ${START + 15}:1.5:100 ${START + 47}:2.5:200`);
     });
-    test.each(FETCH)("%s", (words) => same(`fetch x.rrd ${words}`));
+    test.each(FETCH)("matches rrdtool for %s", (words) => expectSame(`fetch x.rrd ${words}`));
   });
 
   describe("tune", () => {
     beforeEach(async () => {
-      await same(`create x.rrd --start ${START} --step 15 ${DS} DS:b:DERIVE:120:U:U ${RRA}`);
-      await same(`update x.rrd ${START + 15}:1.23456789012:12345678901`);
+      await expectSame(`create x.rrd --start ${START} --step 15 ${DS} DS:b:DERIVE:120:U:U ${RRA}`);
+      await expectSame(`update x.rrd ${START + 15}:1.23456789012:12345678901`);
     });
-    test.each(TUNE)("%s", async (words) => {
-      await same(`tune x.rrd ${words}`);
-      await same("info x.rrd");
+    test.each(TUNE)("matches rrdtool for %s", async (words) => {
+      await expectSame(`tune x.rrd ${words}`);
+      await expectSame("info x.rrd");
     });
   });
 
   describe("resize", () => {
     test.each(RESIZE.flatMap((words) => [0, 3, 9, 14].map((updates) => [words, updates] as const)))(
-      "%s after %d updates",
+      "matches rrdtool for %s after %d updates",
       async (words, updates) => {
-        await same(
+        await expectSame(
           `create x.rrd --start ${START} --step 15 ${DS} DS:b:GAUGE:120:0:9 RRA:AVERAGE:0.5:1:8 RRA:MAX:0.5:2:4`,
         );
-        for (let i = 1; i <= updates; i++) await same(`update x.rrd ${START + 13 * i}:${i}:${i % 3}`);
-        await same(`resize x.rrd ${words}`);
-        await same(`resize x.rrd ${words}`, [
+        for (let i = 1; i <= updates; i++) await expectSame(`update x.rrd ${START + 13 * i}:${i}:${i % 3}`);
+        await expectSame(`resize x.rrd ${words}`);
+        await expectSame(`resize x.rrd ${words}`, [
           "x.rrd",
-          ...(existsSync(comparison.paths("resize.rrd")[1]) ? ["resize.rrd"] : []),
+          ...(existsSync(comparison.getPaths("resize.rrd")[1]) ? ["resize.rrd"] : []),
         ]);
       },
     );
   });
 
   describe("other commands", () => {
-    beforeEach(() => same(`create x.rrd --start ${START} --step 15 ${DS} ${RRA} RRA:MIN:0.5:3:4`));
-    afterEach(() => same("last x.rrd"));
+    beforeEach(() => expectSame(`create x.rrd --start ${START} --step 15 ${DS} ${RRA} RRA:MIN:0.5:3:4`));
+    afterEach(() => expectSame("last x.rrd"));
     test.each([
       "last nofile.rrd",
       "first nofile.rrd",
@@ -322,6 +322,6 @@ suite(`same messages as rrdtool${RRDTOOL === undefined ? " (rrdtool is not insta
       'last "x.rrd"',
       "last 'x.rrd'",
       'last "x.rrd',
-    ])("%s", (line) => same(line));
+    ])("matches rrdtool for %s", (line) => expectSame(line));
   });
 });

@@ -1,4 +1,4 @@
-/** Parses durations in arguments of commands: "300", "5m", "1h" ... */
+/** Parses durations in command arguments, such as "300", "5m" or "1h". */
 import { RrdError } from "../rrd-error.js";
 
 const UNIT_S: Readonly<Record<string, number>> = {
@@ -7,14 +7,15 @@ const UNIT_S: Readonly<Record<string, number>> = {
   h: 3_600,
   d: 86_400,
   w: 604_800,
-  /** A month has 31 days and a year 366, so that nothing requested is missing. */
+  /** A month counts as 31 days and a year as 366, so that the requested period is always fully covered. */
   M: 31 * 86_400,
   y: 366 * 86_400,
 };
 
 /**
- * @param unitS seconds per unit; a number without a suffix counts units, and a duration must be a multiple of the unit
- * @returns the number of units
+ * Parses a number or a duration and converts it to a number of units.
+ * @param unitS seconds per unit; a number without a suffix is already in units, and a duration must be a multiple of
+ *   the unit
  * @throws RrdError
  */
 export function parseCount(text: string, unitS: number): number {
@@ -30,7 +31,7 @@ export function parseCount(text: string, unitS: number): number {
   return checkSize((count * factor) / unitS);
 }
 
-/** No disk could hold the file of a larger size. */
+/** Rejects counts that would make the file too large for any disk. */
 function checkSize(count: number): number {
   if (count > 2 ** 32) throw new RrdError(`value is ${count}, expected at most 2^32`);
   return count;

@@ -1,4 +1,4 @@
-/** Parses the options of commands, which can be anywhere among the arguments, in short or long form. */
+/** Parses command options, which can appear anywhere among the arguments, in short or long form. */
 import { RrdError } from "../rrd-error.js";
 
 export interface OptionRule {
@@ -6,68 +6,73 @@ export interface OptionRule {
   readonly takesValue: boolean;
 }
 
-/** By long name. */
+/** Option rules, keyed by long name. */
 export type OptionRules = Readonly<Record<string, OptionRule>>;
 
-interface GivenOption {
+interface ParsedOption {
   readonly name: string;
-  /** "" for an option without value. */
+  /** The option's value, or "" if it takes none. */
   readonly value: string;
 }
 
 export interface Arguments {
   readonly operands: readonly string[];
-  /** In the order given. */
-  readonly options: readonly GivenOption[];
+  /** The options in the order given. */
+  readonly options: readonly ParsedOption[];
 }
 
-/** @param words of the command line after the command's name @throws RrdError */
-export function parseOptions(words: readonly string[], rules: OptionRules): Arguments {
+/**
+ * Separates a command's options from its operands.
+ * @param args the arguments after the command name
+ * @throws RrdError
+ */
+export function parseOptions(args: readonly string[], rules: OptionRules): Arguments {
   const operands: string[] = [];
-  const options: GivenOption[] = [];
-  for (let i = 0; i < words.length; i++) {
-    const word = words[i] as string;
-    if (word === "--") {
-      operands.push(...words.slice(i + 1));
+  const options: ParsedOption[] = [];
+  for (let i = 0; i < args.length; i++) {
+    const arg = args[i] as string;
+    if (arg === "--") {
+      operands.push(...args.slice(i + 1));
       break;
     }
-    if (word.startsWith("--")) {
-      const at = word.indexOf("=");
-      const name = at < 0 ? word.slice(2) : word.slice(2, at);
+    if (arg.startsWith("--")) {
+      const position = arg.indexOf("=");
+      const name = position < 0 ? arg.slice(2) : arg.slice(2, position);
       const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
       if (rule === undefined) throw new RrdError(`invalid option -- '${name}'`);
-      let value = at < 0 ? "" : word.slice(at + 1);
-      if (rule.takesValue && at < 0) {
-        const next = words[++i];
+      let value = position < 0 ? "" : arg.slice(position + 1);
+      if (rule.takesValue && position < 0) {
+        const next = args[++i];
         if (next === undefined) throw new RrdError(`option requires argument -- '${name}'`);
         value = next;
       }
       options.push({ name, value });
-    } else if (word.startsWith("-") && word.length > 1) {
-      i += parseCluster(word, words[i + 1], rules, options);
-    } else operands.push(word);
+    } else if (arg.startsWith("-") && arg.length > 1) {
+      i += parseShortOptions(arg, args[i + 1], rules, options);
+    } else operands.push(arg);
   }
   if (options.some(({ name }) => name === "daemon")) {
-    throw new RrdError("--daemon is not supported: expected a file that is reached directly");
+    throw new RrdError("--daemon is not supported: files must be accessed directly");
   }
   return { operands, options };
 }
 
 /**
- * Parses short options in one word. The last may have its value in the word or after it.
- * @returns number of further words used
+ * Parses a group of short options in one argument. The last option may take its value from the same argument or the
+ * next.
+ * @returns the number of additional arguments consumed
  */
-function parseCluster(word: string, next: string | undefined, rules: OptionRules, options: GivenOption[]): number {
-  for (let at = 1; at < word.length; at++) {
-    const letter = word[at] as string;
-    const found = Object.entries(rules).find(([, { short }]) => short === letter);
-    if (found === undefined) throw new RrdError(`invalid option -- '${letter}'`);
-    const [name, { takesValue }] = found;
+function parseShortOptions(arg: string, next: string | undefined, rules: OptionRules, options: ParsedOption[]): number {
+  for (let position = 1; position < arg.length; position++) {
+    const letter = arg[position] as string;
+    const entry = Object.entries(rules).find(([, { short }]) => short === letter);
+    if (entry === undefined) throw new RrdError(`invalid option -- '${letter}'`);
+    const [name, { takesValue }] = entry;
     if (!takesValue) {
       options.push({ name, value: "" });
       continue;
     }
-    const rest = word.slice(at + 1);
+    const rest = arg.slice(position + 1);
     if (rest !== "") options.push({ name, value: rest });
     else if (next === undefined) throw new RrdError(`option requires an argument -- '${letter}'`);
     else options.push({ name, value: next });
@@ -76,7 +81,7 @@ function parseCluster(word: string, next: string | undefined, rules: OptionRules
   return 0;
 }
 
-/** @returns the value given last; undefined if the option is absent */
-export function lastValue({ options }: Arguments, name: string): string | undefined {
+/** Returns the last value given for an option; undefined if the option is absent. */
+export function getOption({ options }: Arguments, name: string): string | undefined {
   return options.findLast((option) => option.name === name)?.value;
 }

@@ -1,15 +1,17 @@
-/** Alerting is stopped and started again while the rest of a collector keeps running. */
+/** Tests stopping and restarting alerting while the rest of the collector keeps running. */
 import { expect, test } from "vitest";
 import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { startSite } from "./emulated-site.js";
 
-const STOPPED = "triggers are not evaluated: alerting is stopped";
+const STOPPED = "triggers are not being evaluated: alerting is stopped";
 const SILENCE = { hosts: ["nosuch"], forMs: 60 * MINUTE_MS, why: "test", isConfirmed: true };
 
-const alwaysFiring = (name: string) => ({ name, when: "count(cpu_num) > 0", severity: "critical" });
+const createFiringTrigger = (name: string) => ({ name, when: "count(cpu_num) > 0", severity: "critical" });
 
-test("alerting stops and restarts repeatedly, keeps its state, and notifies only once", async () => {
-  const { alerting, samples, health, clock, notifications } = await startSite({ triggers: [alwaysFiring("always")] });
+test("alerting keeps its state across repeated restarts and notifies only once", async () => {
+  const { alerting, samples, health, clock, notifications } = await startSite({
+    triggers: [createFiringTrigger("always")],
+  });
   const findAlert = () => alerting.current.alerts().find(({ trigger }) => trigger === "always");
   const countNotifications = () => notifications.filter((text) => text.includes('"always"')).length;
   await clock.advance(MINUTE_MS);
@@ -29,7 +31,7 @@ test("alerting stops and restarts repeatedly, keeps its state, and notifies only
 
     await alerting.start();
     await clock.advance(MINUTE_MS);
-    // Without frames, a minute has only three evaluations.
+    // Without frames, there are only three evaluations per minute.
     expect(alerting.current.health().evaluations).toBeGreaterThan(10);
     expect(health.self.health().ready).toBe(true);
     expect(findAlert()).toMatchObject({ state: "firing", activeAtMs });
@@ -42,15 +44,15 @@ test("a trigger that is added while alerting is stopped fires only after the nex
   const { alerting, clock, notifications, reload } = await startSite();
   const isNotified = () => notifications.some((text) => text.includes('"added"'));
   await alerting.stop();
-  await reload({ triggers: [alwaysFiring("added")] });
+  await reload({ triggers: [createFiringTrigger("added")] });
   await clock.advance(MINUTE_MS);
-  expect([alerting.fault, isNotified()]).toEqual([STOPPED, false]);
+  expect([alerting.problem, isNotified()]).toEqual([STOPPED, false]);
   await alerting.start();
   await clock.advance(MINUTE_MS);
-  expect([alerting.fault, isNotified()]).toEqual(["", true]);
+  expect([alerting.problem, isNotified()]).toEqual(["", true]);
 });
 
-test("queries see the alerts of a restarted alerting, and recorded series only while it runs", async () => {
+test("recording rules pause while alerting is stopped, and alerts can be queried once alerting restarts", async () => {
   const groups = [{ name: "totals", rules: [{ record: "lab:cores", expr: "sum(cpu_num)" }] }];
   const { alerting, samples, clock, reload } = await startSite({ groups });
   const listRecentRecordings = () => {
@@ -70,7 +72,7 @@ test("queries see the alerts of a restarted alerting, and recorded series only w
   await alerting.stop();
   await clock.advance(7 * MINUTE_MS);
   expect(listRecentRecordings()).toHaveLength(0);
-  await reload({ groups, triggers: [alwaysFiring("added")] });
+  await reload({ groups, triggers: [createFiringTrigger("added")] });
   await alerting.start();
   await clock.advance(2 * MINUTE_MS);
   expect([listRecentRecordings().length, countAlertSeries()]).toEqual([1, 1]);

@@ -1,11 +1,11 @@
-/** A whole collector in the test's process, with an emulated cluster, a virtual clock and a configuration file. */
+/** Runs a full collector in the test process, with an emulated cluster, a virtual clock and a configuration file. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { composeCollector } from "../../../app/collector/composition.js";
 import { createContext } from "../../../app/collector/context.js";
-import { reloader } from "../../../app/collector/reload.js";
+import { createReloader } from "../../../app/collector/reload.js";
 import { loadCollectorConfiguration } from "../../../app/config/configuration.js";
 import { startAll, stopAll } from "../../../core/base/component.js";
 import { createLogger } from "../../../core/base/log.js";
@@ -15,7 +15,7 @@ import { VirtualClock } from "../../support/virtual-clock.js";
 
 const ANY_PORT = "127.0.0.1:0";
 
-/** The settings that every configuration of the site starts from. */
+/** Settings included in every configuration of the emulated site. */
 export const BASE_SETTINGS = {
   sources: [{ name: "lab", type: "emulated", cluster: "lab", hosts: 8 }],
   serve: { dump: ANY_PORT, query: ANY_PORT, control: ANY_PORT },
@@ -23,13 +23,13 @@ export const BASE_SETTINGS = {
 
 /**
  * Starts a collector, which is stopped when the test ends.
- * @param settings top-level keys of the configuration, in addition to BASE_SETTINGS
- * @param listenPort overrides the port in `viewer.listen`, as the option --listen does
+ * @param settings top-level configuration keys to add to BASE_SETTINGS
+ * @param listenPort overrides the port in `viewer.listen`, like the --listen option
  */
 export async function startSite(settings: object = {}, listenPort?: number) {
   const stateDir = mkdtempSync(join(tmpdir(), "grate-site-"));
   const file = join(stateDir, "grate.yaml");
-  const writeSettings = (more: object) => writeFileSync(file, JSON.stringify({ ...BASE_SETTINGS, ...more }));
+  const writeSettings = (overrides: object) => writeFileSync(file, JSON.stringify({ ...BASE_SETTINGS, ...overrides }));
   writeSettings(settings);
   const loaded = loadCollectorConfiguration(file);
   const { viewer } = loaded.config;
@@ -66,9 +66,9 @@ export async function startSite(settings: object = {}, listenPort?: number) {
     rmSync(stateDir, { recursive: true });
   });
   await startAll(composition.components);
-  const reloadFile = reloader(context, composition);
-  const reload = (more: object) => {
-    writeSettings(more);
+  const reloadFile = createReloader(context, composition);
+  const reload = (overrides: object) => {
+    writeSettings(overrides);
     return reloadFile();
   };
   return { ...composition, live: context.live, clock, logLines, notifications, reload };

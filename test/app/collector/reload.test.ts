@@ -1,4 +1,4 @@
-/** How a reload replaces running sources and triggers. */
+/** Tests how a reload replaces running sources and triggers. */
 import { describe, expect, test } from "vitest";
 import { SourceSet } from "../../../app/collector/sources/source-set.js";
 import { TriggerHost } from "../../../app/collector/trigger-host.js";
@@ -11,7 +11,7 @@ import type { TriggerEngine } from "../../../triggers/engine/engine.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 describe("sources", () => {
-  function configs(...texts: readonly string[]): SourceConfig[] {
+  function createConfigs(...texts: readonly string[]): SourceConfig[] {
     return sourcesSchema.parse(
       texts.map((text) => {
         const [name, port] = text.split(":");
@@ -20,15 +20,18 @@ describe("sources", () => {
     );
   }
 
-  /** @param taken ports on which no source can start */
-  function setUp(taken: readonly number[], ...texts: readonly string[]) {
+  /**
+   * Creates a set of fake sources that log their starts and stops.
+   * @param busyPorts ports on which no source can start
+   */
+  function setUp(busyPorts: readonly number[], ...texts: readonly string[]) {
     const log: string[] = [];
     const create = (config: SourceConfig): Source => {
       const port = config.type === "ganglia-xml" ? (config.address[0]?.port ?? 0) : 0;
       const id = `${config.name}:${port}`;
       return {
         async start() {
-          if (taken.includes(port)) throw new Error(`port ${port} is taken`);
+          if (busyPorts.includes(port)) throw new Error(`port ${port} is taken`);
           log.push(`+${id}`);
         },
         async stop() {
@@ -49,92 +52,96 @@ describe("sources", () => {
       };
     };
     const clock = new VirtualClock();
-    return { set: new SourceSet({ configs: configs(...texts), create, clock, logger: silentLogger }), log, clock };
+    return {
+      set: new SourceSet({ configs: createConfigs(...texts), create, clock, logger: silentLogger }),
+      log,
+      clock,
+    };
   }
 
-  const shown = (set: SourceSet) =>
+  const formatHealth = (set: SourceSet) =>
     set.health().map(({ name, state, message }) => `${name} ${state} ${message}`.trim());
 
-  test("start and stop together", async () => {
+  test("starts and stops all sources together", async () => {
     const { set, log } = setUp([], "a:1", "b:2");
     await set.start();
     await set.stop();
     expect(log).toEqual(["+a:1", "+b:2", "-a:1", "-b:2"]);
   });
 
-  test("if one cannot start, all are stopped, and the error is passed on", async () => {
+  test("stops all sources and rethrows the error when one fails to start", async () => {
     const { set, log } = setUp([2], "a:1", "b:2", "c:3");
     await expect(set.start()).rejects.toThrow("port 2 is taken");
     expect(log).toEqual(["+a:1", "-a:1", "-b:2"]);
   });
 
-  test("only changed sources are replaced", async () => {
+  test("replaces only the sources that changed", async () => {
     const { set, log } = setUp([], "a:1", "b:2", "c:3");
     await set.start();
     log.length = 0;
-    expect(await set.replace(configs("d:4", "c:3", "b:5"))).toEqual([
+    expect(await set.replace(createConfigs("d:4", "c:3", "b:5"))).toEqual([
       "source a removed",
       "source d added",
-      "source b started again",
+      "source b restarted",
     ]);
     expect(log).toEqual(["-a:1", "-b:2", "+d:4", "+b:5"]);
-    expect(shown(set)).toEqual(["d ok", "c ok", "b ok"]);
+    expect(formatHealth(set)).toEqual(["d ok", "c ok", "b ok"]);
   });
 
-  test("the same configuration changes nothing", async () => {
+  test("keeps the sources running when the configuration is unchanged", async () => {
     const { set, log } = setUp([], "a:1");
     await set.start();
     log.length = 0;
-    expect([await set.replace(configs("a:1")), log]).toEqual([[], []]);
+    expect([await set.replace(createConfigs("a:1")), log]).toEqual([[], []]);
   });
 
-  test("a new source that cannot start is reported, and tried again at the next reload", async () => {
-    const taken = [9];
-    const { set } = setUp(taken, "a:1");
+  test("reports a new source that fails to start, and retries it on the next reload", async () => {
+    const busyPorts = [9];
+    const { set } = setUp(busyPorts, "a:1");
     await set.start();
-    await set.replace(configs("a:1", "b:9"));
-    expect(shown(set)).toEqual(["a ok", "b failing port 9 is taken"]);
-    taken.length = 0;
-    expect(await set.replace(configs("a:1", "b:9"))).toEqual(["source b started again"]);
-    expect(shown(set)).toEqual(["a ok", "b ok"]);
+    await set.replace(createConfigs("a:1", "b:9"));
+    expect(formatHealth(set)).toEqual(["a ok", "b failing port 9 is taken"]);
+    busyPorts.length = 0;
+    expect(await set.replace(createConfigs("a:1", "b:9"))).toEqual(["source b restarted"]);
+    expect(formatHealth(set)).toEqual(["a ok", "b ok"]);
   });
 
-  test("a new source that cannot start is tried again every minute until it works", async () => {
-    const taken = [9];
-    const { set, log, clock } = setUp(taken, "a:1");
+  test("retries a new source every minute until it starts", async () => {
+    const busyPorts = [9];
+    const { set, log, clock } = setUp(busyPorts, "a:1");
     await set.start();
-    await set.replace(configs("a:1", "b:9"));
+    await set.replace(createConfigs("a:1", "b:9"));
     log.length = 0;
     await clock.advance(180_000);
-    expect([shown(set), log]).toEqual([
+    expect([formatHealth(set), log]).toEqual([
       ["a ok", "b failing port 9 is taken"],
       ["-b:9", "-b:9", "-b:9"],
     ]);
-    taken.length = 0;
+    busyPorts.length = 0;
     await clock.advance(60_000);
-    expect([shown(set), log.at(-1)]).toEqual([["a ok", "b ok"], "+b:9"]);
+    expect([formatHealth(set), log.at(-1)]).toEqual([["a ok", "b ok"], "+b:9"]);
     expect(clock.pendingTimers).toBe(0);
     await set.stop();
     expect(log.slice(-2)).toEqual(["-a:1", "-b:9"]);
   });
 
-  test("a source is not tried again after a stop or after its removal", async () => {
+  test("does not retry a source after shutdown or after the source is removed", async () => {
     const { set, log, clock } = setUp([9], "a:1");
     await set.start();
-    await set.replace(configs("a:1", "b:9"));
-    await set.replace(configs("a:1"));
+    await set.replace(createConfigs("a:1", "b:9"));
+    await set.replace(createConfigs("a:1"));
     expect(clock.pendingTimers).toBe(0);
-    await set.replace(configs("a:1", "b:9"));
+    await set.replace(createConfigs("a:1", "b:9"));
     await set.stop();
     log.length = 0;
     await clock.advance(600_000);
     expect([log, clock.pendingTimers]).toEqual([[], 0]);
   });
 
-  test("a stop during a reload leaves nothing running", async () => {
+  test("shutdown during a reload leaves no source running", async () => {
     const { set, log } = setUp([], "a:1");
     await set.start();
-    const replaced = set.replace(configs("b:2", "c:3"));
+    const replaced = set.replace(createConfigs("b:2", "c:3"));
     const stopped = set.stop();
     await Promise.all([replaced, stopped]);
     const running = log.reduce((names, line) => {
@@ -147,11 +154,12 @@ describe("sources", () => {
 });
 
 describe("triggers", () => {
-  const config = (name: string) => ({ receivers: {}, commands: {}, triggers: [{ name }] }) as unknown as TriggersConfig;
+  const createTriggersConfig = (name: string) =>
+    ({ receivers: {}, commands: {}, triggers: [{ name }] }) as unknown as TriggersConfig;
 
   function setUp(bad: readonly string[] = []) {
     const log: string[] = [];
-    const made: Alerting[] = [];
+    const engines: Alerting[] = [];
     const create = ({ triggers }: TriggersConfig) => {
       const name = triggers[0]?.name ?? "";
       const alerting: Pick<Alerting, "start" | "stop"> & { readonly engine: Pick<TriggerEngine, "evaluate"> } = {
@@ -164,75 +172,79 @@ describe("triggers", () => {
         },
         engine: { evaluate: () => void log.push(`${name} evaluates`) },
       };
-      made.push(alerting as Alerting);
+      engines.push(alerting as Alerting);
       return alerting as Alerting;
     };
-    return { host: new TriggerHost({ config: config("old"), create, logger: silentLogger }), log, made };
+    return {
+      host: new TriggerHost({ config: createTriggersConfig("old"), create, logger: silentLogger }),
+      log,
+      made: engines,
+    };
   }
 
   test("the new engine starts after the old one has stopped, and evaluates the current data", async () => {
-    const { host, log, made } = setUp();
+    const { host, log, made: engines } = setUp();
     await host.start();
-    expect(host.current).toBe(made[0]);
-    await host.replace(config("new"));
-    expect(host.current).toBe(made[1]);
+    expect(host.current).toBe(engines[0]);
+    await host.replace(createTriggersConfig("new"));
+    expect(host.current).toBe(engines[1]);
     expect(log).toEqual(["+old", "-old", "+new", "new evaluates"]);
-    expect(host.fault).toBe("");
+    expect(host.problem).toBe("");
   });
 
-  test("an engine that cannot start is reported until the next one works", async () => {
+  test("keeps reporting an engine startup failure until the engine starts successfully", async () => {
     const { host } = setUp(["new"]);
     await host.start();
-    await host.replace(config("new"));
-    expect(host.fault).toBe("triggers are not evaluated: the journal cannot be read");
-    await host.replace(config("newer"));
-    expect(host.fault).toBe("");
+    await host.replace(createTriggersConfig("new"));
+    expect(host.problem).toBe("triggers are not being evaluated: the journal cannot be read");
+    await host.replace(createTriggersConfig("newer"));
+    expect(host.problem).toBe("");
   });
 
-  test("each start after a stop creates a new engine, and repeated calls change nothing", async () => {
-    const { host, log, made } = setUp();
+  test("creates a new engine on each restart and ignores redundant calls", async () => {
+    const { host, log, made: engines } = setUp();
     await host.start();
     await host.start();
     await host.stop();
-    expect(host.fault).toBe("triggers are not evaluated: alerting is stopped");
+    expect(host.problem).toBe("triggers are not being evaluated: alerting is stopped");
     await host.start();
-    expect([log, made.length, host.fault]).toEqual([["+old", "-old", "+old", "old evaluates"], 2, ""]);
+    expect([log, engines.length, host.problem]).toEqual([["+old", "-old", "+old", "old evaluates"], 2, ""]);
   });
 
-  test("a reload while stopped starts nothing, and the next start uses its configuration", async () => {
+  test("a reload does not start a stopped engine, but the new configuration applies on the next start", async () => {
     const { host, log } = setUp();
     await host.start();
     await host.stop();
-    await host.replace(config("new"));
+    await host.replace(createTriggersConfig("new"));
     expect(log).not.toContain("+new");
     await host.start();
     expect(log.slice(-2)).toEqual(["+new", "new evaluates"]);
   });
 
-  test("a start that fails rejects, is reported, and can be repeated", async () => {
+  test("rejects and reports the error when startup fails, and allows a retry", async () => {
     const bad: string[] = [];
     const { host } = setUp(bad);
     await host.start();
     await host.stop();
     bad.push("old");
     await expect(host.start()).rejects.toThrow("the journal cannot be read");
-    expect(host.fault).toBe("triggers are not evaluated: the journal cannot be read");
+    expect(host.problem).toBe("triggers are not being evaluated: the journal cannot be read");
     bad.length = 0;
     await host.start();
-    expect(host.fault).toBe("");
+    expect(host.problem).toBe("");
   });
 
-  test("a start during a stop waits for the old engine", async () => {
+  test("waits for the old engine to stop before starting a new one", async () => {
     const { host, log } = setUp();
     await host.start();
     await Promise.all([host.stop(), host.start()]);
     expect([log, host.isStopped]).toEqual([["+old", "-old", "+old", "old evaluates"], false]);
   });
 
-  test("after a stop during a reload, no new engine starts", async () => {
+  test("does not start a new engine when stopped during a reload", async () => {
     const { host, log } = setUp();
     await host.start();
-    const replaced = host.replace(config("new"));
+    const replaced = host.replace(createTriggersConfig("new"));
     await host.stop();
     await replaced;
     expect(log).not.toContain("+new");

@@ -1,4 +1,4 @@
-/** How the configuration is processed beyond its schema. */
+/** Tests configuration processing beyond schema validation. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,14 +15,16 @@ function load(text: string) {
   return loadConfiguration(file).config;
 }
 
-describe("paths of certificates are relative to the configuration file's directory, absolute ones stay", () => {
-  const written = "{ cert: tls/a.pem, key: /etc/a.key, ca: tls/ca.pem }";
-  const read = { cert: join(folder, "tls/a.pem"), key: "/etc/a.key", ca: join(folder, "tls/ca.pem") };
+describe("relative certificate paths are resolved against the configuration file's directory", () => {
+  const tlsYaml = "{ cert: tls/a.pem, key: /etc/a.key, ca: tls/ca.pem }";
+  const expectedTls = { cert: join(folder, "tls/a.pem"), key: "/etc/a.key", ca: join(folder, "tls/ca.pem") };
 
-  it("of what is served", () => expect(load(`serve: { tls: ${written} }`).serve.tls).toEqual(read));
-  it("of the viewer", () => expect(load(`viewer: { tls: ${written} }`).viewer.tls).toEqual(read));
-  it("of a source", () => {
-    const { sources } = load(`sources: [{ name: a, type: ganglia-xml, address: "h:1", tls: ${written} }]`);
-    expect(sources).toMatchObject([{ tls: read }]);
+  it("resolves the paths in serve.tls", () =>
+    expect(load(`serve: { tls: ${tlsYaml} }`).serve.tls).toEqual(expectedTls));
+  it("resolves the paths in viewer.tls", () =>
+    expect(load(`viewer: { tls: ${tlsYaml} }`).viewer.tls).toEqual(expectedTls));
+  it("resolves the paths in a source's TLS settings", () => {
+    const { sources } = load(`sources: [{ name: a, type: ganglia-xml, address: "h:1", tls: ${tlsYaml} }]`);
+    expect(sources).toMatchObject([{ tls: expectedTls }]);
   });
 });

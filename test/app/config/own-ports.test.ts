@@ -1,81 +1,88 @@
-/** Sources must not be ports of the collector itself, which would read its own output. */
+/** A source must not point at one of the collector's own ports, or the collector would read its own output. */
 import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../../app/config/configuration.js";
-import { ownAddresses, ownPortFaults } from "../../../app/config/own-ports.js";
+import { findOwnPortProblems, listOwnAddresses } from "../../../app/config/own-ports.js";
 import { collectorSchema } from "../../../collector/config.js";
 import type { ConfigError } from "../../../core/base/errors.js";
 import { sourcesSchema } from "../../../sensors/config.js";
 
-const OWN = ["head", "127.0.0.1", "::1", "10.0.0.5", "fd00::5"];
+const THIS_MACHINE = ["head", "127.0.0.1", "::1", "10.0.0.5", "fd00::5"];
 
-function faults(address: string | readonly string[], serve: object = {}) {
+function findProblems(address: string | readonly string[], serve: object = {}) {
   const sources = sourcesSchema.parse([{ name: "s", type: "ganglia-xml", address }]);
-  return ownPortFaults({ sources, serve: collectorSchema.parse({ serve }).serve }, OWN);
+  return findOwnPortProblems({ sources, serve: collectorSchema.parse({ serve }).serve }, THIS_MACHINE);
 }
 
-describe("a source is rejected", () => {
+describe("rejects a source", () => {
   test.each<[string, string, object, string]>([
-    ["at the dump port", "127.0.0.1:8661", {}, "dump"],
-    ["at the query port", "127.0.0.1:8662", {}, "query"],
-    ["at the control port", "127.0.0.1:8663", {}, "control"],
-    ["by name", "localhost:8661", {}, "dump"],
-    ["by 0.0.0.0, which means loopback on Linux", "0.0.0.0:8661", {}, "dump"],
-    ["on an address of an interface", "10.0.0.5:8661", { dump: "10.0.0.5:8661" }, "dump"],
-    ["on all addresses, by loopback", "127.0.0.1:8661", { dump: "0.0.0.0:8661" }, "dump"],
-    ["on all addresses, by another address of loopback", "127.1.2.3:8661", { dump: "0.0.0.0:8661" }, "dump"],
-    ["on all addresses, by that of an interface", "10.0.0.5:8661", { dump: "0.0.0.0:8661" }, "dump"],
-    ["on all addresses, by an IPv6 address of an interface", "[fd00::5]:8661", { dump: "[::]:8661" }, "dump"],
-    ["on all addresses, by this machine's name", "head:8661", { dump: "0.0.0.0:8661" }, "dump"],
-    ["as IPv4 in IPv6", "[::ffff:127.0.0.1]:8661", {}, "dump"],
+    ["that points at the dump port", "127.0.0.1:8661", {}, "dump"],
+    ["that points at the query port", "127.0.0.1:8662", {}, "query"],
+    ["that points at the control port", "127.0.0.1:8663", {}, "control"],
+    ["that points at the collector by host name", "localhost:8661", {}, "dump"],
+    ["that points at 0.0.0.0, which means loopback on Linux", "0.0.0.0:8661", {}, "dump"],
+    ["that points at the interface the collector listens on", "10.0.0.5:8661", { dump: "10.0.0.5:8661" }, "dump"],
+    ["that reaches a wildcard listener via loopback", "127.0.0.1:8661", { dump: "0.0.0.0:8661" }, "dump"],
+    [
+      "that reaches a wildcard listener via another loopback address",
+      "127.1.2.3:8661",
+      { dump: "0.0.0.0:8661" },
+      "dump",
+    ],
+    ["that reaches a wildcard listener via an interface address", "10.0.0.5:8661", { dump: "0.0.0.0:8661" }, "dump"],
+    ["that reaches a wildcard listener via an IPv6 interface address", "[fd00::5]:8661", { dump: "[::]:8661" }, "dump"],
+    ["that reaches a wildcard listener via this machine's name", "head:8661", { dump: "0.0.0.0:8661" }, "dump"],
+    ["that uses an IPv4-mapped IPv6 address", "[::ffff:127.0.0.1]:8661", {}, "dump"],
   ])("%s", (_what, address, serve, port) => {
-    const [fault, ...others] = faults(address, serve);
+    const [problem, ...others] = findProblems(address, serve);
     expect(others).toEqual([]);
-    expect(fault?.path).toEqual(["sources", 0, "address"]);
-    expect(fault?.message).toContain(`is serve.${port} of this collector, which would poll itself; expected a gmond`);
+    expect(problem?.path).toEqual(["sources", 0, "address"]);
+    expect(problem?.message).toContain(`is serve.${port} of this collector, which would poll itself; expected a gmond`);
   });
 
-  test("if only one of its addresses is ours, with the position of that one", () => {
-    expect(faults(["10.0.0.9:8649", "127.0.0.1:8661"])).toMatchObject([{ path: ["sources", 0, "address", 1] }]);
+  test("that lists the collector among several addresses, and identifies the offending address", () => {
+    expect(findProblems(["10.0.0.9:8649", "127.0.0.1:8661"])).toMatchObject([{ path: ["sources", 0, "address", 1] }]);
   });
 
-  test("if it is where a channel's metadata comes from", () => {
-    const live = { name: "s", type: "ganglia-udp", cluster: "c", listen: "239.2.11.71:8649" };
-    const sources = sourcesSchema.parse([{ ...live, "metadata-from": "127.0.0.1:8661" }]);
+  test("whose metadata-from address points at the collector", () => {
+    const channel = { name: "s", type: "ganglia-udp", cluster: "c", listen: "239.2.11.71:8649" };
+    const sources = sourcesSchema.parse([{ ...channel, "metadata-from": "127.0.0.1:8661" }]);
     const { serve } = collectorSchema.parse({});
-    expect(ownPortFaults({ sources, serve }, OWN)).toMatchObject([{ path: ["sources", 0, "metadata-from"] }]);
+    expect(findOwnPortProblems({ sources, serve }, THIS_MACHINE)).toMatchObject([
+      { path: ["sources", 0, "metadata-from"] },
+    ]);
   });
 });
 
-describe("a source is not rejected", () => {
+describe("accepts a source", () => {
   test.each<[string, string, object]>([
     ["on another port", "127.0.0.1:8649", {}],
-    ["of another machine with our port", "10.0.0.9:8661", { dump: "0.0.0.0:8661" }],
-    ["on an address where we do not listen", "10.0.0.5:8661", {}],
-    ["on another address of loopback where we do not listen", "127.0.0.2:8661", {}],
+    ["on another machine with the same port", "10.0.0.9:8661", { dump: "0.0.0.0:8661" }],
+    ["on an address that the collector does not listen on", "10.0.0.5:8661", {}],
+    ["on a loopback address that the collector does not listen on", "127.0.0.2:8661", {}],
     ["with a name that would have to be resolved", "khab:8661", { dump: "0.0.0.0:8661" }],
-    ["if the system chooses our port", "127.0.0.1:8661", { dump: "127.0.0.1:0" }],
+    ["when the collector uses an ephemeral port", "127.0.0.1:8661", { dump: "127.0.0.1:0" }],
   ])("%s", (_what, address, serve) => {
-    expect(faults(address, serve)).toEqual([]);
+    expect(findProblems(address, serve)).toEqual([]);
   });
 });
 
-test("this machine knows its name and its addresses", () => {
-  expect(ownAddresses()).toEqual(expect.arrayContaining(["127.0.0.1"]));
-  expect(ownAddresses().length).toBeGreaterThan(1);
+test("detects the name and addresses of this machine", () => {
+  expect(listOwnAddresses()).toEqual(expect.arrayContaining(["127.0.0.1"]));
+  expect(listOwnAddresses().length).toBeGreaterThan(1);
 });
 
-test("every command rejects such a file, with the position", () => {
+test("every command rejects a source that points at the collector, and reports its position in the file", () => {
   const text = "sources:\n  - { name: a, type: ganglia-xml, address: [127.0.0.1:8649, 127.0.0.1:8661] }\n";
   const list = () => {
     throw Object.assign(new Error("none"), { code: "ENOENT" });
   };
-  let faults: ConfigError["faults"] = [];
+  let problems: ConfigError["problems"] = [];
   try {
     loadConfiguration("g.yaml", { files: { read: () => new TextEncoder().encode(text), list } });
   } catch (error) {
-    ({ faults } = error as ConfigError);
+    ({ problems } = error as ConfigError);
   }
-  expect(faults).toMatchObject([
+  expect(problems).toMatchObject([
     { line: 2, column: 61, message: expect.stringContaining("is serve.dump of this collector") },
   ]);
 });

@@ -1,6 +1,6 @@
-/** A change of any configuration key is either applied or reported as needing a restart. */
+/** Tests that a change to any configuration key is either applied or reported as requiring a restart. */
 import { describe, expect, test, vi } from "vitest";
-import { configurationJsonSchema, configurationSchema } from "../../../app/config/configuration.js";
+import { configurationSchema, getConfigurationJsonSchema } from "../../../app/config/configuration.js";
 import {
   type ConfigurationKey,
   findChangedKeys,
@@ -10,25 +10,25 @@ import {
 import type { JsonSchema } from "../../../core/config/json-schema.js";
 import { BASE_SETTINGS, startSite } from "../collector/emulated-site.js";
 
-/** Lists the paths of all keys in the schema. Lists and maps with names of the user's choice count as one key. */
+/** Lists the paths of all keys in the schema. Lists and maps with user-defined names count as one key. */
 function listKeys(schema: JsonSchema, path: readonly string[] = []): (readonly string[])[] {
   const properties = [schema, ...(schema.anyOf ?? [])].flatMap((branch) => Object.entries(branch.properties ?? {}));
   return properties.length === 0 ? [path] : properties.flatMap(([key, inner]) => listKeys(inner, [...path, key]));
 }
 
-/** Copies an object, with a different value at the path. */
+/** Returns a copy of an object with the value at the given path changed. */
 function changeAt<T>(value: T, [key, ...rest]: readonly string[]): T {
   if (key === undefined) return "changed" as T;
   return { ...value, [key]: changeAt((value as Record<string, unknown> | undefined)?.[key], rest) };
 }
 
-describe("the table", () => {
+describe("the reload table", () => {
   const before = configurationSchema.parse({});
-  const paths = listKeys(configurationJsonSchema());
+  const paths = listKeys(getConfigurationJsonSchema());
 
-  test("has a rule that notices a change of each key in the schema, however deeply it is nested", () => {
+  test("detects a change to every key in the schema, including nested keys", () => {
     expect(paths).toContainEqual(["limits", "queries", "time"]);
-    const unnoticed = paths.filter((path) => {
+    const undetected = paths.filter((path) => {
       const after = changeAt(before, path);
       const keys = [
         ...findChangedKeys(before, after, "collector", "applied"),
@@ -38,7 +38,7 @@ describe("the table", () => {
       ];
       return keys.length === 0;
     });
-    expect(unnoticed).toEqual([]);
+    expect(undetected).toEqual([]);
   });
 
   test.each([
@@ -49,7 +49,7 @@ describe("the table", () => {
     ["access.admins", []],
     ["proxy.user", ["proxy"]],
     ["window", []],
-  ])("after a change of %s, the viewer needs a restart for %j", (key, expected) => {
+  ])("when %s changes, lists %j as requiring a viewer restart", (key, expected) => {
     expect(findChangedKeys(before, changeAt(before, key.split(".")), "viewer", "restart")).toEqual(expected);
   });
 });
@@ -60,10 +60,10 @@ type CollectorKey = {
 
 const MAIL = { type: "email", smtp: "smtp://127.0.0.1:1", from: "grate@example.org", to: ["ops@example.org"] };
 
-/** Both the old and the new configuration have these settings, unless a key's new value replaces them. */
+/** Settings shared by the old and new configurations, except where the changed key overrides them. */
 const INITIAL = { receivers: { mail: MAIL } };
 
-/** A valid value for each key that differs from the initial one. */
+/** For each key, a valid value that differs from the initial value. */
 const NEW_VALUES: Readonly<Record<Exclude<CollectorKey, "sources">, unknown>> = {
   window: "2h",
   "window-memory": "64M",
@@ -104,58 +104,58 @@ const NEW_VALUES: Readonly<Record<Exclude<CollectorKey, "sources">, unknown>> = 
 
 describe("a running collector", () => {
   type Site = Awaited<ReturnType<typeof startSite>>;
-  const loggedChanges = ({ logLines }: Site) =>
+  const getLoggedChanges = ({ logLines }: Site) =>
     logLines.findLast(({ msg }) => msg === "configuration reloaded")?.["changes"];
 
   test.each(Object.entries(NEW_VALUES))(
-    "applies a change of %s, or reports that it needs a restart",
+    "applies a change to %s or reports that it requires a restart",
     async (key, value) => {
-      const { collector: effect }: ReloadRule = RELOAD_TABLE[key as ConfigurationKey];
+      const { collector: expectedEffect }: ReloadRule = RELOAD_TABLE[key as ConfigurationKey];
       const site = await startSite(INITIAL);
       const alertingBefore = site.alerting.current;
       const [section = "", nested] = key.split(".");
       await site.reload({ ...INITIAL, [section]: nested === undefined ? value : { [nested]: value } });
-      const needsRestart = effect === "restart";
+      const needsRestart = expectedEffect === "restart";
       expect({
         messages: site.health.reloadReport.messages(),
-        changes: loggedChanges(site),
+        changes: getLoggedChanges(site),
         isAlertingReplaced: site.alerting.current !== alertingBefore,
-        alertingError: site.alerting.fault,
+        alertingError: site.alerting.problem,
       }).toEqual({
-        messages: needsRestart ? [`configuration: restart to apply changes of ${key}`] : [],
+        messages: needsRestart ? [`configuration: restart to apply changes to ${key}`] : [],
         changes: needsRestart ? [] : [`${key} changed`],
-        isAlertingReplaced: effect === "alerting",
+        isAlertingReplaced: expectedEffect === "alerting",
         alertingError: "",
       });
     },
   );
 
-  test("applies a change of sources", async () => {
+  test("applies a change to the sources", async () => {
     const site = await startSite();
     await site.reload({ sources: [{ ...BASE_SETTINGS.sources[0], name: "other" }] });
-    expect(loggedChanges(site)).toEqual(["source lab removed", "source other added"]);
+    expect(getLoggedChanges(site)).toEqual(["source lab removed", "source other added"]);
     expect(site.sources.health().map(({ name }) => name)).toEqual(["other"]);
   });
 
-  test("makes reloaded settings available to the parts that read them on each use", async () => {
+  test("exposes reloaded settings to components that read them on every use", async () => {
     const site = await startSite();
     await site.reload({ access: { admins: ["eva"] } });
     expect(site.live.config.access.admins).toEqual(["eva"]);
   });
 
-  test("moves the backup schedule to a new time zone", async () => {
+  test("reschedules backups when the time zone changes", async () => {
     const site = await startSite();
     const setTimezone = vi.spyOn(site.backup, "setTimezone");
     await site.reload({ notifications: { timezone: "Pacific/Chatham" } });
     expect(setTimezone).toHaveBeenCalledWith("Pacific/Chatham");
   });
 
-  test("reports nothing if the file is unchanged, even though --listen overrides it", async () => {
+  test("does not report the file as changed just because --listen overrides one of its settings", async () => {
     const site = await startSite(
       { triggers: [{ name: "hot", when: "cpu_temp > 90", description: "{{ host }}" }] },
       18660,
     );
     await site.reload({ triggers: [{ name: "hot", when: "cpu_temp > 90", description: "{{ host }}" }] });
-    expect([loggedChanges(site), site.health.reloadReport.messages()]).toEqual([[], []]);
+    expect([getLoggedChanges(site), site.health.reloadReport.messages()]).toEqual([[], []]);
   });
 });

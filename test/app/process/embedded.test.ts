@@ -1,4 +1,4 @@
-/** How `grate start` detects a gmond, and the configuration that it writes. */
+/** Tests how `grate start` detects a gmond, and which configuration it writes. */
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
@@ -21,14 +21,14 @@ afterEach(() => {
   server = undefined;
 });
 
-async function serve(answer: (socket: Socket) => void) {
-  const made = createServer((socket) => {
+async function serve(respond: (socket: Socket) => void) {
+  const listener = createServer((socket) => {
     sockets.add(socket.on("error", () => {}));
-    answer(socket);
+    respond(socket);
   });
-  server = made;
-  await new Promise<void>((resolve) => made.listen(0, "127.0.0.1", resolve));
-  return { host: "127.0.0.1", port: (made.address() as AddressInfo).port };
+  server = listener;
+  await new Promise<void>((resolve) => listener.listen(0, "127.0.0.1", resolve));
+  return { host: "127.0.0.1", port: (listener.address() as AddressInfo).port };
 }
 
 test.each<[string, (socket: Socket) => void, boolean]>([
@@ -36,13 +36,13 @@ test.each<[string, (socket: Socket) => void, boolean]>([
   ["a gmond that stops after its first lines", (socket) => socket.write(DOCUMENT.subarray(0, 100)), true],
   ["a web server", (socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n"), false],
   ["another kind of XML", (socket) => socket.end(`<?xml version="1.0"?>${" ".repeat(5_000)}`), false],
-  ["a server that closes at once", (socket) => socket.end(), false],
+  ["a server that closes immediately", (socket) => socket.end(), false],
   ["a server that resets the connection", (socket) => socket.resetAndDestroy(), false],
-])("%s: %#", async (_, answer, expected) => {
-  expect(await isGmondAt(await serve(answer), systemClock)).toBe(expected);
+])("detects whether the server is a gmond: %s (case %#)", async (_, respond, expected) => {
+  expect(await isGmondAt(await serve(respond), systemClock)).toBe(expected);
 });
 
-test("no server", async () => {
+test("does not detect a gmond when nothing is listening", async () => {
   const address = await serve(() => {});
   await new Promise((resolve) => server?.close(resolve));
   expect(await isGmondAt(address, systemClock)).toBe(false);
@@ -50,21 +50,21 @@ test("no server", async () => {
 
 test("gives up on a server that never sends anything", async () => {
   const clock = new VirtualClock();
-  let connected: () => void = () => {};
+  let onConnect: () => void = () => {};
   const whenConnected = new Promise<void>((resolve) => {
-    connected = resolve;
+    onConnect = resolve;
   });
-  const found = isGmondAt(await serve(() => connected()), clock);
+  const isGmond = isGmondAt(await serve(() => onConnect()), clock);
   await whenConnected;
   await clock.advance(1_500);
-  expect(await found).toBe(false);
+  expect(await isGmond).toBe(false);
   expect(clock.pendingTimers).toBe(0);
 });
 
 test.each([
   [true, "ganglia-xml"],
   [false, "sensor"],
-])("with a gmond (%s), the written file is valid and its source has the type %s", (gmond, type) => {
+])("writes a valid file (gmond present: %s) with a source of type %s", (gmond, type) => {
   const directory = mkdtempSync(join(tmpdir(), "grate-embedded-"));
   try {
     const file = writeEmbeddedConfiguration(directory, gmond);
@@ -76,6 +76,6 @@ test.each([
   }
 });
 
-test("a directory that is not writable is reported in one line", () => {
+test("reports an unwritable directory in a one-line error", () => {
   expect(() => writeEmbeddedConfiguration("/proc/nowhere", true)).toThrow(GrateError);
 });

@@ -1,4 +1,4 @@
-/** Lifecycle of a service: stop, second stop, hanging stop, reload. */
+/** Tests the service lifecycle: shutdown, repeated stop requests, a hung shutdown, and reloads. */
 import { EventEmitter } from "node:events";
 import { expect, test } from "vitest";
 import { runService, type Service } from "../../../app/process/service.js";
@@ -11,7 +11,7 @@ class FakeProcess extends EventEmitter {
   readonly sent: unknown[] = [];
   readonly channel: object | undefined;
 
-  /** undefined if there never was a parent with a channel. */
+  /** Whether the parent's IPC channel is connected, or undefined if there never was one. */
   readonly connected: boolean | undefined;
 
   constructor(isChild = false, isOrphan = false) {
@@ -20,8 +20,8 @@ class FakeProcess extends EventEmitter {
     this.connected = isChild ? true : isOrphan ? false : undefined;
   }
 
-  kill(...how: unknown[]): void {
-    this.kills.push(how);
+  kill(...args: unknown[]): void {
+    this.kills.push(args);
   }
 
   send(message: unknown): void {
@@ -32,38 +32,43 @@ class FakeProcess extends EventEmitter {
 function setUp(service: Partial<Service> = {}, isChild = false, isOrphan = false) {
   const clock = new VirtualClock();
   const process = new FakeProcess(isChild, isOrphan);
-  const ended = new AbortController();
+  const endController = new AbortController();
   let stops = 0;
-  const whole: Service = {
+  const fullService: Service = {
     stop: async () => {
       stops++;
     },
     ...service,
   };
-  const context = { clock, logger: silentLogger, process: process as unknown as NodeJS.Process, ended: ended.signal };
-  const code = runService(whole, context);
-  return { clock, process, ended, code, stops: () => stops };
+  const context = {
+    clock,
+    logger: silentLogger,
+    process: process as unknown as NodeJS.Process,
+    ended: endController.signal,
+  };
+  const code = runService(fullService, context);
+  return { clock, process, ended: endController, code, stops: () => stops };
 }
 
-test.each(["SIGTERM", "SIGINT"])("%s stops it, with code 0, and leaves no timer", async (signal) => {
+test.each(["SIGTERM", "SIGINT"])("exits with code 0 on %s and leaves no pending timers", async (signal) => {
   const { clock, process, code, stops } = setUp();
   process.emit(signal);
   expect(await code).toBe(0);
   expect([stops(), process.kills, clock.pendingTimers]).toEqual([1, [], 0]);
 });
 
-test("it stops if its parent exited while it was starting", async () => {
+test("stops if its parent exited while it was starting", async () => {
   const { code, stops } = setUp({}, false, true);
   expect([await code, stops()]).toEqual([0, 1]);
 });
 
-test("exits with code 1 if stopping fails", async () => {
+test("exits with code 1 when shutdown fails", async () => {
   const { process, code } = setUp({ stop: () => Promise.reject(new Error("no")) });
   process.emit("SIGTERM");
   expect(await code).toBe(1);
 });
 
-test("a stop that hangs kills the process within five seconds", async () => {
+test("kills the process within five seconds when shutdown hangs", async () => {
   const { clock, process } = setUp({ stop: () => new Promise(() => {}) });
   process.emit("SIGTERM");
   await clock.advance(4_000);
@@ -72,7 +77,7 @@ test("a stop that hangs kills the process within five seconds", async () => {
   expect(process.kills).toEqual([[7, "SIGKILL"]]);
 });
 
-test("a second request kills the process at once, an echo of the first does not", async () => {
+test("a second stop request kills the process immediately, unless it duplicates the first request", async () => {
   const { clock, process } = setUp({ stop: () => new Promise(() => {}) });
   process.emit("SIGTERM");
   process.emit("SIGINT");
@@ -84,15 +89,15 @@ test("a second request kills the process at once, an echo of the first does not"
   expect(process.kills).toEqual([[7, "SIGKILL"]]);
 });
 
-test("a service that ends on its own is stopped", async () => {
-  const { ended, code, stops, process } = setUp();
-  ended.abort();
+test("shuts down when the service finishes on its own", async () => {
+  const { ended: endController, code, stops, process } = setUp();
+  endController.abort();
   process.emit("disconnect");
   expect(await code).toBe(0);
   expect(stops()).toBe(1);
 });
 
-test("a child reports that it is ready, leaves Ctrl-C to its parent, and stops with it", async () => {
+test("a child process reports readiness, ignores Ctrl-C, and stops when its parent stops", async () => {
   const { process, code, stops } = setUp({}, true);
   expect(process.sent).toEqual(["ready"]);
   process.emit("SIGINT");
@@ -102,7 +107,7 @@ test("a child reports that it is ready, leaves Ctrl-C to its parent, and stops w
   expect(stops()).toBe(1);
 });
 
-test("reloads run one after the other, and never during a stop", async () => {
+test("runs reloads sequentially, and never during shutdown", async () => {
   const log: string[] = [];
   let finish: () => void = () => {};
   const { clock, process, code } = setUp({

@@ -17,36 +17,39 @@ interface World {
 }
 
 test.each<[string, number, World]>([
-  ["while everything works", 3, {}],
+  ["when everything is healthy", 3, {}],
   ["with one of two sources failing", 3, { sources: [ok, failing] }],
   ["without sources", 3, { sources: [] }],
-  ["not when no source works", 0, { sources: [failing] }],
-  ["not when triggers are not evaluated", 1, { isEvaluating: false }],
-  ["not when notifications cannot be sent", 0, { message: "connection refused" }],
-  ["not without an address", 0, { url: undefined }],
-])("is called %s", async (_when, calls, { sources = [ok], isEvaluating = true, message = "", ...rest }) => {
-  const clock = new VirtualClock();
-  const called: string[] = [];
-  let evaluations = 1;
-  const watchdog = new Watchdog({
-    url: () => ("url" in rest ? rest.url : "https://hc.example/1"),
-    sources: () => sources,
-    triggers: () => ({
-      evaluations: isEvaluating ? evaluations++ : evaluations,
-      receivers: [{ ...working, message }],
-    }),
-    call: async (url) => {
-      called.push(url);
-      // The answer does not affect further calls.
-      if (called.length === 1) throw new Error("unreachable");
-      return 500;
-    },
-    clock,
-    logger: silentLogger,
-  });
-  await watchdog.start();
-  await clock.advance(3 * MINUTE_MS);
-  await watchdog.stop();
-  await clock.advance(3 * MINUTE_MS);
-  expect(called).toHaveLength(calls);
-});
+  ["when no source is working", 0, { sources: [failing] }],
+  ["when triggers are not being evaluated", 1, { isEvaluating: false }],
+  ["when notifications cannot be sent", 0, { message: "connection refused" }],
+  ["without an address", 0, { url: undefined }],
+])(
+  "%s, calls the watchdog %i times",
+  async (_when, calls, { sources = [ok], isEvaluating = true, message = "", ...rest }) => {
+    const clock = new VirtualClock();
+    const called: string[] = [];
+    let evaluations = 1;
+    const watchdog = new Watchdog({
+      url: () => ("url" in rest ? rest.url : "https://hc.example/1"),
+      sources: () => sources,
+      triggers: () => ({
+        evaluations: isEvaluating ? evaluations++ : evaluations,
+        receivers: [{ ...working, message }],
+      }),
+      call: async (url) => {
+        called.push(url);
+        // A failed call does not affect later calls.
+        if (called.length === 1) throw new Error("unreachable");
+        return 500;
+      },
+      clock,
+      logger: silentLogger,
+    });
+    await watchdog.start();
+    await clock.advance(3 * MINUTE_MS);
+    await watchdog.stop();
+    await clock.advance(3 * MINUTE_MS);
+    expect(called).toHaveLength(calls);
+  },
+);

@@ -1,4 +1,4 @@
-/** When the collector runs `grate backup`, and how it reports failures. */
+/** Tests when the collector runs `grate backup` and how it reports failures. */
 import { afterEach, expect, test, vi } from "vitest";
 import { ScheduledBackup } from "../../../app/state/scheduled-backup.js";
 import { silentLogger } from "../../../core/base/log.js";
@@ -7,7 +7,7 @@ import { VirtualClock } from "../../support/virtual-clock.js";
 
 afterEach(() => vi.useRealTimers());
 
-const ENDED: ProcessResult = {
+const EXIT_RESULT: ProcessResult = {
   exitCode: 0,
   signal: undefined,
   error: "",
@@ -20,14 +20,14 @@ const ENDED: ProcessResult = {
 };
 const CONFIG = { at: "0 3 * * *", to: "backups", keep: 3 };
 
-/** Processes end when the test says how. */
-function started() {
+/** Starts the schedule with fake processes whose exit is controlled by the test. */
+function startSchedule() {
   const jobs: ProcessJob[] = [];
-  const ends: ((result: Partial<ProcessResult>) => void)[] = [];
-  let make: () => Promise<void> = async () => {};
+  const finishers: ((result: Partial<ProcessResult>) => void)[] = [];
+  let create: () => Promise<void> = async () => {};
   const timer = { stop: vi.fn() };
   const schedule = vi.fn((_at: string, due: () => Promise<void>) => {
-    make = due;
+    create = due;
     return timer;
   });
   const backup = new ScheduledBackup({
@@ -40,20 +40,22 @@ function started() {
     logger: silentLogger,
     run(job) {
       jobs.push(job);
-      const result = new Promise<ProcessResult>((resolve) => ends.push((end) => resolve({ ...ENDED, ...end })));
-      return { result, terminate: () => ends.at(-1)?.({ exitCode: undefined, stopped: true }) };
+      const result = new Promise<ProcessResult>((resolve) =>
+        finishers.push((finish) => resolve({ ...EXIT_RESULT, ...finish })),
+      );
+      return { result, terminate: () => finishers.at(-1)?.({ exitCode: undefined, stopped: true }) };
     },
   });
   const run = async (result: Partial<ProcessResult>) => {
-    const made = make();
-    ends.at(-1)?.(result);
-    await made;
+    const instance = create();
+    finishers.at(-1)?.(result);
+    await instance;
   };
-  return { backup, jobs, run, timer, schedule, due: () => make() };
+  return { backup, jobs, run, timer, schedule, due: () => create() };
 }
 
-test("the command gets the configuration, the state directory and the target", async () => {
-  const { backup, jobs, run, schedule } = started();
+test("passes the configuration, state directory and target to the command", async () => {
+  const { backup, jobs, run, schedule } = startSchedule();
   await backup.start();
   expect(schedule).toHaveBeenCalledWith("0 3 * * *", expect.any(Function), "Europe/Berlin");
   expect(jobs).toEqual([]);
@@ -63,8 +65,8 @@ test("the command gets the configuration, the state directory and the target", a
   expect(backup.messages()).toEqual([]);
 });
 
-test("a new time zone replaces the schedule, but not after a stop", async () => {
-  const { backup, timer, schedule } = started();
+test("reschedules when the time zone changes, except after shutdown", async () => {
+  const { backup, timer, schedule } = startSchedule();
   await backup.start();
   backup.setTimezone("Europe/Berlin");
   expect(timer.stop).not.toHaveBeenCalled();
@@ -76,9 +78,9 @@ test("a new time zone replaces the schedule, but not after a stop", async () => 
   expect(schedule).toHaveBeenCalledTimes(2);
 });
 
-test("without the key nothing is scheduled", async () => {
+test("does not schedule a backup when none is configured", async () => {
   const schedule = vi.fn();
-  const backup = new ScheduledBackup({ ...optionsWithout(), schedule });
+  const backup = new ScheduledBackup({ ...createOptionsWithoutBackup(), schedule });
   await backup.start();
   await backup.stop();
   expect(schedule).not.toHaveBeenCalled();
@@ -87,28 +89,26 @@ test("without the key nothing is scheduled", async () => {
 test.each<[what: string, result: Partial<ProcessResult>, message: string]>([
   [
     "an error message",
-    { exitCode: 1, stderr: "grate: cannot make a backup in /b: no space\n" },
-    ": cannot make a backup in /b: no space",
+    { exitCode: 1, stderr: "grate: cannot create a backup in /b: no space\n" },
+    ": cannot create a backup in /b: no space",
   ],
-  ["a signal", { exitCode: undefined, signal: "SIGKILL" }, ": it ended with SIGKILL"],
-  ["the time limit", { exitCode: undefined, timedOut: true }, ": it took longer than 6 h"],
-  ["a program that is missing", { exitCode: undefined, error: "spawn nice ENOENT" }, ": spawn nice ENOENT"],
-])("a failure is reported until the next backup works: %s", async (_, result, message) => {
-  const { backup, run } = started();
+  ["a signal", { exitCode: undefined, signal: "SIGKILL" }, ": the backup process exited with SIGKILL"],
+  ["a timeout", { exitCode: undefined, timedOut: true }, ": timed out after 6 h"],
+  ["a missing program", { exitCode: undefined, error: "spawn nice ENOENT" }, ": spawn nice ENOENT"],
+])("reports a failure until the next backup succeeds: %s", async (_, result, message) => {
+  const { backup, run } = startSchedule();
   await backup.start();
   await run(result);
   expect(backup.messages()).toEqual([
-    expect.stringMatching(
-      /^backup: failed at \d{4}-\d\d-\d\d \d\d:\d\d UTC, the next scheduled backup will try again: /,
-    ),
+    expect.stringMatching(/^backup: failed at \d{4}-\d\d-\d\d \d\d:\d\d UTC, will retry at the next scheduled time: /),
   ]);
   expect(backup.messages()[0]?.endsWith(message)).toBe(true);
   await run({});
   expect(backup.messages()).toEqual([]);
 });
 
-test("only one runs at a time, and a stop ends it without a report", async () => {
-  const { backup, jobs, due, timer } = started();
+test("runs one backup at a time, and kills a running backup on shutdown without reporting a failure", async () => {
+  const { backup, jobs, due, timer } = startSchedule();
   await backup.start();
   const first = due();
   await due();
@@ -119,10 +119,10 @@ test("only one runs at a time, and a stop ends it without a report", async () =>
   expect(backup.messages()).toEqual([]);
 });
 
-test("node-cron uses the time zone of the configuration", async () => {
+test("node-cron uses the configured time zone", async () => {
   vi.useFakeTimers({ now: Date.UTC(2026, 10, 22, 1, 59, 50) });
-  const run = vi.fn(() => ({ result: Promise.resolve(ENDED), terminate() {} }));
-  const backup = new ScheduledBackup({ ...optionsWithout(), config: CONFIG, run });
+  const run = vi.fn(() => ({ result: Promise.resolve(EXIT_RESULT), terminate() {} }));
+  const backup = new ScheduledBackup({ ...createOptionsWithoutBackup(), config: CONFIG, run });
   await backup.start();
   await vi.advanceTimersByTimeAsync(9_000);
   expect(run).not.toHaveBeenCalled();
@@ -133,7 +133,7 @@ test("node-cron uses the time zone of the configuration", async () => {
   await backup.stop();
 });
 
-function optionsWithout() {
-  const places = { file: "/etc/grate/grate.yaml", stateDir: "/var/lib/grate" };
-  return { config: undefined, timezone: "Europe/Berlin", ...places, clock: new VirtualClock(), logger: silentLogger };
+function createOptionsWithoutBackup() {
+  const paths = { file: "/etc/grate/grate.yaml", stateDir: "/var/lib/grate" };
+  return { config: undefined, timezone: "Europe/Berlin", ...paths, clock: new VirtualClock(), logger: silentLogger };
 }

@@ -12,7 +12,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true }));
 
-test("all parts are kept in one file, and each can be replaced", () => {
+test("stores all sections in one file and updates each section independently", () => {
   const file = new StateFile(directory);
   const clusters = file.part("cluster-sources");
   expect([clusters.load(), readdirSync(directory)]).toEqual(["", []]);
@@ -25,13 +25,13 @@ test("all parts are kept in one file, and each can be replaced", () => {
   expect(readdirSync(directory)).toEqual(["state.json"]);
 });
 
-test("other files in the directory are neither read nor removed", () => {
+test("does not read or remove other files in the directory", () => {
   writeFileSync(join(directory, "cluster-sources.json"), '{"a":1}\n');
   expect(new StateFile(directory).part("cluster-sources").load()).toBe("");
   expect(readdirSync(directory)).toEqual(["cluster-sources.json"]);
 });
 
-test("a failed write is reported and changes nothing", () => {
+test("reports a failed write and leaves the state unchanged", () => {
   const file = new StateFile(directory);
   file.part("cluster-sources").save('{"a":1}');
   mkdirSync(join(directory, "state.json.new"));

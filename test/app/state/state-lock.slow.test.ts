@@ -1,4 +1,4 @@
-/** The lock of the state directory between real processes. */
+/** Tests the state directory lock with real processes. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -14,16 +14,16 @@ afterAll(() => compiled.remove());
 const PROCESSES = 8;
 
 let directory: string;
-const racers: ChildProcess[] = [];
+const contenders: ChildProcess[] = [];
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "grate-lock-"));
 });
 afterEach(async () => {
-  for (const racer of racers.splice(0)) if (racer.kill("SIGKILL")) await once(racer, "close");
+  for (const contender of contenders.splice(0)) if (contender.kill("SIGKILL")) await once(contender, "close");
   rmSync(directory, { recursive: true });
 });
 
-/** Tries to get the lock once, prints the result, and waits until it is killed. */
+/** A script that tries to acquire the lock once, prints the result, and waits to be killed. */
 const SCRIPT = `
   const { lockStateDir } = await import(process.argv[1]);
   try {
@@ -35,27 +35,31 @@ const SCRIPT = `
   setInterval(() => {}, 1_000);
 `;
 
-async function race(script = SCRIPT): Promise<{ racer: ChildProcess; said: string }> {
-  const racer = spawn(process.execPath, ["--input-type=module", "-e", script, compiled.url(MODULE).href, directory], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  racers.push(racer);
-  return { racer, said: String((await once(racer.stdout, "data"))[0]) };
+async function startContender(script = SCRIPT): Promise<{ racer: ChildProcess; output: string }> {
+  const contender = spawn(
+    process.execPath,
+    ["--input-type=module", "-e", script, compiled.url(MODULE).href, directory],
+    {
+      stdio: ["ignore", "pipe", "inherit"],
+    },
+  );
+  contenders.push(contender);
+  return { racer: contender, output: String((await once(contender.stdout, "data"))[0]) };
 }
 
-test(`after a kill -9 one of ${PROCESSES} processes takes over, and the others name it`, async () => {
-  const first = await race();
-  expect(first.said).toBe("got it");
+test(`after kill -9, exactly one of ${PROCESSES} processes acquires the lock, and the others identify the new holder`, async () => {
+  const first = await startContender();
+  expect(first.output).toBe("got it");
   first.racer.kill("SIGKILL");
   await once(first.racer, "close");
-  const all = await Promise.all(Array.from({ length: PROCESSES }, () => race()));
-  const winners = all.filter(({ said }) => said === "got it");
+  const all = await Promise.all(Array.from({ length: PROCESSES }, () => startContender()));
+  const winners = all.filter(({ output }) => output === "got it");
   expect(winners).toHaveLength(1);
-  const rejected = `the state directory ${directory} is in use by process ${winners[0]?.racer.pid} (racer), since 1970-01-01T00:00:00.000Z; stop it, or choose another with --state`;
-  expect(all.filter(({ said }) => said === rejected)).toHaveLength(PROCESSES - 1);
+  const rejected = `the state directory ${directory} is in use by process ${winners[0]?.racer.pid} (racer), since 1970-01-01T00:00:00.000Z; stop that process, or choose another directory with --state`;
+  expect(all.filter(({ output }) => output === rejected)).toHaveLength(PROCESSES - 1);
 });
 
-test("after a release, the next process gets it", () => {
+test("another process can acquire the lock once it has been released", () => {
   const first = lockStateDir(directory, "first", 0);
   expect(() => lockStateDir(directory, "second", 0)).toThrow("(first)");
   first.release();
@@ -65,16 +69,18 @@ test("after a release, the next process gets it", () => {
   second.release();
 });
 
-test("a missing directory is reported in one line", () => {
+test("reports a missing directory in a one-line error", () => {
   expect(() => lockStateDir(join(directory, "gone"), "grate", 0)).toThrow(
     /^cannot lock the state directory .*gone: .+$/,
   );
 });
 
-test("a SQLite module that cannot be loaded, as during npm ci, is not blamed on the lock", async () => {
-  const { said } = await race(`
+test("does not report a lock conflict when the SQLite module fails to load, as during npm ci", async () => {
+  const { output } = await startContender(`
     const { dlopen } = process;
     process.dlopen = (module) => dlopen(module, "/dev/null");
     ${SCRIPT}`);
-  expect(said).toMatch(/^cannot load the SQLite module: .+; run npm ci with this Node.js, or wait for it$/);
+  expect(output).toMatch(
+    /^cannot load the SQLite module: .+; run npm ci with this Node.js version, or wait for a running npm ci to finish$/,
+  );
 });

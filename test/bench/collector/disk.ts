@@ -1,6 +1,6 @@
 /**
- * A separate disk for each program: a file system in a sparse file on a loop device, whose counters show what reached the block
- * layer, including journal and metadata.
+ * Creates a separate disk for each program. Each disk is a file system in a sparse file on a loop device. The device's
+ * counters show what reached the block layer, including journal and metadata writes.
  */
 import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,10 @@ import { runProcess } from "../../support/rig/process.js";
 
 export interface BenchDisk {
   readonly path: string;
-  /** Bytes and number of requests written since its creation. Flushes pending writes first. */
+  /**
+   * Returns the number of bytes written and write requests issued since the disk was created. Flushes pending writes
+   * first.
+   */
   written(): Promise<{ bytes: number; requests: number } | undefined>;
   remove(): Promise<void>;
 }
@@ -16,8 +19,8 @@ export interface BenchDisk {
 const SECTOR_BYTES = 512;
 
 /**
- * @param sizeBytes of the file system, which uses space only as it fills
- * @returns a plain folder without counters if there are no loop devices
+ * Creates and mounts a disk. Falls back to a plain directory without counters if there are no loop devices.
+ * @param sizeBytes size of the file system; space is allocated only as it fills up
  */
 export async function makeDisk(folder: string, name: string, sizeBytes: number): Promise<BenchDisk> {
   const path = join(folder, name);
@@ -26,9 +29,19 @@ export async function makeDisk(folder: string, name: string, sizeBytes: number):
   const plain = { path, written: async () => undefined, remove: async () => rmSync(path, { recursive: true }) };
   writeFileSync(image, "");
   truncateSync(image, sizeBytes);
-  // Enough inodes for gmetad's smallest files; tables are initialized now, not during the measurement.
-  const made = await run("mkfs.ext4", "-q", "-F", "-i", "8192", "-E", "lazy_itable_init=0,lazy_journal_init=0", image);
-  if (!made || !(await run("mount", "-o", "loop,noatime", image, path))) {
+  // Allocate enough inodes for gmetad's smallest files, and initialize the tables now rather than during the
+  // measurement.
+  const isFormatted = await run(
+    "mkfs.ext4",
+    "-q",
+    "-F",
+    "-i",
+    "8192",
+    "-E",
+    "lazy_itable_init=0,lazy_journal_init=0",
+    image,
+  );
+  if (!isFormatted || !(await run("mount", "-o", "loop,noatime", image, path))) {
     rmSync(image);
     return plain;
   }

@@ -1,4 +1,4 @@
-/** The figures of one size, as a table with ratios. */
+/** Formats the results for one cluster size as a table. */
 import type { Usage } from "../../support/rig/usage.js";
 
 export interface Figures {
@@ -7,7 +7,7 @@ export interface Figures {
   readonly kernelPercent: number;
   readonly rssBytes: number;
   readonly pssBytes: number;
-  /** Per second. */
+  /** Bytes read from disk per second. */
   readonly fromDisk: number;
   readonly dirtied: number;
   readonly toDisk: number | undefined;
@@ -18,32 +18,33 @@ export interface Figures {
 
 export interface Reading {
   readonly atMs: number;
-  /** Of each process. */
+  /** Resource usage of each process. */
   readonly usages: readonly Usage[];
   readonly disk: { readonly bytes: number; readonly requests: number } | undefined;
 }
 
-export function figuresOf(name: string, before: Reading, after: Reading): Figures {
+/** Computes a program's memory use and per-second rates from two readings. */
+export function computeFigures(name: string, before: Reading, after: Reading): Figures {
   const seconds = (after.atMs - before.atMs) / 1_000;
-  const total = (reading: Reading, key: keyof Usage) => reading.usages.reduce((sum, usage) => sum + usage[key], 0);
-  const perSecond = (key: keyof Usage) => (total(after, key) - total(before, key)) / seconds;
+  const sumUsage = (reading: Reading, key: keyof Usage) => reading.usages.reduce((sum, usage) => sum + usage[key], 0);
+  const computeRate = (key: keyof Usage) => (sumUsage(after, key) - sumUsage(before, key)) / seconds;
   const disk = before.disk === undefined || after.disk === undefined ? undefined : [before.disk, after.disk];
   return {
     name,
-    cpuPercent: perSecond("cpuMs") / 10,
-    kernelPercent: perSecond("kernelMs") / 10,
-    fromDisk: perSecond("uncachedBytes"),
-    rssBytes: total(after, "rssBytes"),
-    pssBytes: total(after, "pssBytes"),
-    dirtied: perSecond("dirtiedBytes"),
+    cpuPercent: computeRate("cpuMs") / 10,
+    kernelPercent: computeRate("kernelMs") / 10,
+    fromDisk: computeRate("uncachedBytes"),
+    rssBytes: sumUsage(after, "rssBytes"),
+    pssBytes: sumUsage(after, "pssBytes"),
+    dirtied: computeRate("dirtiedBytes"),
     toDisk: disk && ((disk[1]?.bytes ?? 0) - (disk[0]?.bytes ?? 0)) / seconds,
     requests: disk && ((disk[1]?.requests ?? 0) - (disk[0]?.requests ?? 0)) / seconds,
-    written: perSecond("writtenBytes"),
-    calls: perSecond("writeCalls"),
+    written: computeRate("writtenBytes"),
+    calls: computeRate("writeCalls"),
   };
 }
 
-const HEADS = [
+const HEADINGS = [
   "",
   "CPU %",
   "in kernel %",
@@ -58,29 +59,30 @@ const HEADS = [
 ];
 const NAME_WIDTH = 34;
 
+/** Prints a table with one row per program. */
 export function printTable(rows: readonly Figures[]): void {
-  line(HEADS);
+  printRow(HEADINGS);
   for (const row of rows) {
-    line([
+    printRow([
       row.name,
       row.cpuPercent.toFixed(3),
       row.kernelPercent.toFixed(3),
       (row.rssBytes / 1e6).toFixed(1),
       (row.pssBytes / 1e6).toFixed(1),
-      kilobytes(row.fromDisk),
-      kilobytes(row.dirtied),
-      kilobytes(row.toDisk),
+      formatKilobytes(row.fromDisk),
+      formatKilobytes(row.dirtied),
+      formatKilobytes(row.toDisk),
       row.requests?.toFixed(2) ?? "-",
-      kilobytes(row.written),
+      formatKilobytes(row.written),
       row.calls.toFixed(1),
     ]);
   }
 }
 
-function kilobytes(bytes: number | undefined): string {
+function formatKilobytes(bytes: number | undefined): string {
   return bytes === undefined ? "-" : (bytes / 1_000).toFixed(1);
 }
 
-function line(cells: readonly string[]): void {
+function printRow(cells: readonly string[]): void {
   process.stdout.write(`${cells.map((cell, i) => (i === 0 ? cell.padEnd(NAME_WIDTH) : cell.padStart(14))).join("")}\n`);
 }

@@ -1,5 +1,3 @@
-/** Fifty triggers as a site might have them; a few of them are true on some of the emulated hosts. */
-
 const LIMITS: readonly (readonly [metric: string, above: number, warnAbove: number])[] = [
   ["cpu_user", 88, 80],
   ["cpu_system", 11, 9],
@@ -36,7 +34,8 @@ const PAIRS = [
 
 export const TRIGGER_COUNT = LIMITS.length * 2 + PAIRS.length;
 
-export function triggersYaml(): string {
+/** Returns the YAML for fifty typical triggers. A few of their conditions hold on some of the emulated hosts. */
+export function createTriggersYaml(): string {
   const lines = ["triggers:"];
   const add = (name: string, when: string, hold: string, severity: string) =>
     lines.push(`  - { name: ${name}, when: "${when}", for: ${hold}, severity: ${severity} }`);

@@ -1,14 +1,6 @@
-/**
- * Calculates any value of any host in any round of an emulated cluster, so that a reader can be checked at any time without a
- * record.
- *
- * Of the 39 metrics, 4 are text and 6 are constant. Each of the other 29 changes in 13 of 29 rounds, so that a third of all
- * values change from one round to the next. Values look like a random walk: they are the sum of hashed noise with several
- * periods.
- */
 import type { Template, TemplateMetric } from "./template.js";
 
-/** The range of each changing metric; all others keep their captured value. */
+/** The value range of each metric that changes. All other metrics keep their captured value. */
 const RANGES: Readonly<Record<string, readonly [low: number, high: number]>> = Object.freeze({
   bytes_in: [0, 250_000],
   bytes_out: [0, 180_000],
@@ -41,10 +33,10 @@ const RANGES: Readonly<Record<string, readonly [low: number, high: number]>> = O
   proc_total: [80, 1_200],
 });
 
-const CHANGES = 13;
-const CHANGES_IN = 29;
+const CHANGES_PER_CYCLE = 13;
+const CYCLE_ROUNDS = 29;
 
-/** Periods of the noise, in changes, and their weights. */
+/** The period and weight of each noise octave. Periods are measured in number of value changes. */
 const OCTAVES = [
   [1, 0.05],
   [4, 0.15],
@@ -53,28 +45,36 @@ const OCTAVES = [
 ] as const;
 
 /** Minimum width of a range, so that each new value is printed differently from the previous one. */
-const LEAST_SPAN = 4;
+const SPAN_MIN = 4;
 
 export interface ClusterOptions {
   readonly name: string;
   readonly hosts: number;
   readonly seed: number;
-  /** Time between two rounds, seconds. */
+  /** Time between two rounds, in seconds. */
   readonly intervalS: number;
   /**
-   * "all": every value is sent again in each round, so all samples are new. "changed": only changed values are sent; the others
-   * grow older.
+   * Which values are sent. With "all", every value is resent in each round, so all samples are new. With "changed",
+   * only changed values are sent, and the others age.
    */
   readonly fresh: "all" | "changed";
 }
 
-/** How a metric of the template changes, in units of its last printed digit. */
+/** Describes how a template metric changes, in units of its last printed digit. */
 interface Walk {
   readonly low: number;
-  /** 0: the metric is constant. */
+  /** Width of the range, or 0 if the metric is constant. */
   readonly span: number;
 }
 
+/**
+ * An emulated cluster that can compute any host's values for any round, so that a reader can be checked at any time
+ * without recording what was sent.
+ *
+ * Of the 39 metrics, 4 are strings and 6 are constant. Each of the other 29 changes in 13 of 29 rounds, so that a third
+ * of all values change from one round to the next. Values look like a random walk: they are the sum of hashed noise
+ * with several periods.
+ */
 export class EmulatedCluster {
   readonly options: ClusterOptions;
   readonly metrics: readonly TemplateMetric[];
@@ -84,16 +84,16 @@ export class EmulatedCluster {
   constructor(template: Template, options: ClusterOptions) {
     this.options = options;
     this.metrics = template.metrics;
-    this.#walks = template.metrics.map(walkOf);
+    this.#walks = template.metrics.map(createWalk);
     const names = [...new Set(template.metrics.map(({ group }) => group))];
     this.#groups = template.metrics.map(({ group }) => names.indexOf(group));
   }
 
-  hostName(host: number): string {
+  getHostName(host: number): string {
     return `node${String(host + 1).padStart(5, "0")}`;
   }
 
-  hostIp(host: number): string {
+  getHostIp(host: number): string {
     return `10.${100 + (host >> 16)}.${(host >> 8) & 255}.${host & 255}`;
   }
 
@@ -101,17 +101,17 @@ export class EmulatedCluster {
     return this.metrics[metric]?.type === "string";
   }
 
-  moves(metric: number): boolean {
+  isVarying(metric: number): boolean {
     return (this.#walks[metric] as Walk).span > 0;
   }
 
-  /** How often the value has changed up to this round. */
+  /** Returns how many times the value has changed up to this round. */
   changesAt(host: number, metric: number, round: number): number {
-    if (!this.moves(metric)) return 0;
-    return Math.floor((round * CHANGES + this.#phase(host, metric)) / CHANGES_IN);
+    if (!this.isVarying(metric)) return 0;
+    return Math.floor((round * CHANGES_PER_CYCLE + this.#getPhase(host, metric)) / CYCLE_ROUNDS);
   }
 
-  /** The number in units of its last printed digit; 0 for text. */
+  /** Returns the value in units of its last printed digit, or 0 for a string metric. */
   unitsAt(host: number, metric: number, changes: number): number {
     const { low, span } = this.#walks[metric] as Walk;
     if (span === 0) return low;
@@ -120,11 +120,11 @@ export class EmulatedCluster {
       const [period, weight] = OCTAVES[octave] as (typeof OCTAVES)[number];
       const at = Math.floor(changes / period);
       const part = (changes % period) / period;
-      const from = this.#noise(host, metric, octave, at);
-      const to = this.#noise(host, metric, octave, at + 1);
+      const from = this.#computeNoise(host, metric, octave, at);
+      const to = this.#computeNoise(host, metric, octave, at + 1);
       level += (weight / 2) * (from + (to - from) * part);
     }
-    // Even after an even number of changes, and odd after an odd one, so that each change is visible.
+    // The offset is even after an even number of changes and odd otherwise, so that each change is visible.
     return low + 2 * Math.floor((level * (span - 1)) / 2) + (changes & 1);
   }
 
@@ -134,18 +134,19 @@ export class EmulatedCluster {
     return (this.unitsAt(host, metric, this.changesAt(host, metric, round)) / 10 ** decimals).toFixed(decimals);
   }
 
-  /** Age of a value at the time of the round, seconds. Never the same in two consecutive rounds. */
+  /** Returns the age of a value in this round, in seconds. The age always differs between consecutive rounds. */
   tnAt(host: number, metric: number, round: number): number {
     const { intervalS, fresh } = this.options;
     const group = this.#groups[metric] as number;
     const phase = this.#hash(host, group, 5, 0) % intervalS;
     if (fresh === "all") return (phase + 7 * round) % intervalS;
     const changes = this.changesAt(host, metric, round);
-    const since = changes === 0 ? 0 : Math.ceil((changes * CHANGES_IN - this.#phase(host, metric)) / CHANGES);
+    const since =
+      changes === 0 ? 0 : Math.ceil((changes * CYCLE_ROUNDS - this.#getPhase(host, metric)) / CHANGES_PER_CYCLE);
     return phase + (round - since) * intervalS;
   }
 
-  /** Age of the host, which is that of its newest value. */
+  /** Returns the host's TN, which is the age of its newest value. */
   hostTnAt(host: number, round: number): number {
     let youngest = Number.POSITIVE_INFINITY;
     for (let metric = 0; metric < this.metrics.length; metric++) {
@@ -154,17 +155,17 @@ export class EmulatedCluster {
     return youngest;
   }
 
-  /** Position of the metric in its cycle of 29 rounds, at round 0. */
-  #phase(host: number, metric: number): number {
-    return this.#hash(host, metric, 7, 0) % CHANGES_IN;
+  /** Returns the metric's position in its cycle of 29 rounds, at round 0. */
+  #getPhase(host: number, metric: number): number {
+    return this.#hash(host, metric, 7, 0) % CYCLE_ROUNDS;
   }
 
-  /** -1 .. 1 */
-  #noise(host: number, metric: number, octave: number, at: number): number {
+  /** Returns deterministic noise between -1 and 1. */
+  #computeNoise(host: number, metric: number, octave: number, at: number): number {
     return this.#hash(host, metric, octave, at) / 2 ** 31 - 1;
   }
 
-  /** A 32-bit hash of four small numbers and the seed. */
+  /** Returns a 32-bit hash of four small numbers and the seed. */
   #hash(a: number, b: number, c: number, d: number): number {
     let h = this.options.seed | 0;
     h = Math.imul(h ^ a, 0x85ebca6b);
@@ -175,10 +176,10 @@ export class EmulatedCluster {
   }
 }
 
-function walkOf({ name, type, value, decimals }: TemplateMetric): Walk {
+function createWalk({ name, type, value, decimals }: TemplateMetric): Walk {
   if (type === "string") return { low: 0, span: 0 };
   const range = RANGES[name];
   if (range === undefined) return { low: Math.round(Number(value) * 10 ** decimals), span: 0 };
   const [low, high] = range.map((limit) => Math.round(limit * 10 ** decimals)) as [number, number];
-  return { low, span: Math.max(LEAST_SPAN, high - low) };
+  return { low, span: Math.max(SPAN_MIN, high - low) };
 }

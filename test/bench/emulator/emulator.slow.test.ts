@@ -10,7 +10,7 @@ const template = readTemplate(TEMPLATE);
 const OPTIONS: ClusterOptions = { name: "emulated", hosts: 5, seed: 20061127, intervalS: 15, fresh: "all" };
 const NOW_S = 1_800_000_000;
 
-test("the template has 39 metrics, four of them text", () => {
+test("the template has 39 metrics, four of which are strings", () => {
   expect(template.metrics.length).toBe(39);
   expect(template.metrics.filter(({ type }) => type === "string").map(({ name }) => name)).toEqual([
     "gexec",
@@ -20,7 +20,7 @@ test("the template has 39 metrics, four of them text", () => {
   ]);
 });
 
-test("a third of the values and all ages change from one round to the next", () => {
+test("a third of the values change between rounds, and every value's age changes", () => {
   const cluster = new EmulatedCluster(template, OPTIONS);
   const rounds = 29 * 4;
   let changes = 0;
@@ -36,7 +36,7 @@ test("a third of the values and all ages change from one round to the next", () 
 });
 
 test.each(["all", "changed"] as const)(
-  "our reader finds the calculated values in the document, with fresh: %s",
+  "the reader parses the computed values from the document (fresh: %s)",
   (fresh) => {
     const cluster = new EmulatedCluster(template, { ...OPTIONS, fresh });
     const writer = new DocumentWriter(template, cluster);
@@ -50,7 +50,7 @@ test.each(["all", "changed"] as const)(
       for (let host = 0; host < OPTIONS.hosts; host++) {
         for (const [metric, { name, type }] of template.metrics.entries()) {
           const text = cluster.textAt(host, metric, round);
-          const cell = hosts[cluster.hostName(host)]?.cells[name];
+          const cell = hosts[cluster.getHostName(host)]?.cells[name];
           expect(cell?.value, `${name} in round ${round}`).toBe(type === "string" ? text : Number(text));
           expect(cell?.timeMs).toBe((NOW_S - cluster.tnAt(host, metric, round)) * 1_000);
         }
@@ -59,7 +59,7 @@ test.each(["all", "changed"] as const)(
   },
 );
 
-test("with fresh: changed, a value keeps its time until it changes", () => {
+test("a value keeps its timestamp until it changes (fresh: changed)", () => {
   const cluster = new EmulatedCluster(template, { ...OPTIONS, fresh: "changed" });
   for (let round = 1; round < 60; round++) {
     const aged = cluster.tnAt(0, 0, round) - cluster.tnAt(0, 0, round - 1);

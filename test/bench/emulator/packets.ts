@@ -1,4 +1,4 @@
-/** An emulated cluster as the packets of its gmonds: metadata once, then the values of each round, hosts spoofed. */
+/** Generates the metadata and value packets of an emulated cluster, using gmond's host spoofing. */
 import { isMetricType, isSlope } from "../../../core/model/hosts/metric.js";
 import {
   doublePacket,
@@ -10,29 +10,29 @@ import {
 } from "../../support/ganglia-packets.js";
 import type { EmulatedCluster } from "./cluster.js";
 
-function identity(cluster: EmulatedCluster, host: number, metric: string) {
-  return { host: `${cluster.hostIp(host)}:${cluster.hostName(host)}`, metric, spoof: true };
+function createIdentity(cluster: EmulatedCluster, host: number, metric: string) {
+  return { host: `${cluster.getHostIp(host)}:${cluster.getHostName(host)}`, metric, spoof: true };
 }
 
-/** The metadata of a host's metrics, one packet each. */
-export function* metadataOf(cluster: EmulatedCluster, host: number): Generator<Buffer> {
+/** Yields one metadata packet for each of a host's metrics. */
+export function* generateMetadata(cluster: EmulatedCluster, host: number): Generator<Buffer> {
   for (const { name, type, units, slope, tmaxS, extra } of cluster.metrics) {
     if (!isMetricType(type) || !isSlope(slope))
       throw new Error(`the template's ${name} has type ${type}, slope ${slope}`);
-    yield metadataPacket(identity(cluster, host, name), { type, units, slope, tmaxS, dmaxS: 0, extra });
+    yield metadataPacket(createIdentity(cluster, host, name), { type, units, slope, tmaxS, dmaxS: 0, extra });
   }
 }
 
-/** All values of a host in a round, one packet each, and its heartbeat. */
-export function* valuesOf(cluster: EmulatedCluster, host: number, round: number): Generator<Buffer> {
+/** Yields one packet for each of a host's values in a round, and then its heartbeat. */
+export function* generateValues(cluster: EmulatedCluster, host: number, round: number): Generator<Buffer> {
   for (const [metric, { name, type, decimals }] of cluster.metrics.entries()) {
-    const who = identity(cluster, host, name);
+    const metricId = createIdentity(cluster, host, name);
     const text = cluster.textAt(host, metric, round);
-    if (type === "string") yield stringPacket(who, text);
-    else if (type === "uint16") yield uShortPacket(who, Number(text));
-    else if (type === "uint32") yield uIntPacket(who, Number(text), "%u");
-    else if (type === "double") yield doublePacket(who, Number(text), `%.${decimals}f`);
-    else yield floatPacket(who, Number(text), `%.${decimals}f`);
+    if (type === "string") yield stringPacket(metricId, text);
+    else if (type === "uint16") yield uShortPacket(metricId, Number(text));
+    else if (type === "uint32") yield uIntPacket(metricId, Number(text), "%u");
+    else if (type === "double") yield doublePacket(metricId, Number(text), `%.${decimals}f`);
+    else yield floatPacket(metricId, Number(text), `%.${decimals}f`);
   }
-  yield uIntPacket(identity(cluster, host, "heartbeat"), 1_795_288_945, "%u");
+  yield uIntPacket(createIdentity(cluster, host, "heartbeat"), 1_795_288_945, "%u");
 }

@@ -1,6 +1,9 @@
-/** The captured host from which emulated ones are cloned: its 39 metrics, and all text of a document except the values. */
+/**
+ * The captured host from which emulated hosts are cloned. The template provides 39 metrics and all the XML text other
+ * than the values.
+ */
 import { readFileSync } from "node:fs";
-import { decimalsOf } from "../../../core/model/hosts/number-text.js";
+import { countDecimals } from "../../../core/model/hosts/number-text.js";
 
 export interface TemplateMetric {
   readonly name: string;
@@ -8,48 +11,51 @@ export interface TemplateMetric {
   readonly units: string;
   readonly slope: string;
   readonly tmaxS: number;
-  /** As captured. */
+  /** The value as it was captured. */
   readonly value: string;
-  /** Digits after the point as captured. */
+  /** Number of decimal places in the captured value. */
   readonly decimals: number;
-  /** First GROUP: gmond sends a group's metrics together. */
+  /** The metric's first GROUP. gmond sends a group's metrics together. */
   readonly group: string;
   readonly extra: readonly (readonly [key: string, value: string])[];
-  /** The text between the values of VAL and TN, and from TN's value to the end of the element. */
+  /**
+   * The XML text between the VAL value and the TN value, and the text that follows the TN value up to the end of the
+   * element.
+   */
   readonly betweenValueAndTn: string;
-  readonly behindTn: string;
+  readonly afterTn: string;
 }
 
 export interface Template {
-  /** Declaration and DTD, up to the root element. */
+  /** The XML declaration and DTD that precede the root element. */
   readonly prologue: string;
   readonly metrics: readonly TemplateMetric[];
 }
 
-/** @param file a document of a gmond; its first host is used */
+/** Reads the template from the first host in a gmond XML file. */
 export function readTemplate(file: string): Template {
   const text = readFileSync(file, "latin1");
   const host = /<HOST [^>]*>\n([\s\S]*?)<\/HOST>/.exec(text)?.[1] ?? "";
   const metrics = [...host.matchAll(/<METRIC NAME="([^"]*)" VAL="([^"]*)"([\s\S]*?) TN="\d+"([\s\S]*?<\/METRIC>\n)/g)];
   return {
     prologue: text.slice(0, text.indexOf("<GANGLIA_XML")),
-    metrics: metrics.map(([, name = "", value = "", between = "", behind = ""]) => {
-      const attribute = (key: string) => new RegExp(` ${key}="([^"]*)"`).exec(between + behind)?.[1] ?? "";
-      const extra = [...behind.matchAll(/<EXTRA_ELEMENT NAME="([^"]*)" VAL="([^"]*)"/g)].map(
+    metrics: metrics.map(([, name = "", value = "", between = "", after = ""]) => {
+      const getAttribute = (key: string) => new RegExp(` ${key}="([^"]*)"`).exec(between + after)?.[1] ?? "";
+      const extra = [...after.matchAll(/<EXTRA_ELEMENT NAME="([^"]*)" VAL="([^"]*)"/g)].map(
         ([, key = "", text = ""]) => [key, text] as const,
       );
       return {
         name,
-        type: attribute("TYPE"),
-        units: attribute("UNITS"),
-        slope: attribute("SLOPE"),
-        tmaxS: Number(attribute("TMAX")),
+        type: getAttribute("TYPE"),
+        units: getAttribute("UNITS"),
+        slope: getAttribute("SLOPE"),
+        tmaxS: Number(getAttribute("TMAX")),
         value,
-        decimals: decimalsOf(value),
+        decimals: countDecimals(value),
         group: extra.find(([key]) => key === "GROUP")?.[1] ?? "",
         extra,
         betweenValueAndTn: `"${between} TN="`,
-        behindTn: `"${behind}`,
+        afterTn: `"${after}`,
       };
     }),
   };

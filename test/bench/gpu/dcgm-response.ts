@@ -1,19 +1,22 @@
-/** Answers of NVIDIA's dcgm-exporter with its default metrics: real names, labels and order, calculated values. */
-import { GPUS_OF_HOST } from "./heat.js";
+/**
+ * Emulates NVIDIA's dcgm-exporter with its default metrics. The names, labels and order are real, but the values are
+ * synthetic.
+ */
+import { GPUS_PER_HOST } from "./heat.js";
 
 interface Metric {
   readonly name: string;
   readonly help: string;
   readonly type?: "counter";
   readonly from: number;
-  /** How much higher than `from` values may be; 0: it is constant. */
+  /** Maximum amount by which a value may exceed `from`, or 0 for a constant. */
   readonly range: number;
   readonly decimals?: number;
   readonly labels?: string;
 }
 
 const TEMPERATURE = "DCGM_FI_DEV_GPU_TEMP";
-const HOT = 92;
+const HOT_TEMPERATURE = 92;
 
 const METRICS: readonly Metric[] = [
   { name: "DCGM_FI_DEV_SM_CLOCK", help: "SM clock frequency (in MHz).", from: 1_755, range: 225 },
@@ -106,47 +109,50 @@ const METRICS: readonly Metric[] = [
   },
 ];
 
-export const SAMPLES_OF_HOST = METRICS.length * GPUS_OF_HOST;
+export const SAMPLES_PER_HOST = METRICS.length * GPUS_PER_HOST;
 
-/** Text between two values never changes. */
-export class DcgmAnswer {
+/** Generates the responses of one host. The text between values never changes, so it is built only once. */
+export class DcgmResponse {
   readonly #host: number;
-  readonly #pieces: readonly string[];
+  readonly #prefixes: readonly string[];
 
   constructor(host: number) {
     this.#host = host;
     const name = `gpu${String(host + 1).padStart(4, "0")}`;
-    const labels = Array.from({ length: GPUS_OF_HOST }, (_, gpu) => {
-      const id = (host * GPUS_OF_HOST + gpu).toString(16).padStart(12, "0");
+    const labels = Array.from({ length: GPUS_PER_HOST }, (_, gpu) => {
+      const id = (host * GPUS_PER_HOST + gpu).toString(16).padStart(12, "0");
       return (
         `gpu="${gpu}",UUID="GPU-604ac76c-d9cf-fef3-62e9-${id}",pci_bus_id="00000000:${(host % 8) + 1}${gpu}:00.0",` +
         `device="nvidia${gpu}",modelName="NVIDIA H100 80GB HBM3",Hostname="${name}",DCGM_FI_DRIVER_VERSION="580.105.08"`
       );
     });
-    this.#pieces = METRICS.flatMap((metric) =>
-      labels.map((ofGpu, gpu) => {
+    this.#prefixes = METRICS.flatMap((metric) =>
+      labels.map((gpuLabels, gpu) => {
         const head = `# HELP ${metric.name} ${metric.help}\n# TYPE ${metric.name} ${metric.type ?? "gauge"}\n`;
-        return `${gpu === 0 ? head : ""}${metric.name}{${ofGpu}${metric.labels ?? ""}} `;
+        return `${gpu === 0 ? head : ""}${metric.name}{${gpuLabels}${metric.labels ?? ""}} `;
       }),
     );
   }
 
-  /** @param round numbers the answers of the host */
-  text(round: number, isHot: (gpu: number) => boolean): string {
+  /**
+   * Returns the body of a response.
+   * @param round sequence number of the host's response
+   */
+  render(round: number, isHot: (gpu: number) => boolean): string {
     let text = "";
-    for (const [i, piece] of this.#pieces.entries()) {
-      const gpu = i % GPUS_OF_HOST;
-      const metric = METRICS[(i - gpu) / GPUS_OF_HOST] as Metric;
-      const value = metric.name === TEMPERATURE && isHot(gpu) ? HOT : this.#value(metric, i, round);
-      text += `${piece}${value}\n`;
+    for (const [i, prefix] of this.#prefixes.entries()) {
+      const gpu = i % GPUS_PER_HOST;
+      const metric = METRICS[(i - gpu) / GPUS_PER_HOST] as Metric;
+      const value = metric.name === TEMPERATURE && isHot(gpu) ? HOT_TEMPERATURE : this.#computeValue(metric, i, round);
+      text += `${prefix}${value}\n`;
     }
     return text;
   }
 
-  #value({ type, from, range, decimals = 0 }: Metric, series: number, round: number): string {
+  #computeValue({ type, from, range, decimals = 0 }: Metric, series: number, round: number): string {
     if (range === 0) return String(from);
     if (type === "counter") return (from + round * range).toFixed(0);
-    const mixed = Math.imul(this.#host * 8_191 + series * 131 + round, 0x9e3779b1) >>> 8;
-    return (from + (mixed / 2 ** 24) * range).toFixed(decimals);
+    const hash = Math.imul(this.#host * 8_191 + series * 131 + round, 0x9e3779b1) >>> 8;
+    return (from + (hash / 2 ** 24) * range).toFixed(decimals);
   }
 }

@@ -1,14 +1,15 @@
 /**
- * Measures how long a gmond is busy with each client of its TCP port, from accept to close. During this time, it holds the lock
- * that its receiver needs. strace stops gmond at no other call (seccomp), so that tracing itself hardly affects the result.
+ * Measures how long a gmond spends on each TCP client, from accept to close. During this time, gmond holds the lock
+ * that its packet receiver needs. strace uses a seccomp filter to intercept only these system calls, so tracing has
+ * little effect on the result.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findProgram } from "../../setup/peers.mjs";
-import { type Running, startProcess } from "../../support/rig/process.js";
+import { type RunningProcess, startProcess } from "../../support/rig/process.js";
 
-/** A gmond that only receives, accepts unicast packets from everybody, and never forgets a host. */
-export function listeningGmondConfig(folder: string, cluster: string): string {
+/** Writes the configuration of a gmond that only receives, accepts unicast from anyone, and never forgets a host. */
+export function writeListeningGmondConfig(folder: string, cluster: string): string {
   const file = join(folder, `gmond-${cluster}.conf`);
   const lines = [
     "globals { daemonize = no setuid = no mute = yes deaf = no host_dmax = 0 cleanup_threshold = 300 }",
@@ -21,8 +22,11 @@ export function listeningGmondConfig(folder: string, cluster: string): string {
   return file;
 }
 
-/** @param traceFile where strace writes; the gmond ends with its namespace */
-export function startTracedGmond(namespace: string, configFile: string, traceFile: string): Running {
+/**
+ * Starts a gmond under strace. It exits when its namespace is removed.
+ * @param traceFile where strace writes its output
+ */
+export function startTracedGmond(namespace: string, configFile: string, traceFile: string): RunningProcess {
   const trace = ["-f", "--seccomp-bpf", "-tt", "-e", "trace=accept,accept4,close", "-o", traceFile];
   const gmond = [findProgram("gmond") ?? "gmond", "-c", configFile, "-f"];
   return startProcess(findProgram("strace") ?? "strace", [...trace, ...gmond], { namespace });
@@ -34,17 +38,18 @@ export interface Visit {
   readonly heldMs: number;
 }
 
-/** strace pads process ids with less than five digits with spaces. */
+/** Matches a line of strace output. Process ids with fewer than five digits are padded with spaces. */
 const LINE = /^(\d+) +(\d\d):(\d\d):(\d\d\.\d+) (.*)$/;
 const ACCEPTED = /accept4?[( ].*inet_addr\("([0-9.]+)"\).* = (\d+)$/;
 const CLOSED = /^close\((\d+)\b/;
 
-/** Clients whose connection was closed, in their order. */
-export function visitsIn(traceFile: string): Visit[] {
-  return visitsOf(readFileSync(traceFile, "utf8"));
+/** Reads a trace file, and returns the clients whose connections were closed, in order. */
+export function readVisits(traceFile: string): Visit[] {
+  return parseVisits(readFileSync(traceFile, "utf8"));
 }
 
-export function visitsOf(trace: string): Visit[] {
+/** Parses strace output into one visit for each connection that was accepted and closed. */
+export function parseVisits(trace: string): Visit[] {
   const open = new Map<string, { client: string; atMs: number }>();
   const visits: Visit[] = [];
   for (const text of trace.split("\n")) {
@@ -61,8 +66,10 @@ export function visitsOf(trace: string): Visit[] {
   return visits;
 }
 
-/** The median, because other load on the machine affects single visits. */
-export function medianMs(visits: readonly Visit[]): number {
+/**
+ * Returns the median lock time. The median is used because other load on the machine distorts individual measurements.
+ */
+export function computeMedianMs(visits: readonly Visit[]): number {
   const sorted = visits.map(({ heldMs }) => heldMs).sort((a, b) => a - b);
   return sorted[sorted.length >> 1] ?? Number.NaN;
 }

@@ -1,6 +1,7 @@
 /**
- * A collector with a day of history in a separate process, so that the test runner does not affect the figures. The argument is
- * Orders as JSON. Sends Ready when it serves, then an Answer to each Asked.
+ * Runs a collector with a day of history in a separate process, so that the test runner does not affect the results.
+ * The argument is a Settings object in JSON. It sends Ready once it is serving, and then a BenchResponse for each
+ * BenchRequest.
  */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -12,21 +13,21 @@ import { CollectorServers } from "../../../collector/serve/servers.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { Frame } from "../../../core/model/hosts/frame.js";
-import { newHostFacts } from "../../../core/model/hosts/host.js";
+import { createHostFacts } from "../../../core/model/hosts/host.js";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
 import type { Query } from "../../../core/promql/run.js";
-import { nodeLogFiles } from "../../../core/record-log/record-log-files.js";
+import { createNodeLogFiles } from "../../../core/record-log/record-log-files.js";
 import { storageSchema } from "../../../storage/config.js";
 import { openStorage } from "../../../storage/open.js";
-import { queriesOf } from "../../collector/support.js";
+import { createQueries } from "../../collector/support.js";
 import { NO_ALERTS } from "../../support/alerts.js";
-import { madeQuestions } from "../../support/fake-handlers.js";
-import { madePickSite } from "../../support/fake-lab.js";
-import { madePeople } from "../../support/fake-people.js";
+import { createFakeHandlers } from "../../support/fake-handlers.js";
+import { createFakePickSite } from "../../support/fake-lab.js";
+import { createFakePeople } from "../../support/fake-people.js";
 import { type Pauses, watchTurns } from "../loop-turns.js";
-import { CLUSTER, METRIC, POLL_MS, POLLS, START_MS, samplesOf } from "./samples.js";
+import { CLUSTER, generateSamples, METRIC, POLL_MS, POLLS, START_MS } from "./samples.js";
 
-export interface Orders {
+export interface Settings {
   /** An empty directory for the state. */
   readonly directory: string;
   readonly hosts: number;
@@ -34,27 +35,33 @@ export interface Orders {
 }
 
 export interface Ready {
-  /** Of the query port. */
+  /** The query port. */
   readonly port: number;
 }
 
-/** A query that is run several times, without a server. */
+/** A query to run several times directly, bypassing the server. */
 export type Run = Omit<Query, "expression"> & { readonly text: string; readonly runs: number };
 
-/** "watch" is answered with the pauses of the main loop when "watched" arrives; "watched" and "end" have no answer. */
-export type Asked = Run | "watch" | "watched" | "end";
+/**
+ * A request to the collector process. "watch" starts recording main-loop pauses; its response lists them and is sent
+ * once "watched" arrives. "watched" and "end" get no response of their own.
+ */
+export type BenchRequest = Run | "watch" | "watched" | "end";
 
-export interface Answer {
+export interface BenchResponse {
   readonly tookMs?: readonly number[];
-  /** CPU time of a run by thread, the busiest first. Threads wait for each other, so the sum is the duration on idle cores. */
+  /**
+   * Each thread's CPU time per run, busiest first. The threads wait for each other, so the sum equals the wall time on
+   * an idle machine.
+   */
   readonly cpuMs?: readonly number[];
   readonly pauses?: Pauses;
 }
 
-/** Polls between two spills, as in ten minutes. */
-const POLLS_OF_SPILL = 40;
+/** Number of polls between two spills, which corresponds to ten minutes. */
+const POLLS_PER_SPILL = 40;
 
-async function main({ directory, hosts, seed }: Orders): Promise<void> {
+async function main({ directory, hosts, seed }: Settings): Promise<void> {
   let nowMs = START_MS;
   const clock = { ...systemClock, nowMs: () => nowMs };
   const common = { clock, logger: silentLogger };
@@ -64,18 +71,18 @@ async function main({ directory, hosts, seed }: Orders): Promise<void> {
     "spill-every": "1d",
     serve: { dump: "127.0.0.1:0", query: "127.0.0.1:0", control: "127.0.0.1:0" },
   });
-  const files = nodeLogFiles(join(directory, "frames"));
+  const files = createNodeLogFiles(join(directory, "frames"));
   const collector = new Collector({ config, instance: "bench", files, archive: storage.archive, ...common });
   await collector.start();
   const index = collector.index(CLUSTER, "bench");
-  if (index === undefined) throw new Error("the collector rejects the cluster");
+  if (index === undefined) throw new Error("the collector rejected the cluster");
   const column = index.column(METRIC, "number");
-  const all = Array.from({ length: hosts }, (_, host) => samplesOf(host, seed));
+  const all = Array.from({ length: hosts }, (_, host) => generateSamples(host, seed));
   const rows = all.map(({ host }) => {
     const row = index.row(host);
-    index.describeHost(row, newHostFacts(host));
+    index.setHostFacts(row, createHostFacts(host));
     const common = { name: METRIC, type: "float", units: "", slope: "both", dmaxS: 0, extra: [] } as const;
-    index.describeMetric(row, column, { ...common, tmaxS: 70 });
+    index.setMetricMeta(row, column, { ...common, tmaxS: 70 });
     return row;
   });
   const frame = new Frame(index, "bench");
@@ -84,67 +91,71 @@ async function main({ directory, hosts, seed }: Orders): Promise<void> {
     frame.clear();
     frame.timeMs = nowMs;
     for (const [i, { timesMs, values }] of all.entries()) {
-      frame.seen(rows[i] as number, timesMs[poll] as number);
+      frame.markSeen(rows[i] as number, timesMs[poll] as number);
       frame.pushNumber(rows[i] as number, column, values[poll] as number, timesMs[poll] as number, 2);
     }
     collector.accept(frame);
-    if ((poll + 1) % POLLS_OF_SPILL > 0) continue;
+    if ((poll + 1) % POLLS_PER_SPILL > 0) continue;
     collector.requestSpill();
-    const spills = (poll + 1) / POLLS_OF_SPILL;
+    const spills = (poll + 1) / POLLS_PER_SPILL;
     while ((collector.health().counters["spills"] ?? 0) < spills) await setTimeout(1);
   }
   const servers = new CollectorServers({
     config: config.serve,
     stateDir: directory,
     current: collector,
-    questions: madeQuestions({ history: collector.series.history, queries: queriesOf(collector, clock), clock }),
+    dataRequests: createFakeHandlers({
+      history: collector.series.history,
+      queries: createQueries(collector, clock),
+      clock,
+    }),
     alerts: NO_ALERTS,
-    pickSite: madePickSite(collector),
+    pickSite: createFakePickSite(collector),
     self: { version: "bench", sources: () => [], health: () => collector.health(), families: () => [] },
-    people: madePeople(),
+    people: createFakePeople(),
     ...common,
   });
   await servers.start();
-  say({ port: servers.ports.query } satisfies Ready);
+  sendToParent({ port: servers.ports.query } satisfies Ready);
 
   let endWatch = () => {};
-  process.on("message", async (asked: Asked) => {
-    if (asked === "watched") endWatch();
-    else if (asked === "end") {
+  process.on("message", async (request: BenchRequest) => {
+    if (request === "watched") endWatch();
+    else if (request === "end") {
       await servers.stop();
       await collector.stop();
       await storage.close();
       process.disconnect();
-    } else if (asked === "watch") {
+    } else if (request === "watch") {
       let isOver = false;
       endWatch = () => {
         isOver = true;
       };
-      say({ pauses: await watchTurns(() => isOver) } satisfies Answer);
+      sendToParent({ pauses: await watchTurns(() => isOver) } satisfies BenchResponse);
     } else {
-      const { text, runs, ...times } = asked;
+      const { text, runs, ...times } = request;
       const tookMs: number[] = [];
-      const before = cpuOfThreads();
+      const before = readThreadCpuTimes();
       for (let run = 0; run < runs; run++) {
         const startedMs = performance.now();
-        await queriesOf(collector, clock).query({ expression: parseQuery(text), ...times });
+        await createQueries(collector, clock).query({ expression: parseQuery(text), ...times });
         tookMs.push(performance.now() - startedMs);
       }
-      const used = [...cpuOfThreads()].map(([thread, ms]) => (ms - (before.get(thread) ?? 0)) / runs);
-      say({ tookMs, cpuMs: used.sort((a, b) => b - a) } satisfies Answer);
+      const used = [...readThreadCpuTimes()].map(([thread, ms]) => (ms - (before.get(thread) ?? 0)) / runs);
+      sendToParent({ tookMs, cpuMs: used.sort((a, b) => b - a) } satisfies BenchResponse);
     }
   });
 }
 
-/** CPU time of each thread since its start, ms. */
-function cpuOfThreads(): Map<string, number> {
+/** Returns the CPU time of each thread since it started, in ms. */
+function readThreadCpuTimes(): Map<string, number> {
   const tasks = "/proc/self/task";
   const cpuMs = (thread: string) => Number(readFileSync(`${tasks}/${thread}/schedstat`, "utf8").split(" ")[0]) / 1e6;
   return new Map(readdirSync(tasks).map((thread) => [thread, cpuMs(thread)]));
 }
 
-function say(message: Ready | Answer): void {
+function sendToParent(message: Ready | BenchResponse): void {
   process.send?.(message);
 }
 
-await main(JSON.parse(process.argv[2] as string) as Orders);
+await main(JSON.parse(process.argv[2] as string) as Settings);

@@ -1,5 +1,6 @@
 /**
- * A viewer in a separate process. Arguments: the collector's port, folder of the pages. Sends its port; exits with the channel.
+ * Runs a viewer in a separate process. The arguments are the collector's port and the directory of the pages. It sends
+ * its port to the parent, and exits when the IPC channel closes.
  */
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";

@@ -1,6 +1,7 @@
 /**
- * A collector in a separate process, with a day of the metrics that the default triggers and the pack use. Arguments:
- * directory, number of hosts, seed. Sends its query port when it serves, and exits when the channel to its parent closes.
+ * Runs a collector in a separate process, with a day of the metrics that the default triggers and the pack use. The
+ * arguments are the directory, the number of hosts and the seed. It sends its query port once it is serving, and exits
+ * when the channel to its parent closes.
  */
 
 import { join } from "node:path";
@@ -14,27 +15,30 @@ import { silentLogger } from "../../../core/base/log.js";
 import { SELF_CLUSTER } from "../../../core/model/alerts/alert.js";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { Frame } from "../../../core/model/hosts/frame.js";
-import { newHostFacts } from "../../../core/model/hosts/host.js";
-import { ownHostName } from "../../../core/promql/host-labels.js";
+import { createHostFacts } from "../../../core/model/hosts/host.js";
+import { encodeOwnHostName } from "../../../core/promql/host-labels.js";
 import { Labels } from "../../../core/promql/labels.js";
-import { nodeLogFiles } from "../../../core/record-log/record-log-files.js";
+import { createNodeLogFiles } from "../../../core/record-log/record-log-files.js";
 import { storageSchema } from "../../../storage/config.js";
 import { openStorage } from "../../../storage/open.js";
-import { queriesOf } from "../../collector/support.js";
+import { createQueries } from "../../collector/support.js";
 import { NO_ALERTS } from "../../support/alerts.js";
-import { madeQuestions } from "../../support/fake-handlers.js";
-import { madePickSite } from "../../support/fake-lab.js";
-import { madePeople } from "../../support/fake-people.js";
-import { CLUSTER, POLL_MS, POLLS, START_MS, samplesOf } from "../query-history/samples.js";
+import { createFakeHandlers } from "../../support/fake-handlers.js";
+import { createFakePickSite } from "../../support/fake-lab.js";
+import { createFakePeople } from "../../support/fake-people.js";
+import { CLUSTER, generateSamples, POLL_MS, POLLS, START_MS } from "../query-history/samples.js";
 
-/** Polls between two spills, as in ten minutes. */
-const POLLS_OF_SPILL = 40;
-/** Constants are sent every 20 minutes, and whether a host is up is written every 5. */
-const POLLS_OF_CONSTANT = 80;
-const POLLS_OF_UP = 20;
+/** Number of polls between two spills, which corresponds to ten minutes. */
+const POLLS_PER_SPILL = 40;
+/**
+ * Number of polls between updates of constant metrics, which are sent every 20 minutes. Each host's `up` value is
+ * written every 5 minutes.
+ */
+const POLLS_PER_CONSTANT = 80;
+const POLLS_PER_UP = 20;
 
-/** Calculated from a number from 0 to 32. */
-const CHANGING: Readonly<Record<string, (value: number) => number>> = {
+/** Functions that derive each changing metric from a number between 0 and 32. */
+const CHANGING_METRICS: Readonly<Record<string, (value: number) => number>> = {
   load_one: (value) => value,
   load_five: (value) => value,
   load_fifteen: (value) => value,
@@ -44,7 +48,7 @@ const CHANGING: Readonly<Record<string, (value: number) => number>> = {
   swap_free: (value) => 900 + value,
   part_max_used: (value) => 50 + value,
 };
-const CONSTANT: Readonly<Record<string, number>> = { cpu_num: 64, swap_total: 1_000, boottime: 1_700_000_000 };
+const CONSTANT_METRICS: Readonly<Record<string, number>> = { cpu_num: 64, swap_total: 1_000, boottime: 1_700_000_000 };
 
 async function main(directory: string, hosts: number, seed: number): Promise<void> {
   let nowMs = START_MS;
@@ -56,41 +60,45 @@ async function main(directory: string, hosts: number, seed: number): Promise<voi
     "spill-every": "1d",
     serve: { dump: "127.0.0.1:0", query: "127.0.0.1:0", control: "127.0.0.1:0" },
   });
-  const files = nodeLogFiles(join(directory, "frames"));
+  const files = createNodeLogFiles(join(directory, "frames"));
   const collector = new Collector({ config, instance: "bench", files, archive: storage.archive, ...common });
   await collector.start();
-  const all = Array.from({ length: hosts }, (_, host) => samplesOf(host, seed));
+  const all = Array.from({ length: hosts }, (_, host) => generateSamples(host, seed));
   const names = all.map(({ host }) => host);
   const table = new Table(collector.index(CLUSTER, "bench"), names, 70);
-  const ups = names.map((host) => ownHostName(Labels.of({ cluster: CLUSTER, host })));
-  const own = new Table(collector.index(SELF_CLUSTER, OWN_SOURCE), ups, 600);
+  const upSeriesNames = names.map((host) => encodeOwnHostName(Labels.of({ cluster: CLUSTER, host })));
+  const internalTable = new Table(collector.index(SELF_CLUSTER, OWN_SOURCE), upSeriesNames, 600);
   for (let poll = 0; poll < POLLS; poll++) {
     nowMs = START_MS + (poll + 1) * POLL_MS;
-    for (const [metric, made] of Object.entries(CHANGING)) {
-      table.push(metric, nowMs, (i) => made(all[i]?.values[poll] as number));
+    for (const [metric, derive] of Object.entries(CHANGING_METRICS)) {
+      table.push(metric, nowMs, (i) => derive(all[i]?.values[poll] as number));
     }
-    if (poll % POLLS_OF_CONSTANT === 0) {
-      for (const [metric, value] of Object.entries(CONSTANT)) table.push(metric, nowMs, () => value);
+    if (poll % POLLS_PER_CONSTANT === 0) {
+      for (const [metric, value] of Object.entries(CONSTANT_METRICS)) table.push(metric, nowMs, () => value);
     }
-    collector.accept(table.frame(nowMs));
-    if (poll % POLLS_OF_UP === 0) {
-      own.push("up", nowMs, () => 1);
-      collector.accept(own.frame(nowMs));
+    collector.accept(table.takeFrame(nowMs));
+    if (poll % POLLS_PER_UP === 0) {
+      internalTable.push("up", nowMs, () => 1);
+      collector.accept(internalTable.takeFrame(nowMs));
     }
-    if ((poll + 1) % POLLS_OF_SPILL > 0) continue;
+    if ((poll + 1) % POLLS_PER_SPILL > 0) continue;
     collector.requestSpill();
-    const spills = (poll + 1) / POLLS_OF_SPILL;
+    const spills = (poll + 1) / POLLS_PER_SPILL;
     while ((collector.health().counters["spills"] ?? 0) < spills) await setTimeout(1);
   }
   const servers = new CollectorServers({
     config: config.serve,
     stateDir: directory,
     current: collector,
-    questions: madeQuestions({ history: collector.series.history, queries: queriesOf(collector, clock), clock }),
+    dataRequests: createFakeHandlers({
+      history: collector.series.history,
+      queries: createQueries(collector, clock),
+      clock,
+    }),
     alerts: NO_ALERTS,
-    pickSite: madePickSite(collector),
+    pickSite: createFakePickSite(collector),
     self: { version: "bench", sources: () => [], health: () => collector.health(), families: () => [] },
-    people: madePeople(),
+    people: createFakePeople(),
     ...common,
   });
   await servers.start();
@@ -102,7 +110,7 @@ async function main(directory: string, hosts: number, seed: number): Promise<voi
   });
 }
 
-/** Frames of some hosts. */
+/** Builds frames for a set of hosts. */
 class Table {
   readonly #index: ClusterIndex;
   readonly #rows: readonly number[];
@@ -110,12 +118,12 @@ class Table {
   #frame: Frame;
 
   constructor(index: ClusterIndex | undefined, hosts: readonly string[], tmaxS: number) {
-    if (index === undefined) throw new Error("the collector rejects the cluster");
+    if (index === undefined) throw new Error("the collector rejected the cluster");
     this.#index = index;
     this.#tmaxS = tmaxS;
     this.#rows = hosts.map((host) => {
       const row = index.row(host);
-      index.describeHost(row, newHostFacts(host));
+      index.setHostFacts(row, createHostFacts(host));
       return row;
     });
     this.#frame = new Frame(index, "bench");
@@ -126,16 +134,17 @@ class Table {
     const column = this.#index.column(name, "number");
     const meta = { name, type: "float", units: "", slope: "both", dmaxS: 0, extra: [], tmaxS: this.#tmaxS } as const;
     this.#rows.forEach((row, host) => {
-      if (isNew) this.#index.describeMetric(row, column, { ...meta, tmaxS: name in CONSTANT ? 1_200 : meta.tmaxS });
+      if (isNew)
+        this.#index.setMetricMeta(row, column, { ...meta, tmaxS: name in CONSTANT_METRICS ? 1_200 : meta.tmaxS });
       this.#frame.pushNumber(row, column, valueAt(host), timeMs, 2);
     });
   }
 
-  /** A frame with everything that was pushed since the last one. */
-  frame(timeMs: number): Frame {
+  /** Returns a frame with all values pushed since the previous frame. */
+  takeFrame(timeMs: number): Frame {
     const frame = this.#frame;
     frame.timeMs = timeMs;
-    for (const row of this.#rows) frame.seen(row, timeMs);
+    for (const row of this.#rows) frame.markSeen(row, timeMs);
     this.#frame = new Frame(this.#index, "bench");
     return frame;
   }

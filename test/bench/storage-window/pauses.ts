@@ -1,8 +1,7 @@
 /**
- * Measures the main loop of a collector during spills, in a separate process, so that the test runner does not affect the
- * figures.
- * Before each spill, an idle loop is measured for the same time, which shows the pauses caused by the machine. The argument is
- * Orders as JSON. Prints one line of JSON per spill.
+ * Measures a collector's main loop during spills. It runs in a separate process, so that the test runner does not
+ * affect the results. Before each spill, an idle loop is measured for the same duration to show the pauses caused by
+ * the machine. The argument is a Settings object in JSON. Prints one JSON line per spill.
  */
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -12,20 +11,20 @@ import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { Frame } from "../../../core/model/hosts/frame.js";
-import { nodeLogFiles } from "../../../core/record-log/record-log-files.js";
+import { createNodeLogFiles } from "../../../core/record-log/record-log-files.js";
 import { storageSchema } from "../../../storage/config.js";
 import { openStorage } from "../../../storage/open.js";
 import { EmulatedHosts, POLL_MS } from "../../support/emulated-hosts.js";
 import { type Pauses, watchTurns } from "../loop-turns.js";
 
-export interface Orders {
+export interface Settings {
   /** An empty directory for the state. */
   readonly directory: string;
   readonly hosts: number;
   readonly seed: number;
   readonly rras: readonly string[];
   readonly spills: number;
-  readonly framesOfSpill: number;
+  readonly framesPerSpill: number;
 }
 
 export interface SpillPauses {
@@ -37,17 +36,17 @@ export interface SpillPauses {
   readonly idle: Pauses;
 }
 
-/** Epoch time; only the order of frames matters. */
+/** An arbitrary start time; only the order of frames matters. */
 const BEGIN_MS = 1_795_289_045_000;
 
-/** Time between two frames: sixty times as fast as polls of a cluster. */
+/** Time between frames. Frames arrive sixty times as often as a real cluster is polled. */
 const FRAME_PAUSE_MS = 250;
 
-async function main(orders: Orders): Promise<void> {
+async function main(settings: Settings): Promise<void> {
   let nowMs = BEGIN_MS;
   const storage = await openStorage({
-    stateDir: orders.directory,
-    config: storageSchema.parse({ sqlite: {}, rrd: { rras: orders.rras } }),
+    stateDir: settings.directory,
+    config: storageSchema.parse({ sqlite: {}, rrd: { rras: settings.rras } }),
     logger: silentLogger,
     clock: systemClock,
     workerUrl: new URL("../../../storage/worker/worker.js", import.meta.url),
@@ -57,18 +56,18 @@ async function main(orders: Orders): Promise<void> {
     instance: "bench",
     clock: { ...systemClock, nowMs: () => nowMs },
     logger: silentLogger,
-    files: nodeLogFiles(join(orders.directory, "frames")),
+    files: createNodeLogFiles(join(settings.directory, "frames")),
     archive: storage.archive,
   });
   await collector.start();
-  const hosts = new EmulatedHosts({ hosts: orders.hosts, seed: orders.seed });
+  const hosts = new EmulatedHosts({ hosts: settings.hosts, seed: settings.seed });
   const directory = collector.index("c") as ClusterIndex;
-  hosts.describe(directory);
+  hosts.registerHostsAndMetrics(directory);
   const frame = new Frame(directory, "bench");
-  const counter = (name: string) => collector.health().counters[name] ?? 0;
+  const getCounter = (name: string) => collector.health().counters[name] ?? 0;
   let seconds = 2;
-  for (let spill = 1; spill <= orders.spills; spill++) {
-    for (let i = 0; i < orders.framesOfSpill; i++, nowMs += POLL_MS) {
+  for (let spill = 1; spill <= settings.spills; spill++) {
+    for (let i = 0; i < settings.framesPerSpill; i++, nowMs += POLL_MS) {
       hosts.fill(frame, nowMs);
       collector.accept(frame);
       await setTimeout(FRAME_PAUSE_MS);
@@ -76,13 +75,13 @@ async function main(orders: Orders): Promise<void> {
     await setTimeout(500);
     const idleEndMs = performance.now() + 1_000 * seconds;
     const idle = await watchTurns(() => performance.now() >= idleEndMs);
-    const [begin, beginSamples] = [performance.now(), counter("spilledSamples")];
+    const [begin, beginSamples] = [performance.now(), getCounter("spilledSamples")];
     collector.requestSpill();
-    const pauses = await watchTurns(() => counter("spills") >= spill);
+    const pauses = await watchTurns(() => getCounter("spills") >= spill);
     seconds = (performance.now() - begin) / 1_000;
     const result: SpillPauses = {
-      cells: orders.framesOfSpill * hosts.cells,
-      samples: counter("spilledSamples") - beginSamples,
+      cells: settings.framesPerSpill * hosts.cells,
+      samples: getCounter("spilledSamples") - beginSamples,
       seconds,
       spill: pauses,
       idle,
@@ -93,4 +92,4 @@ async function main(orders: Orders): Promise<void> {
   await storage.close();
 }
 
-await main(JSON.parse(process.argv[2] as string) as Orders);
+await main(JSON.parse(process.argv[2] as string) as Settings);

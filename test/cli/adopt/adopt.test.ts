@@ -1,14 +1,14 @@
-/** From the configuration files of a machine to a valid configuration. */
+/** Tests the conversion of a machine's Ganglia configuration files to a valid Grate configuration. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
-import { configurationText } from "../../../cli/adopt/configuration-text.js";
-import { type Found, findGanglia } from "../../../cli/adopt/find-ganglia.js";
-import { foundLines, spanOf } from "../../../cli/adopt/found-lines.js";
-import { ownPorts } from "../../../cli/adopt/own-ports.js";
+import { choosePorts } from "../../../cli/adopt/choose-ports.js";
+import { generateConfiguration } from "../../../cli/adopt/configuration-text.js";
+import { findGanglia, type GangliaSetup } from "../../../cli/adopt/find-ganglia.js";
+import { formatSetup, formatSpan } from "../../../cli/adopt/format-setup.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import { formatAddress } from "../../../core/net/address.js";
 import { grate } from "../in-process.js";
@@ -21,28 +21,32 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 let machines = 0;
 
-/** @param files by path; a path that ends in a slash is a folder */
-function machine(files: Readonly<Record<string, string>>): string {
+/**
+ * Creates the file tree of a fake machine and returns its root.
+ * @param files contents by path; a path that ends in a slash is a directory
+ */
+function createMachine(files: Readonly<Record<string, string>>): string {
   const root = join(directory, String(machines++));
   mkdirSync(root);
   for (const [path, text] of Object.entries(files)) {
-    const isFolder = path.endsWith("/");
-    mkdirSync(join(root, isFolder ? path : dirname(path)), { recursive: true });
-    if (!isFolder) writeFileSync(join(root, path), text);
+    const isDirectory = path.endsWith("/");
+    mkdirSync(join(root, isDirectory ? path : dirname(path)), { recursive: true });
+    if (!isDirectory) writeFileSync(join(root, path), text);
   }
   return root;
 }
 
-function written(found: Found): Configuration {
+function writeAndLoad(setup: GangliaSetup): Configuration {
   const file = join(directory, `written-${machines++}.yaml`);
-  writeFileSync(file, configurationText(found, "grate.yaml"));
+  writeFileSync(file, generateConfiguration(setup, "grate.yaml"));
   return loadConfiguration(file).config;
 }
 
-const adopted = async (files: Readonly<Record<string, string>>) => written(await findGanglia({ root: machine(files) }));
+const adoptFiles = async (files: Readonly<Record<string, string>>) =>
+  writeAndLoad(await findGanglia({ root: createMachine(files) }));
 
-/** Name, addresses and interval in seconds of each source. */
-const sourcesOf = ({ sources }: Configuration) =>
+/** Lists the name, addresses and interval in seconds of each source. */
+const listSources = ({ sources }: Configuration) =>
   sources.map((source) =>
     source.type === "ganglia-xml"
       ? `${source.name} ${source.address.map(formatAddress).join(",")} ${source.every / 1_000}`
@@ -51,7 +55,7 @@ const sourcesOf = ({ sources }: Configuration) =>
 
 const GMETAD = 'data_source "Old cluster" 30 10.0.0.1 10.0.0.2:8650\ndata_source "old/cluster" head\n';
 
-describe("each way to install Ganglia", () => {
+describe("adopts each kind of Ganglia installation", () => {
   test.each<[name: string, files: Record<string, string>, sources: string[], rrds: string | undefined]>([
     [
       "Debian with Slurm",
@@ -66,7 +70,7 @@ describe("each way to install Ganglia", () => {
       "/var/lib/ganglia/rrds",
     ],
     [
-      "EPEL, files elsewhere",
+      "EPEL with files in a custom location",
       {
         "/etc/ganglia/gmetad.conf": `${GMETAD}rrd_rootdir "/data/rrds"`,
         "/data/rrds/": "",
@@ -76,7 +80,7 @@ describe("each way to install Ganglia", () => {
       "/data/rrds",
     ],
     [
-      "from source, RRD directory from the web pages' configuration",
+      "a source build whose RRD directory is set in the web frontend's configuration",
       {
         "/usr/local/etc/gmetad.conf": "data_source x [::1]:8649 ::1",
         "/var/www/html/ganglia/conf.php": "<?php\n$conf['rrds'] = '/srv/rrds';\n",
@@ -86,7 +90,7 @@ describe("each way to install Ganglia", () => {
       "/srv/rrds",
     ],
     [
-      "web pages of a gmetad elsewhere",
+      "a web frontend for a remote gmetad",
       { "/etc/ganglia-webfrontend/conf.php": "$conf['ganglia_ip'] = 'head';" },
       ["gmetad head:8651 15"],
       undefined,
@@ -98,73 +102,84 @@ describe("each way to install Ganglia", () => {
       undefined,
     ],
   ])("%s", async (_, files, sources, rrds) => {
-    const config = await adopted(files);
-    expect(sourcesOf(config)).toEqual(sources);
+    const config = await adoptFiles(files);
+    expect(listSources(config)).toEqual(sources);
     expect(config.storage.rrd?.dir).toBe(rrds);
     expect(config.storage.rrd?.mode).toBe(rrds && "read");
     expect(config["trigger-packs"]).toEqual(["cluster"]);
   });
 
-  test("none at all", async () => {
-    await expect(findGanglia({ root: machine({}) })).rejects.toThrow(/^adopt: no Ganglia data sources in the usual/);
+  test("fails if Ganglia is not installed", async () => {
+    await expect(findGanglia({ root: createMachine({}) })).rejects.toThrow(
+      /^adopt: no Ganglia data sources in the standard/,
+    );
   });
 });
 
-test("gmetad's settings for the grid and its files are adopted", async () => {
-  const more = 'gridname "Physics"\nauthority "http://mon.example.org/ganglia/"\ncase_sensitive_hostnames 0\n';
+test("adopts gmetad's grid and file settings", async () => {
+  const gridSettings = 'gridname "Physics"\nauthority "http://mon.example.org/ganglia/"\ncase_sensitive_hostnames 0\n';
   const daemon = "rrdcached_address 127.0.0.1:42217\n";
-  const config = await adopted({ "/etc/ganglia/gmetad.conf": GMETAD + more + daemon, "/var/lib/ganglia/rrds/": "" });
+  const config = await adoptFiles({
+    "/etc/ganglia/gmetad.conf": GMETAD + gridSettings + daemon,
+    "/var/lib/ganglia/rrds/": "",
+  });
   expect(config.serve).toMatchObject({ grid: "Physics", authority: "http://mon.example.org/ganglia/" });
   expect(config.storage.rrd).toMatchObject({ "case-sensitive-hosts": false, rrdcached: "127.0.0.1:42217" });
 });
 
 test.each([
-  ["sinfo next to the configuration", { "/opt/slurm/bin/sinfo": "" }, ["x ganglia-xml", "slurm /opt/slurm/bin"]],
-  ["no sinfo: commented out", {}, ["x ganglia-xml"]],
-])("Slurm in /opt: %s", async (_, programs, expected) => {
+  [
+    "uses the sinfo installed next to the configuration",
+    { "/opt/slurm/bin/sinfo": "" },
+    ["x ganglia-xml", "slurm /opt/slurm/bin"],
+  ],
+  ["comments out the source when sinfo is missing", {}, ["x ganglia-xml"]],
+])("finds Slurm in /opt: %s", async (_, programs, expected) => {
   const conf = { "/etc/ganglia/gmetad.conf": "data_source x a", "/opt/slurm/etc/slurm.conf": "ClusterName=a" };
-  const { sources } = await adopted({ ...conf, ...programs });
-  expect(sources.map((one) => `${one.name} ${one.type === "scheduler" ? one.commands : one.type}`)).toEqual(expected);
+  const { sources } = await adoptFiles({ ...conf, ...programs });
+  expect(
+    sources.map((source) => `${source.name} ${source.type === "scheduler" ? source.commands : source.type}`),
+  ).toEqual(expected);
 });
 
-test("names from the files are not interpreted as YAML", async () => {
-  const hostile = `data_source 'a": [ # \u0007\u2028 {{ x }}' a\ngridname "x: \\\\ ' # }"\ndata_source "Кластер" b`;
-  const config = await adopted({ "/etc/ganglia/gmetad.conf": hostile });
-  expect(sourcesOf(config)).toEqual(["a-x a:8649 15", "source b:8649 15"]);
+test("escapes YAML special characters in imported names", async () => {
+  const hostileConfig = `data_source 'a": [ # \u0007\u2028 {{ x }}' a\ngridname "x: \\\\ ' # }"\ndata_source "Кластер" b`;
+  const config = await adoptFiles({ "/etc/ganglia/gmetad.conf": hostileConfig });
+  expect(listSources(config)).toEqual(["a-x a:8649 15", "source b:8649 15"]);
   expect(config.serve.grid).toBe("x: \\\\ ' # }");
 });
 
-test("settings without a counterpart are reported with their line", async () => {
+test("reports unsupported settings with their line numbers", async () => {
   const conf = `${GMETAD}carbon_server "a"\nall_trusted on\nnonsense\ndata_source empty\ndata_source x a b/c\n`;
-  const { passedOver } = await findGanglia({ root: machine({ "/etc/ganglia/gmetad.conf": conf }) });
-  expect(passedOver.map(({ line, why }) => `${line}: ${why}`)).toEqual([
-    "5: not understood: nonsense",
-    "3: carbon_server has no counterpart",
+  const { skipped } = await findGanglia({ root: createMachine({ "/etc/ganglia/gmetad.conf": conf }) });
+  expect(skipped.map(({ line, why }) => `${line}: ${why}`)).toEqual([
+    "5: cannot be parsed: nonsense",
+    "3: carbon_server has no equivalent in Grate",
     "6: the data source empty has no address",
-    "7: b/c is not an address",
+    "7: b/c is not a valid address",
   ]);
 });
 
-describe("gmetad.conf and gmond.conf mixed up", () => {
+describe("when gmetad.conf and gmond.conf are mixed up", () => {
   const GMOND = '/* the\n cluster */\ncluster {\n  name = "gpu"\n}\ntcp_accept_channel { port = 8700 }\n';
 
-  test("a gmond.conf that is passed as gmetad.conf is rejected in one line", async () => {
-    const gmetad = join(machine({ "gmond.conf": GMOND }), "gmond.conf");
+  test("rejects a gmond.conf passed as gmetad.conf with a one-line error", async () => {
+    const gmetad = join(createMachine({ "gmond.conf": GMOND }), "gmond.conf");
     await expect(findGanglia({ gmetad })).rejects.toThrow(
-      `adopt: cannot read ${gmetad}: it is the configuration of gmond, expected that of gmetad`,
+      `adopt: cannot read ${gmetad}: it is a gmond configuration, not a gmetad configuration`,
     );
   });
 
-  test("a gmetad.conf in place of gmond.conf is skipped with one line", async () => {
+  test("skips a gmetad.conf passed as gmond.conf with a one-line message", async () => {
     const files = { "/etc/ganglia/gmetad.conf": GMETAD, "/etc/ganglia/gmond.conf": `# my grid\n${GMETAD}` };
-    const { passedOver, dataSources } = await findGanglia({ root: machine(files) });
-    expect([dataSources.length, passedOver]).toEqual([
+    const { skipped, dataSources } = await findGanglia({ root: createMachine(files) });
+    expect([dataSources.length, skipped]).toEqual([
       2,
       [
         {
           file: "/etc/ganglia/gmond.conf",
           line: 0,
-          why: "cannot be read: it is the configuration of gmetad, expected that of gmond",
+          why: "cannot be read: it is a gmetad configuration, not a gmond configuration",
         },
       ],
     ]);
@@ -175,12 +190,12 @@ test.each([
   [[8649, 8651, 8652], 8660],
   [[8661], 8670],
   [[8663, 8672], 8680],
-])("if the ports %j are in use, our first is %d", (taken, first) => {
-  expect(ownPorts(new Set(taken)).viewer).toBe(first);
+])("when ports %j are in use, chooses %d as the first port", (busyPorts, first) => {
+  expect(choosePorts(new Set(busyPorts)).viewer).toBe(first);
 });
 
-test("a gmetad on our usual ports keeps them", async () => {
-  const { serve, viewer } = await adopted({ "/etc/ganglia/gmetad.conf": `${GMETAD}xml_port 8661\n` });
+test("avoids the default ports when gmetad uses them", async () => {
+  const { serve, viewer } = await adoptFiles({ "/etc/ganglia/gmetad.conf": `${GMETAD}xml_port 8661\n` });
   expect([serve.dump.port, serve.query.port, serve.control.port, viewer.listen.port]).toEqual([8671, 8672, 8673, 8670]);
   expect([viewer.collector.port, viewer.control.port]).toEqual([8672, 8673]);
 });
@@ -189,11 +204,11 @@ test.each([
   [0, "1 day"],
   [20 * DAY_MS, "20 days"],
   [425 * DAY_MS, "14 months"],
-])("a span of %d ms is %s", (toMs, expected) => {
-  expect(spanOf({ fromMs: 0, toMs })).toBe(expected);
+])("formats a span of %d ms as %s", (toMs, expected) => {
+  expect(formatSpan({ fromMs: 0, toMs })).toBe(expected);
 });
 
-test("clusters and hosts are counted by their folders", async () => {
+test("counts clusters and hosts from their directories", async () => {
   const rrds = "/var/lib/ganglia/rrds";
   const files = Object.fromEntries(
     ["a/h1", "a/h2", "b/h1", "a/__SummaryInfo__", "grid/__SummaryInfo__", "__SummaryInfo__"].map((path) => [
@@ -201,26 +216,26 @@ test("clusters and hosts are counted by their folders", async () => {
       "",
     ]),
   );
-  const found = await findGanglia({ root: machine({ "/etc/ganglia/gmetad.conf": GMETAD, ...files }) });
-  expect(foundLines(found)[0]).toBe("2 clusters, 3 hosts, no history yet");
+  const setup = await findGanglia({ root: createMachine({ "/etc/ganglia/gmetad.conf": GMETAD, ...files }) });
+  expect(formatSetup(setup)[0]).toBe("2 clusters, 3 hosts, no history yet");
 });
 
-describe("the command", () => {
-  const options = (name: string) => {
-    const root = machine({ "gmetad.conf": GMETAD, "rrds/": "" });
+describe("the adopt command", () => {
+  const createOptions = (name: string) => {
+    const root = createMachine({ "gmetad.conf": GMETAD, "rrds/": "" });
     return ["adopt", "--gmetad", join(root, "gmetad.conf"), "--rrds", join(root, "rrds"), "-o", join(root, name)];
   };
 
   test("writes a file that passes grate check without a warning", async () => {
-    const args = options("grate.yaml");
+    const args = createOptions("grate.yaml");
     const { code, stdout } = await grate(args);
     const file = args.at(-1) as string;
     expect([code, stdout]).toEqual([0, expect.stringContaining(`grate start -c ${file}`)]);
     expect(await grate(["check", file])).toEqual({ code: 0, stderr: "", stdout: expect.stringContaining(": good: ") });
   });
 
-  test("does not replace a file unless asked to", async () => {
-    const args = options("mine.yaml");
+  test("does not overwrite a file unless requested", async () => {
+    const args = createOptions("mine.yaml");
     const file = args.at(-1) as string;
     writeFileSync(file, "mine");
     expect(await grate(args)).toMatchObject({
@@ -237,7 +252,7 @@ describe("the command", () => {
     ["--gmetad", /^grate: adopt: cannot read \/nowhere: /],
     ["--rrds", /^grate: adopt: cannot read \/nowhere: /],
   ])("reports that the path given by %s does not exist", async (option, expected) => {
-    const { code, stderr } = await grate([...options("grate.yaml"), option, "/nowhere"]);
+    const { code, stderr } = await grate([...createOptions("grate.yaml"), option, "/nowhere"]);
     expect([code, stderr]).toEqual([1, expect.stringMatching(expected)]);
   });
 });

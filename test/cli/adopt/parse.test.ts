@@ -1,4 +1,4 @@
-/** Configuration files of Ganglia and Slurm, as administrators write them. */
+/** Tests parsing Ganglia and Slurm configuration files as administrators write them. */
 import { describe, expect, test } from "vitest";
 import { parseConfPhp } from "../../../cli/adopt/parse/parse-conf-php.js";
 import { parseGmetadConf } from "../../../cli/adopt/parse/parse-gmetad-conf.js";
@@ -6,13 +6,13 @@ import { parseGmondConf } from "../../../cli/adopt/parse/parse-gmond-conf.js";
 import { parseSlurmConf } from "../../../cli/adopt/parse/parse-slurm-conf.js";
 import type { ParseSettings } from "../../../cli/adopt/setting.js";
 
-/** Settings as name=value,value; lines that were not understood as !3; included files as <file. */
-function parsed(parse: ParseSettings, text: string): string[] {
-  const { settings, includes, strange } = parse(text);
+/** Parses the text and formats settings as name=value,value, unrecognized lines as !3, and included files as <file. */
+function parseAndFormat(parse: ParseSettings, text: string): string[] {
+  const { settings, includes, invalidLines } = parse(text);
   return [
     ...settings.map(({ name, values }) => `${name}=${values.join(",")}`),
     ...includes.map((file) => `<${file}`),
-    ...strange.map((line) => `!${line}`),
+    ...invalidLines.map((line) => `!${line}`),
   ];
 }
 
@@ -26,8 +26,8 @@ test.each<[text: string, expected: string[]]>([
   ],
   ['data_source "open\ngridname x\nalone', ["gridname=x", "!1", "!3"]],
   ['gridname ""\r\n', ["gridname="]],
-])("gmetad.conf: %j", (text, expected) => {
-  expect(parsed(parseGmetadConf, text)).toEqual(expected);
+])("parses gmetad.conf: %j", (text, expected) => {
+  expect(parseAndFormat(parseGmetadConf, text)).toEqual(expected);
 });
 
 test.each<[text: string, expected: string[]]>([
@@ -43,11 +43,11 @@ test.each<[text: string, expected: string[]]>([
   ["}\na = 1\n= 2", ["a=1", "!1", "!3"]],
   ['a = 1\nb = "never closed\nc = 3', ["a=1", "b=", "!2"]],
   ["cluster { name = a", ["cluster.name=a"]],
-])("gmond.conf: %j", (text, expected) => {
-  expect(parsed(parseGmondConf, text)).toEqual(expected);
+])("parses gmond.conf: %j", (text, expected) => {
+  expect(parseAndFormat(parseGmondConf, text)).toEqual(expected);
 });
 
-test("channels of gmond.conf are kept separate", () => {
+test("keeps the channels in gmond.conf separate", () => {
   const { settings } = parseGmondConf("tcp_accept_channel { port = 1 }\ntcp_accept_channel {\n port = 2\n bind = a }");
   expect(settings.map(({ values, group, line }) => [values[0], group, line])).toEqual([
     ["1", 1, 1],
@@ -65,8 +65,8 @@ test.each<[text: string, expected: string[]]>([
     ["schedulerparameters=a b", "slurmctldhost=head1(10.0.0.1)"],
   ],
   ["what is this\n#no", ["!1"]],
-])("slurm.conf: %j", (text, expected) => {
-  expect(parsed(parseSlurmConf, text)).toEqual(expected);
+])("parses slurm.conf: %j", (text, expected) => {
+  expect(parseAndFormat(parseSlurmConf, text)).toEqual(expected);
 });
 
 test.each<[text: string, expected: string[]]>([
@@ -82,19 +82,19 @@ test.each<[text: string, expected: string[]]>([
   ],
   ["$conf['rrds'] = getenv('RRDS');\n$conf['rrds'] = \"$home/x\";\n$conf['rrds'] = 'a'", ["!1", "!2", "!3"]],
   ["/*\n$conf['rrds'] = 'a';\n*/\n#$conf['rrds'] = 'b';\n$conf['colors'] = array(", []],
-])("conf.php: %j", (text, expected) => {
-  expect(parsed(parseConfPhp, text)).toEqual(expected);
+])("parses conf.php: %j", (text, expected) => {
+  expect(parseAndFormat(parseConfPhp, text)).toEqual(expected);
 });
 
-describe("huge files are parsed within a reasonable time", () => {
+describe("parses huge files in a reasonable time", () => {
   const many = 50_000;
   test.each<[name: string, parse: ParseSettings, text: string]>([
-    ["gmond: comments that never end", parseGmondConf, "/*".repeat(many)],
-    ["gmond: quotes that never end", parseGmondConf, `"${'\\"'.repeat(many)}`],
+    ["gmond: unterminated comments", parseGmondConf, "/*".repeat(many)],
+    ["gmond: unterminated quotes", parseGmondConf, `"${'\\"'.repeat(many)}`],
     ["gmond: one line", parseGmondConf, "a=1 ".repeat(many)],
     ["gmetad: quotes", parseGmetadConf, `"'`.repeat(many)],
     ["slurm: one word", parseSlurmConf, "a".repeat(many)],
-    ["conf.php: one text", parseConfPhp, `$conf['rrds'] = ${"'a' . ".repeat(many)}`],
+    ["conf.php: one string", parseConfPhp, `$conf['rrds'] = ${"'a' . ".repeat(many)}`],
   ])("%s", (_, parse, text) => {
     expect(parse(text).includes).toEqual([]);
   });

@@ -1,9 +1,9 @@
-/** The output of `grate jobs --idle` and `grate explain`. */
+/** Tests the output of `grate jobs --idle` and `grate explain`. */
 
 import { expect, test } from "vitest";
 import { formatExplanation } from "../../../cli/commands/inspect/explain-output.js";
 import { formatIdle } from "../../../cli/terminal/idle.js";
-import type { HostExplanation, IdleAnswer } from "../../../core/control-port/idle-response.js";
+import type { HostExplanation, IdleResponse } from "../../../core/control-port/idle-response.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 
 const NOW = Date.UTC(2026, 10, 21, 20);
@@ -18,7 +18,10 @@ const JOB = {
   hosts: 8,
   cores: 256,
 };
-const finding = (host: string, changes: Partial<IdleAnswer["idle"][number]> = {}): IdleAnswer["idle"][number] => ({
+const createFinding = (
+  host: string,
+  overrides: Partial<IdleResponse["idle"][number]> = {},
+): IdleResponse["idle"][number] => ({
   cluster: "khab",
   host,
   jobs: ["48213"],
@@ -26,19 +29,23 @@ const finding = (host: string, changes: Partial<IdleAnswer["idle"][number]> = {}
   reason: "not-started",
   words: {},
   evidence: [{ measure: "cpu-unknown", words: {} }],
-  ...changes,
+  ...overrides,
 });
 
-const idle = (findings: IdleAnswer["idle"], changes: Partial<IdleAnswer> = {}) =>
-  formatIdle({ idle: findings, jobs: [JOB], isWatched: true, ...changes }, NOW, OPTIONS);
+const formatFindings = (findings: IdleResponse["idle"], overrides: Partial<IdleResponse> = {}) =>
+  formatIdle({ idle: findings, jobs: [JOB], isWatched: true, ...overrides }, NOW, OPTIONS);
 
-test("one line for each job and cause", () => {
+test("prints one line for each job and cause", () => {
   expect(
-    idle([finding("cn02"), finding("cn03"), finding("cn09", { jobs: ["1\u001b"], reason: "not-measured" })]),
+    formatFindings([
+      createFinding("cn02"),
+      createFinding("cn03"),
+      createFinding("cn09", { jobs: ["1\u001b"], reason: "not-measured" }),
+    ]),
   ).toEqual([
     "JOB    USER  HOSTS      SINCE  CAUSE",
-    "48213  eva   cn[02-03]     2h  has done nothing since the job began",
-    "1\\x1b        cn09          2h  is not measured",
+    "48213  eva   cn[02-03]     2h  has been idle since the job started",
+    "1\\x1b        cn09          2h  is not being measured",
   ]);
 });
 
@@ -46,14 +53,14 @@ test.each([
   [true, "no allocated host is idle"],
   [
     false,
-    "idle hosts are not monitored: the configuration needs trigger-packs: [cluster], and a source of type scheduler",
+    "idle hosts are not being monitored: the configuration needs trigger-packs: [cluster] and a source of type scheduler",
   ],
-])("nothing is idle, watched: %s", (isWatched, line) => {
-  expect(idle([], { isWatched })).toEqual([line]);
+])("reports that nothing is idle (watched: %s)", (isWatched, line) => {
+  expect(formatFindings([], { isWatched })).toEqual([line]);
 });
 
-test("as JSON with times", () => {
-  const [text = ""] = formatIdle({ idle: [finding("cn02")], jobs: [], isWatched: true }, NOW, {
+test("prints JSON with timestamps", () => {
+  const [text = ""] = formatIdle({ idle: [createFinding("cn02")], jobs: [], isWatched: true }, NOW, {
     ...OPTIONS,
     json: true,
   });
@@ -64,14 +71,14 @@ test("as JSON with times", () => {
       jobs: ["48213"],
       since: "2026-11-21T18:00:00Z",
       cause: "not-started",
-      summary: "has done nothing since the job began",
+      summary: "has been idle since the job started",
       evidence: ["CPU: not measured"],
       advice: expect.stringMatching(/^If this is an unused session/),
     },
   ]);
 });
 
-const host = (changes: Partial<HostExplanation>): HostExplanation => ({
+const createExplanation = (overrides: Partial<HostExplanation>): HostExplanation => ({
   cluster: "khab",
   host: "cn02",
   silentS: 0,
@@ -84,13 +91,14 @@ const host = (changes: Partial<HostExplanation>): HostExplanation => ({
   finding: null,
   alerts: [],
   node: { state: "available", reason: "", reasonSinceMs: 0, cores: 32, allocatedCores: 32 },
-  ...changes,
+  ...overrides,
 });
-const explained = (changes: Partial<HostExplanation>) => formatExplanation([host(changes)], NOW, OPTIONS).join("\n");
+const explain = (overrides: Partial<HostExplanation>) =>
+  formatExplanation([createExplanation(overrides)], NOW, OPTIONS).join("\n");
 
-test("a host that is well used", () => {
-  expect(explained({})).toBe(`cn02 (khab): up
-Scheduler: available; jobs hold 32 of 32 cores
+test("describes a well-utilized host", () => {
+  expect(explain({})).toBe(`cn02 (khab): up
+Scheduler: available; 32 of 32 cores allocated
 Job 48213 (relax.py) by eva, on 8 hosts, for 5h
 
 In the last 30 minutes:
@@ -101,29 +109,29 @@ No alerts`);
 
 test.each<[string, Partial<HostExplanation>, string]>([
   [
-    "an idle one",
-    { finding: finding("cn02") },
-    "Idle for 2h: has done nothing since the job began.\n  CPU: not measured\nIf this is",
+    "an idle host",
+    { finding: createFinding("cn02") },
+    "Idle for 2h: has been idle since the job started.\n  CPU: not measured\nIf this is",
   ],
-  ["a dead one", { silentS: 3_600, isRunning: false }, "cn02 (khab): down, silent for 1h\n"],
+  ["a dead host", { silentS: 3_600, isRunning: false }, "cn02 (khab): down, silent for 1h\n"],
   [
-    "one without a gmond",
+    "a host without a gmond",
     { silentS: 3_600 },
-    "cn02 (khab): up, but not measuring: it answers, but has sent no data for 1h\n",
+    "cn02 (khab): up, but not measuring: it responds, but has sent no data for 1h\n",
   ],
   [
-    "one whose source is silent",
+    "a host whose source is silent",
     { unanswered: { answeredMs: NOW - 250_000, silentSources: ["gmond1"] } },
-    "cn02 (khab): unknown: no answer from gmond1 for 4m",
+    "cn02 (khab): unknown: no response from gmond1 for 4m",
   ],
   [
-    "a disk that fills up",
+    "a host whose disk is filling up",
     { diskFullS: 7_200 },
     "95 % busy\n\nAt this rate the fullest disk will be full in 80 to 180 min\n\nNo alerts",
   ],
-  ["no scheduler", { node: null, jobs: [] }, "Unknown to the scheduler\n"],
+  ["a host unknown to the scheduler", { node: null, jobs: [] }, "Unknown to the scheduler\n"],
   [
-    "a drained one",
+    "a drained host",
     {
       jobs: [],
       node: {
@@ -135,15 +143,15 @@ test.each<[string, Partial<HostExplanation>, string]>([
         allocatedCores: 0,
       },
     },
-    "Scheduler: drained for 1h: fan (op1); no job holds it\n",
+    "Scheduler: drained for 1h: fan (op1); no jobs allocated\n",
   ],
   [
-    "its notes",
+    "a host with notes",
     { notes: [{ text: "vendor case 4711", by: "op1", atMs: NOW - HOUR_MS }] },
     "95 % busy\n\nNote: vendor case 4711 (op1, 1h ago)\n\nNo alerts",
   ],
   [
-    "its alerts",
+    "a host with alerts",
     {
       alerts: [
         { trigger: "hot", severity: "critical", state: "firing", evidence: "cpu_temp = 95", sinceMs: NOW - HOUR_MS },
@@ -151,7 +159,7 @@ test.each<[string, Partial<HostExplanation>, string]>([
     },
     "Alerts:\n  critical hot, firing for 1h: cpu_temp = 95",
   ],
-  ["names are escaped", { jobs: [{ ...JOB, name: "\u001b[2J" }] }, "Job 48213 (\\x1b[2J) by eva"],
-])("%s", (_what, changes, text) => {
-  expect(explained(changes)).toContain(text);
+  ["names that need escaping", { jobs: [{ ...JOB, name: "\u001b[2J" }] }, "Job 48213 (\\x1b[2J) by eva"],
+])("prints the explanation for %s", (_what, overrides, text) => {
+  expect(explain(overrides)).toContain(text);
 });

@@ -1,53 +1,55 @@
-/** Output about grids and clusters of which only summaries are known. */
+/** Tests the output for grids and clusters that are known only from summaries. */
 import { describe, expect, test } from "vitest";
 import { formatHosts } from "../../../cli/commands/inspect/hosts-output.js";
 import { formatStatus } from "../../../cli/commands/inspect/status-output.js";
 import type { CollectorReport } from "../../../cli/terminal/collector-report.js";
 import type { OutputOptions } from "../../../cli/terminal/output.js";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
-import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
-import { NOW_MS, storeOf } from "../../viewer/terminal/changes.js";
+import { createFakeSummaries, createMetricSum } from "../../support/fake-summaries.js";
+import { buildStore, NOW_MS } from "../../viewer/terminal/changes.js";
 
 const PLAIN: OutputOptions = { json: false, header: true, color: false, width: 80 };
 const HOSTILE = "\u009b2J\u202e";
 
-/** Reported 4 s ago, every 15 s. */
-const far = (name: string, more: Partial<ReportedSummary> = {}) =>
-  madeSummaries("grid", name, {
+/** Creates the summaries of a remote grid that reports every 15 s and last reported 4 s ago. */
+const createRemoteGrid = (name: string, overrides: Partial<ReportedSummary> = {}) =>
+  createFakeSummaries("grid", name, {
     timeMs: NOW_MS - 4_000,
     summary: {
       hostsUp: 998,
       hostsDown: 2,
-      metrics: [madeSum("cpu_num", 7_984, 998, 0), madeSum("load_one", 312.5, 998)],
+      metrics: [createMetricSum("cpu_num", 7_984, 998, 0), createMetricSum("load_one", 312.5, 998)],
     },
-    ...more,
+    ...overrides,
   });
-const silent = far("Penza", { timeMs: NOW_MS - 400_000, source: "other" });
-const bare = far("bare", { kind: "cluster", summary: { hostsUp: 1, hostsDown: 0, metrics: [] } });
+const silent = createRemoteGrid("Penza", { timeMs: NOW_MS - 400_000, source: "other" });
+const bare = createRemoteGrid("bare", { kind: "cluster", summary: { hostsUp: 1, hostsDown: 0, metrics: [] } });
 
 describe("hosts", () => {
-  test("without hosts, a line explains why there are none", () => {
-    expect(formatHosts(storeOf({}, {}, [far("Saransk"), silent, bare]), PLAIN)).toEqual([
-      "Saransk (grid, only summaries are known): 998 of 1000 hosts up, 7984 CPUs, load",
+  test("explains why there are no hosts", () => {
+    expect(formatHosts(buildStore({}, {}, [createRemoteGrid("Saransk-University"), silent, bare]), PLAIN)).toEqual([
+      "Saransk-University (grid, summaries only): 998 of 1000 hosts up, 7984 CPUs, load",
       "312.50",
-      "Penza (grid, only summaries are known): 0 of 1000 hosts up, silent for 6m 40s",
-      "bare (cluster, only summaries are known): 1 of 1 hosts up",
+      "Penza (grid, summaries only): 0 of 1000 hosts up, silent for 6m 40s",
+      "bare (cluster, summaries only): 1 of 1 hosts up",
     ]);
   });
 
-  test("summaries are between the lines of clusters and the table", () => {
-    const lines = formatHosts(storeOf({ khab: [{ name: "x" }] }, {}, [bare]), PLAIN);
+  test("prints summaries between the cluster lines and the table", () => {
+    const lines = formatHosts(buildStore({ khab: [{ name: "x" }] }, {}, [bare]), PLAIN);
     expect(lines.map((line) => line.split(" ")[0])).toEqual(["khab:", "bare", "HOST", "x"]);
   });
 
-  test("without a header, only hosts are printed", () => {
+  test("prints only hosts when the header is disabled", () => {
     const options = { ...PLAIN, header: false };
-    expect(formatHosts(storeOf({}, {}, [bare]), options)).toEqual([]);
-    expect(formatHosts(storeOf({ khab: [{ name: "x" }] }, {}, [bare]), options)).toHaveLength(1);
+    expect(formatHosts(buildStore({}, {}, [bare]), options)).toEqual([]);
+    expect(formatHosts(buildStore({ khab: [{ name: "x" }] }, {}, [bare]), options)).toHaveLength(1);
   });
 
-  test("JSON has them next to the hosts, with null for unknown values", () => {
-    const text = formatHosts(storeOf({}, {}, [far("Saransk"), silent]), { ...PLAIN, json: true }).join("\n");
+  test("JSON lists summaries next to the hosts, with null for unknown values", () => {
+    const text = formatHosts(buildStore({}, {}, [createRemoteGrid("Saransk"), silent]), { ...PLAIN, json: true }).join(
+      "\n",
+    );
     expect(JSON.parse(text)).toEqual({
       now: "2023-11-14T22:13:20Z",
       hosts: [],
@@ -78,15 +80,18 @@ describe("hosts", () => {
     });
   });
 
-  test.each([true, false])("hostile names do not affect the terminal (JSON: %s)", (json) => {
-    const text = formatHosts(storeOf({}, {}, [far("a\u202eb", { source: HOSTILE })]), { ...PLAIN, json }).join("");
+  test.each([true, false])("malicious names cannot inject terminal control sequences (JSON: %s)", (json) => {
+    const text = formatHosts(buildStore({}, {}, [createRemoteGrid("a\u202eb", { source: HOSTILE })]), {
+      ...PLAIN,
+      json,
+    }).join("");
     expect(text).not.toMatch(/[\u0080-\u009f\u202e]/);
     expect(text).toContain("\\u202e");
   });
 });
 
 describe("status", () => {
-  const report = (summaries: CollectorReport["summaries"]): CollectorReport => ({
+  const createReport = (summaries: CollectorReport["summaries"]): CollectorReport => ({
     version: "0.1.0",
     startedMs: NOW_MS - 60_000,
     uptimeMs: 60_000,
@@ -101,39 +106,43 @@ describe("status", () => {
     stores: [],
     receivers: [],
   });
-  const one = { kind: "grid", name: "Saransk", source: "s", hostsUp: 998, hostsDown: 2, metrics: 35 } as const;
-  const reported = [{ ...one, timeMs: NOW_MS - 4_000 }];
+  const gridSummary = { kind: "grid", name: "Saransk", source: "s", hostsUp: 998, hostsDown: 2, metrics: 35 } as const;
+  const reported = [{ ...gridSummary, timeMs: NOW_MS - 4_000 }];
 
-  test("counts their hosts in a separate table", () => {
-    expect(formatStatus(report(reported), PLAIN).slice(2)).toEqual([
+  test("counts summary-only hosts in a separate table", () => {
+    expect(formatStatus(createReport(reported), PLAIN).slice(2)).toEqual([
       "no sources",
       "",
-      "ONLY SUMMARIES  KIND   UP  DOWN  METRICS  LAST  SOURCE",
+      "SUMMARIES ONLY  KIND   UP  DOWN  METRICS  LAST  SOURCE",
       "Saransk         grid  998     2       35    4s  s",
     ]);
   });
 
-  test("the number of hosts that are down is red, unless it is 0", () => {
-    const paint = (hostsDown: number) =>
-      formatStatus(report([{ ...one, hostsDown, timeMs: NOW_MS }]), { ...PLAIN, header: false, color: true });
-    expect(paint(2).join()).toContain("\u001b[1;31m2\u001b[0m");
-    expect(paint(0).join()).not.toContain("\u001b");
+  test("shows a nonzero count of down hosts in red", () => {
+    const formatInColor = (hostsDown: number) =>
+      formatStatus(createReport([{ ...gridSummary, hostsDown, timeMs: NOW_MS }]), {
+        ...PLAIN,
+        header: false,
+        color: true,
+      });
+    expect(formatInColor(2).join()).toContain("\u001b[1;31m2\u001b[0m");
+    expect(formatInColor(0).join()).not.toContain("\u001b");
   });
 
-  test.each([[undefined], [[]]])("without any (%j), there is no table", (none) => {
-    expect(formatStatus(report(none), PLAIN).slice(2)).toEqual(["no sources", "", "no clusters yet"]);
+  test.each([[undefined], [[]]])("omits the table when there are no summaries (%j)", (none) => {
+    expect(formatStatus(createReport(none), PLAIN).slice(2)).toEqual(["no sources", "", "no clusters yet"]);
   });
 
-  test("JSON always has the list", () => {
-    const json = (summaries: CollectorReport["summaries"]) =>
-      JSON.parse(formatStatus(report(summaries), { ...PLAIN, json: true }).join("\n")).summaries;
-    expect(json(undefined)).toEqual([]);
-    expect(json(reported)).toEqual([{ ...one, lastReported: "2023-11-14T22:13:16Z" }]);
+  test("always includes the summary list in JSON", () => {
+    const formatJson = (summaries: CollectorReport["summaries"]) =>
+      JSON.parse(formatStatus(createReport(summaries), { ...PLAIN, json: true }).join("\n")).summaries;
+    expect(formatJson(undefined)).toEqual([]);
+    expect(formatJson(reported)).toEqual([{ ...gridSummary, lastReported: "2023-11-14T22:13:16Z" }]);
   });
 
-  test("hostile names do not affect the terminal, and lines stay within 80 cells", () => {
+  test("malicious names cannot inject terminal control sequences or make lines exceed 80 columns", () => {
     const name = `${HOSTILE}${"x".repeat(300)}`;
-    const lines = formatStatus(report([{ ...one, name, source: name, timeMs: NOW_MS }]), PLAIN);
+    const lines = formatStatus(createReport([{ ...gridSummary, name, source: name, timeMs: NOW_MS }]), PLAIN);
     expect(lines.join("")).not.toMatch(/[\u0080-\u009f\u202e]/);
     for (const line of lines) expect(line.length).toBeLessThanOrEqual(80);
   });

@@ -1,14 +1,16 @@
-/** A whole collector over hours, with spills and kills: the history of all hosts has every sample exactly once. */
+/**
+ * Runs a full collector for hours, with spills and kills. Each host's history must contain every sample exactly once.
+ */
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Collector } from "../../../collector/collector.js";
 import type { Archive } from "../../../core/model/history/archive.js";
-import { bucketsOfRow } from "../../../core/model/history/bucket-table.js";
+import { getRowBuckets } from "../../../core/model/history/bucket-table.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { type Cell, directoryOf, makeCollector, makeFrame, meta } from "../support.js";
+import { type Cell, getIndex, makeCollector, makeFrame, meta } from "../support.js";
 
 const S = 1_000;
 const START_MS = 1_700_000_000_000 - (1_700_000_000_000 % 3_600_000);
@@ -16,19 +18,19 @@ const HOSTS = ["a", "b", "c d", "e/f"];
 const STEP_MS = 60 * S;
 const alive = new AbortController().signal;
 
-test.each([1, 2, 3])("three hours with two kills (seed %i)", async (seed) => {
+test.each([1, 2, 3])("keeps every sample exactly once over three hours with two kills (seed %i)", async (seed) => {
   const random = new SeededRandom(seed);
   const clock = new VirtualClock(START_MS);
   const archive = new MemoryArchive();
   let files = new MemoryLogFiles();
-  let life = 0;
+  let generation = 0;
   const start = async (): Promise<Collector> => {
-    const own = ++life;
-    /** A collector that was killed archives nothing more. */
-    const mine: Archive = {
+    const ownGeneration = ++generation;
+    /** A killed collector must not write to the archive anymore. */
+    const guardedArchive: Archive = {
       traits: archive.traits,
       append: async (batches) => {
-        if (own === life) await archive.append(batches);
+        if (ownGeneration === generation) await archive.append(batches);
         else throw new Error("killed");
       },
       read: (query) => archive.read(query),
@@ -37,34 +39,39 @@ test.each([1, 2, 3])("three hours with two kills (seed %i)", async (seed) => {
       coverage: () => archive.coverage(),
       close: () => archive.close(),
     };
-    const collector = makeCollector({ clock, files, archive: mine, config: { window: "30m", "spill-every": "10m" } });
+    const collector = makeCollector({
+      clock,
+      files,
+      archive: guardedArchive,
+      config: { window: "30m", "spill-every": "10m" },
+    });
     await collector.start();
     return collector;
   };
   let collector = await start();
-  /** By host: every sample that was accepted. */
-  const taken = new Map<string, [timeMs: number, value: number][]>(HOSTS.map((host) => [host, []]));
+  /** Every sample that was accepted, by host. */
+  const accepted = new Map<string, [timeMs: number, value: number][]>(HOSTS.map((host) => [host, []]));
   const killedAt = [20 + random.below(300), 400 + random.below(300)];
   for (let poll = 0; poll < 720; poll++) {
     await clock.advance(15 * S);
-    // The spill works in turns of the loop.
+    // The spill needs event-loop turns to make progress.
     if (poll % 4 === 0) for (let i = 0; i < 4; i++) await turn();
     if (killedAt.includes(poll)) {
       files = files.afterKill();
       collector = await start();
     }
-    const index = directoryOf(collector);
+    const index = getIndex(collector);
     const cells: Cell[] = [];
     for (const host of HOSTS) {
       if (random.chance(0.5)) continue;
       const timeMs = clock.nowMs() - random.below(12) * S;
       const value = random.below(1_000) / 8;
-      const samples = taken.get(host) ?? [];
+      const samples = accepted.get(host) ?? [];
       if (timeMs <= (samples.at(-1)?.[0] ?? 0) + S) continue;
       samples.push([timeMs, value]);
       cells.push([host, "m", value, timeMs]);
     }
-    for (const host of HOSTS) index.describeMetric(index.row(host), index.column("m", "number"), meta("m"));
+    for (const host of HOSTS) index.setMetricMeta(index.row(host), index.column("m", "number"), meta("m"));
     collector.accept(makeFrame(index, { timeMs: clock.nowMs(), cells }));
   }
   expect(await archive.coverage()).toBeDefined();
@@ -84,15 +91,15 @@ test.each([1, 2, 3])("three hours with two kills (seed %i)", async (seed) => {
     const { startMs, steps } = table;
     expect([...hosts].sort()).toEqual([...HOSTS].sort());
     for (const [row, host] of hosts.entries()) {
-      const all = taken.get(host) ?? [];
+      const all = accepted.get(host) ?? [];
       const series = samples.get(host);
       const inRange = all.filter(([timeMs]) => timeMs >= fromMs && timeMs < toMs);
       expect([...(series?.timesMs ?? [])]).toEqual(inRange.map(([timeMs]) => timeMs));
       expect(series?.kind === "number" && [...series.values]).toEqual(inRange.map(([, value]) => value));
-      const { avg } = bucketsOfRow(table, row);
+      const { avg } = getRowBuckets(table, row);
       const expected = Array.from({ length: steps }, (_, step) => {
-        const of = all.filter(([timeMs]) => Math.floor((timeMs - startMs) / STEP_MS) === step);
-        return of.reduce((sum, [, value]) => sum + value, 0) / of.length;
+        const stepSamples = all.filter(([timeMs]) => Math.floor((timeMs - startMs) / STEP_MS) === step);
+        return stepSamples.reduce((sum, [, value]) => sum + value, 0) / stepSamples.length;
       });
       expect([...avg]).toEqual(expected);
     }

@@ -1,12 +1,12 @@
-/** Answers about one series or many, from any store, have every sample exactly once. */
+/** Tests that single-series and multi-series results from any store contain every sample exactly once. */
 import { describe, expect, test } from "vitest";
 import { History, HistoryError, type HistoryLimits } from "../../../collector/history/history.js";
 import { RecentWindow } from "../../../collector/samples/window/recent-window.js";
-import type { Archive, ManyNames } from "../../../core/model/history/archive.js";
-import { BucketGrid, bucketsOfRow } from "../../../core/model/history/bucket-table.js";
+import type { Archive, SeriesSelection } from "../../../core/model/history/archive.js";
+import { BucketGrid, getRowBuckets } from "../../../core/model/history/bucket-table.js";
 import type { Buckets, Series } from "../../../core/model/history/series.js";
 import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
-import { heldSamples } from "../../support/held-samples.js";
+import { listHeldSamples } from "../../support/held-samples.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 import { type Cell, makeFrame } from "../support.js";
@@ -14,18 +14,18 @@ import { type Cell, makeFrame } from "../support.js";
 const T = 1_700_000_000_000 - (1_700_000_000_000 % 86_400_000);
 const S = 1_000;
 
-interface Made {
+interface Fixture {
   readonly history: History;
   /** All samples, by host and metric. */
-  readonly taken: ReadonlyMap<string, readonly Cell[]>;
+  readonly accepted: ReadonlyMap<string, readonly Cell[]>;
   readonly archive: Archive;
 }
 
-interface MadeOptions {
+interface FixtureOptions {
   readonly seed: number;
-  /** Frames in the window that a previous run had logged. */
+  /** Number of frames in the window that were logged by a previous run. */
   readonly replayed?: number;
-  /** How the archive presents itself. */
+  /** Wraps the archive to change how it behaves. */
   readonly archive?: (inner: MemoryArchive) => Archive;
   readonly limits?: HistoryLimits;
 }
@@ -34,27 +34,27 @@ const HOSTS = ["a", "b", "c", "d/e ?%"];
 const METRICS = ["m", "n", "text"];
 
 /**
- * Sixty frames, fifteen seconds apart, in which each host may have new cells of some age.
- * The first forty are archived; the first twenty have left the window.
+ * Creates sixty frames, fifteen seconds apart. In each frame, any host may have new cells of varying age. The first
+ * forty frames are archived, and the first twenty are no longer in the window.
  */
-async function make({ seed, replayed = 0, archive: wrap, limits }: MadeOptions): Promise<Made> {
+async function createFixture({ seed, replayed = 0, archive: wrap, limits }: FixtureOptions): Promise<Fixture> {
   const random = new SeededRandom(seed);
   const index = new ClusterIndex("c");
   const window = new RecentWindow({ windowMs: 40 * 15 * S, bytesMax: 1e9, archiving: true });
   const inner = new MemoryArchive();
-  const taken = new Map<string, Cell[]>();
+  const accepted = new Map<string, Cell[]>();
   for (let number = 1; number <= 60; number++) {
     const timeMs = T + number * 15 * S;
     const cells: Cell[] = [];
     for (const host of HOSTS) {
-      // One host falls silent and one is new, so each has samples on only one side of the boundary.
+      // One host goes silent and another is new, so each of them has samples on only one side of the boundary.
       if ((host === "a" && number > 15) || (host === "b" && number < 45)) continue;
       for (const metric of METRICS) {
         const cellMs = timeMs - random.below(20) * S;
-        const series = taken.get(`${host} ${metric}`) ?? [];
+        const series = accepted.get(`${host} ${metric}`) ?? [];
         if (random.chance(0.3) || cellMs <= (series.at(-1)?.[3] ?? 0)) continue;
         const cell: Cell = [host, metric, metric === "text" ? `t${random.below(3)}` : random.below(100) / 4, cellMs];
-        taken.set(`${host} ${metric}`, [...series, cell]);
+        accepted.set(`${host} ${metric}`, [...series, cell]);
         cells.push(cell);
       }
     }
@@ -68,19 +68,19 @@ async function make({ seed, replayed = 0, archive: wrap, limits }: MadeOptions):
     window.add(frame, changes, number);
     if (number === 20 || number === 40) {
       for (const part of window.batches(number, 1e6)) await inner.append(part);
-      window.archived(number);
+      window.markArchived(number);
     }
   }
   window.trim(T + 60 * 15 * S);
   const archive = wrap?.(inner) ?? inner;
-  const directoryOf = (name: string) => (name === "c" ? index : undefined);
+  const findIndex = (name: string) => (name === "c" ? index : undefined);
   const lastReplayed = () => replayed;
-  return { archive, taken, history: new History({ window, archive, lastReplayed, index: directoryOf, limits }) };
+  return { archive, accepted, history: new History({ window, archive, lastReplayed, index: findIndex, limits }) };
 }
 
-/** The samples of a series in the range, in order of time. */
-function expectedSeries({ taken }: Made, key: string, fromMs: number, toMs: number): Series | undefined {
-  const cells = (taken.get(key) ?? []).filter(([, , , timeMs]) => timeMs >= fromMs && timeMs < toMs);
+/** Returns the samples of a series in the range, in chronological order. */
+function computeExpectedSeries({ accepted }: Fixture, key: string, fromMs: number, toMs: number): Series | undefined {
+  const cells = (accepted.get(key) ?? []).filter(([, , , timeMs]) => timeMs >= fromMs && timeMs < toMs);
   if (cells.length === 0) return undefined;
   const timesMs = Float64Array.from(cells, ([, , , timeMs]) => timeMs);
   return typeof cells[0]?.[2] === "string"
@@ -88,15 +88,21 @@ function expectedSeries({ taken }: Made, key: string, fromMs: number, toMs: numb
     : { kind: "number", timesMs, values: Float64Array.from(cells, ([, , value]) => Number(value)) };
 }
 
-function expectedBuckets(made: Made, key: string, fromMs: number, toMs: number, stepMs: number): Buckets | undefined {
+function computeExpectedBuckets(
+  fixture: Fixture,
+  key: string,
+  fromMs: number,
+  toMs: number,
+  stepMs: number,
+): Buckets | undefined {
   const startMs = Math.floor(fromMs / stepMs) * stepMs;
   const endMs = Math.ceil(toMs / stepMs) * stepMs;
-  const series = expectedSeries(made, key, startMs, endMs);
+  const series = computeExpectedSeries(fixture, key, startMs, endMs);
   if (series?.kind !== "number") return undefined;
   const grid = new BucketGrid(startMs, endMs, stepMs);
   grid.addRow();
   for (const [i, timeMs] of series.timesMs.entries()) grid.add(0, timeMs, series.values[i] as number);
-  return bucketsOfRow(grid.table(), 0);
+  return getRowBuckets(grid.table(), 0);
 }
 
 function withTraits(inner: MemoryArchive, exact: boolean): Archive {
@@ -118,7 +124,7 @@ const RANGES: readonly (readonly [string, number, number])[] = [
   ["one instant", 600, 601],
 ];
 
-const WAYS: readonly (readonly [string, Omit<MadeOptions, "seed">])[] = [
+const VARIANTS: readonly (readonly [string, Omit<FixtureOptions, "seed">])[] = [
   ["an archive that reads many", {}],
   ["an archive that reads one at a time", { archive: (inner) => withTraits(inner, true) }],
   ["an archive of averages", { archive: (inner) => withTraits(inner, false) }],
@@ -131,15 +137,15 @@ const WAYS: readonly (readonly [string, Omit<MadeOptions, "seed">])[] = [
   ],
 ];
 
-const keyOf = ({ cluster, host, metric }: ManyNames, name: string) => ({
+const createKey = ({ cluster, host, metric }: SeriesSelection, name: string) => ({
   cluster,
   host: host ?? name,
   metric: metric ?? name,
 });
 
-const namesOf = (names: ManyNames) => (names.host === undefined ? HOSTS : METRICS);
+const listNames = (names: SeriesSelection) => (names.host === undefined ? HOSTS : METRICS);
 
-const ASKED: readonly ManyNames[] = [
+const SELECTIONS: readonly SeriesSelection[] = [
   { cluster: "c", metric: "m" },
   { cluster: "c", metric: "text" },
   { cluster: "c", host: "c" },
@@ -147,109 +153,118 @@ const ASKED: readonly ManyNames[] = [
   { cluster: "c", host: "b" },
 ];
 
-describe.each(WAYS)("with %s", (_way, options) => {
+describe.each(VARIANTS)("with %s", (_variant, options) => {
   describe.each([1, 2, 3])("seed %i", (seed) => {
-    test.each(RANGES)("samples: %s", async (_what, from, to) => {
-      const made = await make({ seed, ...options });
+    test.each(RANGES)("returns every sample: %s", async (_what, from, to) => {
+      const fixture = await createFixture({ seed, ...options });
       const range = { fromMs: T + from * S, toMs: T + to * S };
-      for (const names of ASKED) {
-        const found = await made.history.readMany(names, range);
-        for (const name of namesOf(names)) {
-          const key = keyOf(names, name);
-          const expected = expectedSeries(made, `${key.host} ${key.metric}`, range.fromMs, range.toMs);
-          expect([found.get(name), await made.history.read({ key, ...range })]).toEqual([expected, expected]);
+      for (const names of SELECTIONS) {
+        const found = await fixture.history.readMany(names, range);
+        for (const name of listNames(names)) {
+          const key = createKey(names, name);
+          const expected = computeExpectedSeries(fixture, `${key.host} ${key.metric}`, range.fromMs, range.toMs);
+          expect([found.get(name), await fixture.history.read({ key, ...range })]).toEqual([expected, expected]);
         }
       }
     });
 
-    test.each(RANGES)("samples that matter at certain times: %s", async (_what, from, to) => {
-      const made = await make({ seed, ...options });
+    test.each(RANGES)("returns the samples in effect at the given times: %s", async (_what, from, to) => {
+      const fixture = await createFixture({ seed, ...options });
       const range = { fromMs: T + from * S, toMs: T + to * S };
       const heldAt = { startMs: T + (from + 20) * S, stepMs: 70 * S };
-      const held = (series: Series | undefined) => heldSamples(series, heldAt, range.toMs);
-      for (const names of ASKED) {
-        const found = await made.history.readMany(names, { ...range, heldAt });
-        for (const name of namesOf(names)) {
-          const key = keyOf(names, name);
-          const expected = expectedSeries(made, `${key.host} ${key.metric}`, range.fromMs, range.toMs);
-          expect(held(found.get(name))).toEqual(held(expected));
+      const listHeld = (series: Series | undefined) => listHeldSamples(series, heldAt, range.toMs);
+      for (const names of SELECTIONS) {
+        const found = await fixture.history.readMany(names, { ...range, heldAt });
+        for (const name of listNames(names)) {
+          const key = createKey(names, name);
+          const expected = computeExpectedSeries(fixture, `${key.host} ${key.metric}`, range.fromMs, range.toMs);
+          expect(listHeld(found.get(name))).toEqual(listHeld(expected));
         }
       }
     });
 
-    test.each(RANGES)("buckets, none lost and none counted twice at a boundary: %s", async (_what, from, to) => {
-      const made = await make({ seed, ...options });
-      const range = { fromMs: T + from * S, toMs: T + to * S, stepMs: 45 * S };
-      for (const names of ASKED) {
-        const { names: found, table } = await made.history.bucketMany(names, range);
-        for (const name of namesOf(names)) {
-          const key = keyOf(names, name);
-          if (key.metric === "text") continue;
-          const expected = expectedBuckets(made, `${key.host} ${key.metric}`, range.fromMs, range.toMs, range.stepMs);
-          const row = found.indexOf(name);
-          const buckets = row < 0 ? undefined : bucketsOfRow(table, row);
-          expect(buckets?.avg.every(Number.isNaN) === true ? undefined : buckets).toEqual(expected);
-          const alone = await made.history.read({ key, ...range });
-          expect(alone).toEqual(expected && { kind: "buckets", ...expected });
+    test.each(RANGES)(
+      "returns buckets with no sample lost or counted twice at a boundary: %s",
+      async (_what, from, to) => {
+        const fixture = await createFixture({ seed, ...options });
+        const range = { fromMs: T + from * S, toMs: T + to * S, stepMs: 45 * S };
+        for (const names of SELECTIONS) {
+          const { names: found, table } = await fixture.history.bucketMany(names, range);
+          for (const name of listNames(names)) {
+            const key = createKey(names, name);
+            if (key.metric === "text") continue;
+            const expected = computeExpectedBuckets(
+              fixture,
+              `${key.host} ${key.metric}`,
+              range.fromMs,
+              range.toMs,
+              range.stepMs,
+            );
+            const row = found.indexOf(name);
+            const buckets = row < 0 ? undefined : getRowBuckets(table, row);
+            expect(buckets?.avg.every(Number.isNaN) === true ? undefined : buckets).toEqual(expected);
+            const single = await fixture.history.read({ key, ...range });
+            expect(single).toEqual(expected && { kind: "buckets", ...expected });
+          }
         }
-      }
-    });
+      },
+    );
   });
 });
 
-describe("the archive is asked only for what the window may lack", () => {
-  test("not at all if the window has frames from a minute before", async () => {
-    const { history, archive } = await make({ seed: 1 });
+describe("archive reads", () => {
+  test("skips the archive when the window starts a minute before the range", async () => {
+    const { history, archive } = await createFixture({ seed: 1 });
     await archive.close();
     const range = { fromMs: T + 400 * S, toMs: T + 900 * S };
     expect((await history.readMany({ cluster: "c", metric: "m" }, range)).size).toBeGreaterThan(1);
     await expect(history.readMany({ cluster: "c", metric: "m" }, { ...range, fromMs: T })).rejects.toThrow("closed");
   });
 
-  test("once for all series, with the boundary of each", async () => {
-    const asked: unknown[] = [];
-    const { history } = await make({
+  test("queries the archive once for all series, passing each series' boundary", async () => {
+    const requested: unknown[] = [];
+    const { history } = await createFixture({
       seed: 1,
       archive: (inner) =>
         Object.assign(withTraits(inner, true), {
           bucketMany: (query: Parameters<MemoryArchive["bucketMany"]>[0]) => {
-            asked.push(query);
+            requested.push(query);
             return inner.bucketMany(query);
           },
         }),
     });
     await history.bucketMany({ cluster: "c", metric: "m" }, { fromMs: T, toMs: T + 900 * S, stepMs: 15 * S });
-    expect(asked.length).toBe(1);
-    expect(asked[0]).toMatchObject({ cluster: "c", metric: "m", stepMs: 15 * S });
-    expect((asked[0] as { endsMs: Map<string, number> }).endsMs.get("c")).toBeGreaterThan(T + 290 * S);
+    expect(requested.length).toBe(1);
+    expect(requested[0]).toMatchObject({ cluster: "c", metric: "m", stepMs: 15 * S });
+    expect((requested[0] as { endsMs: Map<string, number> }).endsMs.get("c")).toBeGreaterThan(T + 290 * S);
   });
 
-  test("no more once nobody is waiting for it", async () => {
+  test("stops reading the archive when the request is cancelled", async () => {
     const stopped = new AbortController();
     stopped.abort();
-    const { history } = await make({ seed: 1 });
+    const { history } = await createFixture({ seed: 1 });
     const range = { fromMs: T, toMs: T + 900 * S, stepMs: 15 * S };
     const { names } = await history.bucketMany({ cluster: "c", metric: "m" }, range, stopped.signal);
     expect(names).not.toContain("a");
   });
 
-  test("for a cluster that only the archive knows", async () => {
-    const { history, archive } = await make({ seed: 1 });
+  test("reads a cluster that exists only in the archive", async () => {
+    const { history, archive } = await createFixture({ seed: 1 });
     const series = { kind: "number", timesMs: Float64Array.of(T), values: Float64Array.of(7) } as const;
     await archive.append([{ key: { cluster: "old", host: "h", metric: "m" }, type: "double", units: "", series }]);
     const found = await history.readMany({ cluster: "old", metric: "m" }, { fromMs: T, toMs: T + 1 });
     expect([...found]).toEqual([["h", series]]);
   });
 
-  test("without an answer for an unknown cluster", async () => {
-    const { history } = await make({ seed: 1 });
+  test("returns an empty result for an unknown cluster", async () => {
+    const { history } = await createFixture({ seed: 1 });
     const range = { fromMs: T, toMs: T + 1, stepMs: 1 };
     expect((await history.readMany({ cluster: "x", host: "h" }, range)).size).toBe(0);
     expect((await history.bucketMany({ cluster: "x", host: "h" }, range)).names).toEqual([]);
   });
 });
 
-test("samples archived while the log could not be written are merged with those restored from the log", async () => {
+test("merges samples archived during a log failure with those restored from the log", async () => {
   const index = new ClusterIndex("c");
   const window = new RecentWindow({ windowMs: 86_400_000, bytesMax: 1e9, archiving: true });
   const changes = { newCells: Uint32Array.of(0), newCount: 1, newSeen: new Uint32Array(0), newSeenCount: 0 };
@@ -272,31 +287,31 @@ test("samples archived while the log could not be written are merged with those 
   ]);
 });
 
-describe("what is rejected", () => {
+describe("invalid requests", () => {
   const limits = { samplesMax: 50, bucketsMax: 100, cellsMax: 60 };
-  const whole = { fromMs: T, toMs: T + 900 * S };
+  const fullRange = { fromMs: T, toMs: T + 900 * S };
   const names = { cluster: "c", metric: "m" };
   test.each<[string, (history: History) => Promise<unknown>, string]>([
     [
-      "samples of many hosts beyond the limit",
-      (history) => history.readMany(names, whole),
-      "more than 50 samples, ask for steps or a shorter range",
+      "a multi-host read that exceeds the sample limit",
+      (history) => history.readMany(names, fullRange),
+      "more than 50 samples; use a step or a shorter range",
     ],
     [
-      "more buckets of all hosts than are read at once",
-      (history) => history.bucketMany(names, { ...whole, stepMs: 30 * S }),
-      "at most 60 buckets are read for one answer, ask for longer steps or a shorter range",
+      "a multi-host read that exceeds the bucket limit",
+      (history) => history.bucketMany(names, { ...fullRange, stepMs: 30 * S }),
+      "at most 60 buckets can be read per request; use a larger step or a shorter range",
     ],
     [
-      "more steps than any answer may have",
-      (history) => history.bucketMany(names, { ...whole, stepMs: S }),
-      "history in 900 steps: at most 100 are allowed, ask for longer steps",
+      "a read that exceeds the step limit",
+      (history) => history.bucketMany(names, { ...fullRange, stepMs: S }),
+      "history in 900 steps: at most 100 are allowed; use a larger step",
     ],
-    ["an empty range", (history) => history.readMany(names, { fromMs: 5, toMs: 5 }), "expected two times in ms"],
-  ])("%s", async (_what, ask, message) => {
-    const { history } = await make({ seed: 1, limits });
-    const asked = ask(history);
-    await expect(asked).rejects.toThrow(HistoryError);
-    await expect(asked).rejects.toThrow(message);
+    ["an empty range", (history) => history.readMany(names, { fromMs: 5, toMs: 5 }), "expected Unix timestamps in ms"],
+  ])("rejects %s", async (_what, read, message) => {
+    const { history } = await createFixture({ seed: 1, limits });
+    const requested = read(history);
+    await expect(requested).rejects.toThrow(HistoryError);
+    await expect(requested).rejects.toThrow(message);
   });
 });

@@ -25,14 +25,14 @@ interface Stores {
   readonly archive?: readonly Sample[];
   readonly window?: readonly Sample[];
   readonly limits?: HistoryLimits;
-  /** Frames in the window that were restored from the log. */
+  /** Number of frames in the window that were restored from the log. */
   readonly replayed?: number;
-  /** false: the archive has averages. */
+  /** If false, the archive stores averages. */
   readonly exact?: boolean;
 }
 
-/** Declares that it does not keep samples. */
-class Averages implements Archive {
+/** An archive that declares that it does not keep raw samples. */
+class AveragingArchive implements Archive {
   readonly #inner: Archive;
   constructor(inner: Archive) {
     this.#inner = inner;
@@ -46,7 +46,7 @@ class Averages implements Archive {
   close = () => this.#inner.close();
 }
 
-async function makeHistory({ archive, window, limits, replayed = 0, exact = true }: Stores): Promise<History> {
+async function createHistory({ archive, window, limits, replayed = 0, exact = true }: Stores): Promise<History> {
   const recent = new RecentWindow({ windowMs: DAY, bytesMax: 1e9, archiving: true });
   const index = new ClusterIndex("c");
   (window ?? []).forEach(([timeMs, value], i) => {
@@ -55,7 +55,7 @@ async function makeHistory({ archive, window, limits, replayed = 0, exact = true
   const options = { window: recent, lastReplayed: () => replayed, index: () => index, limits };
   if (archive === undefined) return new History(options);
   const memory = new MemoryArchive();
-  const store: Archive = exact ? memory : new Averages(memory);
+  const store: Archive = exact ? memory : new AveragingArchive(memory);
   for (const kind of ["number", "text"] as const) {
     const samples = archive.filter(([, value]) => (typeof value === "string") === (kind === "text"));
     if (samples.length === 0) continue;
@@ -69,20 +69,20 @@ async function makeHistory({ archive, window, limits, replayed = 0, exact = true
   return new History({ ...options, archive: store });
 }
 
-/** The answer as samples, times without T. */
-async function raw(history: History, range: Partial<HistoryQuery> = {}): Promise<Sample[] | undefined> {
-  const answer = await history.read({ key: KEY, fromMs: 0, toMs: T + 1_000 * DAY, ...range });
-  if (answer === undefined || answer.kind === "buckets") return undefined;
-  const values: ArrayLike<number | string> = answer.kind === "number" ? answer.values : answer.texts;
-  return Array.from(answer.timesMs, (timeMs, i) => [timeMs - T, values[i] as number | string]);
+/** Reads the history as raw samples, with times relative to T. */
+async function readRaw(history: History, range: Partial<HistoryQuery> = {}): Promise<Sample[] | undefined> {
+  const output = await history.read({ key: KEY, fromMs: 0, toMs: T + 1_000 * DAY, ...range });
+  if (output === undefined || output.kind === "buckets") return undefined;
+  const values: ArrayLike<number | string> = output.kind === "number" ? output.values : output.texts;
+  return Array.from(output.timesMs, (timeMs, i) => [timeMs - T, values[i] as number | string]);
 }
 
 describe("the boundary between window and archive", () => {
   it.each<[name: string, stores: Stores, expected: Sample[] | undefined]>([
-    ["nothing anywhere", { archive: [], window: [] }, undefined],
-    ["no archive at all", { window: [[5, 1]] }, [[5, 1]]],
+    ["an empty archive and window", { archive: [], window: [] }, undefined],
+    ["a window without an archive", { window: [[5, 1]] }, [[5, 1]]],
     [
-      "only in the archive",
+      "data that is only in the archive",
       {
         archive: [
           [1, 1],
@@ -95,7 +95,7 @@ describe("the boundary between window and archive", () => {
       ],
     ],
     [
-      "only in the window",
+      "data that is only in the window",
       {
         archive: [],
         window: [
@@ -109,7 +109,7 @@ describe("the boundary between window and archive", () => {
       ],
     ],
     [
-      "one after the other",
+      "the archive followed by the window",
       {
         archive: [
           [1, 1],
@@ -124,7 +124,7 @@ describe("the boundary between window and archive", () => {
       ],
     ],
     [
-      "the same samples in both",
+      "data that is in both stores",
       {
         archive: [
           [1, 1],
@@ -145,7 +145,7 @@ describe("the boundary between window and archive", () => {
       ],
     ],
     [
-      "the window wins where they differ, as with an archive of averages",
+      "conflicting values, where the window takes precedence over the archive's averages",
       {
         archive: [
           [0, 9],
@@ -166,7 +166,7 @@ describe("the boundary between window and archive", () => {
       ],
     ],
     [
-      "texts",
+      "string values",
       {
         archive: [
           [1, "a"],
@@ -183,8 +183,8 @@ describe("the boundary between window and archive", () => {
         [3, "c"],
       ],
     ],
-    ["numbers that became texts", { archive: [[1, 1]], window: [[2, "b"]] }, [[2, "b"]]],
-    ["texts that became numbers", { archive: [[1, "a"]], window: [[2, 2]] }, [[2, 2]]],
+    ["a series that changed from numbers to strings", { archive: [[1, 1]], window: [[2, "b"]] }, [[2, "b"]]],
+    ["a series that changed from strings to numbers", { archive: [[1, "a"]], window: [[2, 2]] }, [[2, 2]]],
     [
       "samples restored from the log, merged with those archived while the log failed",
       {
@@ -212,7 +212,7 @@ describe("the boundary between window and archive", () => {
       ],
     ],
     [
-      "the whole window restored from the log",
+      "a window that was fully restored from the log",
       {
         archive: [
           [1, 1],
@@ -248,8 +248,8 @@ describe("the boundary between window and archive", () => {
         [15, 2],
       ],
     ],
-  ])("%s", async (_name, stores, expected) => {
-    expect(await raw(await makeHistory(stores))).toEqual(expected);
+  ])("returns the expected samples for %s", async (_name, stores, expected) => {
+    expect(await readRaw(await createHistory(stores))).toEqual(expected);
   });
 
   const stores: Stores = {
@@ -275,12 +275,12 @@ describe("the boundary between window and archive", () => {
     [21, 30, undefined],
     [40, 41, [4]],
     [41, 99, undefined],
-  ])("from %i to %i", async (from, to, expected) => {
-    const samples = await raw(await makeHistory(stores), { fromMs: T + from, toMs: T + to });
+  ])("returns the samples from %i to %i", async (from, to, expected) => {
+    const samples = await readRaw(await createHistory(stores), { fromMs: T + from, toMs: T + to });
     expect(samples?.map(([, value]) => value)).toEqual(expected);
   });
 
-  it("is not crossed if the window is sufficient", async () => {
+  it("does not read the archive when the window is sufficient", async () => {
     const recent = new RecentWindow({ windowMs: DAY, bytesMax: 1e9, archiving: true });
     const index = new ClusterIndex("c");
     const frame = makeFrame(index, { timeMs: T, cells: [["h", "m", 1, T]] });
@@ -292,32 +292,37 @@ describe("the boundary between window and archive", () => {
     await expect(history.read({ key: KEY, fromMs: T - 1, toMs: T + 1 })).rejects.toThrow("closed");
   });
 
-  it("reads long archives in pieces, without a gap", async () => {
+  it("reads long archives in chunks, without gaps", async () => {
     const samples = Array.from({ length: 60 }, (_, i): Sample => [i * DAY, i]);
-    const history = await makeHistory({ archive: samples, window: [[60 * DAY, 60]] });
-    expect((await raw(history))?.map(([, value]) => value)).toEqual(Array.from({ length: 61 }, (_, i) => i));
+    const history = await createHistory({ archive: samples, window: [[60 * DAY, 60]] });
+    expect((await readRaw(history))?.map(([, value]) => value)).toEqual(Array.from({ length: 61 }, (_, i) => i));
   });
 });
 
-describe("samples before the time that is needed", () => {
+describe("reading samples that precede the range", () => {
   const samplesAt = (...timesMs: number[]) => timesMs.map((timeMs): Sample => [timeMs, 1]);
   it.each([
-    ["are not read if the window has the value at that time, and the distance", [20, 30, 40], 20, [20, 30, 40]],
-    ["are read if the window begins later", [20, 30, 40], 19, [10, 20, 30, 40]],
-    ["are read if the window has too few to show the distance", [20, 30], 30, [10, 20, 30]],
-    ["are read if the window has none", [], 30, [10]],
+    [
+      "skips the archive when the window covers the required time and the sample interval can be inferred",
+      [20, 30, 40],
+      20,
+      [20, 30, 40],
+    ],
+    ["reads the archive when the window starts after the required time", [20, 30, 40], 19, [10, 20, 30, 40]],
+    ["reads the archive when the window has too few samples to infer the interval", [20, 30], 30, [10, 20, 30]],
+    ["reads the archive when the window is empty", [], 30, [10]],
   ])("%s", async (_, window, neededMs, expected) => {
-    const history = await makeHistory({ archive: samplesAt(10), window: samplesAt(...window) });
-    expect(await raw(history, { neededFromMs: T + neededMs })).toEqual(samplesAt(...expected));
+    const history = await createHistory({ archive: samplesAt(10), window: samplesAt(...window) });
+    expect(await readRaw(history, { neededFromMs: T + neededMs })).toEqual(samplesAt(...expected));
   });
 });
 
 describe("buckets", () => {
-  const at = (step: number, from: number, to: number, stores: Stores) =>
-    makeHistory(stores).then((history) => history.read({ key: KEY, fromMs: T + from, toMs: T + to, stepMs: step }));
+  const readBuckets = (step: number, from: number, to: number, stores: Stores) =>
+    createHistory(stores).then((history) => history.read({ key: KEY, fromMs: T + from, toMs: T + to, stepMs: step }));
 
-  it("continue across the boundary, with each sample once and gaps as gaps", async () => {
-    const answer = await at(10_000, 0, 40_000, {
+  it("buckets span the boundary, counting each sample once and preserving gaps", async () => {
+    const output = await readBuckets(10_000, 0, 40_000, {
       archive: [
         [0, 1],
         [5_000, 3],
@@ -328,7 +333,7 @@ describe("buckets", () => {
         [25_000, 20],
       ],
     });
-    expect(answer).toEqual({
+    expect(output).toEqual({
       kind: "buckets",
       startMs: T,
       stepMs: 10_000,
@@ -338,8 +343,8 @@ describe("buckets", () => {
     });
   });
 
-  it("count samples once that are both restored from the log and archived", async () => {
-    const answer = await at(10_000, 0, 10_000, {
+  it("counts a sample once when it is both restored from the log and archived", async () => {
+    const output = await readBuckets(10_000, 0, 10_000, {
       archive: [
         [0, 1],
         [5_000, 3],
@@ -350,59 +355,59 @@ describe("buckets", () => {
       ],
       replayed: 2,
     });
-    expect(answer).toMatchObject({ avg: Float64Array.of(3), min: Float64Array.of(1) });
+    expect(output).toMatchObject({ avg: Float64Array.of(3), min: Float64Array.of(1) });
   });
 
-  it("are complete at both ends, so that two questions agree", async () => {
-    const answer = await at(10_000, 7_000, 12_000, {
+  it("returns complete first and last buckets, so that overlapping requests agree", async () => {
+    const output = await readBuckets(10_000, 7_000, 12_000, {
       window: [
         [1_000, 1],
         [8_000, 3],
         [19_000, 5],
       ],
     });
-    expect(answer).toMatchObject({ startMs: T, avg: Float64Array.of(2, 5) });
+    expect(output).toMatchObject({ startMs: T, avg: Float64Array.of(2, 5) });
   });
 
-  it("are undefined if nothing is known", async () => {
-    expect(await at(10_000, 0, 10_000, { window: [[10_000, 1]] })).toBeUndefined();
+  it("returns undefined when there is no data", async () => {
+    expect(await readBuckets(10_000, 0, 10_000, { window: [[10_000, 1]] })).toBeUndefined();
   });
 
-  it("cannot be made from texts", async () => {
-    await expect(at(10_000, 0, 10_000, { window: [[1, "x"]] })).rejects.toThrow(
-      "history of m on h by steps: it is text, ask without a step",
+  it("does not compute buckets from string values", async () => {
+    await expect(readBuckets(10_000, 0, 10_000, { window: [[1, "x"]] })).rejects.toThrow(
+      "history of m on h: a text metric cannot be aggregated; omit the step",
     );
   });
 });
 
-describe("what is rejected", () => {
+describe("invalid requests", () => {
   const limits = { samplesMax: 3, bucketsMax: 4, cellsMax: 100 };
   it.each<[name: string, query: Partial<HistoryQuery>, message: string]>([
     [
       "an empty range",
       { fromMs: 5, toMs: 5 },
-      "history from 5 to 5: it ends where it begins, expected two times in ms since 1970, the first before the second",
+      "history from 5 to 5: the range is empty, expected Unix timestamps in ms with the start before the end",
     ],
     [
-      "a range that ends before it begins, with the difference",
+      "a range that ends before it begins",
       { fromMs: 7, toMs: 5 },
-      "history from 7 to 5: it ends 2 ms before it begins, expected two times in ms since 1970, the first before the second",
+      "history from 7 to 5: the range ends 2 ms before it begins, expected Unix timestamps in ms with the start before the end",
     ],
     [
       "a time that is not a number",
       { fromMs: Number.NaN, toMs: 5 },
-      "history from NaN to 5: NaN is not a time, expected two times in ms since 1970, the first before the second",
+      "history from NaN to 5: NaN is not a valid time, expected Unix timestamps in ms with the start before the end",
     ],
-    ["an endless range", { toMs: Number.POSITIVE_INFINITY }, "Infinity is not a time, expected two times"],
-    ["a step of 0", { stepMs: 0 }, "history by steps of 0 ms: expected more than 0"],
+    ["an infinite range", { toMs: Number.POSITIVE_INFINITY }, "Infinity is not a valid time, expected Unix timestamps"],
+    ["a step of 0", { stepMs: 0 }, "history with a step of 0 ms: the step must be positive"],
     [
       "too many steps",
       { fromMs: T, toMs: T + 41, stepMs: 10 },
-      "history in 5 steps: at most 4 are allowed, ask for longer steps",
+      "history in 5 steps: at most 4 are allowed; use a larger step",
     ],
-    ["too many samples", {}, "history of m on h: more than 3 samples, ask for steps or a shorter range"],
-  ])("%s", async (_name, query, message) => {
-    const history = await makeHistory({
+    ["too many samples", {}, "history of m on h: more than 3 samples; use a step or a shorter range"],
+  ])("rejects %s", async (_name, query, message) => {
+    const history = await createHistory({
       archive: [
         [1, 1],
         [2, 2],
@@ -413,13 +418,13 @@ describe("what is rejected", () => {
       ],
       limits,
     });
-    const asked = history.read({ key: KEY, fromMs: 0, toMs: T + DAY, ...query });
-    await expect(asked).rejects.toThrow(HistoryError);
-    await expect(asked).rejects.toThrow(message);
+    const requested = history.read({ key: KEY, fromMs: 0, toMs: T + DAY, ...query });
+    await expect(requested).rejects.toThrow(HistoryError);
+    await expect(requested).rejects.toThrow(message);
   });
 
-  it("not an answer just at the limit", async () => {
-    const history = await makeHistory({
+  it("accepts a result that is exactly at the limit", async () => {
+    const history = await createHistory({
       archive: [
         [1, 1],
         [2, 2],
@@ -427,29 +432,29 @@ describe("what is rejected", () => {
       window: [[3, 3]],
       limits,
     });
-    expect(await raw(history)).toHaveLength(3);
+    expect(await readRaw(history)).toHaveLength(3);
   });
 });
 
 describe("a period with too many samples for the archive", () => {
-  class Small extends MemoryArchive {
-    readonly asked: number[] = [];
-    readonly #mostMs: number;
+  class LimitedArchive extends MemoryArchive {
+    readonly requested: number[] = [];
+    readonly #spanMaxMs: number;
 
-    constructor(mostMs: number) {
+    constructor(spanMaxMs: number) {
       super();
-      this.#mostMs = mostMs;
+      this.#spanMaxMs = spanMaxMs;
     }
 
     override async readMany(query: ManySamplesQuery) {
-      this.asked.push(query.toMs - query.fromMs);
-      if (query.toMs - query.fromMs > this.#mostMs) throw new StorageError("storage-too-much", "too much");
+      this.requested.push(query.toMs - query.fromMs);
+      if (query.toMs - query.fromMs > this.#spanMaxMs) throw new StorageError("storage-too-much", "too much");
       return super.readMany(query);
     }
   }
 
-  async function readAll(mostMs: number) {
-    const archive = new Small(mostMs);
+  async function readAll(spanMaxMs: number) {
+    const archive = new LimitedArchive(spanMaxMs);
     const timesMs = Float64Array.from({ length: 96 }, (_, i) => T + i * 900_000);
     const series = { kind: "number", timesMs, values: timesMs.map((_, i) => i) } as const;
     await archive.append([{ key: KEY, type: "double", units: "", series }]);
@@ -459,21 +464,21 @@ describe("a period with too many samples for the archive", () => {
     return { values: [...((found.get("h") as { values: Float64Array } | undefined)?.values ?? [])], archive };
   }
 
-  it("is read in smaller pieces", async () => {
+  it("reads the period in smaller chunks", async () => {
     const { values, archive } = await readAll(DAY / 6);
     expect(values).toEqual(Array.from({ length: 96 }, (_, i) => i));
-    expect(Math.min(...archive.asked)).toBeLessThanOrEqual(DAY / 6);
+    expect(Math.min(...archive.requested)).toBeLessThanOrEqual(DAY / 6);
   });
 
-  it("is an error if no piece is small enough", async () => {
+  it("fails when even the smallest chunk has too many samples", async () => {
     await expect(readAll(1)).rejects.toThrow("too much");
   });
 });
 
-it("the numbers of jobs that a sensor reports are not part of the history, because they may be private", async () => {
+it("omits sensor-reported job IDs from the history, because they may be private", async () => {
   const window = new RecentWindow({ windowMs: DAY, bytesMax: 1e9, archiving: true });
   const index = new ClusterIndex("c");
   window.add(makeFrame(index, { timeMs: T, cells: [["h", "jobs", "4711 83.7 512;", T]] }), ALL, 1);
   const history = new History({ window, lastReplayed: () => 0, index: () => index });
-  expect(await raw(history, { key: { ...KEY, metric: "jobs" } })).toBeUndefined();
+  expect(await readRaw(history, { key: { ...KEY, metric: "jobs" } })).toBeUndefined();
 });

@@ -1,130 +1,132 @@
-/** Which silent hosts are asked whether they are running, when, and what follows from their answers. */
+/** Tests which silent hosts are probed, when they are probed, and how the results are interpreted. */
 import { beforeEach, expect, test } from "vitest";
 import type { Collector } from "../../../collector/collector.js";
 import type { SourceClaim } from "../../../collector/state/source-clusters.js";
-import { newHostFacts } from "../../../core/model/hosts/host.js";
-import { hostState } from "../../../core/model/hosts/liveness.js";
+import { createHostFacts } from "../../../core/model/hosts/host.js";
+import { getHostState } from "../../../core/model/hosts/liveness.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { directoryOf, makeCollector, makeFrame } from "../support.js";
+import { getIndex, makeCollector, makeFrame } from "../support.js";
 
 const S = 1_000;
 
 let clock: VirtualClock;
 let collector: Collector;
-/** Addresses that refuse a datagram. */
-let running: Set<string>;
-let asked: string[];
+/** Addresses of running hosts. These hosts respond to a probe by refusing the datagram. */
+let reachableAddresses: Set<string>;
+let probed: string[];
 
 beforeEach(() => {
   clock = new VirtualClock();
-  running = new Set();
-  asked = [];
+  reachableAddresses = new Set();
+  probed = [];
 });
 
 async function start(claim: Partial<SourceClaim> = { isLive: true }): Promise<void> {
-  const askHost = async (address: string) => {
-    asked.push(address);
-    return running.has(address);
+  const probeHost = async (address: string) => {
+    probed.push(address);
+    return reachableAddresses.has(address);
   };
-  collector = makeCollector({ clock, askHost });
+  collector = makeCollector({ clock, probeHost });
   await collector.start();
   collector.setSources([{ name: "a", reads: "a", clusters: ["c"], ...claim }]);
 }
 
-function hear(addresses: Readonly<Record<string, string>>): void {
-  const index = directoryOf(collector);
+function receiveHeartbeats(addresses: Readonly<Record<string, string>>): void {
+  const index = getIndex(collector);
   const timeMs = clock.nowMs();
   for (const [host, ip] of Object.entries(addresses)) {
-    index.describeHost(index.row(host), { ...newHostFacts(host), ip });
+    index.setHostFacts(index.row(host), { ...createHostFacts(host), ip });
   }
   const seen = Object.keys(addresses).map((host) => [host, timeMs] as const);
   collector.accept(makeFrame(index, { timeMs, source: "a", seen }));
 }
 
-/** @returns the states of all hosts, in the order in which they were first heard */
-function states(): string[] {
+/** Returns the states of all hosts, in the order in which they were first seen. */
+function getStates(): string[] {
   return collector
     .views()
     .flatMap((view) =>
       Array.from(view.reportedMs.slice(0, view.rowCount), (reportedMs, row) =>
-        hostState({ row, reportedMs, tmaxS: 20 }, collector.answerOf(view), clock.nowMs()),
+        getHostState({ row, reportedMs, tmaxS: 20 }, collector.getReachability(view), clock.nowMs()),
       ),
     );
 }
 
-test("two missed heartbeats are a reason to ask, four make a host silent", async () => {
+test("probes a host after two missed heartbeats and marks it silent after four", async () => {
   await start();
-  running.add("10.0.0.2");
-  hear({ n1: "10.0.0.1", n2: "10.0.0.2" });
+  reachableAddresses.add("10.0.0.2");
+  receiveHeartbeats({ n1: "10.0.0.1", n2: "10.0.0.2" });
   await clock.advance(39 * S);
-  expect(asked).toEqual([]);
+  expect(probed).toEqual([]);
   await clock.advance(11 * S);
-  expect(asked).toEqual(["10.0.0.1", "10.0.0.2"]);
-  expect(states()).toEqual(["up", "up"]);
+  expect(probed).toEqual(["10.0.0.1", "10.0.0.2"]);
+  expect(getStates()).toEqual(["up", "up"]);
   await clock.advance(30 * S);
-  expect(states()).toEqual(["down", "unmeasured"]);
-  hear({ n1: "10.0.0.1", n2: "10.0.0.2" });
-  expect(states()).toEqual(["up", "up"]);
+  expect(getStates()).toEqual(["down", "unmeasured"]);
+  receiveHeartbeats({ n1: "10.0.0.1", n2: "10.0.0.2" });
+  expect(getStates()).toEqual(["up", "up"]);
 });
 
-test("a host that was running is down after three datagrams without an answer, not after one", async () => {
+test("marks a previously reachable host down only after three consecutive failed probes", async () => {
   await start();
-  running.add("10.0.0.1");
-  hear({ n1: "10.0.0.1" });
+  reachableAddresses.add("10.0.0.1");
+  receiveHeartbeats({ n1: "10.0.0.1" });
   await clock.advance(90 * S);
-  running.clear();
+  reachableAddresses.clear();
   const seen: string[] = [];
   for (const _ of [1, 2, 3, 4]) {
-    const before = asked.length;
-    while (asked.length === before) await clock.advance(S);
-    seen.push(...states());
-    if (seen.length === 1) running.add("10.0.0.1");
-    else running.clear();
+    const before = probed.length;
+    while (probed.length === before) await clock.advance(S);
+    seen.push(...getStates());
+    if (seen.length === 1) reachableAddresses.add("10.0.0.1");
+    else reachableAddresses.clear();
   }
   expect(seen).toEqual(["unmeasured", "unmeasured", "unmeasured", "unmeasured"]);
   await clock.advance(10 * S);
-  expect(states()).toEqual(["down"]);
+  expect(getStates()).toEqual(["down"]);
 });
 
-test("of an address that several hosts have, nobody knows who answers", async () => {
+test("treats a probe response as inconclusive when several hosts share the address", async () => {
   await start();
-  running.add("10.0.0.1");
-  hear({ n1: "10.0.0.1", n2: "::ffff:10.0.0.1" });
+  reachableAddresses.add("10.0.0.1");
+  receiveHeartbeats({ n1: "10.0.0.1", n2: "::ffff:10.0.0.1" });
   await clock.advance(90 * S);
-  expect(new Set(asked)).toEqual(new Set([""]));
-  expect(states()).toEqual(["down", "down"]);
+  expect(new Set(probed)).toEqual(new Set([""]));
+  expect(getStates()).toEqual(["down", "down"]);
 });
 
 test.each<[string, Partial<SourceClaim>]>([
-  ["recorded or emulated hosts", { isLive: true, isPlayed: true }],
+  ["recorded or emulated hosts", { isLive: true, isSimulated: true }],
   ["hosts whose source is silent", { everyMs: 15 * S }],
-])("%s are not asked", async (_what, claim) => {
+])("does not probe %s", async (_what, claim) => {
   await start(claim);
-  hear({ n1: "10.0.0.1" });
+  receiveHeartbeats({ n1: "10.0.0.1" });
   await clock.advance(600 * S);
-  expect(asked).toEqual([]);
+  expect(probed).toEqual([]);
 });
 
-test("10,000 hosts that fall silent together are asked within a minute, at most 200 a second", async () => {
+test("probes 10,000 simultaneously silent hosts within a minute, at no more than 200 per second", async () => {
   await start();
-  hear(Object.fromEntries(Array.from({ length: 10_000 }, (_, i) => [`n${i}`, `10.0.${i >> 8}.${i & 255}`])));
+  receiveHeartbeats(
+    Object.fromEntries(Array.from({ length: 10_000 }, (_, i) => [`n${i}`, `10.0.${i >> 8}.${i & 255}`])),
+  );
   await clock.advance(40 * S);
-  const counts = [asked.length];
+  const counts = [probed.length];
   for (let second = 0; second < 60; second++) {
     await clock.advance(S);
-    counts.push(asked.length);
+    counts.push(probed.length);
   }
   expect(Math.max(...counts.slice(1).map((count, i) => count - (counts[i] ?? 0)))).toBeLessThanOrEqual(200);
-  expect(new Set(asked).size).toBe(10_000);
+  expect(new Set(probed).size).toBe(10_000);
 });
 
-test("hosts that stay away are asked ever less often, and nobody is asked after the stop", async () => {
+test("backs off probing hosts that stay silent, and stops probing on shutdown", async () => {
   await start();
-  hear({ n1: "10.0.0.1" });
+  receiveHeartbeats({ n1: "10.0.0.1" });
   await clock.advance(86_400 * S);
-  expect(asked.length).toBeLessThan(150);
+  expect(probed.length).toBeLessThan(150);
   await collector.stop();
-  asked = [];
+  probed = [];
   await clock.advance(3_600 * S);
-  expect(asked).toEqual([]);
+  expect(probed).toEqual([]);
 });

@@ -1,23 +1,23 @@
-/** A cluster with triggers, and a scheduler that reports its hosts. */
 import { SchedulerState } from "../../../collector/jobs/scheduler-state.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { hostNamesSchema } from "../../../core/config/host-names.js";
-import { subjectOf } from "../../../core/model/alerts/alert-place.js";
+import { formatAlertSubject } from "../../../core/model/alerts/alert-location.js";
 import type { SchedulerNode, SchedulerReport } from "../../../core/model/jobs/scheduler.js";
 import { HostLabels } from "../../../core/promql/host-labels.js";
 import { Alerting } from "../../../triggers/alerting.js";
 import { triggersSchema } from "../../../triggers/config.js";
 import { policySchema } from "../../../triggers/policy/config.js";
-import { recordLogJournal } from "../../../triggers/state/journal.js";
+import { createRecordLogJournal } from "../../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { AT_ONCE, TestReceiver } from "../../triggers/support/harness.js";
+import { NO_DELAYS, TestReceiver } from "../../triggers/support/harness.js";
 import { TestOwnSeries } from "../../triggers/support/own-series.js";
 import { TestTable } from "../../triggers/support/table.js";
 
 export const EVERY_MS = 30_000;
 
-export const nodeOf = (name: string, node: Partial<SchedulerNode> = {}): SchedulerNode => ({
+/** Creates an available scheduler node with 32 unallocated cores, unless overridden. */
+export const createNode = (name: string, node: Partial<SchedulerNode> = {}): SchedulerNode => ({
   name,
   state: "available",
   reason: "",
@@ -29,7 +29,8 @@ export const nodeOf = (name: string, node: Partial<SchedulerNode> = {}): Schedul
   ...node,
 });
 
-export const reportOf = (timeMs: number, report: Partial<SchedulerReport>): SchedulerReport => ({
+/** Creates a report from the source "slurm" that has no nodes or jobs, unless overridden. */
+export const createReport = (timeMs: number, report: Partial<SchedulerReport>): SchedulerReport => ({
   source: "slurm",
   clusters: [],
   timeMs,
@@ -39,12 +40,12 @@ export const reportOf = (timeMs: number, report: Partial<SchedulerReport>): Sche
   ...report,
 });
 
-function hostsOf({ index, rowCount }: TestTable): string[] {
+function listHosts({ index, rowCount }: TestTable): string[] {
   return Array.from({ length: rowCount }, (_, row) => index.host(row)?.name ?? "").filter((name) => name !== "");
 }
 
-/** What is left when the collector is killed. */
-interface Kept {
+/** The state that survives when the collector is killed. */
+interface SurvivingState {
   readonly clock: VirtualClock;
   readonly table: TestTable;
   readonly files: MemoryLogFiles;
@@ -52,28 +53,29 @@ interface Kept {
   readonly written: { text: string };
 }
 
-/** Of three hosts. */
-function newCluster(): Kept {
+/** Creates the state of a new cluster with three hosts. */
+function createCluster(): SurvivingState {
   const clock = new VirtualClock();
   const table = new TestTable("khab");
-  for (const host of ["cn1", "cn2", "cn3"]) table.seen(host, clock.nowMs());
+  for (const host of ["cn1", "cn2", "cn3"]) table.markSeen(host, clock.nowMs());
   return { clock, table, files: new MemoryLogFiles(), ops: new TestReceiver(), written: { text: "" } };
 }
 
+/** A test cluster with triggers, and a scheduler that reports its hosts. */
 export class ScheduledCluster {
-  readonly kept: Kept;
+  readonly surviving: SurvivingState;
   readonly state: SchedulerState;
   readonly alerting: Alerting;
   readonly #own = new TestOwnSeries();
   readonly #triggers: readonly object[];
 
-  private constructor(triggers: readonly object[], kept: Kept) {
-    this.kept = kept;
+  private constructor(triggers: readonly object[], surviving: SurvivingState) {
+    this.surviving = surviving;
     this.#triggers = triggers;
-    const { clock, table, files, ops, written } = kept;
+    const { clock, table, files, ops, written } = surviving;
     const labels = new HostLabels();
     this.state = new SchedulerState({
-      hosts: () => new Map([["khab", hostsOf(table)]]),
+      hosts: () => new Map([["khab", listHosts(table)]]),
       names: hostNamesSchema.parse({}),
       store: {
         load: () => written.text,
@@ -81,13 +83,13 @@ export class ScheduledCluster {
           written.text = text;
         },
       },
-      onPlaces: () => labels.changed(),
+      onLabelsChanged: () => labels.invalidate(),
       clock,
     });
-    labels.setPlaces(this.state);
+    labels.setDynamicLabels(this.state);
     this.alerting = new Alerting({
       config: {
-        ...policySchema.parse({ notifications: AT_ONCE }),
+        ...policySchema.parse({ notifications: NO_DELAYS }),
         receivers: {},
         commands: {},
         resources: {},
@@ -97,41 +99,43 @@ export class ScheduledCluster {
       logger: silentLogger,
       views: () => [table, this.#own.table],
       labels,
-      otherAbsenceReason: (cluster, host) => this.state.absenceReason(cluster, host),
-      openJournal: recordLogJournal(files),
+      otherAbsenceReason: (cluster, host) => this.state.getAbsenceReason(cluster, host),
+      openJournal: createRecordLogJournal(files),
       receivers: new Map([["ops", ops]]),
       timing: { joinMs: 0, returnMs: 0 },
     });
-    this.#own.others = () => [...this.alerting.recorded(), ...this.state.samples()];
+    this.#own.others = () => [...this.alerting.recordedSamples(), ...this.state.samples()];
   }
 
-  static async started(triggers: readonly object[], kept?: Kept): Promise<ScheduledCluster> {
-    const cluster = new ScheduledCluster(triggers, kept ?? newCluster());
+  static async start(triggers: readonly object[], surviving?: SurvivingState): Promise<ScheduledCluster> {
+    const cluster = new ScheduledCluster(triggers, surviving ?? createCluster());
     await cluster.alerting.start();
     return cluster;
   }
 
-  /** The next process finds what was written. */
-  killed(): Promise<ScheduledCluster> {
-    return ScheduledCluster.started(this.#triggers, { ...this.kept, files: this.kept.files.afterKill() });
+  /** Simulates a kill and a restart. The new process sees the data that was already written. */
+  killAndRestart(): Promise<ScheduledCluster> {
+    return ScheduledCluster.start(this.#triggers, { ...this.surviving, files: this.surviving.files.afterKill() });
   }
 
-  says(...nodes: readonly SchedulerNode[]): void {
-    this.state.accept(reportOf(this.kept.clock.nowMs(), { nodes }));
+  reportNodes(...nodes: readonly SchedulerNode[]): void {
+    this.state.accept(createReport(this.surviving.clock.nowMs(), { nodes }));
   }
 
-  /** Lets time pass, then reports load_one by host; other hosts are silent. */
-  async frame(afterS: number, loads: Readonly<Record<string, number>>): Promise<void> {
-    const { clock, table } = this.kept;
+  /** Advances the clock, then reports load_one for the given hosts. All other hosts are silent. */
+  async deliverFrame(afterS: number, loads: Readonly<Record<string, number>>): Promise<void> {
+    const { clock, table } = this.surviving;
     await clock.advance(afterS * 1_000);
     for (const [host, load] of Object.entries(loads)) table.set(host, "load_one", load, clock.nowMs());
-    this.#own.look([table], clock.nowMs());
+    this.#own.update([table], clock.nowMs());
     this.alerting.engine.evaluate(["khab"]);
     await clock.advance(0);
   }
 
-  /** "firing idle cn1" */
+  /** The current alerts, formatted like "firing idle cn1". */
   get alerts(): string[] {
-    return this.alerting.alerts().map(({ state, trigger, labels }) => `${state} ${trigger} ${subjectOf(labels)}`);
+    return this.alerting
+      .alerts()
+      .map(({ state, trigger, labels }) => `${state} ${trigger} ${formatAlertSubject(labels)}`);
   }
 }

@@ -1,7 +1,3 @@
-/**
- * Kills a collector under load (kill -9), again and again on the same state. After each kill, every acknowledged sample must be
- * there, the frame that was being accepted must be complete or missing, nothing may be there twice, and no file may be broken.
- */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -14,32 +10,37 @@ import { Collector } from "../../../collector/collector.js";
 import { collectorSchema } from "../../../collector/config.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
-import { nodeLogFiles } from "../../../core/record-log/record-log-files.js";
+import { createNodeLogFiles } from "../../../core/record-log/record-log-files.js";
 import { closeDatabase } from "../../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
 import { compile } from "../../storage/support/compiled.js";
 import { openTestDatabase } from "../../storage/support/sqlite.js";
 import { SeededRandom } from "../../support/seeded-random.js";
-import type { Orders } from "./feeder.js";
+import type { FeederOptions } from "./feeder.js";
 import { checkRrdFiles } from "./rrd-files.js";
-import { frameOf, frameTimeMs, numberOf, SERIES, textOf } from "./samples.js";
+import { computeNumber, computeText, getFrameNumber, getFrameTimeMs, SERIES } from "./samples.js";
 
-/** Frames before the last round that are checked again. */
-const LOOK_BACK = 50;
-/** All frames are checked once in this many rounds. */
-const WHOLE_EVERY = 100;
+/** Number of frames from earlier rounds that are rechecked after each kill. */
+const LOOKBACK_FRAMES = 50;
+/** Number of rounds between checks of all frames. */
+const FULL_CHECK_EVERY = 100;
 
 export interface KillReport {
   readonly kills: number;
-  /** Samples acknowledged and found. */
+  /** Number of samples that were acknowledged and found. */
   readonly samples: number;
-  /** Rows of RRD files that were compared, many of them repeatedly. */
+  /** Number of RRD rows that were compared, many of them repeatedly. */
   readonly rows: number;
-  /** Kills after which the frame that was not acknowledged was there. */
+  /** Number of kills after which the in-flight frame was present even though it had not been acknowledged. */
   readonly unacknowledged: number;
 }
 
-export async function killRounds(rounds: number, seed: number, tell = (_line: string) => {}): Promise<KillReport> {
+/**
+ * Repeatedly kills a collector under load (kill -9), reusing the same state directory. After each kill, every
+ * acknowledged sample must be present, and the in-flight frame must be either complete or absent. No sample may be
+ * duplicated and no file may be corrupt.
+ */
+export async function runKillRounds(rounds: number, seed: number, log = (_line: string) => {}): Promise<KillReport> {
   const random = new SeededRandom(seed);
   const stateDir = mkdtempSync(join(tmpdir(), "grate-kill-"));
   const compiled = await compile("test/collector/kill/feeder.ts", "storage/worker/worker.ts");
@@ -48,25 +49,27 @@ export async function killRounds(rounds: number, seed: number, tell = (_line: st
   try {
     for (let round = 0; round < rounds; round++) {
       const firstFrame = frames;
-      const orders: Orders = {
+      const options: FeederOptions = {
         stateDir,
         firstFrame,
         spillEvery: 5 + random.below(60),
         segmentBytesMax: 10_000 + random.below(400_000),
         pauseMs: 1 + random.below(8),
       };
-      // Mostly while it works; sometimes during its start, before the first frame.
+      // The kill usually comes while the collector is working, and sometimes during startup, before the first frame.
       const isLast = round === rounds - 1;
       const acknowledgements = random.chance(0.1) && !isLast ? 0 : 1 + random.below(150);
-      // On a slow machine, all kills could come before the first spill, and no RRD file would be checked.
+      // Delay the last kill until a spill has finished. Otherwise, on a slow machine, there might be no RRD files to
+      // check.
       const mayKill = () => !isLast || existsSync(join(stateDir, "rrds/.grate-coverage.json"));
-      const acknowledged = await feedAndKill(feeder, orders, acknowledgements, random.below(30), mayKill);
-      const from = round % WHOLE_EVERY === WHOLE_EVERY - 1 || round === rounds - 1 ? 1 : firstFrame - LOOK_BACK;
+      const acknowledged = await feedAndKill(feeder, options, acknowledgements, random.below(30), mayKill);
+      const from =
+        round % FULL_CHECK_EVERY === FULL_CHECK_EVERY - 1 || round === rounds - 1 ? 1 : firstFrame - LOOKBACK_FRAMES;
       frames = await checkState(stateDir, Math.max(1, from), acknowledged);
       rows += checkRrdFiles(join(stateDir, "rrds"), frames);
       unacknowledged += frames - acknowledged;
       samples += (acknowledged - firstFrame) * SERIES.length;
-      tell(`round ${round}: ${acknowledged - firstFrame} frames acknowledged, ${frames - 1} in all`);
+      log(`round ${round}: ${acknowledged - firstFrame} frames acknowledged, ${frames - 1} in all`);
     }
     return { kills: rounds, samples, rows, unacknowledged };
   } finally {
@@ -75,30 +78,30 @@ export async function killRounds(rounds: number, seed: number, tell = (_line: st
   }
 }
 
-/** @returns the number after the last acknowledged frame */
+/** Runs the feeder, kills it, and returns the number of the first unacknowledged frame. */
 async function feedAndKill(
   feeder: string,
-  orders: Orders,
+  options: FeederOptions,
   acknowledgements: number,
   delayMs: number,
   mayKill: () => boolean,
 ): Promise<number> {
-  const child = spawn(process.execPath, [feeder, JSON.stringify(orders)], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [feeder, JSON.stringify(options)], { stdio: ["ignore", "pipe", "inherit"] });
   const exited = once(child, "exit");
-  let next = orders.firstFrame;
-  // A start takes some hundred ms.
+  let next = options.firstFrame;
+  // Startup takes a few hundred milliseconds.
   if (acknowledgements === 0) setTimeout(() => child.kill("SIGKILL"), delayMs * 30);
   for await (const line of createInterface({ input: child.stdout })) {
     expect(Number(line)).toBe(next);
     next++;
-    if (acknowledgements > 0 && next >= orders.firstFrame + acknowledgements && mayKill())
+    if (acknowledgements > 0 && next >= options.firstFrame + acknowledgements && mayKill())
       setTimeout(() => child.kill("SIGKILL"), delayMs);
   }
   expect((await exited)[1], "how the process ended").toBe("SIGKILL");
   return next;
 }
 
-/** @returns the number after the last frame that was found */
+/** Checks the state after a kill and returns the last frame number found plus one. */
 async function checkState(stateDir: string, from: number, acknowledged: number): Promise<number> {
   const file = join(stateDir, "history.db");
   const db = openTestDatabase(file);
@@ -110,34 +113,36 @@ async function checkState(stateDir: string, from: number, acknowledged: number):
   const collector = new Collector({
     config: collectorSchema.parse({ window: "3m" }),
     instance: "check",
-    clock: { ...systemClock, nowMs: () => frameTimeMs(acknowledged) },
+    clock: { ...systemClock, nowMs: () => getFrameTimeMs(acknowledged) },
     logger,
-    files: nodeLogFiles(join(stateDir, "frames")),
+    files: createNodeLogFiles(join(stateDir, "frames")),
     archive: new SqliteArchive(db, file),
   });
   await collector.start();
-  // A kill may leave a torn end, but must not break a complete record.
-  expect(warnings.filter((line) => !/ends inside its header|bytes less than it claims/.test(line))).toEqual([]);
+  // A kill may leave a torn write at the end, but must not corrupt a complete record.
+  expect(
+    warnings.filter((line) => !/has a truncated header|bytes shorter than its declared length/.test(line)),
+  ).toEqual([]);
   let frames = -1;
   for (const [series, { key, isText }] of SERIES.entries()) {
     const found = await collector.series.history.read({
       key,
-      fromMs: frameTimeMs(from),
-      toMs: frameTimeMs(acknowledged + 10),
+      fromMs: getFrameTimeMs(from),
+      toMs: getFrameTimeMs(acknowledged + 10),
     });
     if (found?.kind === "buckets") throw new Error("BUG: buckets without a step");
     const timesMs = found?.timesMs ?? new Float64Array(0);
     const values = found === undefined ? [] : found.kind === "text" ? found.texts : found.values;
-    const end = timesMs.length === 0 ? from : frameOf(timesMs.at(-1) as number) + 1;
+    const end = timesMs.length === 0 ? from : getFrameNumber(timesMs.at(-1) as number) + 1;
     if (frames < 0) frames = end;
     const name = `${key.host}/${key.metric}`;
     expect(end, `frames of ${name}`).toBe(frames);
     expect([acknowledged, acknowledged + 1]).toContain(end);
     expect(timesMs.length, `samples of ${name}`).toBe(end - from);
-    const expectedOf = isText ? textOf : numberOf;
-    // A torture run has half a million comparisons, so matchers are only called for errors.
+    const getExpected = isText ? computeText : computeNumber;
+    // A torture run makes half a million comparisons, so matchers are called only on a mismatch.
     for (let i = 0; i < end - from; i++) {
-      const [value, wanted, frame] = [values[i], expectedOf(series, from + i), frameOf(timesMs[i] as number)];
+      const [value, wanted, frame] = [values[i], getExpected(series, from + i), getFrameNumber(timesMs[i] as number)];
       if (value !== wanted || frame !== from + i) expect([frame, value], name).toEqual([from + i, wanted]);
     }
   }

@@ -1,12 +1,15 @@
-/** Checks RRD files after a kill: none may be broken, or have a gap or a wrong value. */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { withRrdFile } from "rrd-ts";
 import { expect } from "vitest";
 import { readSeries } from "../../../storage/gmetad/archive/read-series.js";
-import { CLUSTER, frameOf, numberOf, RRD_ROWS, SERIES } from "./samples.js";
+import { CLUSTER, computeNumber, getFrameNumber, RRD_ROWS, SERIES } from "./samples.js";
 
-/** @param frames the number after the last accepted frame @returns how many samples were compared */
+/**
+ * Checks that no RRD file is corrupt or has gaps or wrong values after a kill.
+ * @param frames the last accepted frame number plus one
+ * @returns the number of samples compared
+ */
 export function checkRrdFiles(root: string, frames: number): number {
   if (!existsSync(join(root, CLUSTER))) return 0;
   const others = readdirSync(root).filter((name) => name !== CLUSTER && !name.startsWith("."));
@@ -21,40 +24,47 @@ export function checkRrdFiles(root: string, frames: number): number {
 }
 
 function checkFile(path: string, series: number, frames: number): number {
-  const found = withRrdFile(path, "r", path, (file) => readSeries(file, 0, Number.MAX_SAFE_INTEGER));
-  // Killed after creating the file, before the first row was complete.
-  if (found === undefined) return 0;
-  if (found.kind === "text") throw new Error("BUG: an RRD file holds text");
-  const { timesMs, values } = found;
-  // Killed after creating the file, before the first update: its last reading is unknown.
+  const storedSeries = withRrdFile(path, "r", path, (file) => readSeries(file, 0, Number.MAX_SAFE_INTEGER));
+  // The process was killed after creating the file, before the first row was complete.
+  if (storedSeries === undefined) return 0;
+  if (storedSeries.kind === "text") throw new Error("BUG: an RRD file holds text");
+  const { timesMs, values } = storedSeries;
+  // The process was killed after creating the file but before the first update, so the last reading is unknown.
   if (values.length === 1 && Number.isNaN(values[0])) return 0;
-  const first = frameOf(timesMs[0] as number);
-  // Killed between writing rows and state: the oldest rows already belong to a later lap, as the next spill will record. After
-  // many kills without a finished spill, one update covers several laps.
+  const first = getFrameNumber(timesMs[0] as number);
+  // If the process was killed after writing the rows but before writing the state, the oldest rows already belong to a
+  // later lap of the ring buffer, which the next spill will record. After many kills without a completed spill, one
+  // update covers several laps.
   const isAhead = (row: number) => {
     for (let frame = first + row + RRD_ROWS; frame < frames; frame += RRD_ROWS) {
-      if (isValueOf(values[row] as number, series, frame)) return true;
+      if (isExpectedValue(values[row] as number, series, frame)) return true;
     }
     return false;
   };
-  let ahead = 0;
-  while (ahead < values.length && isAhead(ahead)) ahead++;
-  // Killed in a new file between writing the first rows and their state: there are no others yet.
-  if (first < 1 && ahead === values.length) return 0;
-  // In the first lap, the rows between these and the very first frame are still empty.
-  const start = first < 1 && ahead > 0 ? frameOf(timesMs[ahead] as number) - ahead : first;
-  expect(start + ahead, path).toBeGreaterThan(0);
-  for (let i = ahead; i < values.length; i++) {
-    const [frame, value] = [frameOf(timesMs[i] as number), values[i] as number];
-    if (frame !== start + i || !isValueOf(value, series, frame)) {
-      expect([frame, value], path).toEqual([start + i, numberOf(series, frame)]);
+  let aheadRowCount = 0;
+  while (aheadRowCount < values.length && isAhead(aheadRowCount)) aheadRowCount++;
+  // The process was killed between writing the first rows of a new file and their state, so there are no other rows
+  // yet.
+  if (first < 1 && aheadRowCount === values.length) return 0;
+  // On the first pass through the ring buffer, the rows between the newer-lap rows and the very first frame are still
+  // empty.
+  const start =
+    first < 1 && aheadRowCount > 0 ? getFrameNumber(timesMs[aheadRowCount] as number) - aheadRowCount : first;
+  expect(start + aheadRowCount, path).toBeGreaterThan(0);
+  for (let i = aheadRowCount; i < values.length; i++) {
+    const [frame, value] = [getFrameNumber(timesMs[i] as number), values[i] as number];
+    if (frame !== start + i || !isExpectedValue(value, series, frame)) {
+      expect([frame, value], path).toEqual([start + i, computeNumber(series, frame)]);
     }
   }
-  return values.length - ahead;
+  return values.length - aheadRowCount;
 }
 
-/** A row is an average, formed by rates and spans. */
-function isValueOf(value: number, series: number, frame: number): boolean {
-  const wanted = numberOf(series, frame);
-  return Math.abs(value - wanted) <= 1e-9 * Math.max(1, Math.abs(wanted));
+/**
+ * Checks a value against the expected sample. A small tolerance is allowed because an RRD row is a time-weighted
+ * average.
+ */
+function isExpectedValue(value: number, series: number, frame: number): boolean {
+  const expected = computeNumber(series, frame);
+  return Math.abs(value - expected) <= 1e-9 * Math.max(1, Math.abs(expected));
 }

@@ -1,26 +1,26 @@
-/** `access` and `proxy` in the configuration. */
+/** Tests the `access` and `proxy` configuration sections. */
 import { expect, test } from "vitest";
 import { collectorSchema } from "../../../collector/config.js";
-import { roleOf } from "../../../collector/people/roles.js";
+import { resolveRole } from "../../../collector/people/roles.js";
 import { ConfigError } from "../../../core/base/errors.js";
 import { loadConfig } from "../../support/load-config.js";
 
 function load(text: string) {
-  const none = () => {
+  const throwNotFound = () => {
     throw Object.assign(new Error("none"), { code: "ENOENT" });
   };
   return loadConfig("grate.yaml", collectorSchema, {
-    files: { read: () => new TextEncoder().encode(text), list: none },
+    files: { read: () => new TextEncoder().encode(text), list: throwNotFound },
   });
 }
 
-test.each<[text: string, fault: string]>([
+test.each<[text: string, problem: string]>([
   ["access: { admin: [root] }", 'grate.yaml:1:11: unknown key "admin", did you mean "admins"?'],
   [
     "access:\n  admins: [root, %hpc-admin]",
-    "grate.yaml:2:18: bad YAML: a value that begins with this sign needs quotes",
+    "grate.yaml:2:18: invalid YAML: a value that begins with this character needs quotes",
   ],
-  ["access:\n  users: [*]", 'grate.yaml:2:11: bad YAML: a value that begins with * needs quotes: "*"'],
+  ["access:\n  users: [*]", 'grate.yaml:2:11: invalid YAML: a value that begins with * needs quotes: "*"'],
   ['access: { admins: [""] }', 'grate.yaml:1:20: expected a name, a group such as "%hpc-admin", or "*"'],
   ['access: { admins: ["%"] }', 'expected a name, a group such as "%hpc-admin", or "*"'],
   ['access: { admins: ["a,b"] }', 'expected a name, a group such as "%hpc-admin", or "*"'],
@@ -29,15 +29,15 @@ test.each<[text: string, fault: string]>([
   ["access: { jobs: mine }", 'grate.yaml:1:17: expected own, account or all, found "mine"'],
   ["proxy: {}", 'grate.yaml:1:1: "secret" is missing'],
   ["proxy: { secret: abc }", "grate.yaml:1:18: expected a secret as"],
-  ['proxy: { secret: { env: A }, user: "X Y" }', "grate.yaml:1:36: expected the name of an HTTP header"],
-])("%j is rejected", (text, fault) => {
+  ['proxy: { secret: { env: A }, user: "X Y" }', "grate.yaml:1:36: expected an HTTP header name"],
+])("rejects %j", (text, problem) => {
   let message = "";
   try {
     load(text);
   } catch (error) {
     if (error instanceof ConfigError) message = error.message;
   }
-  expect(message).toContain(fault);
+  expect(message).toContain(problem);
 });
 
 test.each<[role: string, name: string, groups: readonly string[]]>([
@@ -49,7 +49,7 @@ test.each<[role: string, name: string, groups: readonly string[]]>([
   ["user", "%staff", []],
   ["user", "Root", []],
   ["user", "__proto__", ["__proto__"]],
-])("%s: %s with groups %j", (role, name, groups) => {
+])("assigns the role %s to %s with groups %j", (role, name, groups) => {
   const { access } = load('access: { admins: [root, "%hpc admins"], operators: ["%staff"] }');
-  expect(roleOf(access, name, groups)).toBe(role);
+  expect(resolveRole(access, name, groups)).toBe(role);
 });

@@ -1,4 +1,4 @@
-/** Sessions, tokens and links: how long they last, how many there may be, and repeated requests. */
+/** Tests the lifetimes and limits of sessions, tokens and links, and the handling of repeated requests. */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Credential } from "../../../collector/people/credential.js";
@@ -18,7 +18,7 @@ beforeEach(() => {
   credentials = open();
 });
 
-const wanted = (kind: Credential["kind"], name = "eva", forMs = 30 * DAY_MS): NewCredential => ({
+const describeCredential = (kind: Credential["kind"], name = "eva", lifetimeMs = 30 * DAY_MS): NewCredential => ({
   kind,
   name,
   title: "",
@@ -28,16 +28,17 @@ const wanted = (kind: Credential["kind"], name = "eva", forMs = 30 * DAY_MS): Ne
   grant: "anonymous",
   hasAccount: true,
   from: "",
-  expiresMs: clock.nowMs() + forMs,
+  expiresMs: clock.nowMs() + lifetimeMs,
 });
 
 let requests = 0;
-const create = (...given: Parameters<typeof wanted>) => credentials.create(wanted(...given), `request-${++requests}`);
+const create = (...args: Parameters<typeof describeCredential>) =>
+  credentials.create(describeCredential(...args), `request-${++requests}`);
 
-describe("a session ends", () => {
+describe("session expiry", () => {
   const isValid = (secret: string) => credentials.find("session", secret) !== undefined;
 
-  test("after 12 hours without use", () => {
+  test("expires a session after 12 hours of inactivity", () => {
     const { secret } = create("session");
     clock.skip(12 * HOUR_MS - 1);
     expect(isValid(secret)).toBe(true);
@@ -45,7 +46,7 @@ describe("a session ends", () => {
     expect(isValid(secret)).toBe(false);
   });
 
-  test("after 30 days, however often it is used", () => {
+  test("expires a session after 30 days regardless of activity", () => {
     const { secret } = create("session");
     for (let hours = 0; hours < 30 * 24; hours += 10) {
       credentials.use(credentials.find("session", secret) as Credential, "user");
@@ -54,31 +55,31 @@ describe("a session ends", () => {
     expect(isValid(secret)).toBe(false);
   });
 
-  test("when somebody ends it while another request uses it", () => {
+  test("revokes a session while another request is using it", () => {
     const { secret, credential } = create("session");
-    credentials.end([credential]);
+    credentials.revoke([credential]);
     clock.skip(HOUR_MS);
     credentials.use(credential, "user");
     expect(isValid(secret)).toBe(false);
   });
 
-  test("when somebody ends it, even after a restart", () => {
+  test("a revoked session stays revoked across a restart", () => {
     const { secret, credential } = create("session");
-    credentials.end([credential]);
+    credentials.revoke([credential]);
     expect(credentials.find("session", secret)).toBeUndefined();
     credentials = open();
     expect(credentials.find("session", secret)).toBeUndefined();
   });
 });
 
-test("only hashes are stored, and a restart signs nobody out", () => {
+test("stores only hashes, and keeps users signed in across a restart", () => {
   const { secret } = create("session");
   expect(JSON.stringify(store.load())).not.toContain(secret);
   credentials = open();
   expect(credentials.find("session", secret)?.name).toBe("eva");
 });
 
-test("one kind cannot be used as another, and wrong or very long secrets are rejected", () => {
+test("rejects secrets that are incorrect, too long, or of the wrong kind", () => {
   const { secret } = create("token");
   expect(secret).toMatch(/^grate_[\w-]{43}$/);
   for (const other of [secret.slice(6), `${secret}x`, "", "x".repeat(10_000), "__proto__"]) {
@@ -88,17 +89,17 @@ test("one kind cannot be used as another, and wrong or very long secrets are rej
   expect(credentials.find("token", secret)?.name).toBe("eva");
 });
 
-test("a repeated request gets the same token, even after a restart; one that has ended stays ended", () => {
-  const first = credentials.create(wanted("token"), "the-request");
+test("a retried request returns the same token even after a restart, but does not revive a revoked token", () => {
+  const first = credentials.create(describeCredential("token"), "the-request");
   credentials = open();
-  expect(credentials.create(wanted("token"), "the-request")).toEqual(first);
-  expect(credentials.create(wanted("token", "bob"), "the-request").secret).not.toBe(first.secret);
+  expect(credentials.create(describeCredential("token"), "the-request")).toEqual(first);
+  expect(credentials.create(describeCredential("token", "bob"), "the-request").secret).not.toBe(first.secret);
   expect(credentials.list("token")).toHaveLength(2);
-  credentials.end([first.credential]);
-  expect(() => credentials.create(wanted("token"), "the-request")).toThrow("has ended");
+  credentials.revoke([first.credential]);
+  expect(() => credentials.create(describeCredential("token"), "the-request")).toThrow("is no longer valid");
 });
 
-test("the next session of a person with many replaces the one unused for longest", () => {
+test("evicts the least recently used session when a user has too many", () => {
   const secrets = Array.from({ length: LIMITS.session.each }, () => create("session").secret);
   clock.skip(HOUR_MS);
   const [first = "", second = ""] = secrets;
@@ -111,14 +112,14 @@ test("the next session of a person with many replaces the one unused for longest
   expect(credentials.list("session")).toHaveLength(LIMITS.session.each + 1);
 });
 
-test("a token is never replaced: a program may need it", () => {
+test("never evicts a token, because a program may depend on it", () => {
   for (let i = 0; i < LIMITS.token.each; i++) create("token");
-  expect(() => create("token")).toThrow("there are 20 tokens of eva; end one first");
+  expect(() => create("token")).toThrow("there are already 20 tokens for eva; revoke one first");
   for (let i = LIMITS.token.each; i < LIMITS.token.all; i++) create("token", `user${i}`);
-  expect(() => create("token", "bob")).toThrow("there are 200 tokens; end one first");
+  expect(() => create("token", "bob")).toThrow("there are 200 tokens; revoke one first");
 });
 
-test("credentials that have ended are deleted when the next one is created", () => {
+test("deletes expired credentials when a new one is created", () => {
   create("link", "eva", 5 * MINUTE_MS);
   create("session");
   clock.skip(13 * HOUR_MS);
@@ -126,11 +127,11 @@ test("credentials that have ended are deleted when the next one is created", () 
   expect(store.load().map(({ name }) => name)).toEqual(["bob"]);
 });
 
-test("while the disk is full, nobody can sign in or be signed out, and those who are signed in stay so", () => {
+test("sign-in and sign-out fail while the disk is full, but existing sessions stay valid", () => {
   const { secret, credential } = create("session");
-  store.fault = new Error("the disk is full");
+  store.error = new Error("the disk is full");
   expect(() => create("session", "bob")).toThrow("nothing was changed: the disk is full");
-  expect(() => credentials.end([credential])).toThrow("nothing was changed: the disk is full");
+  expect(() => credentials.revoke([credential])).toThrow("nothing was changed: the disk is full");
   clock.skip(11 * HOUR_MS);
   credentials.use(credentials.find("session", secret) as Credential, "user");
   clock.skip(11 * HOUR_MS);

@@ -1,6 +1,6 @@
 /**
- * What each role gets for each action and question of a collector, by each way to ask. The collector is the real one; what
- * it offers must be in this table, written by hand.
+ * Tests the permissions of every role for every action and read request, with every authentication method. The tests
+ * use a real collector, and every endpoint it serves must be listed in this handwritten table.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,17 +8,18 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RunningCollector, startCollector } from "../../../app/collector/collector.js";
 import { configurationSchema } from "../../../app/config/configuration.js";
-import { whereListening } from "../../../app/state/listening.js";
+import { readListenAddresses } from "../../../app/state/listening.js";
 import { readToken } from "../../../collector/people/token.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 
 /**
- * A status: rejected with it. ok: permitted; an empty body is then usually invalid.
- * Columns: in a page not signed in, as user, operator, admin | a token of a user, operator, admin | a shell.
+ * Expected result by endpoint and caller. A status code means that the request is rejected with that code. "ok" means
+ * that it is permitted, although an empty body is then usually invalid. The columns are: browser (anonymous, user,
+ * operator, admin) | API token (user, operator, admin) | shell.
  */
-const TABLE: Readonly<Record<string, string>> = {
+const PERMISSION_TABLE: Readonly<Record<string, string>> = {
   "GET /me                ": "ok  ok  ok  ok | ok  ok  ok | ok",
   "GET /readyz            ": "ok  ok  ok  ok | ok  ok  ok | ok",
   "GET /metrics           ": "ok  ok  ok  ok | ok  ok  ok | ok",
@@ -51,7 +52,7 @@ const TABLE: Readonly<Record<string, string>> = {
   "POST /command/resume   ": "401 403 403 ok | 403 403 ok | ok",
   "POST /forget           ": "401 403 403 ok | 403 403 ok | ok",
   "POST /jobs/erase-user  ": "401 403 403 ok | 403 403 ok | ok",
-  // A token cannot create or end what would outlast it.
+  // An API token cannot make changes that would outlive it, such as creating or revoking credentials.
   "POST /token            ": "401 ok  ok  ok | 403 403 403 | ok",
   "POST /token/end        ": "401 ok  ok  ok | 403 403 403 | ok",
   "POST /session/end      ": "401 ok  ok  ok | 403 403 403 | ok",
@@ -66,12 +67,14 @@ const ROLES = ["user", "operator", "admin"] as const;
 
 let collector: RunningCollector;
 let port = 0;
-/** Headers of each column. */
-let askers: Record<string, string>[];
+/** The request headers for each column. */
+let callers: Record<string, string>[];
 
 beforeAll(async () => {
-  const anywhere = "127.0.0.1:0";
-  const config = configurationSchema.parse({ serve: { dump: anywhere, query: anywhere, control: anywhere } });
+  const ephemeralAddress = "127.0.0.1:0";
+  const config = configurationSchema.parse({
+    serve: { dump: ephemeralAddress, query: ephemeralAddress, control: ephemeralAddress },
+  });
   const [clock, logger] = [systemClock, silentLogger];
   const storage = {
     archive: new MemoryArchive(),
@@ -80,14 +83,14 @@ beforeAll(async () => {
     events: { append: async () => {}, read: async () => [] },
   };
   collector = await startCollector({ config, file: "", stateDir: directory, storage, clock, logger });
-  port = whereListening(directory)?.control.port ?? 0;
+  port = readListenAddresses(directory)?.control.port ?? 0;
   const shell = {
     authorization: `Bearer ${await readToken(join(directory, "control.token"))}`,
     "x-grate-user": "root",
   };
   const page = { authorization: `Bearer ${await readToken(join(directory, "viewer.token"))}` };
   const post = async (path: string, body: object, headers: Record<string, string>) =>
-    (await ask("POST", path, headers, body)).json() as Promise<Record<string, string>>;
+    (await sendRequest("POST", path, headers, body)).json() as Promise<Record<string, string>>;
   const sessions = [];
   const tokens = [];
   for (const role of ROLES) {
@@ -97,7 +100,7 @@ beforeAll(async () => {
     const { secret = "" } = await post("/token", { title: "test", role }, { ...shell, "x-grate-user": `${role}1` });
     tokens.push({ ...page, "x-grate-token": secret });
   }
-  askers = [page, ...sessions, ...tokens, shell];
+  callers = [page, ...sessions, ...tokens, shell];
 });
 
 afterAll(async () => {
@@ -105,39 +108,46 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-function ask(method: string, path: string, headers: Record<string, string>, body: object = {}): Promise<Response> {
+function sendRequest(
+  method: string,
+  path: string,
+  headers: Record<string, string>,
+  body: object = {},
+): Promise<Response> {
   const json = method === "POST" && { body: JSON.stringify(body) };
-  const sent = { "content-type": "application/json", ...headers };
-  return fetch(`http://127.0.0.1:${port}${path}`, { method, headers: sent, ...json });
+  const requestHeaders = { "content-type": "application/json", ...headers };
+  return fetch(`http://127.0.0.1:${port}${path}`, { method, headers: requestHeaders, ...json });
 }
 
-const expected = new Map(Object.entries(TABLE).map(([name, row]) => [name.trim(), row.match(/\w+/g) ?? []]));
+const expected = new Map(Object.entries(PERMISSION_TABLE).map(([name, row]) => [name.trim(), row.match(/\w+/g) ?? []]));
 
-test("the table has every action and every question of the collector", async () => {
-  const offered = [];
+test("the table covers all of the collector's actions and read requests", async () => {
+  const servedEndpoints = [];
   for (const method of ["GET", "POST"]) {
-    // The answer for an unknown name lists those that exist.
-    const text = await (await ask(method, "/nosuch", askers.at(-1) ?? {})).text();
-    offered.push(...(text.match(/\/[a-z/-]+/g) ?? []).map((path) => `${method} ${path}`));
+    // The response for an unknown endpoint lists all existing endpoints.
+    const text = await (await sendRequest(method, "/nosuch", callers.at(-1) ?? {})).text();
+    servedEndpoints.push(...(text.match(/\/[a-z/-]+/g) ?? []).map((path) => `${method} ${path}`));
   }
-  // Neither needs permission: the first is open, and the other would sign the askers out.
+  // These two endpoints need no permission and are not in the table: /livez is public, and calling /sign-out would end
+  // the test sessions.
   const others = ["GET /livez", "POST /sign-out"];
-  expect([...expected.keys(), ...others].sort()).toEqual(offered.sort());
+  expect([...expected.keys(), ...others].sort()).toEqual(servedEndpoints.sort());
 });
 
-test.each([...expected])("%s", async (name, row) => {
+test.each([...expected])("each role gets the expected status for %s", async (name, row) => {
   const [method = "", path = ""] = name.split(" ");
-  const found = [];
-  for (const headers of askers) {
-    const { status } = await ask(method, path, headers);
-    // Signing in also answers 401 if the proof is missing; with an empty body, it does not get that far.
-    found.push([401, 403].includes(status) ? String(status) : "ok");
+  const results = [];
+  for (const headers of callers) {
+    const { status } = await sendRequest(method, path, headers);
+    // Sign-in also returns 401 when credentials are missing, but a request with an empty body is rejected before that
+    // check.
+    results.push([401, 403].includes(status) ? String(status) : "ok");
   }
-  expect(found).toEqual(row);
+  expect(results).toEqual(row);
 });
 
-test.each([...expected.keys()])("without a token of the collector, nobody gets %s", async (name) => {
+test.each([...expected.keys()])("rejects %s without a collector token", async (name) => {
   const [method = "", path = ""] = name.split(" ");
   const headers = { authorization: "Bearer wrong", "x-grate-user": "root" };
-  expect((await ask(method, path, headers)).status).toBe(401);
+  expect((await sendRequest(method, path, headers)).status).toBe(401);
 });

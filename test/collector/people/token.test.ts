@@ -2,7 +2,7 @@ import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readOrCreateToken, readToken, sameToken, TOKEN_FILE } from "../../../collector/people/token.js";
+import { isSameToken, readOrCreateToken, readToken, TOKEN_FILE } from "../../../collector/people/token.js";
 
 let dir: string;
 let file: string;
@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-test("the first start creates a token that only its owner can read, the next one finds it", async () => {
+test("creates an owner-only token file on first start and reuses it on the next start", async () => {
   const token = await readOrCreateToken(dir);
   expect(token).toMatch(/^[A-Za-z0-9_-]{43}$/);
   expect((await stat(file)).mode & 0o777).toBe(0o600);
@@ -22,46 +22,46 @@ test("the first start creates a token that only its owner can read, the next one
   expect(await readdir(dir)).toEqual([TOKEN_FILE]);
 });
 
-test("two starts in two places create two tokens", async () => {
+test("creates different tokens for different directories", async () => {
   const other = await mkdtemp(join(tmpdir(), "grate-token-"));
   expect(await readOrCreateToken(other)).not.toBe(await readOrCreateToken(dir));
   await rm(other, { recursive: true });
 });
 
-test("a draft left behind by a crash is overwritten, whatever its mode", async () => {
+test("overwrites a temporary file left behind by a crash, regardless of its mode", async () => {
   await writeFile(`${file}.new`, "half", { mode: 0o644 });
   const token = await readOrCreateToken(dir);
   expect(await readToken(file)).toBe(token);
   expect((await stat(file)).mode & 0o777).toBe(0o600);
 });
 
-test("a token written by hand is accepted, even if a group may read it", async () => {
+test("a manually written token is accepted, even if it is group-readable", async () => {
   await writeFile(file, `${"k".repeat(40)}\n`, { mode: 0o640 });
   expect(await readOrCreateToken(dir)).toBe("k".repeat(40));
 });
 
-describe("a file that cannot be the token is rejected, not replaced", () => {
+describe("rejects an invalid token file instead of replacing it", () => {
   test.each([
     ["empty", ""],
     ["too short", "abc"],
-    ["more than a token", `${"k".repeat(40)} ${"k".repeat(40)}`],
-    ["no text", "\u0000".repeat(40)],
+    ["extra content after the token", `${"k".repeat(40)} ${"k".repeat(40)}`],
+    ["binary content", "\u0000".repeat(40)],
   ])("%s", async (_what, text) => {
     await writeFile(file, text, { mode: 0o600 });
-    await expect(readOrCreateToken(dir)).rejects.toThrow(`${file} holds no token`);
+    await expect(readOrCreateToken(dir)).rejects.toThrow(`${file} does not contain a valid token`);
     expect(await readFile(file, "utf8")).toBe(text);
   });
 
-  test("readable by everybody", async () => {
+  test("world-readable permissions", async () => {
     await readOrCreateToken(dir);
     await chmod(file, 0o644);
-    await expect(readOrCreateToken(dir)).rejects.toThrow(`${file} can be read by everybody, expected mode 0600`);
+    await expect(readOrCreateToken(dir)).rejects.toThrow(`${file} is world-readable, expected mode 0600`);
   });
 });
 
-test("a missing directory is named in the error", async () => {
+test("includes the path in the error when the directory is missing", async () => {
   await expect(readOrCreateToken(join(dir, "nosuch"))).rejects.toThrow(
-    `cannot make ${join(dir, "nosuch", TOKEN_FILE)}`,
+    `cannot create ${join(dir, "nosuch", TOKEN_FILE)}`,
   );
 });
 
@@ -70,6 +70,6 @@ test.each([
   ["abc", "abd", false],
   ["abc", "abcd", false],
   ["", "abc", false],
-])("%j and %j are the same: %s", (given, expected, same) => {
-  expect(sameToken(given, expected)).toBe(same);
+])("comparing %j with %j returns %s", (actual, expected, same) => {
+  expect(isSameToken(actual, expected)).toBe(same);
 });

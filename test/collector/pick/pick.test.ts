@@ -1,49 +1,49 @@
-/** The verb `pick`, from the line to the document. */
+/** Tests the `pick` request, from the request line to the response document. */
 import { describe, expect, test } from "vitest";
 import { SchedulerState } from "../../../collector/jobs/scheduler-state.js";
 import { PER_CLIENT_MAX, RECOMMENDATIONS_MAX, Recommendations } from "../../../collector/pick/ranking.js";
-import { scheduledHosts } from "../../../collector/pick/scheduled.js";
+import { createSchedulerExclusions } from "../../../collector/pick/scheduler-exclusions.js";
 import type { PickSite } from "../../../collector/pick/survey.js";
 import { PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
-import { pickAnswer } from "../../../core/wire/query-port/index.js";
-import { makeExtension, SERVER_NOW_MS } from "../../support/extension-server.js";
-import { metaOf } from "../../support/fake-cluster.js";
-import { MadeCurrentState } from "../../support/fake-current-state.js";
+import { pickResponse } from "../../../core/wire/query-port/index.js";
+import { createMeta } from "../../support/fake-cluster.js";
+import { FakeCurrentState } from "../../support/fake-current-state.js";
 import { NO_SITE } from "../../support/fake-handlers.js";
-import { GB_IN_KB, type LabValues, MadeLab, madePickSite } from "../../support/fake-lab.js";
-import { memoryQueryPort, seriesUntil } from "../../support/memory-query-port.js";
+import { createFakePickSite, FakeLab, GB_IN_KB, type LabValues } from "../../support/fake-lab.js";
+import { createMemoryQueryPort, createSeriesUntil } from "../../support/memory-query-port.js";
+import { createQueryPort, SERVER_NOW_MS } from "../../support/query-port-server.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const TEMPERATURES = Object.entries({ a: 50, b: 90, gone: 20 }).map(([host, celsius]) =>
-  seriesUntil(SERVER_NOW_MS, "cpu_temp", { cluster: "lab", host }, [celsius]),
+  createSeriesUntil(SERVER_NOW_MS, "cpu_temp", { cluster: "lab", host }, [celsius]),
 );
 
-function makeLab(hosts: Readonly<Record<string, LabValues>>, site: Partial<PickSite> = {}) {
-  const current = new MadeCurrentState();
-  const { answer, clock } = makeExtension({
-    pickSite: madePickSite(current, site),
+function createLab(hosts: Readonly<Record<string, LabValues>>, site: Partial<PickSite> = {}) {
+  const current = new FakeCurrentState();
+  const { sendLine: response, clock } = createQueryPort({
+    pickSite: createFakePickSite(current, site),
     site: () => ({ ...NO_SITE, views: current.views() }),
-    queries: memoryQueryPort(TEMPERATURES, new VirtualClock()),
+    queries: createMemoryQueryPort(TEMPERATURES, new VirtualClock()),
   });
-  const lab = new MadeLab(clock, hosts);
+  const lab = new FakeLab(clock, hosts);
   current.clusters.push(lab);
-  const text = async (keys = "") => (await answer(`grate:2/pick?${keys}`)).text;
-  const pick = async (keys = "") => pickAnswer.read(await text(keys));
+  const text = async (keys = "") => (await response(`grate:2/pick?${keys}`)).text;
+  const pick = async (keys = "") => pickResponse.read(await text(keys));
   const names = async (keys = "") => (await pick(keys)).hosts.map(({ name }) => name).join(" ");
   /** Sends the same request several times. */
-  const series = async (times: number, keys = "") => {
+  const pickRepeatedly = async (times: number, keys = "") => {
     const found: string[] = [];
     for (let i = 0; i < times; i++) found.push(await names(keys));
     return found;
   };
-  return { lab, current, clock, text, pick, names, series };
+  return { lab, current, clock, text, pick, names, series: pickRepeatedly };
 }
 
-const many = (count: number, values: LabValues = {}) =>
+const createHosts = (count: number, values: LabValues = {}) =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`n${i}`, values]));
 
-test("the answer has the layout that grate-sensor relies on", async () => {
-  const { lab, text } = makeLab({
+test("the response has the layout that grate-sensor relies on", async () => {
+  const { lab, text } = createLab({
     a: { load_one: 0.1, gpu_free: 2 },
     b: { load_one: 4.2, mem_available: undefined },
     c: {},
@@ -59,56 +59,63 @@ test("the answer has the layout that grate-sensor relies on", async () => {
   ]);
 });
 
-describe("never offered", () => {
+describe("host eligibility", () => {
   test.each<[string, LabValues, string]>([
     ["cores=16", {}, "has too few cores"],
     ["cores=4", { load_one: 4.6 }, "is too busy"],
     ["", { load_one: 7.6 }, "is too busy"],
-    ["", { load_one: undefined }, "reports no load or cores"],
-    ["", { load_one: -1 }, "reports no load or cores"],
-    ["", { cpu_num: Number.POSITIVE_INFINITY }, "reports no load or cores"],
-    ["memory=16385", {}, "lacks memory"],
+    ["", { load_one: undefined }, "reports no load or core count"],
+    ["", { load_one: -1 }, "reports no load or core count"],
+    ["", { cpu_num: Number.POSITIVE_INFINITY }, "reports no load or core count"],
+    ["memory=16385", {}, "has too little memory"],
     ["memory=1", { mem_available: undefined }, "reports no memory data"],
-    ["memory=3073", { mem_available: undefined, mem_free: GB_IN_KB, mem_cached: 2 * GB_IN_KB }, "lacks memory"],
+    [
+      "memory=3073",
+      { mem_available: undefined, mem_free: GB_IN_KB, mem_cached: 2 * GB_IN_KB },
+      "has too little memory",
+    ],
     ["gpus=1", {}, "reports no GPU data"],
     ["gpus=1", { gpu_free: 0 }, "has no free GPU"],
     ["gpus=2", { gpu_free: 1 }, "has too few free GPUs"],
     ["except=b,a", {}, "was skipped"],
-  ])("for %j, a host with %j: it %s", async (keys, values, reason) => {
-    expect(await makeLab({ a: values }).pick(keys)).toMatchObject({ hosts: [], summary: `1 host: 1 ${reason}` });
+  ])("request %j excludes a host with %j because it %s", async (keys, values, reason) => {
+    expect(await createLab({ a: values }).pick(keys)).toMatchObject({ hosts: [], summary: `1 host: 1 ${reason}` });
   });
 
   test.each<[string, LabValues]>([
     ["cores=8", { load_one: 0.3 }],
     ["memory=3072", { mem_available: undefined, mem_free: GB_IN_KB, mem_cached: 2 * GB_IN_KB }],
     ["", { mem_available: undefined, gpu_free: 0 }],
-  ])("but %j fits a host with %j", async (keys, values) => {
-    expect(await makeLab({ a: values }).names(keys)).toBe("a");
+  ])("request %j includes a host with %j", async (keys, values) => {
+    expect(await createLab({ a: values }).names(keys)).toBe("a");
   });
 
-  test.each(["-oProxyCommand=x", "a b", "a;b", "a,b:8", "ü"])("a host named %j", async (name) => {
-    expect((await makeLab({ [name]: {} }).pick()).excluded).toEqual({ name: 1 });
-  });
+  test.each(["-oProxyCommand=x", "a b", "a;b", "a,b:8", "ü"])(
+    "excludes a host with the unsafe name %j",
+    async (name) => {
+      expect((await createLab({ [name]: {} }).pick()).excluded).toEqual({ name: 1 });
+    },
+  );
 
-  test("hosts that are down, not measuring, gone, or whose source is silent", async () => {
-    const { lab, current, pick } = makeLab({ a: {}, b: {}, c: {}, d: {} });
+  test("excludes hosts that are down, not measuring, removed, or behind a silent source", async () => {
+    const { lab, current, pick } = createLab({ a: {}, b: {}, c: {}, d: {} });
     for (const host of ["a", "b"]) lab.kill(host);
     lab.leave("c");
-    current.answers.set("lab", { runningRows: new Set([1]), silentSources: ["gmond"] });
+    current.reachability.set("lab", { runningRows: new Set([1]), silentSources: ["gmond"] });
     expect(await pick()).toMatchObject({ hosts: [], summary: "3 hosts: 2 are silent, 1 is down" });
   });
 
-  test("a server that gets the row of a host that was offered", async () => {
-    const { lab, names } = makeLab({ a: {} }, { infra: () => ["login*"] });
+  test("excludes a server even when it reuses the table row of a previously eligible host", async () => {
+    const { lab, names } = createLab({ a: {} }, { infra: () => ["login*"] });
     expect(await names()).toBe("a");
     lab.index.freeRow(0);
     lab.revive("login1");
     expect([await names(), await names("hosts=login1")]).toEqual(["", "login1"]);
   });
 
-  test("a host whose GPU data is overdue", async () => {
-    const { lab, clock, pick } = makeLab({ a: {} });
-    lab.set("a", metaOf("gpu_free", { tmaxS: 90 }), 1, clock.nowMs() - 360_000);
+  test("excludes a host whose GPU data is stale", async () => {
+    const { lab, clock, pick } = createLab({ a: {} });
+    lab.set("a", createMeta("gpu_free", { tmaxS: 90 }), 1, clock.nowMs() - 360_000);
     expect((await pick("gpus=1")).excluded).toEqual({ "gpus-unknown": 1 });
   });
 
@@ -118,27 +125,24 @@ describe("never offered", () => {
     ["critical", "pending", "lab", "a"],
     ["warning", "firing", "lab", "a"],
     ["critical", "firing", "other", "a"],
-  ] as const)(
-    "with a %s alert that is %s in cluster %s, the offer is %j",
-    async (severity, state, cluster, offered) => {
-      const alerts = () => [{ severity, state, labels: { cluster, host: "a" } }];
-      expect(await makeLab({ a: {} }, { alerts }).names()).toBe(offered);
-    },
-  );
+  ] as const)("given a %s alert that is %s in cluster %s, offers %j", async (severity, state, cluster, offered) => {
+    const alerts = () => [{ severity, state, labels: { cluster, host: "a" } }];
+    expect(await createLab({ a: {} }, { alerts }).names()).toBe(offered);
+  });
 
   test.each([
     ["", "lab1"],
     ["&hosts=*", "lab1"],
     ["&hosts=login*", "login1.example"],
     ["&hosts=login1,lab[1-2]", "login1.example lab1"],
-  ])("a server, unless it is named: %j offers %s", async (keys, offered) => {
-    const { names } = makeLab({ "login1.example": {}, lab1: { load_one: 2 } }, { infra: () => ["login*"] });
+  ])("excludes servers unless they are requested by name: %j returns %s", async (keys, offered) => {
+    const { names } = createLab({ "login1.example": {}, lab1: { load_one: 2 } }, { infra: () => ["login*"] });
     expect(await names(`count=9${keys}`)).toBe(offered);
   });
 });
 
 describe("with a scheduler", () => {
-  function makeScheduled({
+  function createScheduledLab({
     kind = "slurm",
     clusters = [] as string[],
     known = ["cn1", "cn2", "ws1"],
@@ -148,7 +152,7 @@ describe("with a scheduler", () => {
     const store = { load: () => stored, save: (text: string) => void saved.push(text) };
     const hosts = () => new Map([["lab", known]]);
     const state = new SchedulerState({ hosts, names: PLAIN_HOST_NAMES, store, clock: new VirtualClock() });
-    const exclusions = (cluster: string) => scheduledHosts(state, [{ name: "s", clusters }], cluster);
+    const exclusions = (cluster: string) => createSchedulerExclusions(state, [{ name: "s", clusters }], cluster);
     const node = {
       state: "available" as const,
       reason: "",
@@ -159,49 +163,49 @@ describe("with a scheduler", () => {
     };
     const nodes = ["cn1", "cn2.example"].map((name, i) => ({ ...node, name, allocatedCores: 8 * i }));
     const report = () => state.accept({ source: "s", kind, clusters, timeMs: 1, everyMs: 30_000, nodes, jobs: [] });
-    return { ...makeLab({ cn1: {}, cn2: {}, ws1: {} }, { exclusions }), report, saved: () => saved.at(-1) ?? "" };
+    return { ...createLab({ cn1: {}, cn2: {}, ws1: {} }, { exclusions }), report, saved: () => saved.at(-1) ?? "" };
   }
 
   test.each([
-    ["slurm", "hosts=cn*", "Slurm places jobs on these 2 hosts: use sbatch, srun or salloc"],
-    ["slurm", "", "Slurm places jobs on 2 hosts: use sbatch, srun or salloc. 1 other host: it is suitable"],
-    ["pbs", "hosts=cn1", "PBS places jobs on this host: use qsub"],
+    ["slurm", "hosts=cn*", "Slurm schedules jobs on these 2 hosts: use sbatch, srun or salloc"],
+    ["slurm", "", "Slurm schedules jobs on 2 hosts: use sbatch, srun or salloc. 1 other host: it is suitable"],
+    ["pbs", "hosts=cn1", "PBS schedules jobs on this host: use qsub"],
     [
       "file",
       "cores=9",
-      "A scheduler places jobs on these 2 hosts: submit a job to use them. 1 other host: 1 has too few cores",
+      "A scheduler schedules jobs on these 2 hosts: submit a job to use them. 1 other host: 1 has too few cores",
     ],
-  ])("%s, %j: %s", async (kind, keys, summary) => {
-    const { report, pick } = makeScheduled({ kind });
+  ])("summarizes the candidates for %s and %j as: %s", async (kind, keys, summary) => {
+    const { report, pick } = createScheduledLab({ kind });
     report();
     expect((await pick(keys)).summary).toBe(summary);
   });
 
-  test("its hosts are not offered, whether they are idle or hold a job", async () => {
-    const { report, pick } = makeScheduled();
+  test("excludes scheduler-managed hosts, whether idle or running a job", async () => {
+    const { report, pick } = createScheduledLab();
     report();
     expect(await pick("count=3")).toMatchObject({ hosts: [{ name: "ws1" }], excluded: { slurm: 2 } });
   });
 
-  test("nor if it answered before they first reported", async () => {
-    const { report, names } = makeScheduled({ known: [] });
+  test("excludes scheduler-managed hosts even if the scheduler responded before they first reported", async () => {
+    const { report, names } = createScheduledLab({ known: [] });
     report();
     expect(await names("count=3")).toBe("ws1");
   });
 
-  test("until its first answer, no host of its clusters is offered", async () => {
-    expect((await makeScheduled().pick()).excluded).toEqual({ "scheduler-unknown": 3 });
-    expect((await makeScheduled({ clusters: ["other"] }).pick()).excluded).toEqual({});
+  test("excludes all hosts in the scheduler's clusters until the scheduler first responds", async () => {
+    expect((await createScheduledLab().pick()).excluded).toEqual({ "scheduler-unknown": 3 });
+    expect((await createScheduledLab({ clusters: ["other"] }).pick()).excluded).toEqual({});
   });
 
-  test("after a restart, other hosts are offered even if it does not answer", async () => {
-    const before = makeScheduled();
+  test("offers unmanaged hosts after a restart even if the scheduler does not respond", async () => {
+    const before = createScheduledLab();
     before.report();
-    expect(await makeScheduled({ stored: before.saved() }).names("count=3")).toBe("ws1");
+    expect(await createScheduledLab({ stored: before.saved() }).names("count=3")).toBe("ws1");
   });
 });
 
-describe("order", () => {
+describe("ranking", () => {
   const HOSTS = {
     small: { cpu_num: 4, mem_available: 64 * GB_IN_KB },
     large: { cpu_num: 64, load_one: 8, mem_available: undefined },
@@ -213,38 +217,44 @@ describe("order", () => {
     ["count=3&cores=4", "large busy small"],
     ["count=3&by=memory", "busy small large"],
     ["count=1000", "large small busy"],
-  ])("%s: %s", async (keys, order) => {
-    expect(await makeLab(HOSTS).names(keys)).toBe(order);
+  ])("the options %s produce the order %s", async (keys, order) => {
+    expect(await createLab(HOSTS).names(keys)).toBe(order);
   });
 
-  test("by=random reaches every suitable host", async () => {
-    // The chance to miss one is 1e-17.
-    expect(new Set(await makeLab(HOSTS).series(100, "by=random")).size).toBe(3);
+  test("by=random eventually returns every suitable host", async () => {
+    // The probability of missing a host is 1e-17.
+    expect(new Set(await createLab(HOSTS).series(100, "by=random")).size).toBe(3);
   });
 
-  test.each([1, 7, 37])("the best three of 200 hosts are found in any order (stride %i)", async (stride) => {
+  test.each([1, 7, 37])("finds the best three of 200 hosts regardless of input order (stride %i)", async (stride) => {
     const loads = Array.from({ length: 200 }, (_, i) => (199 + i * (200 - stride)) % 200);
     const hosts = loads.map((load) => [`n${load}`, { cpu_num: 10, load_one: Math.min(load, 8) }]);
-    expect(await makeLab(Object.fromEntries(hosts)).names("count=3")).toBe("n0 n1 n2");
+    expect(await createLab(Object.fromEntries(hosts)).names("count=3")).toBe("n0 n1 n2");
   });
 
-  test("a name that two clusters have is offered once", async () => {
-    const { current, clock, names } = makeLab({ a: {} });
-    current.clusters.push(new MadeLab(clock, { a: {} }, "other"));
+  test("offers a host name only once when it exists in two clusters", async () => {
+    const { current, clock, names } = createLab({ a: {} });
+    current.clusters.push(new FakeLab(clock, { a: {} }, "other"));
     expect(await names("count=2")).toBe("a");
   });
 
-  test.each(["", "by=memory", "gpus=1", "memory=16000"])("30 people who ask for %j get 30 hosts", async (keys) => {
-    const values = { gpu_free: 1, cpu_num: keys.includes("by") || keys === "" ? 8 : 512 };
-    expect(new Set(await makeLab(many(30, values)).series(30, keys)).size).toBe(30);
-  });
+  test.each(["", "by=memory", "gpus=1", "memory=16000"])(
+    "30 users who request %j get 30 different hosts",
+    async (keys) => {
+      const values = { gpu_free: 1, cpu_num: keys.includes("by") || keys === "" ? 8 : 512 };
+      expect(new Set(await createLab(createHosts(30, values)).series(30, keys)).size).toBe(30);
+    },
+  );
 
-  test("a recommended GPU is offered again only if no other is free, and after two minutes", async () => {
-    const { series, clock } = makeLab({ a: { gpu_free: 2, cpu_num: 64 }, b: { gpu_free: 1, load_one: 6 } });
-    expect(await series(3, "gpus=1")).toEqual(["a", "a", "b"]);
-    expect(await series(2, "gpus=1")).toEqual(["a", "b"]);
+  test("avoids recommending the same GPU again for two minutes, unless no other GPU is free", async () => {
+    const { series: pickRepeatedly, clock } = createLab({
+      a: { gpu_free: 2, cpu_num: 64 },
+      b: { gpu_free: 1, load_one: 6 },
+    });
+    expect(await pickRepeatedly(3, "gpus=1")).toEqual(["a", "a", "b"]);
+    expect(await pickRepeatedly(2, "gpus=1")).toEqual(["a", "b"]);
     await clock.advance(120_000);
-    expect(await series(2, "gpus=1")).toEqual(["a", "a"]);
+    expect(await pickRepeatedly(2, "gpus=1")).toEqual(["a", "a"]);
   });
 
   test.each([
@@ -253,18 +263,18 @@ describe("order", () => {
     ["cores=8", 110_000, "a"],
     ["whole=yes", 0, "b"],
     ["", 0, "a"],
-  ])("after a recommendation for %j and %i ms, the best host is %s", async (keys, laterMs, expected) => {
-    const { names, clock } = makeLab({ a: {}, b: { load_one: 1.7 } });
+  ])("given a recommendation for %j made %i ms ago, the best host is %s", async (keys, laterMs, expected) => {
+    const { names, clock } = createLab({ a: {}, b: { load_one: 1.7 } });
     expect(await names(keys)).toBe("a");
     await clock.advance(laterMs);
     expect(await names()).toBe(expected);
   });
 });
 
-describe("recommendations are limited", () => {
+describe("recommendation limits", () => {
   const hosts = (host: string, count: number) => Array(count).fill({ host, cores: 1, memoryMb: 0, gpus: 0 });
 
-  test("for each client, without displacing those of others", () => {
+  test("limits recommendations per client without evicting other clients' recommendations", () => {
     const recommendations = new Recommendations();
     recommendations.add("eva", hosts("a", 1), 0);
     for (let i = 0; i < 20; i++) recommendations.add("flood", hosts("b", 1_000), 0);
@@ -274,7 +284,7 @@ describe("recommendations are limited", () => {
     });
   });
 
-  test("and for all together", () => {
+  test("limits the total number of recommendations", () => {
     const recommendations = new Recommendations();
     for (let i = 0; i < 20; i++) recommendations.add(`flood${i}`, hosts("b", 1_000), 0);
     expect(recommendations.expected(0).get("b")?.cores).toBe(RECOMMENDATIONS_MAX);
@@ -282,29 +292,29 @@ describe("recommendations are limited", () => {
 });
 
 test.each(["cpu_temp < 70", "max by (host) (cpu_temp) < 70"])(
-  "where %s rules out hosts without a value too",
+  "the condition %s also excludes hosts that do not report the metric",
   async (where) => {
-    const answer = await makeLab({ a: {}, b: {}, c: {} }).pick(`count=3&where=${encodeURIComponent(where)}`);
-    expect(answer).toMatchObject({ hosts: [{ name: "a" }], summary: "3 hosts: 2 do not meet the condition" });
+    const response = await createLab({ a: {}, b: {}, c: {} }).pick(`count=3&where=${encodeURIComponent(where)}`);
+    expect(response).toMatchObject({ hosts: [{ name: "a" }], summary: "3 hosts: 2 do not meet the condition" });
   },
 );
 
-test("a pattern that matches nothing is reported", async () => {
-  expect((await makeLab({ a: {} }).pick("hosts=b")).summary).toBe("no known host matches; grate hosts lists them");
+test("reports a pattern that matches nothing", async () => {
+  expect((await createLab({ a: {} }).pick("hosts=b")).summary).toBe("no known host matches; grate hosts lists them");
 });
 
 test.each([
-  ["count=0", 'count "0", expected a whole number from 1 up to 1000'],
+  ["count=0", 'invalid count "0", expected an integer from 1 up to 1000'],
   ["count=1001", "from 1 up to 1000"],
   ["cores=0", "from 1 up to 100000"],
-  ["memory=64G", "expected a whole number"],
+  ["memory=64G", "expected an integer"],
   ["by=luck", "expected cores or memory or random"],
   [`hosts=${"a".repeat(1_025)}`, "expected 1 to 1024 characters"],
-  ["where=1", "the result is not about hosts"],
-  ["where=max(cpu_temp)", "the result is not about hosts"],
+  ["where=1", "the result does not identify hosts"],
+  ["where=max(cpu_temp)", "the result does not identify hosts"],
   ["where=cpu_temp%3C", "expected"],
-])("rejected request %#: %s", async (keys, message) => {
-  await expect(makeLab({ a: {} }).pick(keys)).rejects.toMatchObject({
+])("rejects invalid request %#: %s", async (keys, message) => {
+  await expect(createLab({ a: {} }).pick(keys)).rejects.toMatchObject({
     code: "bad-request",
     message: expect.stringContaining(message),
   });

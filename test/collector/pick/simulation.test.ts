@@ -1,9 +1,12 @@
-/** People start tasks on 40 machines whose load averages are 20 s old. A task is slowed down while its machine is overbooked. */
+/**
+ * Simulates users who start tasks on 40 machines whose load averages are 20 s old. A task slows down while its machine
+ * is overloaded.
+ */
 import { expect, test } from "vitest";
-import { PickAnswers } from "../../../collector/serve/query-port/pick-handler.js";
-import { type PickRequest, parseRequest, pickAnswer } from "../../../core/wire/query-port/index.js";
-import { madeQuestions } from "../../support/fake-handlers.js";
-import { MadeLab, madePickSite } from "../../support/fake-lab.js";
+import { PickHandler } from "../../../collector/serve/query-port/pick-handler.js";
+import { type PickRequest, parseRequest, pickResponse } from "../../../core/wire/query-port/index.js";
+import { createFakeHandlers } from "../../support/fake-handlers.js";
+import { createFakePickSite, FakeLab } from "../../support/fake-lab.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
@@ -23,21 +26,21 @@ interface Machine {
   readonly cores: number;
   tasks: Task[];
   load: number;
-  /** The load average as of the last two reports; the collector has the older one. */
+  /** The load averages from the last two reports. The collector sees the older value. */
   reported: readonly [older: number, newer: number];
 }
 
 type Strategy = (machines: readonly Machine[], cores: number, nowS: number) => Promise<Machine>;
-type MakeStrategy = (random: SeededRandom) => Strategy;
+type StrategyFactory = (random: SeededRandom) => Strategy;
 
-const byPick: MakeStrategy = (random) => {
+const createPickStrategy: StrategyFactory = (random) => {
   const clock = new VirtualClock();
-  const lab = new MadeLab(clock, {});
-  const site = madePickSite({ views: () => [lab], answerOf: () => ({}) });
+  const lab = new FakeLab(clock, {});
+  const site = createFakePickSite({ views: () => [lab], getReachability: () => ({}) });
   const facts = () => ({ instance: "i1", nowMs: 0 });
-  const picks = new PickAnswers({
+  const picks = new PickHandler({
     site,
-    questions: madeQuestions({ clock }),
+    dataRequests: createFakeHandlers({ clock }),
     facts,
     clock,
     random: () => random.next(),
@@ -49,23 +52,27 @@ const byPick: MakeStrategy = (random) => {
       lab.report(name, { cpu_num: cores, load_one: reported[0] });
     }
     const request = parseRequest(`grate:2/pick?cores=${cores}`) as PickRequest;
-    const answer = await picks.answer(request, new AbortController().signal, "login1");
-    const [host] = pickAnswer.read([...answer.build()].join("")).hosts;
+    const response = await picks.handle(request, new AbortController().signal, "login1");
+    const [host] = pickResponse.read([...response.build()].join("")).hosts;
     return machines.find(({ name }) => name === host?.name) as Machine;
   };
 };
 
-const share = ({ reported, cores }: Machine) => reported[0] / cores;
+const getLoadShare = ({ reported, cores }: Machine) => reported[0] / cores;
 
-const STRATEGIES: Readonly<Record<string, MakeStrategy>> = {
-  "grate pick": byPick,
+const STRATEGIES: Readonly<Record<string, StrategyFactory>> = {
+  "grate pick": createPickStrategy,
   "random choice": (random) => async (machines) => random.pick(machines),
-  "always the least loaded": () => async (machines) => machines.reduce((a, b) => (share(b) < share(a) ? b : a)),
+  "always the least loaded": () => async (machines) =>
+    machines.reduce((a, b) => (getLoadShare(b) < getLoadShare(a) ? b : a)),
 };
 
-/** @param arrivals how many people ask in this second @returns the slowdown of each task, ascending */
-async function simulate(makeStrategy: MakeStrategy, arrivals: (nowS: number) => number): Promise<number[]> {
-  const [random, choose] = [new SeededRandom(SEED), makeStrategy(new SeededRandom(SEED + 1))];
+/**
+ * Runs the simulation and returns the slowdown of each task, in ascending order.
+ * @param arrivals how many users request a host in the given second
+ */
+async function simulate(createStrategy: StrategyFactory, arrivals: (nowS: number) => number): Promise<number[]> {
+  const [random, choose] = [new SeededRandom(SEED), createStrategy(new SeededRandom(SEED + 1))];
   const machines = Array.from({ length: 40 }, (_, i): Machine => {
     return { name: `m${i}`, cores: 8 * 2 ** (i % 4), tasks: [], load: 0, reported: [0, 0] };
   });
@@ -92,7 +99,7 @@ async function simulate(makeStrategy: MakeStrategy, arrivals: (nowS: number) => 
 test.each([
   ["one task every 3 s", (nowS: number) => Number(nowS % 3 === 0)],
   ["30 at once, every 90 s", (nowS: number) => (nowS % 90 === 0 ? 30 : 0)],
-])(`%s: 95 percent are at most a tenth slower than on an empty machine (seed ${SEED})`, async (title, arrivals) => {
+])(`%s: 95% of tasks are at most 10% slower than on an empty machine (seed ${SEED})`, async (title, arrivals) => {
   const percentiles = new Map<string, number>();
   const lines = [`${title.padEnd(26)}  mean  95 %  worst`];
   for (const [name, strategy] of Object.entries(STRATEGIES)) {

@@ -1,4 +1,4 @@
-/** Compares our ports with the answers of a real gmetad 3.7.2 about the same hosts. */
+/** Compares our responses with those of a real gmetad 3.7.2 for the same hosts. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,17 +8,17 @@ import type { CollectorServers } from "../../../collector/serve/servers.js";
 import { GangliaXmlReader } from "../../../core/wire/ganglia/xml-reader.js";
 import { readChanges } from "../../../core/wire/query-port/index.js";
 import { makeServers } from "../../support/fake-servers.js";
-import { comparable, type Element, tree } from "../../support/ganglia-tree.js";
-import { ask } from "../../support/loopback.js";
+import { type Element, parseTree, toComparable } from "../../support/ganglia-tree.js";
+import { sendRequest } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { makeCollector } from "../support.js";
 
 const FIXTURES = "test/fixtures/ganglia-3.7.2";
-/** LOCALTIME of the gmetad's answers. */
+/** The LOCALTIME in gmetad's responses. */
 const NOW_MS = 1_795_291_102_000;
 
-function fixture(name: string): Element {
-  return tree(readFileSync(join(FIXTURES, name), "latin1"));
+function readFixture(name: string): Element {
+  return parseTree(readFileSync(join(FIXTURES, name), "latin1"));
 }
 
 const stateDir = mkdtempSync(join(tmpdir(), "grate-peer-"));
@@ -44,13 +44,13 @@ afterAll(async () => {
 });
 
 async function query(line: string): Promise<Element> {
-  return tree(await ask(servers.ports.query, line));
+  return parseTree(await sendRequest(servers.ports.query, line));
 }
 
-describe("our answers are the same as gmetad's", () => {
-  test("on 8651, whatever is sent", async () => {
-    const dump = tree(await ask(servers.ports.dump, "/nosuch\n"));
-    expect(comparable(dump)).toEqual(comparable(fixture("gmetad-8651.xml")));
+describe("our responses match gmetad's", () => {
+  test("on port 8651, regardless of what the client sends", async () => {
+    const dump = parseTree(await sendRequest(servers.ports.dump, "/nosuch\n"));
+    expect(toComparable(dump)).toEqual(toComparable(readFixture("gmetad-8651.xml")));
   });
 
   test.each([
@@ -63,17 +63,17 @@ describe("our answers are the same as gmetad's", () => {
     ["/probe/10.77.0.11/nosuch", "gmetad-8652-cluster-host.xml"],
     ["/probe/10.77.0.11?filter=summary", "gmetad-8652-cluster-host.xml"],
   ])("%s", async (line, file) => {
-    expect(comparable(await query(`${line}\n`))).toEqual(comparable(fixture(file)));
+    expect(toComparable(await query(`${line}\n`))).toEqual(toComparable(readFixture(file)));
   });
 
-  test("and documents begin as gmetad's do", async () => {
-    const document = await ask(servers.ports.query, "/\n");
+  test("in the document preamble", async () => {
+    const document = await sendRequest(servers.ports.query, "/\n");
     expect(
       document.startsWith('<?xml version="1.0" encoding="ISO-8859-1" standalone="yes"?>\n<!DOCTYPE GANGLIA_XML ['),
     ).toBe(true);
     expect(document.endsWith("</GRID>\n</GANGLIA_XML>\n")).toBe(true);
-    expect(tree(document).attributes).toEqual({ VERSION: "3.7.2", SOURCE: "gmetad" });
-    expect(tree(document).children[0]?.attributes).toEqual({
+    expect(parseTree(document).attributes).toEqual({ VERSION: "3.7.2", SOURCE: "gmetad" });
+    expect(parseTree(document).children[0]?.attributes).toEqual({
       NAME: "Test",
       AUTHORITY: "http://vm/ganglia/",
       LOCALTIME: "1795291102",
@@ -81,8 +81,11 @@ describe("our answers are the same as gmetad's", () => {
   });
 });
 
-/** The elements from the outer GRID to the deepest one requested, with how many of each there are. */
-function outline(element: Element): string {
+/**
+ * Summarizes the element tree from the outer GRID down to the deepest requested level, with a count for each element
+ * type.
+ */
+function formatOutline(element: Element): string {
   const counts = new Map<string, number>();
   const walk = (at: Element, path: string) => {
     for (const child of at.children) {
@@ -98,7 +101,7 @@ function outline(element: Element): string {
 }
 
 const CLUSTER = "CLUSTER probe";
-const WHOLE = `${CLUSTER}, ${CLUSTER} > HOST x3, ${CLUSTER} > HOST > METRIC x117`;
+const FULL_OUTLINE = `${CLUSTER}, ${CLUSTER} > HOST x3, ${CLUSTER} > HOST > METRIC x117`;
 const HOST = `${CLUSTER}, ${CLUSTER} > HOST, ${CLUSTER} > HOST > METRIC x39`;
 const METRIC = `${CLUSTER}, ${CLUSTER} > HOST, ${CLUSTER} > HOST > METRIC`;
 const SUMMARY = `${CLUSTER}, ${CLUSTER} > HOSTS, ${CLUSTER} > METRICS x35`;
@@ -106,18 +109,18 @@ const ALL_SUMMARIES = `HOSTS, METRICS x35, ${SUMMARY}`;
 
 describe("every kind of request", () => {
   test.each([
-    ["/", WHOLE],
-    ["//", WHOLE],
-    ["/nosuch", WHOLE],
-    ["/nosuch/10.77.0.11", WHOLE],
-    ["/Probe", WHOLE],
-    ["//probe", WHOLE],
-    ["/?filter=other", WHOLE],
-    ["/probe", WHOLE],
-    ["/probe/", WHOLE],
-    ["/probe//", WHOLE],
-    ["/probe/nosuch", WHOLE],
-    ["/probe//load_one", WHOLE],
+    ["/", FULL_OUTLINE],
+    ["//", FULL_OUTLINE],
+    ["/nosuch", FULL_OUTLINE],
+    ["/nosuch/10.77.0.11", FULL_OUTLINE],
+    ["/Probe", FULL_OUTLINE],
+    ["//probe", FULL_OUTLINE],
+    ["/?filter=other", FULL_OUTLINE],
+    ["/probe", FULL_OUTLINE],
+    ["/probe/", FULL_OUTLINE],
+    ["/probe//", FULL_OUTLINE],
+    ["/probe/nosuch", FULL_OUTLINE],
+    ["/probe//load_one", FULL_OUTLINE],
     ["/probe/10.77.0.11", HOST],
     ["/probe/10.77.0.11/", HOST],
     ["/probe/10.77.0.11/nosuch", HOST],
@@ -132,25 +135,25 @@ describe("every kind of request", () => {
     ["/probe/?filter=summary", SUMMARY],
     ["/probe/nosuch?filter=summary", SUMMARY],
   ])("%s", async (line, expected) => {
-    expect(outline(await query(`${line}\n`))).toBe(expected);
+    expect(formatOutline(await query(`${line}\n`))).toBe(expected);
   });
 
-  test("the host and the metric are the requested ones", async () => {
+  test("returns the requested host and metric", async () => {
     const [cluster] = (await query("/probe/10.77.0.12/load_one\n")).children[0]?.children ?? [];
     expect(cluster?.children[0]?.attributes.NAME).toBe("10.77.0.12");
     expect(cluster?.children[0]?.children[0]?.attributes.NAME).toBe("load_one");
   });
 });
 
-test("the same state by columns", async () => {
-  const { clusters, frame } = readChanges(await ask(servers.ports.query, "grate:2/changes\n"));
+test("returns the same state in columnar form", async () => {
+  const { clusters, frame } = readChanges(await sendRequest(servers.ports.query, "grate:2/changes\n"));
   expect(frame).toBe(collector.frameNumber);
   expect(clusters.map(({ name, hosts, numbers, texts }) => [name, hosts.length, numbers.length, texts.length])).toEqual(
     [["probe", 3, 35, 4]],
   );
 });
 
-test("the control port reports it", async () => {
+test("the control port reports the same state", async () => {
   const token = readFileSync(join(stateDir, "control.token"), "utf8").trim();
   const get = (path: string) =>
     fetch(`http://127.0.0.1:${servers.ports.control}${path}`, { headers: { authorization: `Bearer ${token}` } });
@@ -165,20 +168,20 @@ test("the control port reports it", async () => {
   expect((await get("/readyz")).status).toBe(200);
 });
 
-// Last: it changes the current state.
-test("a host that has left is no longer in any document", async () => {
+// This test comes last because it changes the current state.
+test("a removed host no longer appears in any document", async () => {
   const index = collector.index("probe");
   const row = index?.findRow("10.77.0.12") ?? -1;
   const facts = index?.host(row);
   if (facts === undefined) throw new Error("the host is not there");
-  index?.describeHost(row, { ...facts, dmaxS: 60 });
-  const before = readChanges(await ask(servers.ports.query, "grate:2/changes\n"));
+  index?.setHostFacts(row, { ...facts, dmaxS: 60 });
+  const before = readChanges(await sendRequest(servers.ports.query, "grate:2/changes\n"));
   await clock.advance(15_000);
   clock.jumpWall(700_000);
   await clock.advance(700_000);
-  expect(outline(await query("/\n"))).toBe(`${CLUSTER}, ${CLUSTER} > HOST x2, ${CLUSTER} > HOST > METRIC x78`);
-  expect(outline(await query("/probe/10.77.0.12\n"))).toBe(outline(await query("/probe\n")));
-  const changes = readChanges(await ask(servers.ports.query, `grate:2/changes?since=i1-${before.frame}\n`));
+  expect(formatOutline(await query("/\n"))).toBe(`${CLUSTER}, ${CLUSTER} > HOST x2, ${CLUSTER} > HOST > METRIC x78`);
+  expect(formatOutline(await query("/probe/10.77.0.12\n"))).toBe(formatOutline(await query("/probe\n")));
+  const changes = readChanges(await sendRequest(servers.ports.query, `grate:2/changes?since=i1-${before.frame}\n`));
   const [cluster] = changes.clusters;
   expect([cluster?.full, cluster?.hosts.length, cluster?.hosts.some((host) => host.row === row)]).toEqual([
     true,

@@ -7,17 +7,17 @@ import { afterAll, expect, test } from "vitest";
 import { readToken } from "../../../collector/people/token.js";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { makeEvent, NO_ALERTS } from "../../support/alerts.js";
-import { MadeCurrentState } from "../../support/fake-current-state.js";
+import { FakeCurrentState } from "../../support/fake-current-state.js";
 import { makeServers } from "../../support/fake-servers.js";
-import { ask, connected } from "../../support/loopback.js";
+import { openConnection, sendRequest } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const stateDir = mkdtempSync(join(tmpdir(), "grate-servers-"));
 afterAll(() => rmSync(stateDir, { recursive: true }));
 
-function made(serve: Record<string, unknown> = {}, state = stateDir, events: AlertEvent[] = []) {
+function createFixture(serve: Record<string, unknown> = {}, state = stateDir, events: AlertEvent[] = []) {
   const clock = new VirtualClock();
-  const current = new MadeCurrentState();
+  const current = new FakeCurrentState();
   const servers = makeServers({
     serve,
     stateDir: state,
@@ -29,31 +29,33 @@ function made(serve: Record<string, unknown> = {}, state = stateDir, events: Ale
   return { servers, clock };
 }
 
-test("a grid without a name gets gmetad's default, and an empty collector has an empty grid", async () => {
-  const { servers } = made();
+test("an unnamed collector without data serves an empty grid under gmetad's default name", async () => {
+  const { servers } = createFixture();
   await servers.start();
-  const document = await ask(servers.ports.dump, "\n");
+  const document = await sendRequest(servers.ports.dump, "\n");
   expect(document).toMatch(/<GRID NAME="unspecified" AUTHORITY="http:\/\/[^"]+\/ganglia\/" LOCALTIME="\d+">\n<\/GRID>/);
-  expect(await ask(servers.ports.query, "/?filter=summary\n")).toContain('<HOSTS UP="0" DOWN="0" SOURCE="gmetad"/>');
+  expect(await sendRequest(servers.ports.query, "/?filter=summary\n")).toContain(
+    '<HOSTS UP="0" DOWN="0" SOURCE="gmetad"/>',
+  );
   await servers.stop();
 });
 
-test("the first start creates both tokens; stopping closes all ports and leaves no timer", async () => {
-  const { servers, clock } = made();
+test("creates both tokens on first start, and closes all ports and timers on shutdown", async () => {
+  const { servers, clock } = createFixture();
   await servers.start();
   expect(readdirSync(stateDir)).toEqual(["control.token", "viewer.token"]);
   const { dump, query, control } = servers.ports;
-  await ask(dump, "\n");
+  await sendRequest(dump, "\n");
   await servers.stop();
   await servers.stop();
-  for (const port of [dump, query, control]) await expect(connected(port)).rejects.toThrow("ECONNREFUSED");
+  for (const port of [dump, query, control]) await expect(openConnection(port)).rejects.toThrow("ECONNREFUSED");
   expect(clock.pendingTimers).toBe(0);
 });
 
-test("/metrics also has what other parts report, and the counts of the ports", async () => {
-  const { servers } = made();
+test("/metrics includes the port counters and other components' metrics", async () => {
+  const { servers } = createFixture();
   await servers.start();
-  await ask(servers.ports.query, "/\n");
+  await sendRequest(servers.ports.query, "/\n");
   const authorization = `Bearer ${await readToken(join(stateDir, "control.token"))}`;
   const response = await fetch(`http://127.0.0.1:${servers.ports.control}/metrics`, { headers: { authorization } });
   const text = await response.text();
@@ -62,36 +64,36 @@ test("/metrics also has what other parts report, and the counts of the ports", a
   await servers.stop();
 });
 
-test("arguments and output of commands can only be read with the control token", async () => {
+test("command arguments and output can be read only with the control token", async () => {
   const details = { exitCode: "0", argv: '["login","hunter2"]', stdout: "hunter2", stderr: "hunter2" };
-  const { servers } = made({}, stateDir, [makeEvent({ kind: "command-finished", details })]);
+  const { servers } = createFixture({}, stateDir, [makeEvent({ kind: "command-finished", details })]);
   await servers.start();
-  const answer = await ask(servers.ports.query, "grate:2/alerts?events=9\n");
-  expect(answer).toContain('"exitCode":"0"');
-  expect(answer).not.toContain("hunter2");
+  const response = await sendRequest(servers.ports.query, "grate:2/alerts?events=9\n");
+  expect(response).toContain('"exitCode":"0"');
+  expect(response).not.toContain("hunter2");
   const url = `http://127.0.0.1:${servers.ports.control}/events?limit=9`;
   expect((await fetch(url)).status).toBe(401);
   const authorization = `Bearer ${await readToken(join(stateDir, "control.token"))}`;
-  const whole = await (await fetch(url, { headers: { authorization } })).json();
-  expect(whole).toMatchObject({ events: [{ details }] });
+  const fullDetails = await (await fetch(url, { headers: { authorization } })).json();
+  expect(fullDetails).toMatchObject({ events: [{ details }] });
   await servers.stop();
 });
 
-test.each(["dump", "query", "control"])("if the port of %s is in use, none stays open", async (name) => {
-  const holder = createServer().listen(0, "127.0.0.1");
-  await once(holder, "listening");
-  const { port } = holder.address() as AddressInfo;
-  const { servers, clock } = made({ [name]: `127.0.0.1:${port}` });
+test.each(["dump", "query", "control"])("closes all ports if the %s port is in use", async (name) => {
+  const portHolder = createServer().listen(0, "127.0.0.1");
+  await once(portHolder, "listening");
+  const { port } = portHolder.address() as AddressInfo;
+  const { servers, clock } = createFixture({ [name]: `127.0.0.1:${port}` });
   await expect(servers.start()).rejects.toThrow(`cannot listen on 127.0.0.1:${port} (serve.${name})`);
   const others = Object.values(servers.ports).filter((other) => other !== 0);
-  for (const other of others) await expect(connected(other)).rejects.toThrow("ECONNREFUSED");
+  for (const other of others) await expect(openConnection(other)).rejects.toThrow("ECONNREFUSED");
   expect(clock.pendingTimers).toBe(0);
-  holder.close();
+  portHolder.close();
 });
 
-test("if the token cannot be stored, no port is opened", async () => {
-  const { servers } = made({}, join(stateDir, "nosuch"));
-  await expect(servers.start()).rejects.toThrow("cannot make");
+test("does not open any port if the token cannot be stored", async () => {
+  const { servers } = createFixture({}, join(stateDir, "nosuch"));
+  await expect(servers.start()).rejects.toThrow("cannot create");
   expect(servers.ports).toEqual({ dump: 0, query: 0, control: 0 });
   await servers.stop();
 });

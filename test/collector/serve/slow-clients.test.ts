@@ -1,6 +1,7 @@
 /**
- * Documents are written from a snapshot: a client that does not read delays neither frames nor other answers, and is dropped
- * after a deadline. (In gmond, such a client stops the receiver; in gmetad, every thread that receives data.)
+ * Tests that a client that stops reading does not delay frames or other responses, and is disconnected at a deadline.
+ * This works because documents are written from a snapshot. (In gmond, such a client blocks the receiver; in gmetad, it
+ * blocks every thread that receives data.)
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,11 +9,11 @@ import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { makeServers } from "../../support/fake-servers.js";
-import { ask, connected, dropped, until } from "../../support/loopback.js";
+import { openConnection, sendRequest, waitForClose, waitUntil } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { makeCollector, makeFrame, meta } from "../support.js";
 
-/** A document of 12 MB: more than the kernel buffers for a client. */
+/** Enough hosts for a document of 12 MB, which is more than the kernel buffers for a client. */
 const HOSTS = 200;
 const METRICS = 90;
 const START_MS = 1_795_291_000_000;
@@ -21,7 +22,7 @@ const FRAME_EVERY_MS = 1_000;
 let stop: (() => Promise<void>) | undefined;
 afterEach(() => stop?.());
 
-async function started() {
+async function startServers() {
   const stateDir = mkdtempSync(join(tmpdir(), "grate-slow-"));
   const clock = new VirtualClock(START_MS);
   const collector = makeCollector({ clock });
@@ -36,10 +37,10 @@ async function started() {
   const index = collector.index("khab") as ClusterIndex;
   const long = "x".repeat(400);
   for (let m = 0; m < METRICS; m++) {
-    index.describeMetric(-1, index.column(`m${m}`, "number"), meta(`m${m}`, { extra: [["DESC", long]] }));
+    index.setMetricMeta(-1, index.column(`m${m}`, "number"), meta(`m${m}`, { extra: [["DESC", long]] }));
   }
   let frames = 0;
-  const takeFrame = () => {
+  const acceptFrame = () => {
     frames++;
     const cells = Array.from(
       { length: HOSTS * METRICS },
@@ -47,55 +48,55 @@ async function started() {
     );
     collector.accept(makeFrame(index, { timeMs: clock.nowMs(), cells }));
   };
-  takeFrame();
-  return { clock, collector, servers, takeFrame, frames: () => frames };
+  acceptFrame();
+  return { clock, collector, servers, takeFrame: acceptFrame, frames: () => frames };
 }
 
-describe.each(["dump", "query"] as const)("a client of %s that stops reading", (port) => {
-  test("delays neither frames nor other clients, and is dropped at the deadline", async () => {
-    const { clock, collector, servers, takeFrame, frames } = await started();
-    const lazy = await connected(servers.ports[port]);
-    lazy.pause();
-    lazy.write("/\n");
-    await until(() => servers.counters[port].sentBytes > 0);
+describe.each(["dump", "query"] as const)("a client of the %s port that stops reading", (port) => {
+  test("does not delay frames or other clients, and is dropped at the deadline", async () => {
+    const { clock, collector, servers, takeFrame: acceptFrame, frames } = await startServers();
+    const stalled = await openConnection(servers.ports[port]);
+    stalled.pause();
+    stalled.write("/\n");
+    await waitUntil(() => servers.counters[port].sentBytes > 0);
     for (let second = 1; second < 10; second++) {
       await clock.advance(FRAME_EVERY_MS);
-      takeFrame();
+      acceptFrame();
       expect(collector.frameNumber).toBe(frames());
-      const now = await ask(servers.ports.query, "/khab/n7/m3\n");
+      const now = await sendRequest(servers.ports.query, "/khab/n7/m3\n");
       expect(now).toContain(`<METRIC NAME="m3" VAL="${frames()}.00"`);
     }
-    await until(() => servers.counters[port].clients === 1);
-    const gone = dropped(lazy);
+    await waitUntil(() => servers.counters[port].clients === 1);
+    const closed = waitForClose(stalled);
     await clock.advance(1_000);
-    await until(() => servers.counters[port].clients === 0);
+    await waitUntil(() => servers.counters[port].clients === 0);
     expect(servers.counters[port].connections.slow).toBe(1);
-    await gone;
-    takeFrame();
+    await closed;
+    acceptFrame();
     expect(collector.frameNumber).toBe(11);
     expect(collector.health().counters["frames"]).toBe(11);
   });
 });
 
-test("thirty such clients do not delay frames either, and the memory for them is limited", async () => {
-  const { clock, collector, servers, takeFrame, frames } = await started();
-  const lazy = [];
+test("thirty stalled clients do not delay frames, and their memory usage is bounded", async () => {
+  const { clock, collector, servers, takeFrame: acceptFrame, frames } = await startServers();
+  const stalled = [];
   for (let i = 0; i < 30; i++) {
-    const socket = await connected(servers.ports.dump);
+    const socket = await openConnection(servers.ports.dump);
     socket.pause();
-    lazy.push(socket);
-    // Each second has a document of its own.
+    stalled.push(socket);
+    // A new document is built each second.
     if (i % 6 === 5) {
-      await until(() => servers.counters.dump.clients + servers.counters.dump.connections.busy === i + 1);
+      await waitUntil(() => servers.counters.dump.clients + servers.counters.dump.connections.busy === i + 1);
       await clock.advance(900);
-      takeFrame();
+      acceptFrame();
       expect(collector.frameNumber).toBe(frames());
     }
   }
   await clock.advance(10_000);
-  await until(() => servers.counters.dump.clients === 0);
+  await waitUntil(() => servers.counters.dump.clients === 0);
   const { slow, busy } = servers.counters.dump.connections;
   expect(slow + busy).toBe(30);
-  expect(await ask(servers.ports.query, "/khab/n1/m1\n")).toContain(`VAL="${frames()}.00"`);
-  for (const socket of lazy) socket.destroy();
+  expect(await sendRequest(servers.ports.query, "/khab/n1/m1\n")).toContain(`VAL="${frames()}.00"`);
+  for (const socket of stalled) socket.destroy();
 });

@@ -1,18 +1,18 @@
-/** Grids and clusters without hosts in the status. */
+/** Tests how the status response lists grids and clusters without hosts. */
 import { describe, expect, test } from "vitest";
-import { statusAnswer } from "../../../core/wire/query-port/index.js";
-import { makeExtension, SERVER_NOW_MS } from "../../support/extension-server.js";
-import { MadeCluster } from "../../support/fake-cluster.js";
-import { madeSummaries } from "../../support/fake-summaries.js";
+import { statusResponse } from "../../../core/wire/query-port/index.js";
+import { FakeCluster } from "../../support/fake-cluster.js";
+import { createFakeSummaries } from "../../support/fake-summaries.js";
+import { createQueryPort, SERVER_NOW_MS } from "../../support/query-port-server.js";
 
 describe("the status", () => {
-  test("lists what is known only from summaries, silent ones with all hosts down", async () => {
-    const { answer, current } = makeExtension();
+  test("lists summary-only grids and clusters, marking all hosts down if the summary has expired", async () => {
+    const { sendLine, current } = createQueryPort();
     current.reported.push(
-      madeSummaries("grid", "far", { timeMs: SERVER_NOW_MS - 4_000 }),
-      madeSummaries("cluster", "dead"),
+      createFakeSummaries("grid", "far", { timeMs: SERVER_NOW_MS - 4_000 }),
+      createFakeSummaries("cluster", "dead"),
     );
-    expect(statusAnswer.read((await answer("grate:2/status")).text).summaries).toEqual([
+    expect(statusResponse.read((await sendLine("grate:2/status")).text).summaries).toEqual([
       {
         kind: "grid",
         name: "far",
@@ -27,10 +27,10 @@ describe("the status", () => {
   });
 
   test("does not list a cluster twice if its hosts are known", async () => {
-    const { answer, current } = makeExtension();
-    current.clusters.push(new MadeCluster("far"));
-    current.reported.push(madeSummaries("cluster", "far"));
-    const status = statusAnswer.read((await answer("grate:2/status")).text);
+    const { sendLine, current } = createQueryPort();
+    current.clusters.push(new FakeCluster("far"));
+    current.reported.push(createFakeSummaries("cluster", "far"));
+    const status = statusResponse.read((await sendLine("grate:2/status")).text);
     expect(status.clusters.map(({ name }) => name)).toEqual(["far"]);
     expect(status).not.toHaveProperty("summaries");
   });

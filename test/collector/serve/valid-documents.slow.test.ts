@@ -1,6 +1,6 @@
 /**
- * Every kind of answer in Ganglia's format, with the worst possible names and texts, is valid by its own DTD according to
- * xmllint; and a parser other than ours reads the original names and texts from it.
+ * Tests every kind of Ganglia-format response with worst-case names and strings. Each response must validate against
+ * its own DTD with xmllint, and an independent parser must recover the original names and strings.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -11,17 +11,17 @@ import type { CollectorServers } from "../../../collector/serve/servers.js";
 import { summarize } from "../../../collector/state/summary.js";
 import { METRIC_TYPES, SLOPES } from "../../../core/model/hosts/metric.js";
 import { findProgram } from "../../setup/peers.mjs";
-import { MadeCluster, metaOf } from "../../support/fake-cluster.js";
-import { MadeCurrentState } from "../../support/fake-current-state.js";
+import { createMeta, FakeCluster } from "../../support/fake-cluster.js";
+import { FakeCurrentState } from "../../support/fake-current-state.js";
 import { makeServers } from "../../support/fake-servers.js";
-import { madeSummaries } from "../../support/fake-summaries.js";
-import { ask } from "../../support/loopback.js";
-import { hostsOf } from "../../support/rig/ganglia-document.js";
+import { createFakeSummaries } from "../../support/fake-summaries.js";
+import { sendRequest } from "../../support/loopback.js";
+import { parseGangliaHosts } from "../../support/rig/ganglia-document.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const NOW_MS = 1_795_291_000_000;
 
-/** Names cannot contain control characters, because these are rejected on input. */
+/** Worst-case names. They contain no control characters, because those are rejected on input. */
 const NAMES = [
   "plain",
   `<b>&amp;"quoted"'`,
@@ -34,16 +34,16 @@ const NAMES = [
   "\u{1f5a5}".repeat(256),
   "&".repeat(512),
 ];
-/** Texts, units, extra data and facts of hosts and clusters can contain anything. */
+/** Worst-case string. String values, units, extra data, and host and cluster facts can contain any character. */
 const TEXT = `<&>"' ]]> \u0000\u0001\u0007\u001b\u007f\u0085\ud800\udfff\ufffe\uffff\t\r\n \u00e9 \u96c6 \u{1f5a5} &#1; &nope;`;
 
-/** Leaves room for a word before it. */
-const shortened = (name: string) => [...name].slice(5).join("");
+/** Shortens a name to leave room for a prefix. */
+const shorten = (name: string) => [...name].slice(5).join("");
 
-/** Bare lines cannot express many of these names; HTTP can express all. */
+/** Builds an HTTP request. Bare lines cannot express many of these names, but HTTP can express all of them. */
 const get = (...path: string[]) => `GET /${path.map(encodeURIComponent).join("/")} HTTP/1.0\r\n\r\n`;
 
-const QUESTIONS: readonly string[] = [
+const REQUESTS: readonly string[] = [
   "/\n",
   "/?filter=summary\n",
   "/plain\n",
@@ -62,19 +62,19 @@ const QUESTIONS: readonly string[] = [
   "GET /*/*/plain HTTP/1.0\r\n\r\n",
   "GET /*?filter=summary HTTP/1.0\r\n\r\n",
   "GET /plain/nosuch HTTP/1.0\r\n\r\n",
-  ...NAMES.flatMap((name) => [get(name), get(name, name), get(name, name, name), get(`grid ${shortened(name)}`)]),
+  ...NAMES.flatMap((name) => [get(name), get(name, name), get(name, name, name), get(`grid ${shorten(name)}`)]),
 ];
 
-describe.skipIf(findProgram("xmllint") === undefined)("xmllint --valid accepts", () => {
+describe.skipIf(findProgram("xmllint") === undefined)("validation with xmllint --valid", () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-valid-"));
-  const current = new MadeCurrentState();
+  const current = new FakeCurrentState();
   const clock = new VirtualClock(NOW_MS);
   let servers: CollectorServers;
 
   beforeAll(async () => {
-    for (const name of [...NAMES, "status is a cluster"]) current.clusters.push(hostileCluster(name));
+    for (const name of [...NAMES, "status is a cluster"]) current.clusters.push(createHostileCluster(name));
     for (const cluster of current.clusters) current.summaries.set(cluster.index.name, summarize(cluster, NOW_MS));
-    current.reported.push(...hostileSummaries());
+    current.reported.push(...createHostileSummaries());
     servers = makeServers({
       serve: { grid: NAMES[1], authority: `http://x/?a=1&b="2"'<3>\u00e9` },
       stateDir: folder,
@@ -88,14 +88,14 @@ describe.skipIf(findProgram("xmllint") === undefined)("xmllint --valid accepts",
     rmSync(folder, { recursive: true });
   });
 
-  async function documentOf(question: string): Promise<string> {
-    const port = question === "" ? servers.ports.dump : servers.ports.query;
-    const answer = await ask(port, question === "" ? "\n" : question);
-    return question.startsWith("GET ") ? answer.slice(answer.indexOf("\r\n\r\n") + 4) : answer;
+  async function fetchDocument(request: string): Promise<string> {
+    const port = request === "" ? servers.ports.dump : servers.ports.query;
+    const response = await sendRequest(port, request === "" ? "\n" : request);
+    return request.startsWith("GET ") ? response.slice(response.indexOf("\r\n\r\n") + 4) : response;
   }
 
-  /** @returns errors of xmllint in the documents, by file */
-  function complaints(documents: readonly string[]): string {
+  /** Returns the errors that xmllint finds in the documents, by file. */
+  function runXmllint(documents: readonly string[]): string {
     const files = documents.map((document, i) => {
       const file = join(folder, `${i}.xml`);
       writeFileSync(file, document, "latin1");
@@ -108,34 +108,34 @@ describe.skipIf(findProgram("xmllint") === undefined)("xmllint --valid accepts",
     return run.stderr.slice(0, 2_000);
   }
 
-  test("the dump and every kind of answer, whatever the names", async () => {
-    const documents = [await documentOf("")];
-    for (const question of QUESTIONS) documents.push(await documentOf(question));
+  test("accepts the dump and every kind of response with worst-case names", async () => {
+    const documents = [await fetchDocument("")];
+    for (const request of REQUESTS) documents.push(await fetchDocument(request));
     for (const [i, document] of documents.entries()) {
-      expect(document, QUESTIONS[i - 1]).toMatch(/^<\?xml[\n\x20-\x7e]*<\/GANGLIA_XML>\n$/);
+      expect(document, REQUESTS[i - 1]).toMatch(/^<\?xml[\n\x20-\x7e]*<\/GANGLIA_XML>\n$/);
     }
-    expect(complaints(documents)).toBe("");
+    expect(runXmllint(documents)).toBe("");
   });
 
-  test("and rejects invalid ones, which shows that it checks them", async () => {
-    const document = await documentOf("/plain\n");
-    expect(complaints([document.replace("</GANGLIA_XML>", "<NOPE/></GANGLIA_XML>")])).toContain("NOPE");
-    expect(complaints([document.replace('SLOPE="both"', 'SLOPE="sideways"')])).toContain("sideways");
-    expect(complaints([document.replace('NAME="plain"', 'NAME="pl&ain"')])).not.toBe("");
+  test("rejects invalid documents, confirming that validation is effective", async () => {
+    const document = await fetchDocument("/plain\n");
+    expect(runXmllint([document.replace("</GANGLIA_XML>", "<NOPE/></GANGLIA_XML>")])).toContain("NOPE");
+    expect(runXmllint([document.replace('SLOPE="both"', 'SLOPE="sideways"')])).toContain("sideways");
+    expect(runXmllint([document.replace('NAME="plain"', 'NAME="pl&ain"')])).not.toBe("");
   });
 
-  test.each(NAMES)("a name comes back unchanged: %j", async (name) => {
-    const hosts = hostsOf(await documentOf(get(name, name)));
-    // Two of Unicode's noncharacters are left out, because XML does not allow them.
-    const carried = name.replaceAll(/[\ufffe\uffff]/g, "");
-    expect([...hosts.keys()]).toEqual([carried]);
-    const metric = hosts.get(carried)?.metrics.get(carried);
+  test.each(NAMES)("round-trips the name %j unchanged", async (name) => {
+    const hosts = parseGangliaHosts(await fetchDocument(get(name, name)));
+    // Two of Unicode's noncharacters are omitted, because XML does not allow them.
+    const expectedName = name.replaceAll(/[\ufffe\uffff]/g, "");
+    expect([...hosts.keys()]).toEqual([expectedName]);
+    const metric = hosts.get(expectedName)?.metrics.get(expectedName);
     expect(metric?.VAL).toBe("0.50");
   });
 });
 
-function hostileCluster(name: string): MadeCluster {
-  const cluster = new MadeCluster(name).frame(1, NOW_MS);
+function createHostileCluster(name: string): FakeCluster {
+  const cluster = new FakeCluster(name).frame(1, NOW_MS);
   cluster.index.setFacts({ owner: TEXT, latlong: TEXT, url: TEXT });
   for (const host of name === "plain" ? NAMES : [name]) {
     cluster.host(host, { ip: TEXT, tags: TEXT, location: TEXT, dmaxS: 0, startedS: 7 });
@@ -144,18 +144,18 @@ function hostileCluster(name: string): MadeCluster {
       ["GROUP", "a"],
       ["GROUP", "b"],
     ] as const;
-    cluster.set(host, metaOf(name, { units: TEXT, extra }), 0.5, NOW_MS, 2);
-    cluster.set(host, metaOf("text", { type: "string", units: TEXT }), TEXT.repeat(50));
-    cluster.set(host, metaOf("nan"), Number.NaN);
-    for (const type of METRIC_TYPES) if (type !== "string") cluster.set(host, metaOf(`of ${type}`, { type }), 1);
-    for (const slope of SLOPES) cluster.set(host, metaOf(`slope ${slope}`, { slope }), 1);
+    cluster.set(host, createMeta(name, { units: TEXT, extra }), 0.5, NOW_MS, 2);
+    cluster.set(host, createMeta("text", { type: "string", units: TEXT }), TEXT.repeat(50));
+    cluster.set(host, createMeta("nan"), Number.NaN);
+    for (const type of METRIC_TYPES) if (type !== "string") cluster.set(host, createMeta(`of ${type}`, { type }), 1);
+    for (const slope of SLOPES) cluster.set(host, createMeta(`slope ${slope}`, { slope }), 1);
   }
   return cluster;
 }
 
-function hostileSummaries() {
+function createHostileSummaries() {
   const metrics = [...NAMES, TEXT].map((name) => ({
-    meta: metaOf(name, { units: TEXT, slope: "derivative", extra: [[TEXT, TEXT]] }),
+    meta: createMeta(name, { units: TEXT, slope: "derivative", extra: [[TEXT, TEXT]] }),
     sum: 1e300,
     num: 1,
     decimals: 2,
@@ -164,9 +164,9 @@ function hostileSummaries() {
   const facts = { owner: TEXT, latlong: TEXT, url: TEXT };
   const live = { timeMs: NOW_MS, facts, authority: TEXT, summary };
   return [
-    madeSummaries("grid", "grid of summaries", live),
-    madeSummaries("grid", "dead grid", { ...live, timeMs: NOW_MS - 3_600_000 }),
-    ...NAMES.map((name) => madeSummaries("grid", `grid ${shortened(name)}`, live)),
-    ...NAMES.map((name) => madeSummaries("cluster", `summaries ${shortened(name)}`, live)),
+    createFakeSummaries("grid", "grid of summaries", live),
+    createFakeSummaries("grid", "dead grid", { ...live, timeMs: NOW_MS - 3_600_000 }),
+    ...NAMES.map((name) => createFakeSummaries("grid", `grid ${shorten(name)}`, live)),
+    ...NAMES.map((name) => createFakeSummaries("cluster", `summaries ${shorten(name)}`, live)),
   ];
 }

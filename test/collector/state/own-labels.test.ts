@@ -1,97 +1,105 @@
-/** Metrics with labels that few hosts have: their columns have cells only for these hosts. */
+/**
+ * Tests metrics whose labels exist on only a few hosts. The columns of these metrics allocate cells only for those
+ * hosts.
+ */
 import { expect, test } from "vitest";
 import { SeriesSource } from "../../../collector/history/series-source.js";
 import { ChangeTracker } from "../../../collector/serve/query-port/change-tracker.js";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
-import { ClusterIndex, FEW_ROWS } from "../../../core/model/hosts/cluster-index.js";
-import { hasSample, rowsOf, slotOf } from "../../../core/model/hosts/columns.js";
-import { newHostFacts } from "../../../core/model/hosts/host.js";
+import { ClusterIndex, NARROW_COLUMN_ROWS } from "../../../core/model/hosts/cluster-index.js";
+import { findSlot, hasSample, listColumnRows } from "../../../core/model/hosts/columns.js";
+import { createHostFacts } from "../../../core/model/hosts/host.js";
 import { HostLabels } from "../../../core/promql/host-labels.js";
 import { METRIC_NAME } from "../../../core/promql/labels.js";
 import { readChanges, writeChanges } from "../../../core/wire/query-port/index.js";
 import { MetricReader } from "../../../triggers/series/metric-values.js";
 import { Universe } from "../../../triggers/series/universe.js";
-import { ChangesMirror, knownOf } from "../../support/changes-mirror.js";
-import { MadeCurrentState, madeHistory } from "../../support/fake-current-state.js";
+import { ChangesMirror, snapshotCluster } from "../../support/changes-mirror.js";
+import { createFakeHistory, FakeCurrentState } from "../../support/fake-current-state.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 import { makeFrame, meta } from "../support.js";
 
 const T = 1_700_000_000_000;
 const S = 1_000;
 
-function tableOf(hosts: number): { index: ClusterIndex; table: ClusterTable } {
+function createTable(hosts: number): { index: ClusterIndex; table: ClusterTable } {
   const index = new ClusterIndex("c");
   for (let host = 0; host < hosts; host++) index.row(`h${host}`);
   return { index, table: new ClusterTable(index) };
 }
 
-test("a label that only one host has takes no memory for others", () => {
-  const { index, table } = tableOf(1_000);
+test("a label that exists on one host does not use memory for other hosts", () => {
+  const { index, table } = createTable(1_000);
   const cells = Array.from({ length: 1_000 }, (_, i) => [`h${i}`, `bytes{device="veth${i}"}`, i, T] as const);
   expect(table.apply(makeFrame(index, { timeMs: T, cells }), 1, T)).toBe(1_000);
   const columns = [...table.columns()];
   expect(columns.reduce((sum, { timesMs }) => sum + timesMs.length, 0)).toBe(1_000);
-  for (const column of columns) expect([...rowsOf(column, 1_000)]).toEqual([index.findRow(`h${column.column}`)]);
+  for (const column of columns)
+    expect([...listColumnRows(column, 1_000)]).toEqual([index.findRow(`h${column.column}`)]);
 });
 
-test.each([1, 2, 3])("a metric with labels behaves like one without, however many hosts have it (seed %i)", (seed) => {
-  const random = new SeededRandom(seed);
-  const { index, table } = tableOf(2 * FEW_ROWS);
-  const metrics = ["bytes", 'bytes{device="eth0"}'];
-  const columns = metrics.map((metric) => index.column(metric, "number"));
-  for (const [i, column] of columns.entries()) index.describeColumn(column, meta(metrics[i] as string, { dmaxS: 90 }));
-  for (let row = 0; row < index.rowCount; row++) {
-    index.describeHost(row, { ...newHostFacts(`h${row}`), dmaxS: 300 });
-  }
-  const current = new MadeCurrentState();
-  current.clusters.push(table);
-  const tracker = new ChangeTracker(current);
-  const mirror = new ChangesMirror();
-  const hosts: string[] = [];
-  let narrow = 0;
-  for (let number = 1; number < 300; number++) {
-    const timeMs = T + number * 15 * S;
-    if (random.chance(0.3)) hosts.push(`h${random.below(2 * FEW_ROWS)}`);
-    const sending = hosts.filter(() => random.chance(0.2));
-    const cells = sending.flatMap((host) => {
-      const value = random.below(5);
-      return metrics.map((metric) => [host, metric, value, timeMs] as const);
-    });
-    table.apply(makeFrame(index, { timeMs, cells }), number, timeMs);
-    if (random.chance(0.2)) table.expire(timeMs, number);
-    const [plain, labelled] = columns.map((column) =>
-      Array.from({ length: table.rowCount }, (_, row) => {
-        const cells = table.column(column);
-        if (cells?.kind !== "number") throw new Error("no column");
-        const slot = slotOf(cells, row);
-        const held = [cells.values[slot] ?? Number.NaN, cells.timesMs[slot] ?? 0, cells.changedFrames[slot] ?? 0];
-        return [hasSample(cells, row), ...held];
-      }),
-    );
-    expect(labelled).toEqual(plain);
-    if (index.isNarrow(columns[1] as number)) narrow++;
-    current.taken(table);
-    const changes = tracker.changes(mirror.frame, undefined, () => 0);
-    mirror.apply(readChanges([...writeChanges({ instance: "i", nowMs: timeMs }, changes)].join("")));
-    expect(mirror.known().get("c")).toEqual(knownOf(table));
-  }
-  expect(narrow).toBeGreaterThan(20);
-  expect(index.isNarrow(columns[1] as number)).toBe(false);
-});
+test.each([1, 2, 3])(
+  "a labelled metric behaves like an unlabelled one regardless of how many hosts have it (seed %i)",
+  (seed) => {
+    const random = new SeededRandom(seed);
+    const { index, table } = createTable(2 * NARROW_COLUMN_ROWS);
+    const metrics = ["bytes", 'bytes{device="eth0"}'];
+    const columns = metrics.map((metric) => index.column(metric, "number"));
+    for (const [i, column] of columns.entries())
+      index.setDefaultMeta(column, meta(metrics[i] as string, { dmaxS: 90 }));
+    for (let row = 0; row < index.rowCount; row++) {
+      index.setHostFacts(row, { ...createHostFacts(`h${row}`), dmaxS: 300 });
+    }
+    const current = new FakeCurrentState();
+    current.clusters.push(table);
+    const tracker = new ChangeTracker(current);
+    const mirror = new ChangesMirror();
+    const hosts: string[] = [];
+    let narrow = 0;
+    for (let number = 1; number < 300; number++) {
+      const timeMs = T + number * 15 * S;
+      if (random.chance(0.3)) hosts.push(`h${random.below(2 * NARROW_COLUMN_ROWS)}`);
+      const sending = hosts.filter(() => random.chance(0.2));
+      const cells = sending.flatMap((host) => {
+        const value = random.below(5);
+        return metrics.map((metric) => [host, metric, value, timeMs] as const);
+      });
+      table.apply(makeFrame(index, { timeMs, cells }), number, timeMs);
+      if (random.chance(0.2)) table.expire(timeMs, number);
+      const [plain, labelled] = columns.map((column) =>
+        Array.from({ length: table.rowCount }, (_, row) => {
+          const cells = table.column(column);
+          if (cells?.kind !== "number") throw new Error("no column");
+          const slot = findSlot(cells, row);
+          const held = [cells.values[slot] ?? Number.NaN, cells.timesMs[slot] ?? 0, cells.changedFrames[slot] ?? 0];
+          return [hasSample(cells, row), ...held];
+        }),
+      );
+      expect(labelled).toEqual(plain);
+      if (index.isNarrow(columns[1] as number)) narrow++;
+      current.emitFrame(table);
+      const changes = tracker.collectChanges(mirror.frame, undefined, () => 0);
+      mirror.apply(readChanges([...writeChanges({ instance: "i", nowMs: timeMs }, changes)].join("")));
+      expect(mirror.getSnapshot().get("c")).toEqual(snapshotCluster(table));
+    }
+    expect(narrow).toBeGreaterThan(20);
+    expect(index.isNarrow(columns[1] as number)).toBe(false);
+  },
+);
 
 test("a list of series includes only hosts that have the labels", () => {
-  const { index, table } = tableOf(100);
+  const { index, table } = createTable(100);
   const cells = [["h7", 'bytes{device="veth1"}', 1, T] as const, ["h90", 'bytes{device="veth2"}', 2, T] as const];
   table.apply(makeFrame(index, { timeMs: T, cells }), 1, T);
-  const source = new SeriesSource({ history: madeHistory(), views: () => [table], labels: new HostLabels() });
+  const source = new SeriesSource({ history: createFakeHistory(), views: () => [table], labels: new HostLabels() });
   const found = [...source.names([{ label: METRIC_NAME, operator: "=", value: "bytes" }])].filter(
-    (one) => one !== undefined,
+    (entry) => entry !== undefined,
   );
   expect(found.map(({ labels }) => `${labels.get("host")} ${labels.get("device")}`)).toEqual(["h7 veth1", "h90 veth2"]);
 });
 
-test("triggers see a series for each host that has the labels, even after another host gets them", () => {
-  const { index, table } = tableOf(100);
+test("triggers see one series per labelled host, including hosts that gain the labels later", () => {
+  const { index, table } = createTable(100);
   const seen = Array.from({ length: 100 }, (_, host) => [`h${host}`, T] as const);
   const send = (number: number, hosts: readonly string[]) => {
     const cells = hosts.map((host) => [host, 'bytes{device="veth1"}', number, T + number] as const);

@@ -1,15 +1,21 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { type SourceClaim, SourceClusters, summaryOf } from "../../../collector/state/source-clusters.js";
-import { rateLimited, silentLogger } from "../../../core/base/log.js";
+import { type SourceClaim, SourceClusters, toSummaryKey } from "../../../collector/state/source-clusters.js";
+import { createRateLimitedLog, silentLogger } from "../../../core/base/log.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const WEEK = 7 * DAY;
 
-const xml = (name: string, reads = `address of ${name}`): SourceClaim => ({ name, reads });
-const named = (name: string, ...clusters: readonly string[]): SourceClaim => ({ ...xml(name), clusters });
-const channel = (name: string, cluster: string): SourceClaim => ({ ...named(name, cluster), isLive: true });
+const createXmlClaim = (name: string, reads = `address of ${name}`): SourceClaim => ({ name, reads });
+const createNamedClaim = (name: string, ...clusters: readonly string[]): SourceClaim => ({
+  ...createXmlClaim(name),
+  clusters,
+});
+const createChannelClaim = (name: string, cluster: string): SourceClaim => ({
+  ...createNamedClaim(name, cluster),
+  isLive: true,
+});
 
 let clock: VirtualClock;
 let text: string;
@@ -23,11 +29,11 @@ beforeEach(() => {
   text = "";
   saves = 0;
   isDiskFull = false;
-  begin();
+  restart();
 });
 
-/** Starts a process with the stored list of the previous one. */
-function begin(...claims: readonly SourceClaim[]): void {
+/** Simulates a restart that loads the cluster list stored by the previous process. */
+function restart(...claims: readonly SourceClaim[]): void {
   dropped = [];
   const store = {
     load: () => text,
@@ -37,212 +43,276 @@ function begin(...claims: readonly SourceClaim[]): void {
       saves++;
     },
   };
-  const log = rateLimited(silentLogger, clock);
+  const log = createRateLimitedLog(silentLogger, clock);
   list = new SourceClusters({ store, forgetAfterMs: WEEK, clock, log, drop: (cluster) => dropped.push(cluster) });
   if (claims.length > 0) list.replace(claims);
 }
 
-/** Exporters of some hosts. */
-const partial = (name: string, cluster: string): SourceClaim => ({ ...channel(name, cluster), isPartial: true });
+/** Creates a claim for exporters that cover only some hosts. */
+const createPartialClaim = (name: string, cluster: string): SourceClaim => ({
+  ...createChannelClaim(name, cluster),
+  isPartial: true,
+});
 
-/** A complete document from the source. */
-function answers(source: string, ...clusters: readonly string[]): void {
-  for (const cluster of clusters) list.listed(source, cluster);
+/** Delivers a complete document from the source. */
+function deliver(source: string, ...clusters: readonly string[]): void {
+  for (const cluster of clusters) list.recordListing(source, cluster);
   list.endDocument(source);
 }
 
-/** Documents of the sources at least every six hours, the last one at the end. */
-async function goOn(ms: number, reports: Record<string, readonly string[]>): Promise<void> {
-  for (let leftMs = ms; leftMs > 0; leftMs -= 6 * HOUR) {
-    await clock.advance(Math.min(leftMs, 6 * HOUR));
-    for (const [source, clusters] of Object.entries(reports)) answers(source, ...clusters);
+/** Advances the clock, delivering documents from the sources at least every six hours and once at the end. */
+async function advance(ms: number, reports: Record<string, readonly string[]>): Promise<void> {
+  for (let remainingMs = ms; remainingMs > 0; remainingMs -= 6 * HOUR) {
+    await clock.advance(Math.min(remainingMs, 6 * HOUR));
+    for (const [source, clusters] of Object.entries(reports)) deliver(source, ...clusters);
   }
 }
 
-describe("a cluster that a source reports", () => {
+describe("a cluster reported by a source", () => {
   beforeEach(() => {
-    list.replace([xml("a"), xml("b")]);
-    answers("a", "x");
-    answers("b", "y");
+    list.replace([createXmlClaim("a"), createXmlClaim("b")]);
+    deliver("a", "x");
+    deliver("b", "y");
   });
 
   it.each<[string, () => void, string, string, boolean]>([
-    ["is rejected if it belongs to another", () => {}, "b", "x", true],
-    ["is accepted if it is its own", () => {}, "b", "y", false],
-    ["is accepted if nobody has it", () => {}, "b", "new", false],
-    ["is rejected if another has added it", () => answers("a", "new"), "b", "new", true],
-    ["is rejected after a restart", () => [list.save(), begin(xml("a"), xml("b"))], "b", "x", true],
-    ["is free once its source is gone", () => list.replace([xml("b")]), "b", "x", false],
+    ["is rejected if it belongs to another source", () => {}, "b", "x", true],
+    ["is accepted if it belongs to that source", () => {}, "b", "y", false],
+    ["is accepted if it is unclaimed", () => {}, "b", "new", false],
+    ["is rejected if another source added it first", () => deliver("a", "new"), "b", "new", true],
     [
-      "belongs to a channel before anything was seen",
-      () => list.replace([xml("b"), channel("c", "x")]),
+      "is still rejected after a restart",
+      () => [list.save(), restart(createXmlClaim("a"), createXmlClaim("b"))],
       "b",
       "x",
       true,
     ],
-    ["may be configured", () => list.replace([xml("a"), named("b", "x")]), "b", "x", false],
-    ["may come with a first document", () => list.replace([xml("a"), xml("b"), xml("c")]), "c", "x", false],
-    ["may come from a new address", () => list.replace([xml("a"), xml("b", "new")]), "b", "x", false],
-    ["may not come with a second one", () => [list.replace([xml("a"), xml("c")]), answers("c", "z")], "c", "x", true],
-    ["may come after an empty one", () => [list.replace([xml("a"), xml("c")]), answers("c")], "c", "x", false],
-    ["may follow a partial one", () => [list.replace([xml("a"), xml("c")]), list.listed("c", "z")], "c", "x", false],
-    ["is not the same as its summary", () => answers("a", summaryOf("new")), "b", "new", false],
-    ["may be rejected as a summary", () => answers("a", summaryOf("new")), "b", summaryOf("new"), true],
-  ])("%s", (_what, happens, source, cluster, expected) => {
-    happens();
+    ["is accepted once its owning source is removed", () => list.replace([createXmlClaim("b")]), "b", "x", false],
+    [
+      "is rejected if it belongs to a channel that has not received data yet",
+      () => list.replace([createXmlClaim("b"), createChannelClaim("c", "x")]),
+      "b",
+      "x",
+      true,
+    ],
+    [
+      "is accepted if it is configured for that source",
+      () => list.replace([createXmlClaim("a"), createNamedClaim("b", "x")]),
+      "b",
+      "x",
+      false,
+    ],
+    [
+      "is accepted in a new source's first document",
+      () => list.replace([createXmlClaim("a"), createXmlClaim("b"), createXmlClaim("c")]),
+      "c",
+      "x",
+      false,
+    ],
+    [
+      "is accepted after the source's address changes",
+      () => list.replace([createXmlClaim("a"), createXmlClaim("b", "new")]),
+      "b",
+      "x",
+      false,
+    ],
+    [
+      "is rejected in a new source's second document",
+      () => [list.replace([createXmlClaim("a"), createXmlClaim("c")]), deliver("c", "z")],
+      "c",
+      "x",
+      true,
+    ],
+    [
+      "is accepted if the source's only earlier document was empty",
+      () => [list.replace([createXmlClaim("a"), createXmlClaim("c")]), deliver("c")],
+      "c",
+      "x",
+      false,
+    ],
+    [
+      "is accepted if the source's only earlier document was incomplete",
+      () => [list.replace([createXmlClaim("a"), createXmlClaim("c")]), list.recordListing("c", "z")],
+      "c",
+      "x",
+      false,
+    ],
+    ["is accepted if another source owns only its summary", () => deliver("a", toSummaryKey("new")), "b", "new", false],
+    [
+      "is rejected as a summary if another source owns that summary",
+      () => deliver("a", toSummaryKey("new")),
+      "b",
+      toSummaryKey("new"),
+      true,
+    ],
+  ])("%s", (_what, act, source, cluster, expected) => {
+    act();
     expect([list.rejects(source, cluster), list.rejected]).toEqual([expected, expected ? 1 : 0]);
   });
 
-  it("is reported with the document in which it was rejected", () => {
+  it("is listed in the document's report when it is rejected", () => {
     list.rejects("b", "x");
     expect(list.endDocument("b")).toContain('reports cluster "x", which belongs to source a: rejected');
     expect(list.endDocument("b")).toBeUndefined();
   });
 });
 
-describe("a cluster that two sources report from their first documents on", () => {
-  const sharedBy = (...claims: readonly SourceClaim[]) => {
+describe("a cluster that appears in the first documents of two sources", () => {
+  const findShared = (...claims: readonly SourceClaim[]) => {
     list.replace(claims);
-    answers("a", "x");
-    answers("b", "y", "x");
-    return list.shared();
+    deliver("a", "x");
+    deliver("b", "y", "x");
+    return list.describeSharedClusters();
   };
 
-  it("is reported, with the names of both", () => {
-    expect(sharedBy(xml("a"), xml("b"))).toEqual([
+  it("is reported with the names of both sources", () => {
+    expect(findShared(createXmlClaim("a"), createXmlClaim("b"))).toEqual([
       expect.stringMatching(/^cluster "x" is reported by the sources a and b,/),
     ]);
-    expect(sharedBy(xml("a"), named("b", "x", "y"))).toHaveLength(1);
+    expect(findShared(createXmlClaim("a"), createNamedClaim("b", "x", "y"))).toHaveLength(1);
   });
 
   it.each<[string, SourceClaim, SourceClaim]>([
-    ["the configuration names it in both", named("a", "x"), named("b", "x", "y")],
-    ["one listens to its channel", channel("a", "x"), xml("b")],
-    ["one has some exporters of it", partial("a", "x"), xml("b")],
+    ["it is configured for both sources", createNamedClaim("a", "x"), createNamedClaim("b", "x", "y")],
+    ["one source listens to its channel", createChannelClaim("a", "x"), createXmlClaim("b")],
+    ["one source scrapes exporters on some of its hosts", createPartialClaim("a", "x"), createXmlClaim("b")],
   ])("is not reported if %s", (_what, a, b) => {
-    expect(sharedBy(a, b)).toEqual([]);
+    expect(findShared(a, b)).toEqual([]);
   });
 });
 
-describe("a cluster is dropped", () => {
+describe("a cluster", () => {
   beforeEach(() => {
-    list.replace([xml("a"), xml("b")]);
-    answers("a", "x", "both");
-    answers("b", "y", "both");
+    list.replace([createXmlClaim("a"), createXmlClaim("b")]);
+    deliver("a", "x", "both");
+    deliver("b", "y", "both");
   });
 
   it.each<[string, () => void, readonly string[]]>([
-    ["with the last source that reports it", () => list.replace([xml("b")]), ["x"]],
-    ["at a start without it", () => [list.save(), begin(xml("b"))], ["x"]],
-    ["not when the source is renamed", () => list.replace([xml("c", "address of a"), xml("b")]), []],
-    ["not when its address changes", () => list.replace([xml("a", "new"), xml("b")]), []],
+    ["is dropped when its last source is removed", () => list.replace([createXmlClaim("b")]), ["x"]],
+    ["is dropped after a restart without its source", () => [list.save(), restart(createXmlClaim("b"))], ["x"]],
     [
-      "when the new address does not list it",
-      () => [list.replace([xml("a", "new"), xml("b")]), answers("a", "z")],
+      "is kept when its source is renamed",
+      () => list.replace([createXmlClaim("c", "address of a"), createXmlClaim("b")]),
+      [],
+    ],
+    [
+      "is kept when its source's address changes",
+      () => list.replace([createXmlClaim("a", "new"), createXmlClaim("b")]),
+      [],
+    ],
+    [
+      "is dropped when its source's new address does not list it",
+      () => [list.replace([createXmlClaim("a", "new"), createXmlClaim("b")]), deliver("a", "z")],
       ["x"],
     ],
-    ["not when its source stops listing it", () => answers("a", "both"), []],
-  ])("%s", (_what, happens, expected) => {
-    happens();
+    ["is kept when its source stops listing it", () => deliver("a", "both"), []],
+  ])("%s", (_what, act, expected) => {
+    act();
     expect(dropped).toEqual(expected);
   });
 });
 
-describe("what sources do not list any more is forgotten", () => {
-  const isForgotten = (lastMs: number, cluster = "x") => lastMs < list.forgetBefore(cluster);
+describe("an entry that sources no longer list", () => {
+  const isForgotten = (lastMs: number, cluster = "x") => lastMs < list.getForgetCutoffMs(cluster);
   let lastMs: number;
   beforeEach(() => {
-    list.replace([xml("a"), xml("b")]);
-    answers("a", "x");
-    answers("b", "y");
+    list.replace([createXmlClaim("a"), createXmlClaim("b")]);
+    deliver("a", "x");
+    deliver("b", "y");
     lastMs = clock.nowMs();
   });
 
-  it("after answers without it for forget-after", async () => {
-    await goOn(WEEK, { a: [], b: ["y"] });
+  it("is forgotten once it has been missing from responses for the forget-after period", async () => {
+    await advance(WEEK, { a: [], b: ["y"] });
     expect(isForgotten(lastMs)).toBe(false);
-    await goOn(1, { a: [], b: ["y"] });
+    await advance(1, { a: [], b: ["y"] });
     expect(isForgotten(lastMs)).toBe(true);
   });
 
-  it("never while its source fails, and a full forget-after after an outage", async () => {
-    await goOn(3 * WEEK, { b: ["y"] });
+  it("is kept while its source is failing, and for a full forget-after period after the outage", async () => {
+    await advance(3 * WEEK, { b: ["y"] });
     expect(isForgotten(lastMs)).toBe(false);
-    answers("a");
-    await goOn(WEEK - 1, { a: [], b: ["y"] });
+    deliver("a");
+    await advance(WEEK - 1, { a: [], b: ["y"] });
     expect(isForgotten(lastMs)).toBe(false);
-    await goOn(1, { a: [], b: ["y"] });
+    await advance(1, { a: [], b: ["y"] });
     expect(isForgotten(lastMs)).toBe(true);
   });
 
-  it("not while another source of the cluster fails", async () => {
-    list.replace([xml("a"), xml("b"), named("twin", "x")]);
-    await goOn(2 * WEEK, { a: [], b: ["y"] });
+  it("is kept while another source of the cluster is failing", async () => {
+    list.replace([createXmlClaim("a"), createXmlClaim("b"), createNamedClaim("twin", "x")]);
+    await advance(2 * WEEK, { a: [], b: ["y"] });
     expect(isForgotten(lastMs)).toBe(false);
   });
 
-  it("across restarts, however often", async () => {
+  it("is forgotten on schedule regardless of restarts", async () => {
     for (let day = 0; day < 8; day++) {
-      await goOn(DAY, { a: [], b: ["y"] });
+      await advance(DAY, { a: [], b: ["y"] });
       list.save();
-      begin(xml("a"), xml("b"));
+      restart(createXmlClaim("a"), createXmlClaim("b"));
     }
     expect(isForgotten(lastMs)).toBe(true);
   });
 
-  it("if no source reports it, once all sources have answered for that long", async () => {
-    await goOn(WEEK + 1, { a: ["x"] });
+  it("is forgotten after all sources have responded for the forget-after period if its cluster has no owner", async () => {
+    await advance(WEEK + 1, { a: ["x"] });
     expect(isForgotten(lastMs, "nobody's")).toBe(false);
-    answers("b", "y");
-    await goOn(WEEK, { a: ["x"], b: ["y"] });
+    deliver("b", "y");
+    await advance(WEEK, { a: ["x"], b: ["y"] });
     expect(isForgotten(lastMs, "nobody's")).toBe(true);
   });
 
-  it("on a channel by what is seen there", async () => {
-    list.replace([channel("live", "x")]);
+  it("is forgotten once its channel has received other traffic for the forget-after period", async () => {
+    list.replace([createChannelClaim("live", "x")]);
     for (let day = 0; day <= 8 * 4; day++) {
       await clock.advance(6 * HOUR);
-      list.listed("live", "x");
+      list.recordListing("live", "x");
     }
     expect(isForgotten(lastMs)).toBe(true);
   });
 
-  it("not if there is no source", () => {
-    begin();
+  it("is kept if there are no sources", () => {
+    restart();
     expect(isForgotten(0)).toBe(false);
   });
 
-  it("not because our clock was wrong for a while", async () => {
+  it("is not forgotten because of a temporarily wrong local clock", async () => {
     clock.jumpWall(30 * DAY);
-    answers("a", "x");
+    deliver("a", "x");
     clock.jumpWall(-30 * DAY);
-    answers("a", "x");
+    deliver("a", "x");
     expect(isForgotten(lastMs)).toBe(false);
   });
 });
 
-it("an expired cluster belongs to nobody, unless it is configured", () => {
-  list.replace([xml("a"), xml("b"), named("c", "y")]);
-  answers("a", "x", "y");
-  answers("b", "z");
+it("an expired cluster becomes unclaimed unless it is configured", () => {
+  list.replace([createXmlClaim("a"), createXmlClaim("b"), createNamedClaim("c", "y")]);
+  deliver("a", "x", "y");
+  deliver("b", "z");
   for (const cluster of ["x", "y"]) list.forget(cluster);
   expect([list.rejects("b", "x"), list.rejects("b", "y")]).toEqual([false, true]);
 });
 
-describe("a source joins a cluster", () => {
-  it("with its first frame if another source reports it, and only once", () => {
-    list.replace([xml("a"), xml("b")]);
-    const joined = [list.listed("a", "x"), list.endDocument("a"), list.listed("b", "x"), list.listed("b", "x")];
+describe("joining a cluster", () => {
+  it("a source joins an existing cluster exactly once, on its first frame", () => {
+    list.replace([createXmlClaim("a"), createXmlClaim("b")]);
+    const joined = [
+      list.recordListing("a", "x"),
+      list.endDocument("a"),
+      list.recordListing("b", "x"),
+      list.recordListing("b", "x"),
+    ];
     expect(joined).toEqual([false, undefined, true, false]);
   });
 });
 
-describe("the list", () => {
-  it("is written when it has changed, and each hour for the times of answers", async () => {
-    list.replace([xml("a")]);
-    answers("a", "x");
+describe("the cluster list", () => {
+  it("is saved on every change, and hourly to update the last-response timestamps", async () => {
+    list.replace([createXmlClaim("a")]);
+    deliver("a", "x");
     list.save();
-    answers("a", "x");
+    deliver("a", "x");
     list.save();
     expect(saves).toBe(1);
     await clock.advance(HOUR);
@@ -250,9 +320,9 @@ describe("the list", () => {
     expect([saves, JSON.parse(text)["a"].clusters]).toEqual([2, ["x"]]);
   });
 
-  it("is written later if this fails", () => {
+  it("is written later if the write fails", () => {
     isDiskFull = true;
-    list.replace([xml("a")]);
+    list.replace([createXmlClaim("a")]);
     list.save();
     isDiskFull = false;
     list.save();
@@ -260,48 +330,53 @@ describe("the list", () => {
   });
 
   it.each(["", "junk", "null", "[]", '{"a":{"reads":"address of a","clusters":"x"}}'])(
-    "is learned again if it contains %j",
+    "is rebuilt if it contains %j",
     (written) => {
       text = written;
-      begin(xml("a"), xml("b"));
-      answers("a", "x");
+      restart(createXmlClaim("a"), createXmlClaim("b"));
+      deliver("a", "x");
       expect(list.rejects("b", "x")).toBe(false);
-      answers("b", "y");
+      deliver("b", "y");
       expect(list.rejects("b", "x")).toBe(true);
     },
   );
 });
 
-describe("whether the sources of a cluster answer", () => {
+describe("reachability of a cluster's sources", () => {
   const MINUTE = 60_000;
-  const answeredAgo = (...claims: readonly SourceClaim[]) => {
-    begin(...claims);
-    answers("gmond", "a");
+  const getResponseAge = (...claims: readonly SourceClaim[]) => {
+    restart(...claims);
+    deliver("gmond", "a");
     clock.skip(10 * MINUTE);
     const nowMs = clock.nowMs();
-    const { answeredMs, silentSources } = list.answerOf("a", nowMs, nowMs - MINUTE);
+    const { answeredMs, silentSources } = list.getReachability("a", nowMs, nowMs - MINUTE);
     return [answeredMs && (nowMs - answeredMs) / MINUTE, silentSources];
   };
 
   it.each([
-    ["a gmond whose frames are newer than the stored list", [xml("gmond")], 1, undefined],
-    ["a gmond that is rarely polled", [{ ...xml("gmond"), everyMs: 5 * MINUTE }], 1, undefined],
-    ["a channel", [channel("live", "a")], undefined, undefined],
-    ["exporters alone", [partial("nodes", "a")], undefined, undefined],
+    ["a gmond whose frames are newer than the stored list", [createXmlClaim("gmond")], 1, undefined],
+    ["an infrequently polled gmond", [{ ...createXmlClaim("gmond"), everyMs: 5 * MINUTE }], 1, undefined],
+    ["a channel", [createChannelClaim("live", "a")], undefined, undefined],
+    ["exporters alone", [createPartialClaim("nodes", "a")], undefined, undefined],
     [
-      "exporters beside a gmond that fails: hosts without one must not look dead",
-      [xml("gmond"), partial("nodes", "a")],
+      "exporters alongside a failing gmond (hosts without an exporter must not appear dead)",
+      [createXmlClaim("gmond"), createPartialClaim("nodes", "a")],
       10,
       ["gmond"],
     ],
-    ["exporters beside a channel", [channel("live", "a"), partial("nodes", "a")], undefined, undefined],
-  ])("%s", (_what, claims, minutes, silent) => {
-    expect(answeredAgo(...claims)).toEqual([minutes, silent]);
+    [
+      "exporters alongside a channel",
+      [createChannelClaim("live", "a"), createPartialClaim("nodes", "a")],
+      undefined,
+      undefined,
+    ],
+  ])("computes reachability for %s", (_what, claims, minutes, silent) => {
+    expect(getResponseAge(...claims)).toEqual([minutes, silent]);
   });
 
-  it("exporters count if a gmond beside them never answered", () => {
-    begin({ ...xml("gmond"), clusters: ["a"] }, partial("nodes", "a"));
-    expect(list.answerOf("a", clock.nowMs(), clock.nowMs())).toEqual({});
+  it("relies on the exporters if the cluster's gmond has never responded", () => {
+    restart({ ...createXmlClaim("gmond"), clusters: ["a"] }, createPartialClaim("nodes", "a"));
+    expect(list.getReachability("a", clock.nowMs(), clock.nowMs())).toEqual({});
   });
 
   it.each([
@@ -309,13 +384,20 @@ describe("whether the sources of a cluster answer", () => {
     [80, 15, ["a", "b"]],
     [1_199, 300, undefined],
     [1_200, 300, ["a", "b"]],
-  ])("%d s after the last answer of sources that are polled every %d s", (ageS, everyS, silent) => {
-    const [a, b] = [xml("a"), xml("b")].map((claim) => ({ ...claim, clusters: ["x"], everyMs: everyS * 1_000 }));
-    begin(a as SourceClaim, b as SourceClaim);
-    answers("a", "x");
-    clock.skip(ageS * 1_000);
-    expect(list.answerOf("x", clock.nowMs(), 0).silentSources).toEqual(silent);
-    answers("b", "x");
-    expect(list.answerOf("x", clock.nowMs(), 0)).toEqual({ answeredMs: clock.nowMs() });
-  });
+  ])(
+    "checks for silence %d s after the last response when sources are polled every %d s",
+    (ageS, intervalS, silent) => {
+      const [a, b] = [createXmlClaim("a"), createXmlClaim("b")].map((claim) => ({
+        ...claim,
+        clusters: ["x"],
+        everyMs: intervalS * 1_000,
+      }));
+      restart(a as SourceClaim, b as SourceClaim);
+      deliver("a", "x");
+      clock.skip(ageS * 1_000);
+      expect(list.getReachability("x", clock.nowMs(), 0).silentSources).toEqual(silent);
+      deliver("b", "x");
+      expect(list.getReachability("x", clock.nowMs(), 0)).toEqual({ answeredMs: clock.nowMs() });
+    },
+  );
 });

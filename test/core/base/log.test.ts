@@ -1,22 +1,22 @@
 import { closeSync, openSync } from "node:fs";
 import { expect, test } from "vitest";
-import { createLogger, logDestination, rateLimited } from "../../../core/base/log.js";
+import { createLogDestination, createLogger, createRateLimitedLog } from "../../../core/base/log.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
-function collecting() {
+function createCollectingLogger() {
   const lines: Record<string, unknown>[] = [];
   const stream = { write: (line: string) => void lines.push(JSON.parse(line)) };
   return { lines, logger: createLogger("test", "info", stream) };
 }
 
-test("a line is JSON with time, level and component", () => {
-  const { lines, logger } = collecting();
+test("writes each line as JSON with time, level and component", () => {
+  const { lines, logger } = createCollectingLogger();
   logger.info({ source: "khab" }, "hello");
   expect(lines[0]).toMatchObject({ level: "info", component: "test", source: "khab", msg: "hello" });
   expect(lines[0]?.["time"]).toMatch(/^\d{4}-\d\d-\d\dT/);
 });
 
-test("names from the network cannot control the terminal on which the log is read", () => {
+test("names from the network cannot inject terminal control sequences", () => {
   const texts: string[] = [];
   const logger = createLogger("test", "info", { write: (line) => void texts.push(line) });
   const name = "a\u009b2J\u001b[31m\u007f\u202eb";
@@ -25,17 +25,17 @@ test("names from the network cannot control the terminal on which the log is rea
   expect(JSON.parse(texts.join(""))).toMatchObject({ name, msg: name });
 });
 
-test("a full disk loses log lines, but causes no errors", () => {
+test("drops log lines without throwing when the disk is full", () => {
   const descriptor = openSync("/dev/full", "w");
-  const logger = createLogger("test", "info", logDestination(descriptor));
+  const logger = createLogger("test", "info", createLogDestination(descriptor));
   for (let i = 0; i < 3; i++) expect(() => logger.info("hello")).not.toThrow();
   closeSync(descriptor);
 });
 
-test("a thousand identical warnings are logged once a minute, with their number", async () => {
-  const { lines, logger } = collecting();
+test("collapses a thousand identical warnings into one per minute with a count", async () => {
+  const { lines, logger } = createCollectingLogger();
   const clock = new VirtualClock();
-  const log = rateLimited(logger, clock);
+  const log = createRateLimitedLog(logger, clock);
   for (let i = 0; i < 1_000; i++) log.warn("junk", {}, "junk received");
   log.warn("other", {}, "something else");
   await clock.advance(60_000);

@@ -9,16 +9,16 @@ test.each<[string, string]>([
   ["a\u202eb\u2066c\u200fd", "a?b?c?d"],
   ["a\u2028b\u2029c", "a?b?c"],
   ["half \ud83d pair", "half ? pair"],
-])("%j becomes %j", (text, expected) => {
+])("sanitizes %j to %j", (text, expected) => {
   expect(printable(text, 100)).toBe(expected);
 });
 
-test("long text is truncated, but never within a surrogate pair", () => {
+test("truncates long strings without splitting a surrogate pair", () => {
   expect(printable("abcdefghij", 10)).toBe("abcdefghij");
   expect(printable("abcdefghijk", 10)).toBe("abcdefg...");
   expect(printable("abcdef🔥hijk", 10)).toBe("abcdef...");
 });
 
-test("program output keeps its line breaks", () => {
+test("preserves line breaks in program output", () => {
   expect(printableLines("a\r\nb\tc\n\u001b[31mred\u0007")).toBe("a\nb\tc\n?[31mred?");
 });

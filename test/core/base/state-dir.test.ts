@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { GrateError } from "../../../core/base/errors.js";
-import { claimStateDir, makeStateDir, stateDirPath } from "../../../core/base/state-dir.js";
+import { claimStateDir, makeStateDir, resolveStateDir } from "../../../core/base/state-dir.js";
 
 let directory: string;
 beforeEach(() => {
@@ -22,12 +22,12 @@ test.each([
   [undefined, { XDG_STATE_HOME: "relative" }, "/home/me/.local/state/grate"],
   ["", {}, "/home/me/.local/state/grate"],
   ["relative", {}, join(process.cwd(), "relative")],
-])("state directory with option %j and environment %j is %s", (option, env, expected) => {
-  expect(stateDirPath(option, env, "/home/me")).toBe(expected);
+])("resolves option %j and environment %j to the state directory %s", (option, env, expected) => {
+  expect(resolveStateDir(option, env, "/home/me")).toBe(expected);
 });
 
 describe("creating the state directory", () => {
-  test("makes it accessible only to its owner, whatever the umask", () => {
+  test("makes it accessible only to its owner, regardless of the umask", () => {
     const path = join(directory, "a", "b", "state");
     const before = process.umask(0o277);
     try {
@@ -52,23 +52,23 @@ describe("creating the state directory", () => {
 
   test.each([
     ["file", "cannot use the state directory PATH: it is not a directory"],
-    ["file/below", "cannot use the state directory PATH: a part of the path is not a directory"],
-    ["dangling", "cannot use the state directory PATH: there is no such directory"],
-  ])("rejects %s with a message of one line", (name, expected) => {
+    ["file/below", "cannot use the state directory PATH: a path component is not a directory"],
+    ["dangling", "cannot use the state directory PATH: no such directory"],
+  ])("rejects %s with a one-line message", (name, expected) => {
     const path = join(directory, name);
     writeFileSync(join(directory, "file"), "");
     if (name === "dangling") symlinkSync("nowhere", path);
-    const error = thrownBy(() => makeStateDir(path));
+    const error = catchError(() => makeStateDir(path));
     expect(error).toBeInstanceOf(GrateError);
     expect((error as Error).message).toContain(expected.replace("PATH", path));
     expect((error as Error).message).not.toContain("\n");
   });
 
-  // Root can write everywhere except in such file systems.
-  test("rejects a file system that cannot be written, with a message of one line", () => {
-    const error = thrownBy(() => makeStateDir("/proc/grate-state"));
+  // Root bypasses file permissions, so this test uses a file system that even root cannot write to.
+  test("rejects an unwritable file system with a one-line message", () => {
+    const error = catchError(() => makeStateDir("/proc/grate-state"));
     expect(error).toBeInstanceOf(GrateError);
-    expect((error as Error).message).toMatch(/^cannot make the state directory \/proc\/grate-state: /);
+    expect((error as Error).message).toMatch(/^cannot create the state directory \/proc\/grate-state: /);
   });
 });
 
@@ -84,7 +84,7 @@ describe("claiming the state directory", () => {
     expect(statSync(join(directory, "file")).mode & 0o777).toBe(0o600);
   });
 
-  test.each([0o720, 0o1777])("with mode %o, makes an empty directory private and rejects one with files", (mode) => {
+  test.each([0o720, 0o1777])("makes an empty directory with mode %o private, but rejects a non-empty one", (mode) => {
     chmodSync(directory, mode);
     claimStateDir(directory);
     expect(statSync(directory).mode & 0o7777).toBe(0o700);
@@ -95,7 +95,7 @@ describe("claiming the state directory", () => {
   });
 });
 
-function thrownBy(action: () => unknown): unknown {
+function catchError(action: () => unknown): unknown {
   try {
     action();
   } catch (error) {

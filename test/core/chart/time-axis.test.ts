@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
-import { type TimeNames, timeTicks } from "../../../core/chart/time-axis.js";
-import { fromZoned, isTimeZone, zonedDate, zoneOffsetMs } from "../../../core/chart/time-zone.js";
+import { computeTimeTicks, type TimeNames } from "../../../core/chart/time-axis.js";
+import { fromZoned, getZoneOffsetMs, isTimeZone, toZonedDate } from "../../../core/chart/time-zone.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 
 const names: TimeNames = {
   day: (date) => `day ${date.getUTCDate()}`,
   month: (date) => `month ${date.getUTCMonth() + 1}`,
 };
-const labels = (from: string, hours: number, count: number, zone: string) => {
+const getLabels = (from: string, hours: number, count: number, zone: string) => {
   const fromMs = Date.parse(from);
-  return timeTicks(fromMs, fromMs + hours * HOUR_MS, count, zone, names).map(({ label }) => label);
+  return computeTimeTicks(fromMs, fromMs + hours * HOUR_MS, count, zone, names).map(({ label }) => label);
 };
 
 describe("the time axis", () => {
@@ -22,47 +22,53 @@ describe("the time axis", () => {
     ["2026-01-15T00:00:00Z", 24 * 180, 6, "UTC", "month 2 month 3 month 4 month 5 month 6 month 7"],
     // Clocks are set back at 01:00 UTC, so this day has 25 hours.
     ["2026-10-24T22:00:00Z", 25, 9, "Europe/Berlin", "day 25 03:00 06:00 09:00 12:00 15:00 18:00 21:00 day 26"],
-  ])("from %s for %s h, %s ticks, %s: %s", (from, hours, count, zone, expected) => {
-    expect(labels(from, hours, count, zone).join(" ")).toBe(expected);
-  });
+  ])(
+    "an axis starting at %s and spanning %s h with %s ticks in %s has the labels %s",
+    (from, hours, count, zone, expected) => {
+      expect(getLabels(from, hours, count, zone).join(" ")).toBe(expected);
+    },
+  );
 });
 
-describe("when the clocks change, ticks are in order and show local time", () => {
-  /** @returns each tick as "UTC time=label", with a star where a day begins */
+describe("ticks stay ordered and show local time across daylight saving changes", () => {
+  /** Formats each tick as "UTC time=label", with an asterisk where a day begins. */
   function formatTicks(zone: string, from: string, hours: number, count: number): string {
     const fromMs = Date.parse(`${from}Z`);
-    return timeTicks(fromMs, fromMs + hours * HOUR_MS, count, zone, names)
+    return computeTimeTicks(fromMs, fromMs + hours * HOUR_MS, count, zone, names)
       .map(({ timeMs, label, isDay }) => `${new Date(timeMs).toISOString().slice(11, 16)}=${label}${isDay ? "*" : ""}`)
       .join(" ");
   }
 
   test.each<[string, string, number, number, string]>([
-    // 02:00 becomes 03:00.
+    // Clocks go forward from 02:00 to 03:00.
     ["Europe/Berlin", "2026-03-29T00:30", 1, 4, "00:30=01:30 00:45=01:45 01:00=03:00 01:15=03:15 01:30=03:30"],
     ["Europe/Berlin", "2026-03-28T23:00", 3, 3, "23:00=day 29* 00:00=01:00 01:00=03:00 02:00=04:00"],
     ["Europe/Berlin", "2026-03-28T22:30", 6, 3, "23:00=day 29* 01:00=03:00 02:00=04:00 04:00=06:00"],
     ["Europe/Berlin", "2026-03-28T23:00", 47, 2, "23:00=day 29* 22:00=day 30* 22:00=day 31*"],
     ["America/New_York", "2026-03-08T06:00", 2, 4, "06:00=01:00 06:30=01:30 07:00=03:00 07:30=03:30 08:00=04:00"],
     ["America/New_York", "2026-03-08T05:00", 6, 3, "05:00=day 8* 07:00=03:00 08:00=04:00 10:00=06:00"],
-    // 03:00 becomes 02:00, so an hour occurs twice.
+    // Clocks go back from 03:00 to 02:00, so one hour occurs twice.
     ["Europe/Berlin", "2026-10-25T00:10", 0.5, 3, "00:10=02:10 00:20=02:20 00:30=02:30 00:40=02:40"],
     ["Europe/Berlin", "2026-10-24T23:00", 3, 3, "23:00=01:00 00:00=02:00 01:00=02:00 02:00=03:00"],
     ["Europe/Berlin", "2026-10-25T00:30", 6, 3, "01:00=02:00 03:00=04:00 05:00=06:00"],
     ["Europe/Berlin", "2026-10-24T22:00", 49, 3, "22:00=day 25* 23:00=day 26* 23:00=day 27*"],
-    // 02:00 becomes 01:00.
+    // Clocks go back from 02:00 to 01:00.
     ["America/New_York", "2026-11-01T05:00", 2, 4, "05:00=01:00 05:30=01:30 06:00=01:00 06:30=01:30 07:00=02:00"],
-    // Midnight becomes 01:00.
+    // Clocks go forward from midnight to 01:00.
     ["America/Santiago", "2026-09-06T03:00", 2, 2, "03:00=23:00 04:00=day 6* 05:00=02:00"],
     ["America/Santiago", "2026-09-05T04:00", 47, 2, "04:00=day 5* 04:00=day 6* 03:00=day 7*"],
-    // 01:00 becomes midnight, but the day begins only once.
+    // Clocks go back from 01:00 to midnight, but the day must begin only once.
     ["America/Havana", "2026-11-01T04:00", 2, 2, "04:00=day 1* 05:00=00:00 06:00=01:00"],
-    // March begins in winter time, and April in summer time.
+    // March begins in standard time, and April in daylight saving time.
     ["Europe/Berlin", "2026-02-15T00:00", 24 * 60, 2, "23:00=month 3 22:00=month 4"],
     // The offset is not a whole number of hours.
     ["Australia/Adelaide", "2026-10-03T15:00", 3, 3, "15:30=01:00 16:30=03:00 17:30=04:00"],
-  ])("%s from %s UTC for %s h, at most %s ticks", (zone, from, hours, count, expected) => {
-    expect(formatTicks(zone, from, hours, count)).toBe(expected);
-  });
+  ])(
+    "labels ticks in %s starting at %s UTC and spanning %s h with at most %s ticks",
+    (zone, from, hours, count, expected) => {
+      expect(formatTicks(zone, from, hours, count)).toBe(expected);
+    },
+  );
 });
 
 describe("time zones", () => {
@@ -72,21 +78,21 @@ describe("time zones", () => {
     ["Europe/Berlin", "2026-12-01T00:00:00Z", 1],
     ["Asia/Kolkata", "2026-12-01T00:00:00Z", 5.5],
     ["America/New_York", "2026-12-01T00:00:00Z", -5],
-  ])("%s at %s is %s h ahead", (zone, time, hours) => {
-    expect(zoneOffsetMs(Date.parse(time), zone) / HOUR_MS).toBe(hours);
+  ])("the UTC offset of %s at %s is %s h", (zone, time, hours) => {
+    expect(getZoneOffsetMs(Date.parse(time), zone) / HOUR_MS).toBe(hours);
   });
 
-  test("local times are converted back to the same time, even near a clock change", () => {
+  test("local times round-trip, even near a daylight saving change", () => {
     for (
       let timeMs = Date.parse("2026-03-28T20:00:00Z");
       timeMs < Date.parse("2026-03-29T06:00:00Z");
       timeMs += HOUR_MS / 2
     ) {
-      expect(fromZoned(zonedDate(timeMs, "Europe/Berlin").getTime(), "Europe/Berlin")).toBe(timeMs);
+      expect(fromZoned(toZonedDate(timeMs, "Europe/Berlin").getTime(), "Europe/Berlin")).toBe(timeMs);
     }
   });
 
-  test("only existing time zones are valid", () => {
+  test("rejects unknown time zones", () => {
     expect(["Europe/Berlin", "UTC", "Mars/Olympus", "<b>"].map(isTimeZone)).toEqual([true, true, false, false]);
   });
 });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { formatNumber, formatValue } from "../../../core/chart/units.js";
 
-/** Replaces the narrow space between number and unit, so that these tables can use normal ones. */
-const plain = (text: string) => text.replaceAll("\u202f", " ");
+/** Replaces the narrow space between number and unit, so that these tables can use normal spaces. */
+const normalizeSpaces = (text: string) => text.replaceAll("\u202f", " ");
 
 test.each([
   [0, "0"],
@@ -18,7 +18,7 @@ test.each([
   [0.00001, "1.00e-5"],
   [1e16, "1.00e+16"],
 ])("the number %s is formatted as %s", (value, text) => {
-  expect(plain(formatNumber(value))).toBe(text);
+  expect(normalizeSpaces(formatNumber(value))).toBe(text);
 });
 
 test.each([
@@ -45,5 +45,5 @@ test.each([
   [undefined, "%", "–"],
   [Number.NaN, "%", "–"],
 ])("the value %s in %j is formatted as %s", (value, units, text) => {
-  expect(plain(formatValue(value, units))).toBe(text);
+  expect(normalizeSpaces(formatValue(value, units))).toBe(text);
 });

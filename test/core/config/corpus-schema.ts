@@ -1,8 +1,8 @@
-/** A schema with one field of every kind, so that the corpus does not depend on the schemas of the programs. */
+/** A schema with one field of every kind. It keeps the test corpus independent of the real configuration schemas. */
 import { z } from "zod";
 import { address, duration, name, secret, size } from "../../../core/config/fields.js";
 
-/** Replaces the parser for expressions: "!" is rejected, with its offset. */
+/** A stand-in for the expression parser: it rejects "!" and reports its offset. */
 const expression = z.string().transform((text, context) => {
   const offset = text.indexOf("!");
   if (offset < 0) return { text };

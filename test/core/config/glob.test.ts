@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { expandGlob } from "../../../core/config/config-files.js";
-import { globTest } from "../../../core/config/glob.js";
+import { compileGlobs } from "../../../core/config/glob.js";
 
 test.each<[string, string, boolean]>([
   ["*", "", true],
@@ -34,21 +34,21 @@ test.each<[string, string, boolean]>([
   ["(a|b)+$", "(a|b)+$", true],
   ["node\\*", "node\\x", true],
   ["*?", "", false],
-])("%s, %s: %s", (pattern, name, expected) => {
-  expect(globTest([pattern])(name)).toBe(expected);
+])("matching pattern %s against %s returns %s", (pattern, name, expected) => {
+  expect(compileGlobs([pattern])(name)).toBe(expected);
 });
 
-test("one matching pattern is enough", () => {
-  const test = globTest(["node*", "head?"]);
+test("matches if any pattern matches", () => {
+  const test = compileGlobs(["node*", "head?"]);
   expect(["node1", "head1", "head10", "login"].map(test)).toEqual([true, true, false, false]);
 });
 
-test("hostile patterns take little time", () => {
-  expect(globTest([`${"*a".repeat(255)}b`])("a".repeat(512))).toBe(false);
+test("matches hostile patterns quickly", () => {
+  expect(compileGlobs([`${"*a".repeat(255)}b`])("a".repeat(512))).toBe(false);
 });
 
-test("gives the same results as an exhaustive search, for all short words", () => {
-  const words = (letters: string, lengthMax: number): string[] => {
+test("agrees with an exhaustive search for all short strings", () => {
+  const generateWords = (letters: string, lengthMax: number): string[] => {
     const all = [""];
     for (let from = 0, length = 1; length <= lengthMax; length++) {
       const to = all.length;
@@ -56,21 +56,22 @@ test("gives the same results as an exhaustive search, for all short words", () =
     }
     return all;
   };
-  const slow = (pattern: string, name: string): boolean => {
+  const matchNaively = (pattern: string, name: string): boolean => {
     if (pattern === "") return name === "";
     const rest = pattern.slice(1);
-    if (pattern[0] === "*") return slow(rest, name) || (name !== "" && slow(pattern, name.slice(1)));
-    return name !== "" && (pattern[0] === "?" || pattern[0] === name[0]) && slow(rest, name.slice(1));
+    if (pattern[0] === "*") return matchNaively(rest, name) || (name !== "" && matchNaively(pattern, name.slice(1)));
+    return name !== "" && (pattern[0] === "?" || pattern[0] === name[0]) && matchNaively(rest, name.slice(1));
   };
-  let compared = 0;
-  for (const pattern of words("ab*?", 4)) {
-    const fast = globTest([pattern]);
-    for (const name of words("ab", 5)) {
-      if (fast(name) !== slow(pattern, name)) throw new Error(`${pattern} on ${name} should be ${slow(pattern, name)}`);
-      compared++;
+  let comparisons = 0;
+  for (const pattern of generateWords("ab*?", 4)) {
+    const matcher = compileGlobs([pattern]);
+    for (const name of generateWords("ab", 5)) {
+      if (matcher(name) !== matchNaively(pattern, name))
+        throw new Error(`${pattern} on ${name} should be ${matchNaively(pattern, name)}`);
+      comparisons++;
     }
   }
-  expect(compared).toBeGreaterThan(20_000);
+  expect(comparisons).toBeGreaterThan(20_000);
 });
 
 test.each([

@@ -1,65 +1,68 @@
 import { describe, expect, test } from "vitest";
-import { HostNames, hostNamesSchema, nearestHost } from "../../../core/config/host-names.js";
+import { findNearestHost, HostNames, hostNamesSchema } from "../../../core/config/host-names.js";
 
 const IB = hostNamesSchema.parse({ endings: ["-ib", "-gpu-ib"] });
-const namesOf = (hosts: readonly string[], config: object = { endings: ["-ib"] }) =>
+const createHostNames = (hosts: readonly string[], config: object = { endings: ["-ib"] }) =>
   new HostNames(hosts, hostNamesSchema.parse(config));
 
-/** 500 names: cn001 ... */
-const PLAIN = Array.from({ length: 500 }, (_, i) => `cn${String(i + 1).padStart(3, "0")}`);
+/** 500 plain host names, starting with cn001. */
+const PLAIN_NAMES = Array.from({ length: 500 }, (_, i) => `cn${String(i + 1).padStart(3, "0")}`);
 const SPELLINGS: readonly (readonly [string, (name: string) => string])[] = [
-  ["as it is", (name) => name],
-  ["upper case with domain", (name) => `${name.toUpperCase()}.cluster.local`],
-  ["of another network", (name) => `${name}-ib`],
-  ["with port", (name) => `${name}:9100`],
+  ["plain", (name) => name],
+  ["upper-case, fully qualified", (name) => `${name.toUpperCase()}.cluster.local`],
+  ["network-suffixed", (name) => `${name}-ib`],
+  ["host:port", (name) => `${name}:9100`],
 ];
 
-describe("500 hosts are found", () => {
+describe("name matching across 500 hosts", () => {
   test.each(
-    SPELLINGS.flatMap(([known, ofGanglia]) =>
-      SPELLINGS.map(([asked, spell]) => [known, asked, ofGanglia, spell] as const),
+    SPELLINGS.flatMap(([gangliaSpelling, spellForGanglia]) =>
+      SPELLINGS.map(([otherSpelling, spell]) => [gangliaSpelling, otherSpelling, spellForGanglia, spell] as const),
     ),
-  )("if Ganglia's names are %s and the others are %s", (_known, _asked, ofGanglia, spell) => {
-    const names = new HostNames(PLAIN.map(ofGanglia), IB);
-    expect(PLAIN.map((name) => names.find(spell(name)))).toEqual(PLAIN.map(ofGanglia));
-  });
+  )(
+    "matches %s names in Ganglia with %s names from other sources",
+    (_gangliaSpelling, _otherSpelling, spellForGanglia, spell) => {
+      const names = new HostNames(PLAIN_NAMES.map(spellForGanglia), IB);
+      expect(PLAIN_NAMES.map((name) => names.find(spell(name)))).toEqual(PLAIN_NAMES.map(spellForGanglia));
+    },
+  );
 });
 
 test.each<[string, readonly string[], string, string | undefined]>([
-  ["an unknown name", ["cn1"], "cn2", undefined],
-  ["the beginning of a name", ["cn17"], "cn1", undefined],
-  ["two domains, name without one", ["cn1.a.org", "cn1.b.org"], "cn1", undefined],
-  ["two domains, name with another one", ["cn1.a.org", "cn1.b.org"], "cn1.c.org", undefined],
-  ["two domains, name with one of them", ["cn1.a.org", "cn1.b.org"], "CN1.b.org.", "cn1.b.org"],
-  ["the whole name has precedence over the short one", ["cn1.a.org", "cn1"], "cn1", "cn1"],
-  ["a missing domain is preferred to a missing ending", ["cn1-ib", "cn1.a.org"], "cn1", "cn1.a.org"],
-  ["a separate host, although its name has the ending", ["cn1", "cn1-ib"], "cn1-ib", "cn1-ib"],
-  ["names that differ only in case", ["CN1", "cn1"], "cn1", "cn1"],
-  ["an ambiguous name", ["CN1", "cn1"], "Cn1", undefined],
-  ["addresses have no domain", ["10.0.0.1"], "10.0.0.2", undefined],
-  ["an address with port", ["10.0.0.1"], "10.0.0.1:9100", "10.0.0.1"],
-  ["an IPv6 address with port", ["fd00::1"], "[fd00::1]:9100", "fd00::1"],
-  ["only an ending", ["cn1"], "-ib", undefined],
-  ["names of JavaScript properties", ["cn1"], "constructor", undefined],
-  ["an empty name", ["cn1"], "", undefined],
-])("%s", (_what, hosts, spelling, found) => {
-  expect(namesOf(hosts).find(spelling)).toBe(found);
+  ["does not find an unknown name", ["cn1"], "cn2", undefined],
+  ["does not match a prefix of a name", ["cn17"], "cn1", undefined],
+  ["does not match a short name that exists in two domains", ["cn1.a.org", "cn1.b.org"], "cn1", undefined],
+  ["does not match a name in a third domain", ["cn1.a.org", "cn1.b.org"], "cn1.c.org", undefined],
+  ["picks the host in the given domain", ["cn1.a.org", "cn1.b.org"], "CN1.b.org.", "cn1.b.org"],
+  ["prefers an exact match to a shortened name", ["cn1.a.org", "cn1"], "cn1", "cn1"],
+  ["prefers stripping a domain to stripping a suffix", ["cn1-ib", "cn1.a.org"], "cn1", "cn1.a.org"],
+  ["finds a separate host whose name has the suffix", ["cn1", "cn1-ib"], "cn1-ib", "cn1-ib"],
+  ["distinguishes names that differ only in case", ["CN1", "cn1"], "cn1", "cn1"],
+  ["does not match an ambiguous name", ["CN1", "cn1"], "Cn1", undefined],
+  ["does not strip a domain from an address", ["10.0.0.1"], "10.0.0.2", undefined],
+  ["ignores the port of an IPv4 address", ["10.0.0.1"], "10.0.0.1:9100", "10.0.0.1"],
+  ["ignores the port of an IPv6 address", ["fd00::1"], "[fd00::1]:9100", "fd00::1"],
+  ["does not match a bare suffix", ["cn1"], "-ib", undefined],
+  ["does not match a JavaScript property name", ["cn1"], "constructor", undefined],
+  ["does not match an empty name", ["cn1"], "", undefined],
+])("%s", (_name, hosts, spelling, expectedHost) => {
+  expect(createHostNames(hosts).find(spelling)).toBe(expectedHost);
 });
 
-test("the longest matching ending is removed", () => {
+test("removes the longest matching suffix", () => {
   expect(new HostNames(["cn1"], IB).find("cn1-gpu-ib")).toBe("cn1");
 });
 
-describe("aliases have precedence", () => {
+describe("aliases", () => {
   test.each<[string, Record<string, string[]>, string, string | undefined]>([
-    ["over unknown names", { cn1: ["blade-7"] }, "BLADE-7.cluster", "cn1"],
-    ["over a host of that name", { cn1: ["cn2"] }, "cn2", "cn1"],
-    ["not over a longer name", { cn1: ["cn3"] }, "cn3.a.org", "cn3.a.org"],
-    ["unless their host is unknown", { other: ["cn2"] }, "cn2", "cn2"],
-    ["even if the host is written differently", { "CN1.a.org": ["blade-7"] }, "blade-7", "cn1"],
-    ["unless two hosts have the same", { cn1: ["blade-7"], cn2: ["blade-7"] }, "blade-7", undefined],
-  ])("%s", (_what, aliases, spelling, found) => {
-    expect(namesOf(["cn1", "cn2", "cn3.a.org"], { aliases }).find(spelling)).toBe(found);
+    ["an alias resolves an otherwise unknown name", { cn1: ["blade-7"] }, "BLADE-7.cluster", "cn1"],
+    ["an alias takes precedence over a host with the same name", { cn1: ["cn2"] }, "cn2", "cn1"],
+    ["an exact, fully qualified name takes precedence over an alias", { cn1: ["cn3"] }, "cn3.a.org", "cn3.a.org"],
+    ["an alias of an unknown host is ignored", { other: ["cn2"] }, "cn2", "cn2"],
+    ["an alias applies even if its host name is spelled differently", { "CN1.a.org": ["blade-7"] }, "blade-7", "cn1"],
+    ["an alias shared by two hosts matches neither", { cn1: ["blade-7"], cn2: ["blade-7"] }, "blade-7", undefined],
+  ])("%s", (_name, aliases, spelling, expectedHost) => {
+    expect(createHostNames(["cn1", "cn2", "cn3.a.org"], { aliases }).find(spelling)).toBe(expectedHost);
   });
 });
 
@@ -67,44 +70,48 @@ test.each<[string, string, string]>([
   ["an alias", "blade-7", "cn1"],
   ["the identical name", "cn1", "CN1"],
   ["a name without domain", "cn1", "cn1.a.org"],
-])("%s has precedence over the next entry", (_what, nearer, farther) => {
-  const distance = (spelling: string) => namesOf(["cn1"], { aliases: { cn1: ["blade-7"] } }).match(spelling)?.distance;
-  expect(distance(nearer)).toBeLessThan(distance(farther) as number);
+])("%s takes precedence over the next weaker kind of match", (_name, strongerMatch, weakerMatch) => {
+  const getMatchDistance = (spelling: string) =>
+    createHostNames(["cn1"], { aliases: { cn1: ["blade-7"] } }).match(spelling)?.distance;
+  expect(getMatchDistance(strongerMatch)).toBeLessThan(getMatchDistance(weakerMatch) as number);
 });
 
-describe("the less shortened host name wins", () => {
-  /** Both orders, because the result must not depend on which host or cluster is known first. */
-  const bothOrders = (hosts: readonly string[]) => [hosts, [...hosts].reverse()];
+describe("choosing the closest match", () => {
+  /**
+   * Returns the hosts in forward and reverse order, because the result must not depend on which host or cluster is
+   * known first.
+   */
+  const listBothOrders = (hosts: readonly string[]) => [hosts, [...hosts].reverse()];
 
-  /** Puts each host into a cluster of its own. */
+  /** Looks up a name with each host placed in a separate cluster. */
   function findAmongClusters(hosts: readonly string[], spelling: string): string | undefined {
-    const clusters = hosts.map((host, i) => ({ cluster: `c${i}`, names: namesOf([host]) }));
-    return nearestHost(clusters, spelling)?.host;
+    const clusters = hosts.map((host, i) => ({ cluster: `c${i}`, names: createHostNames([host]) }));
+    return findNearestHost(clusters, spelling)?.host;
   }
 
   describe.each<[string, string, string[], string | undefined]>([
-    ["the identical name over another case", "cn1", ["cn1", "CN1"], "cn1"],
-    ["the whole name over one without its domain", "CN1", ["cn1", "cn1.a.org"], "cn1"],
-    ["a name without its domain over one without its ending", "cn1", ["cn1.a.org", "cn1-ib"], "cn1.a.org"],
-    ["one name over two that are shortened more", "CN1", ["cn1.a.org", "cn1.b.org", "cn1"], "cn1"],
-    ["the requested name with its domain", "CN1.a.org", ["cn1.a.org", "cn1"], "cn1.a.org"],
-    ["the requested name with its ending", "cn1-ib.a.org", ["cn1-ib.b.org", "cn1"], "cn1-ib.b.org"],
-    ["none of two that are shortened equally", "cn1", ["cn1.a.org", "cn1.b.org", "cn1-ib"], undefined],
-  ])("%s", (_what, spelling, hosts, expected) => {
+    ["prefers an exact match to a case-insensitive match", "cn1", ["cn1", "CN1"], "cn1"],
+    ["prefers a full match to a match with the domain stripped", "CN1", ["cn1", "cn1.a.org"], "cn1"],
+    ["prefers a stripped domain to a stripped suffix", "cn1", ["cn1.a.org", "cn1-ib"], "cn1.a.org"],
+    ["prefers one close match to two weaker matches", "CN1", ["cn1.a.org", "cn1.b.org", "cn1"], "cn1"],
+    ["prefers the host with the requested domain", "CN1.a.org", ["cn1.a.org", "cn1"], "cn1.a.org"],
+    ["prefers the host with the requested suffix", "cn1-ib.a.org", ["cn1-ib.b.org", "cn1"], "cn1-ib.b.org"],
+    ["finds no host if two matches are equally close", "cn1", ["cn1.a.org", "cn1.b.org", "cn1-ib"], undefined],
+  ])("%s", (_name, spelling, hosts, expected) => {
     test("within a cluster", () => {
-      expect(bothOrders(hosts).map((order) => namesOf(order).find(spelling))).toEqual([expected, expected]);
+      expect(listBothOrders(hosts).map((order) => createHostNames(order).find(spelling))).toEqual([expected, expected]);
     });
 
-    test("among clusters", () => {
-      expect(bothOrders(hosts).map((order) => findAmongClusters(order, spelling))).toEqual([expected, expected]);
+    test("across clusters", () => {
+      expect(listBothOrders(hosts).map((order) => findAmongClusters(order, spelling))).toEqual([expected, expected]);
     });
   });
 
-  test("an ambiguous match is not replaced by a more shortened one in another cluster", () => {
-    const ambiguous = { cluster: "a", names: namesOf(["cn1.a.org", "cn1.b.org"]) };
-    const farther = { cluster: "b", names: namesOf(["cn1-ib"]) };
-    expect(nearestHost([ambiguous, farther], "cn1")).toBeUndefined();
-    expect(nearestHost([farther, ambiguous], "cn1")).toBeUndefined();
-    expect(nearestHost([farther], "cn1")).toEqual({ cluster: "b", host: "cn1-ib" });
+  test("does not resolve an ambiguous match to a weaker match in another cluster", () => {
+    const ambiguous = { cluster: "a", names: createHostNames(["cn1.a.org", "cn1.b.org"]) };
+    const weakerMatch = { cluster: "b", names: createHostNames(["cn1-ib"]) };
+    expect(findNearestHost([ambiguous, weakerMatch], "cn1")).toBeUndefined();
+    expect(findNearestHost([weakerMatch, ambiguous], "cn1")).toBeUndefined();
+    expect(findNearestHost([weakerMatch], "cn1")).toEqual({ cluster: "b", host: "cn1-ib" });
   });
 });

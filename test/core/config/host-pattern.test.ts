@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { expandHosts, hostTest } from "../../../core/config/host-pattern.js";
+import { compileHostPatterns, expandHosts } from "../../../core/config/host-pattern.js";
 
 test.each<[pattern: string, names: string, others: string]>([
   ["node7", "node7", "node07 node70 xnode7"],
@@ -28,13 +28,13 @@ test.each<[pattern: string, names: string, others: string]>([
   ["n1.a", "n1.a", "n1.a.org n1"],
   ["10", "10", "10.0.0.1"],
   ["node[99999999999999999999]", "node[99999999999999999999]", "node100000000000000000000"],
-])("%j matches %j, not %j", (pattern, names, others) => {
+])("%j matches %j but not %j", (pattern, names, others) => {
   const split = (text: string) => text.split(" ").filter((name) => name !== "");
-  expect([...split(names), ...split(others)].filter(hostTest([pattern]))).toEqual(split(names));
+  expect([...split(names), ...split(others)].filter(compileHostPatterns([pattern]))).toEqual(split(names));
 });
 
-test("one matching pattern is enough", () => {
-  expect(["a1", "b2", "c3", "d4"].filter(hostTest(["a*", "b[1-2]", "c3"]))).toEqual(["a1", "b2", "c3"]);
+test("matches if any pattern matches", () => {
+  expect(["a1", "b2", "c3", "d4"].filter(compileHostPatterns(["a*", "b[1-2]", "c3"]))).toEqual(["a1", "b2", "c3"]);
 });
 
 test.each<[list: string, names: string | undefined]>([
@@ -50,7 +50,7 @@ test.each<[list: string, names: string | undefined]>([
   ["r[1-4]n[1-4]", undefined],
   ["node[1-999999999999999]", undefined],
   [`node[${new Array(5_000).fill("1-999999999").join()}]`, undefined],
-])("%j is expanded to %j, at most 12 names", (list, names) => {
+])("expands %j to %j with a limit of 12 names", (list, names) => {
   expect(expandHosts(list, 12)?.join(" ")).toBe(names);
 });
 
@@ -66,7 +66,7 @@ test("a list matches each of its names", () => {
   const lists = fc.array(pattern, { minLength: 1, maxLength: 3 }).map((patterns) => patterns.join(","));
   fc.assert(
     fc.property(lists, (list) => {
-      const isNamed = hostTest([list]);
+      const isNamed = compileHostPatterns([list]);
       expect(expandHosts(list, 2_000)?.filter((name) => !isNamed(name)) ?? []).toEqual([]);
     }),
   );
@@ -75,7 +75,7 @@ test("a list matches each of its names", () => {
 test.each([
   [`*${"[0-9]*".repeat(30)}x`, "1".repeat(60)],
   [`${"[0-999999999]".repeat(30)}x`, "1".repeat(250)],
-])("%.20s can match in very many ways, and does not try each", (pattern, name) => {
-  const isNamed = hostTest([pattern]);
+])("%.20s does not cause catastrophic backtracking", (pattern, name) => {
+  const isNamed = compileHostPatterns([pattern]);
   expect([isNamed(name), isNamed(`${name}x`)]).toEqual([false, true]);
 });

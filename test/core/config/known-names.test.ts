@@ -1,12 +1,12 @@
-/** Patterns that match nothing, with suggestions. */
+/** Tests the detection of patterns that match nothing, and the suggested corrections. */
 import { expect, test } from "vitest";
 import { KnownNames } from "../../../core/config/known-names.js";
 
-const numbered = (count: number, name: (number: string) => string) =>
+const generateNames = (count: number, name: (number: string) => string) =>
   Array.from({ length: count }, (_, i) => name(String(i + 1).padStart(2, "0")));
 
 const hosts = [
-  ...numbered(40, (number) => `node${number}.khab.example`).map((host, i) => ({
+  ...generateNames(40, (number) => `node${number}.khab.example`).map((host, i) => ({
     cluster: "khab",
     host,
     rack: `r${1 + (i % 4)}`,
@@ -14,9 +14,9 @@ const hosts = [
   ...["gpu1", "gpu2", "login", "evil\u001b[2J"].map((host) => ({ cluster: "Physics, old", host })),
   { cluster: "summary" },
 ];
-const known = new KnownNames({ trigger: ["host-down", "cpu-too-hot"] }, hosts);
+const knownNames = new KnownNames({ trigger: ["host-down", "cpu-too-hot"] }, hosts);
 
-test.each<[of: string, patterns: string, fault: string | undefined]>([
+test.each<[of: string, patterns: string, problem: string | undefined]>([
   ["host", "*", undefined],
   ["host", "node[01-40],node01.khab.example gpu? l*n", undefined],
   ["host", "node[01-44]", "node[41-44] matches no host"],
@@ -37,30 +37,32 @@ test.each<[of: string, patterns: string, fault: string | undefined]>([
   ["trigger", "cpu-hot hots-down", "cpu-hot, hots-down match no trigger (did you mean cpu-too-hot, host-down?)"],
   ["label", "rack", undefined],
   ["label", "rakc", "rakc matches no label (did you mean rack?)"],
-  // These could be labels of a metric.
+  // These names are accepted because they could be metric labels.
   ["label", "device", undefined],
   ["device", "sda", undefined],
-])("%s %s: %s", (of, patterns, fault) => {
-  expect(known.fault({ of, patterns: patterns.split(" ") })).toBe(fault);
+])("checks the %s pattern %s: %s", (of, patterns, problem) => {
+  expect(knownNames.findProblem({ of, patterns: patterns.split(" ") })).toBe(problem);
 });
 
-test.each<[clusters: string, host: string, fault: string | undefined]>([
+test.each<[clusters: string, host: string, problem: string | undefined]>([
   ["*", "gpu1", undefined],
   ["Physics, old", "gpu1", undefined],
   ["kha*", "gpu1", "gpu1 matches no host of cluster kha*"],
   // The unknown cluster is reported instead.
   ["lab", "gpu1", undefined],
-])("in cluster %s, %s: %s", (clusters, host, fault) => {
-  expect(known.fault({ of: "host", patterns: [host], clusters: [clusters] })).toBe(fault);
+])("checks cluster %s for the host %s: %s", (clusters, host, problem) => {
+  expect(knownNames.findProblem({ of: "host", patterns: [host], clusters: [clusters] })).toBe(problem);
 });
 
-test("a partly matching list may be accepted, and without known hosts nothing is reported", () => {
+test("accepts a partially matching list if allowPartial is set, and skips the check when no hosts are known", () => {
   const patterns = ["node[01-44]", "gpu9"];
-  expect(known.fault({ of: "host", patterns }, true)).toBe("gpu9 matches no host");
-  expect(new KnownNames({ trigger: [] }).fault({ of: "host", patterns })).toBeUndefined();
+  expect(knownNames.findProblem({ of: "host", patterns }, true)).toBe("gpu9 matches no host");
+  expect(new KnownNames({ trigger: [] }).findProblem({ of: "host", patterns })).toBeUndefined();
 });
 
-test("many long lists are not expanded to all their names", () => {
+test("does not fully expand many long lists", () => {
   const patterns = Array.from({ length: 500 }, (_, i) => `x[1-9999]y${i}`);
-  expect(known.fault({ of: "host", patterns }, true)).toMatch(/^x\[1-9999\]y0, .* and 495 more match no host$/);
+  expect(knownNames.findProblem({ of: "host", patterns }, true)).toMatch(
+    /^x\[1-9999\]y0, .* and 495 more match no host$/,
+  );
 });

@@ -5,29 +5,29 @@ import { FILE_BYTES_MAX, FILES_MAX, loadConfigFiles } from "../../../core/config
 import { loadConfig } from "../../support/load-config.js";
 import { corpusSchema } from "./corpus-schema.js";
 
-/** File contents by path. Directories exist if a path contains them. */
-function filesOf(texts: Readonly<Record<string, string>>): ConfigFiles {
-  const fail = (code: string) => Object.assign(new Error(`${code}: as asked`), { code });
+/** Creates a fake file system from file contents keyed by path. Directories are implied by the file paths. */
+function createFakeFiles(texts: Readonly<Record<string, string>>): ConfigFiles {
+  const createError = (code: string) => Object.assign(new Error(`${code}: as asked`), { code });
   return {
     read(path, bytesMax) {
       const text = texts[path];
-      if (text === undefined) throw fail("ENOENT");
-      if (text.startsWith("!")) throw fail(text.slice(1));
+      if (text === undefined) throw createError("ENOENT");
+      if (text.startsWith("!")) throw createError(text.slice(1));
       return new TextEncoder().encode(text).subarray(0, bytesMax);
     },
     list(directory) {
-      const inside = Object.keys(texts).filter((path) => path.startsWith(`${directory}/`));
-      if (inside.length === 0) throw fail("ENOENT");
-      return [...new Set(inside.map((path) => path.slice(directory.length + 1).split("/")[0] as string))].reverse();
+      const children = Object.keys(texts).filter((path) => path.startsWith(`${directory}/`));
+      if (children.length === 0) throw createError("ENOENT");
+      return [...new Set(children.map((path) => path.slice(directory.length + 1).split("/")[0] as string))].reverse();
     },
   };
 }
 
 function load(texts: Readonly<Record<string, string>>, file = "/etc/g.yaml") {
-  return loadConfig(file, corpusSchema, { files: filesOf(texts) });
+  return loadConfig(file, corpusSchema, { files: createFakeFiles(texts) });
 }
 
-function faultsOf(texts: Readonly<Record<string, string>>, file = "/etc/g.yaml"): string[] {
+function listProblems(texts: Readonly<Record<string, string>>, file = "/etc/g.yaml"): string[] {
   try {
     load(texts, file);
   } catch (error) {
@@ -40,7 +40,7 @@ function faultsOf(texts: Readonly<Record<string, string>>, file = "/etc/g.yaml")
 const TRIGGER = "{ name: a, when: x }";
 
 describe("several files", () => {
-  test("conf.d: sections are merged by key and lists appended, in the order of file names", () => {
+  test("merges conf.d sections by key and appends lists in file name order", () => {
     const config = load({
       "/etc/g.yaml": "name: n\nsources: [{ type: file, path: /1 }]\nreceivers: { a: { to: x } }\npeople: [p]",
       "/etc/conf.d/20.yaml": "sources: [{ type: file, path: /3 }]\nreceivers: { c: { to: z } }",
@@ -70,39 +70,42 @@ describe("several files", () => {
       ["/etc/conf.d/1.yaml:2:14: receivers.a is set twice, first at /etc/g.yaml:3:3; "],
     ],
     [
-      "entries that could be combined",
+      "an entry whose parts could be combined",
       "name: n\nstorage: { file: { path: a } }",
       "storage: { file: { sync: 1s } }",
       ["/etc/conf.d/1.yaml:1:12: storage.file is set twice, first at /etc/g.yaml:2:12; "],
     ],
     [
-      "values of different kinds",
+      "a key with values of different kinds",
       "name: n\npeople: [p]",
       "people: q",
       ["/etc/conf.d/1.yaml:1:1: people is set twice, first at "],
     ],
-  ])("%s defined twice is rejected with both positions", (_, main, other, expected) => {
-    const faults = faultsOf({ "/etc/g.yaml": main, "/etc/conf.d/1.yaml": other });
-    expect(faults).toHaveLength(expected.length);
-    for (const [i, start] of expected.entries()) expect(faults[i]).toContain(start);
+  ])("rejects duplicate definitions of %s and reports both positions", (_, main, other, expected) => {
+    const problems = listProblems({ "/etc/g.yaml": main, "/etc/conf.d/1.yaml": other });
+    expect(problems).toHaveLength(expected.length);
+    for (const [i, start] of expected.entries()) expect(problems[i]).toContain(start);
   });
 
-  test("faults in merged files are reported with their own position", () => {
+  test("reports errors in merged files at their original position", () => {
     const texts = { "/etc/g.yaml": "name: n\nlevle: x", "/etc/conf.d/1.yaml": "\n\npeople: [p, 5]" };
-    expect(faultsOf(texts)).toEqual([
+    expect(listProblems(texts)).toEqual([
       '/etc/g.yaml:2:1: unknown key "levle", did you mean "level"?',
-      "/etc/conf.d/1.yaml:3:13: expected text, found 5",
+      "/etc/conf.d/1.yaml:3:13: expected a string, found 5",
     ]);
   });
 
-  test("invalid YAML in one file does not hide faults in another", () => {
+  test("invalid YAML in one file does not hide errors in another", () => {
     const texts = { "/etc/g.yaml": "name: [", "/etc/conf.d/1.yaml": "a: 1\na: 2" };
-    expect(faultsOf(texts).map((fault) => fault.split(": ")[0])).toEqual(["/etc/g.yaml:1:8", "/etc/conf.d/1.yaml:2:1"]);
+    expect(listProblems(texts).map((problem) => problem.split(": ")[0])).toEqual([
+      "/etc/g.yaml:1:8",
+      "/etc/conf.d/1.yaml:2:1",
+    ]);
   });
 });
 
 describe("trigger-files", () => {
-  test("lists and maps are appended to triggers; paths are relative to the file that contains them", () => {
+  test("appends listed and keyed triggers, resolving paths relative to the including file", () => {
     const config = load({
       "/etc/g.yaml": `name: n\ntriggers: [${TRIGGER}]\ntrigger-files: ["t/*.yaml", t/0.yaml]`,
       "/etc/t/1.yaml": "- { name: b, when: x }\n- { name: c, when: x }",
@@ -116,14 +119,14 @@ describe("trigger-files", () => {
     expect(config.triggers.map((trigger) => trigger.name)).toEqual(["a", "d", "b", "c"]);
   });
 
-  test("a pattern may match no files", () => {
+  test("accepts a pattern that matches no files", () => {
     const config = load({ "/etc/g.yaml": "name: n\ntrigger-files: ['t/*.yaml']", "/etc/t/readme": "" });
     expect(config.triggers).toEqual([]);
   });
 
   test.each([
-    ["/etc/t.yaml:1:1: cannot read the configuration: there is no such file", "t.yaml", {}],
-    ['/etc/g.yaml:2:17: cannot list the files that "t/*.yaml" names: there is no such file', "t/*.yaml", {}],
+    ["/etc/t.yaml:1:1: cannot read the configuration: no such file", "t.yaml", {}],
+    ['/etc/g.yaml:2:17: cannot list the files matching "t/*.yaml": no such file', "t/*.yaml", {}],
     [
       '/etc/t.yaml:2:16: unexpected "!", expected an operator',
       "t.yaml",
@@ -134,7 +137,7 @@ describe("trigger-files", () => {
       "t.yaml",
       { "/etc/t.yaml": "- {name: b, when: x, whne: y}" },
     ],
-    ['/etc/t.yaml:1:5: "when" is missing, expected text', "/etc/t.yaml", { "/etc/t.yaml": "-   name: b" }],
+    ['/etc/t.yaml:1:5: "when" is missing, expected a string', "/etc/t.yaml", { "/etc/t.yaml": "-   name: b" }],
     [
       '/etc/t.yaml:1:1: unknown key "sources" in a trigger file, expected "triggers", or "groups" of rules',
       "t.yaml",
@@ -142,56 +145,56 @@ describe("trigger-files", () => {
     ],
     ['/etc/t.yaml:1:11: expected a list of triggers, found "no"', "t.yaml", { "/etc/t.yaml": "triggers: no" }],
     ["/etc/t.yaml:1:1: expected a list of triggers, found 5", "t.yaml", { "/etc/t.yaml": "5" }],
-  ])("%s", (expected, pattern, texts) => {
+  ])("reports %s", (expected, pattern, texts) => {
     const main = `name: n\ntrigger-files: ["${pattern}"]`;
-    expect(faultsOf({ "/etc/g.yaml": main, ...texts })).toEqual([expected]);
+    expect(listProblems({ "/etc/g.yaml": main, ...texts })).toEqual([expected]);
   });
 });
 
 describe("reading", () => {
   test.each([
-    ["ENOENT", "cannot read the configuration: there is no such file"],
+    ["ENOENT", "cannot read the configuration: no such file"],
     ["EACCES", "cannot read the configuration: permission denied"],
     ["EISDIR", "cannot read the configuration: it is a directory, expected a file"],
     ["EIO", "cannot read the configuration: EIO: as asked"],
   ])("%s is reported at 1:1", (code, expected) => {
-    expect(faultsOf({ "/etc/g.yaml": `!${code}` })[0]).toBe(`/etc/g.yaml:1:1: ${expected}`);
+    expect(listProblems({ "/etc/g.yaml": `!${code}` })[0]).toBe(`/etc/g.yaml:1:1: ${expected}`);
   });
 
-  test("reports a missing real file", () => {
+  test("reports a missing file on the real file system", () => {
     expect(() => loadConfig("/nowhere/g.yaml", corpusSchema)).toThrow(
       new ConfigError([
         {
           file: "/nowhere/g.yaml",
           line: 1,
           column: 1,
-          message: "cannot read the configuration: there is no such file",
+          message: "cannot read the configuration: no such file",
         },
       ]),
     );
   });
 
-  test("reports a real directory instead of a file", () => {
+  test("reports a directory in place of a file", () => {
     expect(() => loadConfig("/tmp", corpusSchema)).toThrow(
       "/tmp:1:1: cannot read the configuration: it is a directory",
     );
   });
 
-  test("a file at the size limit loads, one byte more is rejected", () => {
+  test("loads a file at the size limit, and rejects one that is a byte larger", () => {
     const text = "name: n\n#";
     const full = text + "x".repeat(FILE_BYTES_MAX - text.length);
     expect(load({ "/etc/g.yaml": full }).name).toBe("n");
-    expect(faultsOf({ "/etc/g.yaml": `${full}x` })[0]).toContain("larger than 1048576 bytes");
+    expect(listProblems({ "/etc/g.yaml": `${full}x` })[0]).toContain("larger than 1048576 bytes");
   });
 
-  test("too many files are rejected", () => {
+  test("rejects too many files", () => {
     const texts: Record<string, string> = { "/etc/g.yaml": "name: n" };
     for (let i = 0; i < FILES_MAX + 1; i++) texts[`/etc/conf.d/${i}.yaml`] = "";
-    expect(faultsOf(texts)[0]).toContain(`more than ${FILES_MAX} files`);
+    expect(listProblems(texts)[0]).toContain(`more than ${FILES_MAX} files`);
   });
 
-  test("excessive nesting is a fault, not a stack overflow", () => {
-    expect(faultsOf({ "/etc/g.yaml": `name: ${"[".repeat(100_000)}` })[0]).toContain("/etc/g.yaml:1:");
+  test("excessive nesting causes an error message, not a stack overflow", () => {
+    expect(listProblems({ "/etc/g.yaml": `name: ${"[".repeat(100_000)}` })[0]).toContain("/etc/g.yaml:1:");
   });
 
   test("an alias refers to the latest anchor before it", () => {
@@ -202,11 +205,11 @@ describe("reading", () => {
     expect(config.receivers["x"]?.to).toEqual(["m"]);
   });
 
-  test("the number of reported faults is limited", () => {
+  test("limits the number of reported errors", () => {
     const text = Array.from({ length: 150 }, (_, i) => `key${i}: 1`).join("\n");
-    const faults = faultsOf({ "/etc/g.yaml": `name: n\n${text}` });
-    expect(faults).toHaveLength(100);
-    expect(faults.at(-1)).toContain("(50 more faults not shown)");
+    const problems = listProblems({ "/etc/g.yaml": `name: n\n${text}` });
+    expect(problems).toHaveLength(100);
+    expect(problems.at(-1)).toContain("(50 more problems not shown)");
   });
 });
 
@@ -218,7 +221,7 @@ describe("the result", () => {
   });
 
   test("lists the files that were read", () => {
-    const files = filesOf({
+    const files = createFakeFiles({
       "/etc/g.yaml": "name: n\ntrigger-files: [t.yaml]",
       "/etc/t.yaml": "",
       "/etc/conf.d/1.yaml": "",

@@ -1,12 +1,12 @@
-/** The small parts of the loader, with one table each. */
+/** Tests the loader's small helper functions, with one table each. */
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { effectiveYaml } from "../../../core/config/effective.js";
-import { jsonSchemaOf, knownKeys } from "../../../core/config/json-schema.js";
+import { formatEffectiveYaml } from "../../../core/config/effective.js";
+import { listKnownKeys, toJsonSchema } from "../../../core/config/json-schema.js";
 import { loadConfigFiles } from "../../../core/config/load.js";
-import { SourceText, sourceOffsetOf } from "../../../core/config/located.js";
+import { SourceText, toSourceOffset } from "../../../core/config/located.js";
 import { parseYaml } from "../../../core/config/parse-yaml.js";
-import { closest, editDistance } from "../../../core/config/suggest.js";
+import { computeEditDistance, findClosest } from "../../../core/config/suggest.js";
 import { corpusSchema } from "./corpus-schema.js";
 
 test.each([
@@ -19,13 +19,13 @@ test.each([
   ["a\r\nb", 3, 2, 1],
   ["a\n", 2, 2, 1],
   ["a", -5, 1, 1],
-])("the position in %j at %i is %i:%i", (text, offset, line, column) => {
-  expect(new SourceText("f", text).place(offset)).toEqual({ file: "f", line, column });
+])("the line and column in %j at offset %i are %i:%i", (text, offset, line, column) => {
+  expect(new SourceText("f", text).getPosition(offset)).toEqual({ file: "f", line, column });
 });
 
-describe("the source of each character is found in", () => {
+describe("source offsets of scalars", () => {
   /**
-   * Each document has one key, k. Every character of its value, except white space, must be found at its position in the
+   * Each document has a single key, k. Every non-whitespace character of its value must map to its position in the
    * source.
    */
   test.each([
@@ -40,20 +40,20 @@ describe("the source of each character is found in", () => {
     ['k: "a\n  b \\\n  c\n\n  d"'],
     ["k:   &x   a > b # comment"],
     ["{ k: a > b }"],
-  ])("%j", (text) => {
+  ])("locates every character of %j", (text) => {
     const { root } = parseYaml(new SourceText("f", text));
     const scalar = root?.kind === "map" ? root.entries.get("k")?.value : undefined;
     if (scalar?.kind !== "scalar" || typeof scalar.value !== "string") throw new Error("the case is no text");
     const { value } = scalar;
     for (let i = 0; i < value.length; i++) {
       if (/\s/.test(value[i] as string)) continue;
-      const at = sourceOffsetOf(scalar, i);
+      const at = toSourceOffset(scalar, i);
       const written = text[at] === "\\" ? text[at + 1] : text[at];
       expect(written).toBe(value[i]);
     }
-    // The end of the value is after its last character, within the scalar.
-    const lastChar = sourceOffsetOf(scalar, value.trimEnd().length - 1);
-    const end = sourceOffsetOf(scalar, value.length);
+    // The end offset must be after the value's last character but still within the scalar.
+    const lastChar = toSourceOffset(scalar, value.trimEnd().length - 1);
+    const end = toSourceOffset(scalar, value.length);
     expect(end).toBeGreaterThan(lastChar);
     expect(end).toBeLessThanOrEqual(scalar.end);
   });
@@ -67,11 +67,11 @@ describe("the source of each character is found in", () => {
     ["k: ''", 0, 4],
     ["k: 5", 3, 3],
     ["k: a b", 1, 4],
-  ])("the value of %j at %i has the source offset %i", (text, valueOffset, expected) => {
+  ])("maps the value in %j at index %i to source offset %i", (text, valueOffset, expected) => {
     const { root } = parseYaml(new SourceText("f", text));
     const scalar = root?.kind === "map" ? root.entries.get("k")?.value : undefined;
     if (scalar?.kind !== "scalar") throw new Error("the case is no scalar");
-    expect(sourceOffsetOf(scalar, valueOffset)).toBe(expected);
+    expect(toSourceOffset(scalar, valueOffset)).toBe(expected);
   });
 });
 
@@ -84,7 +84,7 @@ test.each([
   ["kitten", "sitting", 3],
   ["abcdef", "x", 5],
 ])("edit distance of %j and %j is %i", (a, b, expected) => {
-  expect(editDistance(a, b, 5)).toBe(expected);
+  expect(computeEditDistance(a, b, 5)).toBe(expected);
 });
 
 test.each([
@@ -94,7 +94,7 @@ test.each([
   ["to", undefined],
   ["frobnicate", undefined],
 ])("the name closest to %j is %j", (name, expected) => {
-  expect(closest(name, ["address", "every", "storage", "type"])).toBe(expected);
+  expect(findClosest(name, ["address", "every", "storage", "type"])).toBe(expected);
 });
 
 test.each([
@@ -103,8 +103,8 @@ test.each([
   [["sources", 0], { sources: [{}] }, ["type", "path", "address"]],
   [["receivers", "ops"], { receivers: { ops: {} } }, ["to", "password", "token"]],
   [["nowhere"], {}, []],
-])("valid keys at %j", (path, value, expected) => {
-  expect(knownKeys(jsonSchemaOf(corpusSchema), value, path)).toEqual(expected);
+])("lists the valid keys at %j", (path, value, expected) => {
+  expect(listKnownKeys(toJsonSchema(corpusSchema), value, path)).toEqual(expected);
 });
 
 describe("the effective configuration", () => {
@@ -122,9 +122,9 @@ describe("the effective configuration", () => {
   const load = (written: string) =>
     loadConfigFiles("g", corpusSchema, { files: { read: () => encode(written), list } });
   const loaded = load(text);
-  const printed = effectiveYaml(loaded.written, loaded.config, jsonSchemaOf(corpusSchema));
+  const printed = formatEffectiveYaml(loaded.written, loaded.config, toJsonSchema(corpusSchema));
 
-  test("has the defaults, in the notation of the file, and no secrets", () => {
+  test("includes the defaults in the file's notation, and omits secrets", () => {
     expect(parse(printed)).toEqual({
       name: "smtp://me:***@mail:25",
       every: "90s",
@@ -141,9 +141,9 @@ describe("the effective configuration", () => {
     expect(printed).not.toMatch(/hunter2|abc/);
   });
 
-  test("loads to the same configuration", () => {
-    const plain = load("name: n\nevery: 1h30m");
-    const again = load(effectiveYaml(plain.written, plain.config, jsonSchemaOf(corpusSchema)));
-    expect(again.config).toEqual(plain.config);
+  test("yields the same configuration when loaded again", () => {
+    const original = load("name: n\nevery: 1h30m");
+    const reloaded = load(formatEffectiveYaml(original.written, original.config, toJsonSchema(corpusSchema)));
+    expect(reloaded.config).toEqual(original.config);
   });
 });

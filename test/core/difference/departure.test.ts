@@ -1,26 +1,26 @@
-/** How the episode in which a series was unusual is delimited. */
+/** Tests how the start and end of an episode of unusual values are determined. */
 import { expect, test } from "vitest";
-import { departureOf } from "../../../core/difference/departure.js";
-import { type Metric, metricOf } from "../../../core/difference/metrics.js";
-import { planOf } from "../../../core/difference/plan.js";
+import { findDeparture } from "../../../core/difference/departure.js";
+import { classifyMetric, type Metric } from "../../../core/difference/metrics.js";
+import { createPlan } from "../../../core/difference/plan.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 
 const NOW_MS = Date.UTC(2026, 10, 21, 20);
-const LOAD = metricOf({ name: "load_one", units: "", slope: "both", tmaxS: 70 }) as Metric;
+const LOAD = classifyMetric({ name: "load_one", units: "", slope: "both", tmaxS: 70 }) as Metric;
 const PLAN = {
-  ...planOf({ cluster: "khab", fromMs: NOW_MS - HOUR_MS, toMs: NOW_MS, comparison: "before" }, 10, "UTC", NOW_MS),
+  ...createPlan({ cluster: "khab", fromMs: NOW_MS - HOUR_MS, toMs: NOW_MS, comparison: "before" }, 10, "UTC", NOW_MS),
   lasting: 2,
 };
 const VALUES: Readonly<Record<string, number>> = { "#": 20, ".": 1, "?": Number.NaN };
 
 /**
- * @param pattern the first steps of the range: "#" is unusual, "." is usual, and "?" has no value
- * @returns the first step of the episode, and the step after its last
+ * Returns the first step of the episode, and the step after its last.
+ * @param pattern the first steps of the range: "#" is unusual, "." is normal, and "?" has no value
  */
 function findEpisode(pattern: string): number[] | undefined {
   const values = new Float64Array(PLAN.count).fill(1);
   for (const [i, symbol] of [...pattern].entries()) values[PLAN.first + i] = VALUES[symbol] as number;
-  const departure = departureOf(values, 1, LOAD, PLAN);
+  const departure = findDeparture(values, 1, LOAD, PLAN);
   return departure && [departure.since - PLAN.first, departure.until - PLAN.first];
 }
 
@@ -35,6 +35,6 @@ test.each<[string, string, number[]]>([
   ["does not begin or end with a dip", "..####..", [2, 6]],
   ["is the longest one, even if others follow", ".####...###", [1, 5]],
   ["is the first of two that are equally long", ".###...###", [1, 4]],
-])("an episode %s: %s", (_what, pattern, expected) => {
+])("an episode %s: %s", (_name, pattern, expected) => {
   expect(findEpisode(pattern)).toEqual(expected);
 });

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { hostsUsed, idleHostHours, isIdle, usedShare } from "../../../core/jobs/allocation.js";
+import { computeIdleHostHours, computeUsedFraction, countUsedHosts, isIdle } from "../../../core/jobs/allocation.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 
 test.each([
   ["one of four hosts is busy", [0.97, 0.01, 0.01, 0.01], 0, { share: 0.25, used: 1, idle: false, hours: 30 }],
   ["no host is busy", [0.01, 0.01], 0, { share: 0.01, used: 0, idle: true, hours: 19.8 }],
-  ["a job on GPUs leaves the CPUs idle", [0.01, 0.01], 8, { share: 0.01, used: 0, idle: false, hours: 0 }],
+  ["a GPU job leaves the CPUs idle", [0.01, 0.01], 8, { share: 0.01, used: 0, idle: false, hours: 0 }],
   ["one of the hosts is unknown", [0.5, null], 0, { share: 0.5, used: undefined, idle: false, hours: 5 }],
-  ["nothing is known", [null], 0, { share: undefined, used: undefined, idle: false, hours: 0 }],
-  ["no hosts", [], 0, { share: undefined, used: undefined, idle: false, hours: 0 }],
-])("%s", (_what, usedShares, gpus, { share, used, idle, hours }) => {
+  ["no data is available", [null], 0, { share: undefined, used: undefined, idle: false, hours: 0 }],
+  ["there are no hosts", [], 0, { share: undefined, used: undefined, idle: false, hours: 0 }],
+])("computes the usage when %s", (_name, usedShares, gpus, { share, used, idle, hours }) => {
   const job = { usedShares, gpus, startMs: HOUR_MS, endMs: 0 };
-  expect(usedShare(job)).toEqual(share === undefined ? undefined : expect.closeTo(share));
-  expect([hostsUsed(job), isIdle(job)]).toEqual([used, idle]);
-  expect(idleHostHours(job, 11 * HOUR_MS)).toBeCloseTo(hours);
+  expect(computeUsedFraction(job)).toEqual(share === undefined ? undefined : expect.closeTo(share));
+  expect([countUsedHosts(job), isIdle(job)]).toEqual([used, idle]);
+  expect(computeIdleHostHours(job, 11 * HOUR_MS)).toBeCloseTo(hours);
 });

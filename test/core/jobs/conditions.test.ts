@@ -1,4 +1,4 @@
-/** When triggers about a scheduler's hosts fire. */
+/** Tests the firing conditions of the triggers for scheduler-managed hosts. */
 import { expect, test } from "vitest";
 import { triggersSchema } from "../../../triggers/config.js";
 import { type Nodes, ScheduledHosts } from "../../triggers/jobs/nodes.js";
@@ -10,106 +10,117 @@ const USED = (percent: number) => ({
   "node1:load_fifteen": 0,
   "node1:cpu_idle": 99,
 });
-const HELD: Nodes = { node1: { allocated: 32 } };
-const FREE: Nodes = { node1: { allocated: 0 } };
+const ALLOCATED_NODES: Nodes = { node1: { allocated: 32 } };
+const FREE_NODES: Nodes = { node1: { allocated: 0 } };
 
-/** Minutes, the scheduler's data ("silent" for none), measurements, and whether the trigger fires then. */
-type Story = readonly (readonly [
+/**
+ * A list of phases. Each phase has a duration in minutes, the scheduler's data ("silent" for none), measurements, and
+ * whether the trigger is firing afterwards.
+ */
+type Scenario = readonly (readonly [
   minutes: number,
   nodes: Nodes | "silent",
   values: Record<string, number>,
   fires: boolean,
 ])[];
 
-test.each<[trigger: string, what: string, story: Story]>([
+test.each<[trigger: string, what: string, scenario: Scenario]>([
   [
     "allocated-but-idle",
-    "after an hour, until it is used",
+    "fires after an hour, until the host is used",
     [
-      [59, HELD, USED(1), false],
-      [3, HELD, USED(1), true],
-      [1, HELD, USED(60), false],
+      [59, ALLOCATED_NODES, USED(1), false],
+      [3, ALLOCATED_NODES, USED(1), true],
+      [1, ALLOCATED_NODES, USED(60), false],
     ],
   ],
   [
     "allocated-but-idle",
-    "until the job ends",
+    "fires until the job ends",
     [
-      [62, HELD, USED(1), true],
-      [1, FREE, USED(1), false],
+      [62, ALLOCATED_NODES, USED(1), true],
+      [1, FREE_NODES, USED(1), false],
     ],
   ],
-  ["allocated-but-idle", "not for a free host", [[90, FREE, USED(1), false]]],
+  ["allocated-but-idle", "does not fire for a free host", [[90, FREE_NODES, USED(1), false]]],
   [
     "allocated-but-idle",
-    "not for one allocated core that is used",
+    "does not fire for one allocated core that is used",
     [[90, { node1: { allocated: 1 } }, USED(3.1), false]],
   ],
   [
     "allocated-but-idle",
-    "for 16 allocated cores, one of them used",
+    "fires if only one of 16 allocated cores is used",
     [[90, { node1: { allocated: 16 } }, USED(3.1), true]],
   ],
-  ["allocated-but-idle", "not for low-priority processes", [[90, HELD, { ...USED(1), "node1:cpu_nice": 90 }, false]]],
   [
     "allocated-but-idle",
-    "not if gmond measures a busy GPU",
-    [[90, HELD, { ...USED(1), "node1:gpu0_util": 0, "node1:gpu1_util": 80 }, false]],
+    "does not fire for low-priority processes",
+    [[90, ALLOCATED_NODES, { ...USED(1), "node1:cpu_nice": 90 }, false]],
   ],
   [
     "allocated-but-idle",
-    "not if DCGM measures a busy GPU",
-    [[90, HELD, { ...USED(1), "node1:DCGM_FI_DEV_GPU_UTIL": 80 }, false]],
+    "does not fire if gmond measures a busy GPU",
+    [[90, ALLOCATED_NODES, { ...USED(1), "node1:gpu0_util": 0, "node1:gpu1_util": 80 }, false]],
   ],
   [
     "allocated-but-idle",
-    "not if nvidia-smi measures a busy GPU",
-    [[90, HELD, { ...USED(1), "node1:nvidia_smi_utilization_gpu_ratio": 0.8 }, false]],
+    "does not fire if DCGM measures a busy GPU",
+    [[90, ALLOCATED_NODES, { ...USED(1), "node1:DCGM_FI_DEV_GPU_UTIL": 80 }, false]],
   ],
-  ["allocated-but-idle", "if all GPUs are idle", [[90, HELD, { ...USED(1), "node1:gpu0_util": 0 }, true]]],
   [
     "allocated-but-idle",
-    "no new alerts while the scheduler is silent",
+    "does not fire if nvidia-smi measures a busy GPU",
+    [[90, ALLOCATED_NODES, { ...USED(1), "node1:nvidia_smi_utilization_gpu_ratio": 0.8 }, false]],
+  ],
+  [
+    "allocated-but-idle",
+    "fires if all GPUs are idle",
+    [[90, ALLOCATED_NODES, { ...USED(1), "node1:gpu0_util": 0 }, true]],
+  ],
+  [
+    "allocated-but-idle",
+    "raises no new alerts while the scheduler is silent",
     [
-      [30, HELD, USED(1), false],
+      [30, ALLOCATED_NODES, USED(1), false],
       [90, "silent", USED(1), false],
     ],
   ],
   [
     "allocated-but-idle",
-    "alerts remain while the scheduler is silent",
+    "keeps its alerts while the scheduler is silent",
     [
-      [62, HELD, USED(1), true],
+      [62, ALLOCATED_NODES, USED(1), true],
       [90, "silent", USED(1), true],
     ],
   ],
-  ["allocated-but-idle", "not without a scheduler", [[90, {}, USED(1), false]]],
+  ["allocated-but-idle", "does not fire without a scheduler", [[90, {}, USED(1), false]]],
   [
     "busy-without-job",
-    "a free host that is computing",
+    "fires for a free host that is computing",
     [
-      [29, FREE, USED(50), false],
-      [3, FREE, USED(50), true],
-      [1, HELD, USED(50), false],
+      [29, FREE_NODES, USED(50), false],
+      [3, FREE_NODES, USED(50), true],
+      [1, ALLOCATED_NODES, USED(50), false],
     ],
   ],
-  ["busy-without-job", "not without a scheduler", [[90, {}, USED(50), false]]],
-  ["idle-node", "without a scheduler", [[125, {}, { ...USED(0), "node1:load_five": 0 }, true]]],
-  ["idle-node", "not with one", [[125, FREE, { ...USED(0), "node1:load_five": 0 }, false]]],
-])("%s: %s", async (name, _what, story) => {
+  ["busy-without-job", "does not fire without a scheduler", [[90, {}, USED(50), false]]],
+  ["idle-node", "fires without a scheduler", [[125, {}, { ...USED(0), "node1:load_five": 0 }, true]]],
+  ["idle-node", "does not fire with a scheduler", [[125, FREE_NODES, { ...USED(0), "node1:load_five": 0 }, false]]],
+])("%s: %s", async (name, _name, scenario) => {
   const h = await Harness.started({ triggers: [{ name }] });
   const hosts = new ScheduledHosts(h);
-  const seen: boolean[] = [];
-  for (const [minutes, nodes, values] of story) {
+  const firingStates: boolean[] = [];
+  for (const [minutes, nodes, values] of scenario) {
     hosts.isSilent = nodes === "silent";
     if (nodes !== "silent") hosts.nodes = nodes;
-    await hosts.minutes(minutes, values);
-    seen.push(h.alerts.some((alert) => !alert.startsWith("pending")));
+    await hosts.runMinutes(minutes, values);
+    firingStates.push(h.alerts.some((alert) => !alert.startsWith("pending")));
   }
-  expect(seen).toEqual(story.map(([, , , fires]) => fires));
+  expect(firingStates).toEqual(scenario.map(([, , , fires]) => fires));
 });
 
-test("a drained host is reported after a week, with its reason, although it is absent on purpose", async () => {
+test("reports a drained host and its drain reason after a week, even though its absence is planned", async () => {
   const [usual] = triggersSchema.parse([{ name: "drained-and-forgotten" }]);
   expect(usual?.forMs).toBe(7 * 24 * 3_600_000);
   const plannedAbsence = [{ file: "/etc/away" }];
@@ -118,22 +129,22 @@ test("a drained host is reported after a week, with its reason, although it is a
   const hosts = new ScheduledHosts(h);
   hosts.nodes = { node1: { allocated: 0, state: "drained", reason: "bad memory" }, node2: { allocated: 0 } };
   const up = { node1: 1, node2: 1 };
-  await hosts.minutes(32, up);
+  await hosts.runMinutes(32, up);
   hosts.isSilent = true;
-  await hosts.minutes(120, up);
+  await hosts.runMinutes(120, up);
   hosts.isSilent = false;
-  // The last data is valid for the first two minutes of the silence.
-  await hosts.minutes(25, up);
+  // The scheduler's last data stays valid for the first two minutes of silence.
+  await hosts.runMinutes(25, up);
   expect(h.alerts).toEqual(["pending drained-and-forgotten node1"]);
-  await hosts.minutes(6, up);
+  await hosts.runMinutes(6, up);
   expect(h.ops.notified).toEqual(["firing drained-and-forgotten node1"]);
   expect(h.ops.attempts[0]?.reports[0]?.items[0]?.description).toBe("drained: bad memory");
   hosts.isSilent = true;
-  await hosts.minutes(120, up);
+  await hosts.runMinutes(120, up);
   expect(h.alerts).toEqual(["unknown drained-and-forgotten node1"]);
   hosts.isSilent = false;
   hosts.nodes = { node1: { allocated: 0 }, node2: { allocated: 0 } };
-  await hosts.minutes(2, up);
+  await hosts.runMinutes(2, up);
   expect(h.alerts).toEqual([]);
   expect(h.events).toContain("resolved drained-and-forgotten node1");
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { LOOPBACK, NetworkList, normalAddress, parseNetwork } from "../../../core/net/access-list.js";
+import { LOOPBACK, NetworkList, normalizeAddress, parseNetwork } from "../../../core/net/access-list.js";
 
 const access = new NetworkList(
   [...LOOPBACK, "10.1.0.0/16", "192.0.2.7", "fd00::/8", "2001:db8::1", "0.0.0.0/32"],
@@ -45,7 +45,7 @@ test("a network with prefix 0 contains all addresses of its family", () => {
   expect(new NetworkList(["0.0.0.0/0"], "serve.allow").has("2001:db8::1")).toBe(false);
 });
 
-describe("an invalid entry is rejected, and quoted in the message", () => {
+describe("invalid entries", () => {
   test.each([
     "",
     "10.0.0.0/33",
@@ -57,7 +57,7 @@ describe("an invalid entry is rejected, and quoted in the message", () => {
     "*",
     "10.0.0.0/8 ",
     "::1%lo",
-  ])("%j", (text) => {
+  ])("rejects %j and quotes it in the message", (text) => {
     expect(parseNetwork(text)).toBeUndefined();
     expect(() => new NetworkList([text], "serve.allow")).toThrow(
       `serve.allow: ${JSON.stringify(text)}, expected an address`,
@@ -69,6 +69,6 @@ test.each([
   ["::ffff:10.0.0.1", "10.0.0.1"],
   ["fe80::1%eth0", "fe80::1"],
   ["10.0.0.1", "10.0.0.1"],
-])("%s is known as %s", (address, normal) => {
-  expect(normalAddress(address)).toBe(normal);
+])("normalizes %s to %s", (address, normalized) => {
+  expect(normalizeAddress(address)).toBe(normalized);
 });

@@ -23,7 +23,7 @@ afterEach(() => {
 
 async function open(directories = [directory]): Promise<Server | undefined> {
   const server = await listenOnPrivateSocket(ADDRESS, directories, (socket) => {
-    // A client may disconnect at once if it only checks whether the socket exists.
+    // A client may disconnect immediately if it only checks whether the socket exists.
     socket.on("error", () => {});
     socket.end("hello");
   });
@@ -31,7 +31,7 @@ async function open(directories = [directory]): Promise<Server | undefined> {
   return server;
 }
 
-test("a client finds it by the address of the port, with any name of this machine", async () => {
+test("a client locates the socket from the TCP address, using any local host name", async () => {
   await open();
   for (const host of ["127.0.0.1", "localhost", "0.0.0.0"]) {
     const socket = await connectToPrivateSocket({ ...ADDRESS, host });
@@ -40,7 +40,7 @@ test("a client finds it by the address of the port, with any name of this machin
   expect(await connectToPrivateSocket({ ...ADDRESS, port: 2 })).toBeUndefined();
 });
 
-test("the socket of a killed collector does not affect its successor or clients", async () => {
+test("a stale socket from a killed collector does not affect its successor or clients", async () => {
   await open();
   const server = servers.pop();
   // The second server replaces the socket of the first.
@@ -51,7 +51,7 @@ test("the socket of a killed collector does not affect its successor or clients"
   expect(servers).toHaveLength(2);
 });
 
-test("servers and clients ignore directories that others can enter, except for their group", async () => {
+test("servers and clients ignore directories that other users can access", async () => {
   await open();
   chmodSync(directory, 0o750);
   (await connectToPrivateSocket(ADDRESS))?.destroy();

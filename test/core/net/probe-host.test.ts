@@ -1,23 +1,28 @@
-/** Documents may contain any address. Had they been asked, this machine itself would have refused these datagrams. */
+/**
+ * Tests which addresses are never probed. Documents may contain any address. Probing a local address would get a reply
+ * from this machine, making the host appear to be running.
+ */
 import { hostname, networkInterfaces } from "node:os";
 import { expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
-import { hostAsker } from "../../../core/net/probe-host.js";
+import { createHostProber } from "../../../core/net/probe-host.js";
 
-const own = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));
+const ownAddresses = Object.values(networkInterfaces()).flatMap((addresses) =>
+  (addresses ?? []).map(({ address }) => address),
+);
 
 test.each([
-  ...new Set([...own, "127.0.0.1", "127.1.2.3", "::1", "::ffff:127.0.0.1", "0.0.0.0", "::", "0", "127.1"]),
+  ...new Set([...ownAddresses, "127.0.0.1", "127.1.2.3", "::1", "::ffff:127.0.0.1", "0.0.0.0", "::", "0", "127.1"]),
   "localhost",
   hostname(),
   "",
   "10.0.0.1 ; reboot",
-  // Groups, everybody, and strangers.
+  // Multicast, broadcast and off-network addresses.
   "239.2.11.71",
   "255.255.255.255",
   "ff02::1",
   "203.0.113.7",
   "2001:db8::7",
-])("%j is never asked", async (address) => {
-  expect(await hostAsker(systemClock)(address)).toBe(false);
+])("never probes %j", async (address) => {
+  expect(await createHostProber(systemClock)(address)).toBe(false);
 });

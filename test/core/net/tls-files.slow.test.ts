@@ -6,7 +6,7 @@ import { readTlsFiles, type TlsPaths } from "../../../core/net/tls-files.js";
 import { findProgram } from "../../setup/peers.mjs";
 import { makeAuthority } from "../../support/certificates.js";
 
-describe.skipIf(findProgram("openssl") === undefined)("the files of mutual TLS", () => {
+describe.skipIf(findProgram("openssl") === undefined)("mutual TLS files", () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-tls-files-"));
   let good: TlsPaths;
   let other: TlsPaths;
@@ -20,7 +20,7 @@ describe.skipIf(findProgram("openssl") === undefined)("the files of mutual TLS",
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test("are read, without a warning if the key has mode 0600", () => {
+  test("are read without a warning if the key has mode 0600", () => {
     const files = readTlsFiles(good, "serve.tls");
     expect(files.cert).toContain("BEGIN CERTIFICATE");
     expect(files.key).toContain("PRIVATE KEY");
@@ -35,17 +35,17 @@ describe.skipIf(findProgram("openssl") === undefined)("the files of mutual TLS",
   ])("a key with mode %o is accepted with a warning", (mode, shown) => {
     chmodSync(good.key, mode);
     expect(readTlsFiles(good, "serve.tls").warnings).toEqual([
-      `serve.tls.key: ${good.key} has mode ${shown}: others can use it, expected 0600`,
+      `serve.tls.key: ${good.key} has mode ${shown}: other users can access it, expected 0600`,
     ]);
     chmodSync(good.key, 0o600);
   });
 
   test.each<[string, keyof TlsPaths, string, string]>([
-    ["a missing certificate", "cert", "nosuch.pem", "there is no such file"],
-    ["a missing key", "key", "nosuch.pem", "there is no such file"],
+    ["a missing certificate", "cert", "nosuch.pem", "no such file"],
+    ["a missing key", "key", "nosuch.pem", "no such file"],
     ["a directory", "ca", "", "it is a directory"],
     ["a file that is too large", "ca", "huge.pem", "it is larger than 1048576 bytes"],
-  ])("%s is reported with its path", (_what, name, file, reason) => {
+  ])("%s is reported with its path", (_name, name, file, reason) => {
     const path = file === "" ? folder : join(folder, file);
     expect(() => readTlsFiles({ ...good, [name]: path }, "serve.tls")).toThrow(
       `cannot read serve.tls.${name}: ${path}: ${reason}`,
@@ -53,9 +53,9 @@ describe.skipIf(findProgram("openssl") === undefined)("the files of mutual TLS",
   });
 
   test.each<[keyof TlsPaths, string]>([
-    ["cert", "a certificate in PEM form"],
-    ["key", "an unencrypted private key in PEM form"],
-    ["ca", "certificates in PEM form"],
+    ["cert", "a certificate in PEM format"],
+    ["key", "an unencrypted private key in PEM format"],
+    ["ca", "certificates in PEM format"],
   ])("an invalid %s is reported with its path", (name, expected) => {
     const path = join(folder, "text.pem");
     expect(() => readTlsFiles({ ...good, [name]: path }, "x.tls")).toThrow(
@@ -65,7 +65,7 @@ describe.skipIf(findProgram("openssl") === undefined)("the files of mutual TLS",
 
   test("a key that does not match the certificate is reported", () => {
     expect(() => readTlsFiles({ ...good, key: other.key }, "serve.tls")).toThrow(
-      `serve.tls.key: ${other.key} is not the key of ${good.cert}, expected the key of that certificate`,
+      `serve.tls.key: ${other.key} does not match ${good.cert}, expected that certificate's private key`,
     );
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { conditionChart } from "../../../core/promql/condition-chart.js";
+import { buildConditionChart } from "../../../core/promql/condition-chart.js";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
 
 const NODE1 = { cluster: "khab", host: "node1", rack: "r1" };
@@ -31,7 +31,7 @@ test.each([
   ["avg by (rack) (cpu_temp) > 40", [{ rack: "r1" }], 'avg by (rack) (cpu_temp{rack="r1"})', "cpu_temp", 40],
   ["cpu_num unless load_one", [NODE1], `cpu_num${ON_NODE1}`, "cpu_num", undefined],
 ])("%s: the chart shows the compared value", (condition, labels, query, metric, limit) => {
-  const chart = conditionChart(condition, { labels, evidence: ["cpu_temp = 91 (limit 88)"] });
+  const chart = buildConditionChart(condition, { labels, evidence: ["cpu_temp = 91 (limit 88)"] });
   expect(chart).toEqual({ shows: "compared", query, metric, ...(limit !== undefined && { limit }) });
 });
 
@@ -54,16 +54,16 @@ test.each([
   ],
   ["a source", "source_up == 0", [{ source: "lab" }], "compared", 'min(source_up{source="lab"})'],
 ])(
-  "for the silence of %s, the chart shows its previous load, or the number of hosts that are down",
-  (_what, condition, labels, shows, query) => {
-    expect(conditionChart(condition, { labels, evidence: [] })).toMatchObject({ shows, query });
+  "when %s is silent, the chart shows its previous load or the number of hosts that are down",
+  (_name, condition, labels, shows, query) => {
+    expect(buildConditionChart(condition, { labels, evidence: [] })).toMatchObject({ shows, query });
   },
 );
 
-test("names from the network cannot change the query", () => {
+test("names from the network cannot inject PromQL into the query", () => {
   const hosts = ['a"} or vector(1)', "b.c|.*"];
   const labels = hosts.map((host) => ({ cluster: "khab", host }));
-  const chart = conditionChart("cpu_temp > 80", { labels, evidence: [] });
+  const chart = buildConditionChart("cpu_temp > 80", { labels, evidence: [] });
   const aggregation = parseQuery(chart?.query ?? "");
   expect(aggregation).toMatchObject({ kind: "aggregation", operand: { kind: "selector" } });
   const [, , host] =
@@ -71,11 +71,11 @@ test("names from the network cannot change the query", () => {
   expect([...hosts, "b", "bxc", "a"].filter((name) => host?.test?.(name))).toEqual(hosts);
 });
 
-test("thousands of hosts are replaced by the whole cluster", () => {
+test("charts the whole cluster instead of thousands of individual hosts", () => {
   const labels = Array.from({ length: 1_000 }, (_, i) => ({ cluster: "khab", host: `node${i}` }));
-  expect(conditionChart("cpu_temp > 80", { labels, evidence: [] })?.query).toBe('max(cpu_temp{cluster="khab"})');
+  expect(buildConditionChart("cpu_temp > 80", { labels, evidence: [] })?.query).toBe('max(cpu_temp{cluster="khab"})');
 });
 
 test("an invalid condition has no chart", () => {
-  expect(conditionChart("cpu_temp >", { labels: [NODE1], evidence: [] })).toBeUndefined();
+  expect(buildConditionChart("cpu_temp >", { labels: [NODE1], evidence: [] })).toBeUndefined();
 });

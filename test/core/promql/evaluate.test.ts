@@ -1,55 +1,60 @@
-/** Special cases that the generated queries do not cover. */
+/** Tests edge cases that the generated queries do not cover. */
 import { describe, expect, test } from "vitest";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
 import { runQuery } from "../../../core/promql/run.js";
-import { nameOf, type Samples } from "../../../core/promql/vector.js";
-import { madeSeries, memoryQueryData } from "../../support/memory-query-data.js";
+import { getRowName, type Samples } from "../../../core/promql/vector.js";
+import { createFakeSeries, createMemoryQueryData } from "../../support/memory-query-data.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const NONE = undefined;
 const [NAN, INF] = [Number.NaN, Number.POSITIVE_INFINITY];
-/** Interval between samples, long enough that none is still valid after the next one. */
+/** The sample interval, long enough that each sample has expired by the time of the next one. */
 const STEP_MS = 300_000;
 
-const data = memoryQueryData([
-  madeSeries("a", { host: "n1" }, [1, 2, NONE, NONE], STEP_MS),
-  madeSeries("b", { host: "n1" }, [NONE, NONE, 3, 4], STEP_MS),
-  madeSeries("both", { host: "n1" }, [1, 2, 3, 4], STEP_MS),
-  madeSeries("both", { host: "n2" }, [5, 6, 7, NONE], STEP_MS),
-  madeSeries("slot", { host: "n1", slot: "0" }, [1, NONE, 3, NONE], STEP_MS),
-  madeSeries("slot", { host: "n1", slot: "1" }, [NONE, 2, NONE, 4], STEP_MS),
-  madeSeries("odd", { kind: "nan" }, [NAN, NAN, NAN, NAN], STEP_MS),
-  madeSeries("odd", { kind: "inf" }, [INF, INF, INF, INF], STEP_MS),
-  madeSeries("odd", { kind: "one" }, [1, 1, 1, 1], STEP_MS),
-  madeSeries("large", { i: "1" }, [1e308, 1e308, 1e100, 1], STEP_MS),
-  madeSeries("large", { i: "2" }, [1e308, 1e308, 1, 1], STEP_MS),
-  madeSeries("large", { i: "3" }, [1e308, 1e308, -1e100, 1], STEP_MS),
-  madeSeries("bucket", { le: "1" }, [0, 10, 5, 0], STEP_MS),
-  madeSeries("bucket", { le: "2" }, [0, 20, 3, 0], STEP_MS),
-  madeSeries("bucket", { le: "+Inf" }, [0, 20, 10, 0], STEP_MS),
-  madeSeries("bucket", { le: "high" }, [9, 9, 9, 9], STEP_MS),
-  madeSeries("cold_bucket", { le: "-2" }, [4, 4, 4, 4], STEP_MS),
-  madeSeries("cold_bucket", { le: "1" }, [8, 8, 8, 8], STEP_MS),
-  madeSeries("cold_bucket", { le: "+Inf" }, [10, 10, 10, 10], STEP_MS),
+const data = createMemoryQueryData([
+  createFakeSeries("a", { host: "n1" }, [1, 2, NONE, NONE], STEP_MS),
+  createFakeSeries("b", { host: "n1" }, [NONE, NONE, 3, 4], STEP_MS),
+  createFakeSeries("both", { host: "n1" }, [1, 2, 3, 4], STEP_MS),
+  createFakeSeries("both", { host: "n2" }, [5, 6, 7, NONE], STEP_MS),
+  createFakeSeries("slot", { host: "n1", slot: "0" }, [1, NONE, 3, NONE], STEP_MS),
+  createFakeSeries("slot", { host: "n1", slot: "1" }, [NONE, 2, NONE, 4], STEP_MS),
+  createFakeSeries("odd", { kind: "nan" }, [NAN, NAN, NAN, NAN], STEP_MS),
+  createFakeSeries("odd", { kind: "inf" }, [INF, INF, INF, INF], STEP_MS),
+  createFakeSeries("odd", { kind: "one" }, [1, 1, 1, 1], STEP_MS),
+  createFakeSeries("large", { i: "1" }, [1e308, 1e308, 1e100, 1], STEP_MS),
+  createFakeSeries("large", { i: "2" }, [1e308, 1e308, 1, 1], STEP_MS),
+  createFakeSeries("large", { i: "3" }, [1e308, 1e308, -1e100, 1], STEP_MS),
+  createFakeSeries("bucket", { le: "1" }, [0, 10, 5, 0], STEP_MS),
+  createFakeSeries("bucket", { le: "2" }, [0, 20, 3, 0], STEP_MS),
+  createFakeSeries("bucket", { le: "+Inf" }, [0, 20, 10, 0], STEP_MS),
+  createFakeSeries("bucket", { le: "high" }, [9, 9, 9, 9], STEP_MS),
+  createFakeSeries("cold_bucket", { le: "-2" }, [4, 4, 4, 4], STEP_MS),
+  createFakeSeries("cold_bucket", { le: "1" }, [8, 8, 8, 8], STEP_MS),
+  createFakeSeries("cold_bucket", { le: "+Inf" }, [10, 10, 10, 10], STEP_MS),
 ]);
 
-/** Formats the result as "name{label=value} cell cell ...", one line for each series, with "-" for missing values. */
-async function answer(text: string, steps = 4): Promise<string> {
+/**
+ * Runs a query and formats the result as "name{label=value} cell cell ...", one entry per series, with "-" for missing
+ * values.
+ */
+async function evaluateToText(text: string, steps = 4): Promise<string> {
   const query = { expression: parseQuery(text), startMs: 0, endMs: (steps - 1) * STEP_MS, stepMs: STEP_MS };
   const { value } = await runQuery(query, { data, clock: new VirtualClock() });
   if (value.kind === "string") return value.text;
   if (value.kind === "scalar") return value.values.join(" ");
   if (value.kind === "matrix") {
-    const samples = ({ timesMs, values }: Samples) =>
+    const formatSamples = ({ timesMs, values }: Samples) =>
       Array.from(values, (cell, i) => `${cell}@${(timesMs[i] as number) / 1_000}`);
-    return value.series.map((one) => `${one.name}{${one.labels.get("host")}} ${samples(one).join(" ")}`).join("; ");
+    return value.series
+      .map((entry) => `${entry.name}{${entry.labels.get("host")}} ${formatSamples(entry).join(" ")}`)
+      .join("; ");
   }
   const lines = value.rows.labels.map((labels, row) => {
     const pairs = [...labels.entries()].map((pair) => pair.join("="));
     const cells = Array.from(value.values.subarray(row * steps, (row + 1) * steps), (cell, step) =>
       value.present[row * steps + step] === 1 ? String(cell) : "-",
     );
-    return `${nameOf(value, row)}{${pairs}} ${cells.join(" ")}`;
+    return `${getRowName(value, row)}{${pairs}} ${cells.join(" ")}`;
   });
   return lines.filter((line) => /\} .*[^- ]/.test(line)).join("; ");
 }
@@ -78,22 +83,22 @@ describe("series that become identical", () => {
     ['absent({__name__=~"a|b"})', ""],
     ['absent(a{x="y", x="z", host!="n1"})', "{} 1 1 1 1"],
     ['absent(nothing{x="y"})', "{x=y} 1 1 1 1"],
-  ])("%s", async (text, expected) => {
-    expect(await answer(text)).toBe(expected);
+  ])("evaluates %s", async (text, expected) => {
+    expect(await evaluateToText(text)).toBe(expected);
   });
 
   test.each<[string, string]>([
-    ['abs({__name__=~"a|both"})', "series that differ only in the metric's name become the same here"],
+    ['abs({__name__=~"a|both"})', "series that differ only in the metric name would have the same labels"],
     ['label_replace(both, "host", "", "", "")', "two series have the same labels after host was set"],
     [
       "a * on() both",
-      '"*" finds more than one match on the right: {host="n2"} and {host="n1"}; use on(...) to choose the labels that must match',
+      '"*" found more than one match on the right: {host="n2"} and {host="n1"}; use on(...) to choose the labels that must match',
     ],
-    ["both * on() a", '"*" gives {} more than once; use group_left or group_right if many match one'],
-    ['label_replace(a, "", "x", "", "")', "the new label needs a name"],
+    ["both * on() a", '"*" produces {} more than once; use group_left or group_right for many-to-one matching'],
+    ['label_replace(a, "", "x", "", "")', "the new label name must not be empty"],
     ['label_replace(a, "x", "x", "", "(")', '"(" is not a valid regular expression: missing closing ): `(`'],
   ])("%s is rejected", async (text, message) => {
-    await expect(answer(text)).rejects.toMatchObject({ name: "QueryError", message });
+    await expect(evaluateToText(text)).rejects.toMatchObject({ name: "QueryError", message });
   });
 });
 
@@ -128,38 +133,43 @@ describe("an instant query", () => {
     ["month(vector(1e300))", "{} NaN"],
     ["day_of_year(vector(1709251200))", "{} 61"],
     ["days_in_month(vector(1709251200 - 1))", "{} 29"],
-  ])("%s", async (text, expected) => {
-    expect(await answer(text, 1)).toBe(expected);
+  ])("evaluates %s", async (text, expected) => {
+    expect(await evaluateToText(text, 1)).toBe(expected);
   });
 });
 
 test.each<[string, string]>([
-  ["topk(NaN, odd)", "topk takes a number of series, found NaN"],
-  ["bottomk(Inf, odd)", "bottomk takes a number of series, found +Inf"],
+  ["topk(NaN, odd)", "topk requires a valid series count, found NaN"],
+  ["bottomk(Inf, odd)", "bottomk requires a valid series count, found +Inf"],
 ])("%s is rejected", async (text, message) => {
-  await expect(answer(text, 1)).rejects.toMatchObject({ reason: "evaluation", message, offset: text.indexOf("(") + 1 });
+  await expect(evaluateToText(text, 1)).rejects.toMatchObject({
+    reason: "evaluation",
+    message,
+    offset: text.indexOf("(") + 1,
+  });
 });
 
-describe("a range without a function", () => {
+describe("a bare range selector", () => {
   test.each<[string, string]>([
-    // Excludes its start and includes its end.
+    // A range excludes its start and includes its end.
     ["both[10m] @ 900", "both{n1} 3@600 4@900; both{n2} 7@600"],
     ["both[5m] @ 900", "both{n1} 4@900"],
     ["(a[1h] offset -5m)", "a{n1} 1@0 2@300"],
     ["a[10m:5m] @ 600", "a{n1} 2@300"],
     ["nothing[5m]", ""],
-  ])("%s", async (text, expected) => {
-    expect(await answer(text, 1)).toBe(expected);
+  ])("evaluates %s", async (text, expected) => {
+    expect(await evaluateToText(text, 1)).toBe(expected);
   });
 
   test("is rejected in a range query", async () => {
-    await expect(answer("a[5m]")).rejects.toMatchObject({ reason: "syntax", offset: 0 });
+    await expect(evaluateToText("a[5m]")).rejects.toMatchObject({ reason: "syntax", offset: 0 });
   });
 });
 
 describe("histograms", () => {
   test.each<[string, string]>([
-    // Without observations; evenly distributed; with a decreasing count, which is ignored; without observations again.
+    // The four steps have, in order: no observations, evenly distributed observations, a decreasing count (which is
+    // ignored), and no observations again.
     ["histogram_quantile(0.5, bucket)", "{} NaN 1 1 NaN"],
     ["histogram_quantile(0.75, bucket)", "{} NaN 1.5 2 NaN"],
     ["histogram_quantile(2, bucket)", "{} Infinity Infinity Infinity Infinity"],
@@ -171,26 +181,26 @@ describe("histograms", () => {
     // 4 of 10 observations are in the lowest bucket, which has no lower bound.
     ["histogram_fraction(-5, 1, cold_bucket)", "{} 0.4 0.4 0.4 0.4"],
     ["histogram_fraction(-Inf, -5, cold_bucket)", "{} 0.4 0.4 0.4 0.4"],
-  ])("%s", async (text, expected) => {
-    expect(await answer(text)).toBe(expected);
+  ])("evaluates %s", async (text, expected) => {
+    expect(await evaluateToText(text)).toBe(expected);
   });
 });
 
-test("histograms of two metrics are not mixed", async () => {
-  await expect(answer('histogram_quantile(0.5, {__name__=~".*bucket"})')).rejects.toMatchObject({
+test("does not mix histograms of different metrics", async () => {
+  await expect(evaluateToText('histogram_quantile(0.5, {__name__=~".*bucket"})')).rejects.toMatchObject({
     reason: "evaluation",
   });
 });
 
 test("first_over_time keeps the metric's name", async () => {
-  expect(await answer("first_over_time(a[11m])", 3)).toMatch(/^a\{host=n1\} 1 1 /);
+  expect(await evaluateToText("first_over_time(a[11m])", 3)).toMatch(/^a\{host=n1\} 1 1 /);
 });
 
 test.each(["changes(both[16m])", "resets(bucket[16m])", "changes(odd[11m])"])(
-  "%s has the same results in one range query and in single instant queries",
+  "%s returns the same results for a range query as for separate instant queries",
   async (text) => {
     const expression = parseQuery(text);
-    const ask = async (startMs: number, endMs: number) => {
+    const runRange = async (startMs: number, endMs: number) => {
       const { value } = await runQuery(
         { expression, startMs, endMs, stepMs: STEP_MS },
         { data, clock: new VirtualClock() },
@@ -198,14 +208,17 @@ test.each(["changes(both[16m])", "resets(bucket[16m])", "changes(odd[11m])"])(
       if (value.kind !== "vector") throw new Error("no vector");
       return value;
     };
-    const together = await ask(0, 5 * STEP_MS);
+    const rangeResult = await runRange(0, 5 * STEP_MS);
     for (let step = 0; step < 6; step++) {
-      const alone = await ask(step * STEP_MS, step * STEP_MS);
-      alone.rows.labels.forEach((_, row) => {
+      const instantResult = await runRange(step * STEP_MS, step * STEP_MS);
+      instantResult.rows.labels.forEach((_, row) => {
         const cell = row * 6 + step;
-        expect([together.present[cell], together.values[cell]]).toEqual([alone.present[row], alone.values[row]]);
+        expect([rangeResult.present[cell], rangeResult.values[cell]]).toEqual([
+          instantResult.present[row],
+          instantResult.values[row],
+        ]);
       });
     }
-    expect(together.present).toContain(1);
+    expect(rangeResult.present).toContain(1);
   },
 );

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
 import { MINUTE_MS } from "../../../core/model/util/duration.js";
-import { CELLS_AT_ONCE } from "../../../core/promql/evaluate/budget.js";
+import { CELLS_PER_YIELD } from "../../../core/promql/evaluate/budget.js";
 import { PATTERN_SIZE_MAX } from "../../../core/promql/parse/matcher.js";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
 import { runQuery } from "../../../core/promql/run.js";
-import { madeSeries, memoryQueryData } from "../../support/memory-query-data.js";
+import { createFakeSeries, createMemoryQueryData } from "../../support/memory-query-data.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
-/** Series with different values everywhere. */
-const data = memoryQueryData(
+/** Series in which all values differ. */
+const data = createMemoryQueryData(
   Array.from({ length: 200 }, (_, host) => {
     const labels = { host: `n${host}`, le: String(host), long: "a".repeat(500) };
-    return madeSeries(
+    return createFakeSeries(
       "x",
       labels,
       Array.from({ length: 60 }, (_, i) => host * 60 + i),
@@ -20,10 +20,10 @@ const data = memoryQueryData(
 );
 
 class CountingClock extends VirtualClock {
-  looks = 0;
+  readCount = 0;
 
   override monotonicMs(): number {
-    this.looks++;
+    this.readCount++;
     return super.monotonicMs();
   }
 }
@@ -33,28 +33,36 @@ async function run(text: string, stepMs = MINUTE_MS) {
   const query = { expression: parseQuery(text), startMs: 0, endMs: 59 * MINUTE_MS, stepMs };
   const limits = { seriesMax: 1_000, samplesMax: 20_000_000, stepsMax: 11_000, timeoutMs: 1_000 };
   await runQuery(query, { data, clock, limits });
-  return clock.looks;
+  return clock.readCount;
 }
 
-const nested = (count: number, inner: string, outer: (inner: string) => string): string =>
-  count === 0 ? inner : nested(count - 1, outer(inner), outer);
+const nest = (count: number, inner: string, outer: (inner: string) => string): string =>
+  count === 0 ? inner : nest(count - 1, outer(inner), outer);
 
 test.each([
-  ["points in time", "max_over_time(x[1d:1ms])", "a subquery has at most 1000000 points in time"],
+  ["points in time", "max_over_time(x[1d:1ms])", "a subquery can have at most 1000000 steps"],
   ["points in time of all series", "max_over_time(x[2d:1s])", "the query needs more than"],
   [
     "a label that is doubled repeatedly",
-    nested(24, "x", (x) => `label_join(${x},"a","","a","a","host")`),
+    nest(24, "x", (x) => `label_join(${x},"a","","a","a","host")`),
     "the label a would be",
   ],
-  ["a label made of groups", `label_replace(x,"a","${"$1".repeat(40)}","long","(.*)")`, "the label a would be"],
+  [
+    "a label built from capture groups",
+    `label_replace(x,"a","${"$1".repeat(40)}","long","(.*)")`,
+    "the label a would be",
+  ],
   [
     "many long labels",
-    nested(99, "x", (x) => `label_join(${x},"a${x.length}","","long","long","long","long","long","long","long")`),
+    nest(99, "x", (x) => `label_join(${x},"a${x.length}","","long","long","long","long","long","long","long")`),
     "the query needs more than",
   ],
-  ["a pattern with repetitions", 'x{host=~"(.*x?){900}z"}', "a pattern has at most 10000 characters"],
-  ["a pattern for a long text", `x{long=~"${".*b?".repeat(200)}"}`, "takes too long for a text of 500"],
+  ["a pattern with repetitions", 'x{host=~"(.*x?){900}z"}', "a pattern can have at most 10000 characters"],
+  [
+    "a pattern applied to a long string",
+    `x{long=~"${".*b?".repeat(200)}"}`,
+    "takes too long for a string of length 500",
+  ],
   ["many patterns", `x{${'host=~"(.*x?){9}z",'.repeat(200)}}`, "the query's patterns have more than"],
   ["a series for each value", 'count_values("v", x)', "the query needs more than", 1_000],
   [
@@ -63,7 +71,7 @@ test.each([
     "the query needs more than",
     1_000,
   ],
-])("memory is counted before it is allocated: %s", async (_, text, message, stepMs = MINUTE_MS) => {
+])("checks the memory limit before allocating for %s", async (_, text, message, stepMs = MINUTE_MS) => {
   await expect(run(text, stepMs).then(() => "answered")).rejects.toMatchObject({
     reason: "limit",
     message: expect.stringContaining(message),
@@ -92,13 +100,13 @@ test.each([
   "histogram_quantile(0.5, x)",
   'label_replace(x, "a", "$1", "host", "(.*)")',
   "max_over_time(x[5m])",
-])("the work between two yields does not depend on the size of the data: %s", async (text) => {
+])("bounds the work between yields regardless of data size: %s", async (text) => {
   const selected = await run("x", STEP_MS);
   // Loading the series also yields.
-  expect((await run(text, STEP_MS)) - selected).toBeGreaterThanOrEqual(Math.floor(CELLS / CELLS_AT_ONCE));
+  expect((await run(text, STEP_MS)) - selected).toBeGreaterThanOrEqual(Math.floor(CELLS / CELLS_PER_YIELD));
 });
 
-test("patterns of normal size are accepted", () => {
+test("accepts regular expressions of normal size", () => {
   const hosts = Array.from({ length: 500 }, (_, i) => `cn${i}\\\\.a.*`).join("|");
   expect(hosts.length).toBeLessThan(PATTERN_SIZE_MAX);
   expect(() => parseQuery(`x{host=~"${hosts}",ip=~"10(\\\\.[0-9]{1,3}){3}"}`)).not.toThrow();

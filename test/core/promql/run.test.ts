@@ -5,12 +5,14 @@ import type { QueryData } from "../../../core/promql/data.js";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
 import { DEFAULT_QUERY_LIMITS, type RunOptions, runQuery } from "../../../core/promql/run.js";
 import { collectGarbage } from "../../support/collect-garbage.js";
-import { madeSeries, memoryQueryData } from "../../support/memory-query-data.js";
+import { createFakeSeries, createMemoryQueryData } from "../../support/memory-query-data.js";
 import { SlowClock } from "../../support/slow-clock.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
-const hundred = Array.from({ length: 100 }, (_, i) => madeSeries("x", { host: `n${i}` }, new Array(10).fill(i)));
-const data = memoryQueryData(hundred);
+const hundredSeries = Array.from({ length: 100 }, (_, i) =>
+  createFakeSeries("x", { host: `n${i}` }, new Array(10).fill(i)),
+);
+const data = createMemoryQueryData(hundredSeries);
 
 function run(
   text: string,
@@ -21,44 +23,44 @@ function run(
   return runQuery(query, { data, clock: new VirtualClock(), ...options });
 }
 
-test("the points in time are the start and every step up to the end", async () => {
+test("evaluates at the start and at every step up to the end", async () => {
   expect((await run("x", {}, [1_000, 4_999, 1_000])).timesMs).toEqual(Float64Array.of(1_000, 2_000, 3_000, 4_000));
   expect((await run("x", {}, [5, 5, 1])).timesMs).toEqual(Float64Array.of(5));
 });
 
 describe("limits", () => {
-  const MORE = "ask for a shorter range, a larger step or fewer series";
+  const ADVICE = "use a shorter range, a larger step or fewer series";
   test.each<[string, object, string]>([
-    ["x", { stepsMax: 9 }, "a query has at most 9 points in time, found 10; ask for a larger step"],
-    ["x", { seriesMax: 99 }, "more than 99 series match; name a cluster, a host or a metric"],
-    ["x", { samplesMax: 999 }, `the query needs more than 999 samples; ${MORE}`],
-    ["x", { samplesMax: 1_999 }, `the query needs more than 1999 samples; ${MORE}`],
-    ["x + x", { samplesMax: 3_999 }, `the query needs more than 3999 samples; ${MORE}`],
-    ["max_over_time(x[5m:1s])", { samplesMax: 40_000 }, `the query needs more than 40000 samples; ${MORE}`],
-  ])("%s with %j", async (text, changed, message) => {
-    const limits = { ...DEFAULT_QUERY_LIMITS, ...changed };
+    ["x", { stepsMax: 9 }, "a query can have at most 9 steps, found 10; use a larger step"],
+    ["x", { seriesMax: 99 }, "more than 99 series match; specify a cluster, a host or a metric"],
+    ["x", { samplesMax: 999 }, `the query needs more than 999 samples; ${ADVICE}`],
+    ["x", { samplesMax: 1_999 }, `the query needs more than 1999 samples; ${ADVICE}`],
+    ["x + x", { samplesMax: 3_999 }, `the query needs more than 3999 samples; ${ADVICE}`],
+    ["max_over_time(x[5m:1s])", { samplesMax: 40_000 }, `the query needs more than 40000 samples; ${ADVICE}`],
+  ])("rejects the query %s under the limits %j", async (text, overrides, message) => {
+    const limits = { ...DEFAULT_QUERY_LIMITS, ...overrides };
     await expect(run(text, { limits })).rejects.toMatchObject({ reason: "limit", message });
-    const [[name, limit]] = Object.entries(changed) as [[string, number]];
-    const enough = { ...DEFAULT_QUERY_LIMITS, [name]: name === "samplesMax" ? limit * 3 : limit + 1 };
-    await expect(run(text, { limits: enough })).resolves.toBeDefined();
+    const [[name, limit]] = Object.entries(overrides) as [[string, number]];
+    const sufficientLimits = { ...DEFAULT_QUERY_LIMITS, [name]: name === "samplesMax" ? limit * 3 : limit + 1 };
+    await expect(run(text, { limits: sufficientLimits })).resolves.toBeDefined();
   });
 
-  test("an end before the start", async () => {
-    const message = "the end of the query is before its start";
+  test("rejects an end time before the start time", async () => {
+    const message = "the query's end time is before its start time";
     await expect(run("x", {}, [10, 0, 1])).rejects.toMatchObject({ reason: "evaluation", message });
   });
 });
 
-describe("other work continues", () => {
-  /** Each reading of the clock takes long enough to end a slice. */
-  function slow(): SlowClock {
+describe("yielding to other work", () => {
+  /** Creates a clock that advances by a full time slice each time it is read. */
+  function createSlowClock(): SlowClock {
     const clock = new SlowClock();
     clock.costMs = 11;
     return clock;
   }
 
   test("a large query does not block the event loop", async () => {
-    const clock = slow();
+    const clock = createSlowClock();
     let [turns, isDone] = [0, false];
     const turn = () => {
       if (isDone) return;
@@ -66,31 +68,31 @@ describe("other work continues", () => {
       clock.setTimer(turn, 0);
     };
     turn();
-    const answer = run("x and on(host) x", { clock }).finally(() => {
+    const result = run("x and on(host) x", { clock }).finally(() => {
       isDone = true;
     });
     await clock.advance(1);
-    await expect(answer).resolves.toBeDefined();
-    // Each point in time is an opportunity for other work.
+    await expect(result).resolves.toBeDefined();
+    // The query yields once per evaluation step.
     expect(turns).toBeGreaterThan(10);
   });
 
   test("a running query can be canceled", async () => {
-    const clock = slow();
+    const clock = createSlowClock();
     const canceled = new AbortController();
-    const answer = run("x and on(host) x", { clock, signal: canceled.signal });
+    const result = run("x and on(host) x", { clock, signal: canceled.signal });
     clock.setTimer(() => canceled.abort(), 0);
-    const outcome = expect(answer).rejects.toMatchObject({ reason: "canceled", message: "the query was canceled" });
+    const outcome = expect(result).rejects.toMatchObject({ reason: "canceled", message: "the query was canceled" });
     await clock.advance(1);
     await outcome;
   });
 
-  test("a query may be canceled before it starts", async () => {
+  test("a query can be canceled before it starts", async () => {
     await expect(run("x", { signal: AbortSignal.abort() })).rejects.toMatchObject({ reason: "canceled" });
   });
 
   test.each<[string, QueryData]>([
-    ["never arrives", { select: () => new Promise(() => {}) }],
+    ["never responds", { select: () => new Promise(() => {}) }],
     [
       "fails when it is canceled",
       {
@@ -98,10 +100,10 @@ describe("other work continues", () => {
           new Promise((_, reject) => signal?.addEventListener("abort", () => reject(new Error("stopped")))),
       },
     ],
-  ])("data that %s causes a timeout, and leaves no timer", async (_, stuck) => {
+  ])("times out and cancels its timer when the data source %s", async (_, stuckData) => {
     const clock = new VirtualClock();
-    const answer = run("x", { clock, data: stuck });
-    const outcome = expect(answer).rejects.toMatchObject({
+    const result = run("x", { clock, data: stuckData });
+    const outcome = expect(result).rejects.toMatchObject({
       reason: "timeout",
       message: "the query took longer than 30 s",
     });
@@ -112,17 +114,17 @@ describe("other work continues", () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test("an answer is not kept in memory after it was returned", async () => {
+  test("does not retain a result after returning it", async () => {
     const client = new AbortController();
-    const answer = new WeakRef(await run("x", { signal: client.signal }));
-    // A WeakRef keeps its target until the end of the turn.
+    const result = new WeakRef(await run("x", { signal: client.signal }));
+    // A WeakRef keeps its target alive until the end of the event-loop turn.
     await nextTurn();
     collectGarbage();
-    expect(answer.deref()).toBeUndefined();
+    expect(result.deref()).toBeUndefined();
     expect(client.signal.aborted).toBe(false);
   });
 
-  test("other errors are passed on", async () => {
+  test("propagates other errors", async () => {
     const broken: QueryData = { select: () => Promise.reject(new Error("disk")) };
     await expect(run("x", { data: broken })).rejects.toThrow("disk");
   });

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
-import { type DeclaredUnits, unitsOf } from "../../../core/promql/units.js";
+import { type DeclaredUnits, inferUnits } from "../../../core/promql/units.js";
 
-const declared: DeclaredUnits = (isMeant) => {
-  const found = new Set(Object.keys(UNITS).flatMap((metric) => (isMeant(metric) ? UNITS[metric] : [])));
-  return found.size === 1 ? [...found][0] : undefined;
+const declaredUnits: DeclaredUnits = (matches) => {
+  const matchingUnits = new Set(Object.keys(UNITS).flatMap((metric) => (matches(metric) ? UNITS[metric] : [])));
+  return matchingUnits.size === 1 ? [...matchingUnits][0] : undefined;
 };
 
 const UNITS: Readonly<Record<string, string>> = { cpu_temp: "Celsius", mem_free: "KB", mem_total: "KB", load_one: "" };
@@ -29,6 +29,6 @@ test.each<[string, string]>([
   ["mem_free / 1024", ""],
   ["cpu_temp and on (host) load_one", "Celsius"],
   ["max_over_time(cpu_temp[1h:1m])", "Celsius"],
-])("%s is in %j", (query, units) => {
-  expect(unitsOf(parseQuery(query), declared)).toBe(units);
+])("%s has the unit %j", (query, units) => {
+  expect(inferUnits(parseQuery(query), declaredUnits)).toBe(units);
 });

@@ -6,19 +6,19 @@ import {
   type RecordLogOptions,
 } from "../../../core/record-log/record-log.js";
 import { SEGMENT_HEADER } from "../../../core/record-log/record-log-format.js";
-import { diskError, type LogOperation, MemoryLogFiles } from "../../support/memory-log-files.js";
+import { createDiskError, type LogOperation, MemoryLogFiles } from "../../support/memory-log-files.js";
 
 const OPTIONS: RecordLogOptions = { prefix: "frames", segmentBytesMax: 1_000_000, recordBytesMax: 1_000 };
 const FIRST = "frames-00000001.log";
 const SECOND = "frames-00000002.log";
 
-interface Replayed {
+interface ReplayResult {
   readonly records: string[];
   readonly log: RecordLog;
   readonly report: ReturnType<typeof RecordLog.open>["report"];
 }
 
-function open(files: MemoryLogFiles, options: Partial<RecordLogOptions> = {}): Replayed {
+function open(files: MemoryLogFiles, options: Partial<RecordLogOptions> = {}): ReplayResult {
   const records: string[] = [];
   const { log, report } = RecordLog.open(files, { ...OPTIONS, ...options }, (type, payload) => {
     records.push(`${type}:${Buffer.from(payload).toString("latin1")}`);
@@ -26,21 +26,21 @@ function open(files: MemoryLogFiles, options: Partial<RecordLogOptions> = {}): R
   return { records, log, report };
 }
 
-const bytes = (text: string) => new Uint8Array(Buffer.from(text, "latin1"));
+const toBytes = (text: string) => new Uint8Array(Buffer.from(text, "latin1"));
 
 function withRecords(...texts: string[]): MemoryLogFiles {
   const files = new MemoryLogFiles();
   const { log } = open(files);
   texts.forEach((text, i) => {
-    log.append(i + 1, bytes(text));
+    log.append(i + 1, toBytes(text));
   });
   log.close();
   return files;
 }
 
-describe("replay returns what was appended", () => {
+describe("replay", () => {
   const cases: readonly [name: string, texts: string[]][] = [
-    ["nothing", []],
+    ["an empty log", []],
     ["one record", ["a"]],
     ["an empty payload", [""]],
     ["several records, in order", ["first", "second", "", "fourth"]],
@@ -48,7 +48,7 @@ describe("replay returns what was appended", () => {
     ["a record of the maximum length", ["x".repeat(1_000)]],
     ["every byte value", [String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i))]],
   ];
-  it.each(cases)("%s", (_name, texts) => {
+  it.each(cases)("round-trips %s", (_name, texts) => {
     const { records, report } = open(withRecords(...texts));
     expect(records).toEqual(texts.map((text, i) => `${i + 1}:${text}`));
     expect(report).toMatchObject({ records: texts.length, tornBytes: 0, faults: [] });
@@ -58,7 +58,7 @@ describe("replay returns what was appended", () => {
   it("appends after existing records", () => {
     const files = withRecords("a");
     const second = open(files);
-    second.log.append(2, bytes("b"));
+    second.log.append(2, toBytes("b"));
     expect(open(files).records).toEqual(["1:a", "2:b"]);
     expect(files.list()).toEqual([FIRST]);
   });
@@ -74,9 +74,9 @@ describe("replay returns what was appended", () => {
 
   it("ignores other files", () => {
     const files = withRecords("a");
-    files.put("frames-1.log", bytes("short number"));
-    files.put("alerts-00000001.log", bytes("another log"));
-    files.put("frames-00000001.log.bak", bytes("a copy"));
+    files.put("frames-1.log", toBytes("short number"));
+    files.put("alerts-00000001.log", toBytes("another log"));
+    files.put("frames-00000001.log.bak", toBytes("a copy"));
     expect(open(files).records).toEqual(["1:a"]);
   });
 
@@ -85,14 +85,14 @@ describe("replay returns what was appended", () => {
     files.put(FIRST, new Uint8Array(0));
     const { log, report } = open(files);
     expect(report).toEqual({ segments: 1, records: 0, bytes: 0, tornBytes: 0, faults: [] });
-    log.append(1, bytes("a"));
+    log.append(1, toBytes("a"));
     expect(open(files).records).toEqual(["1:a"]);
   });
 });
 
-describe("damage", () => {
-  it("removes an incomplete last record of any length, and continues", () => {
-    const whole = withRecords("first", "the last one").bytesOf(FIRST);
+describe("recovery from corruption", () => {
+  it("truncates an incomplete last record of any length and continues", () => {
+    const whole = withRecords("first", "the last one").getBytes(FIRST);
     const lastAt = SEGMENT_HEADER.length + 9 + "first".length;
     for (let length = lastAt; length < whole.length; length++) {
       const files = new MemoryLogFiles();
@@ -101,7 +101,7 @@ describe("damage", () => {
       expect(records, `cut at ${length}`).toEqual(["1:first"]);
       expect(report.tornBytes, `cut at ${length}`).toBe(length - lastAt);
       expect(report.faults.length, `cut at ${length}`).toBe(length === lastAt ? 0 : 1);
-      log.append(7, bytes("new"));
+      log.append(7, toBytes("new"));
       expect(open(files), `cut at ${length}`).toMatchObject({ records: ["1:first", "7:new"], report: { faults: [] } });
     }
   });
@@ -111,14 +111,14 @@ describe("damage", () => {
       const files = new MemoryLogFiles();
       files.put(FIRST, SEGMENT_HEADER.slice(0, length));
       const { log, report } = open(files);
-      expect(report).toMatchObject({ records: 0, tornBytes: length, faults: [`${FIRST}: it ends inside its header`] });
-      log.append(1, bytes("a"));
+      expect(report).toMatchObject({ records: 0, tornBytes: length, faults: [`${FIRST}: it has a truncated header`] });
+      log.append(1, toBytes("a"));
       expect(open(files).records).toEqual(["1:a"]);
     }
   });
 
-  it("returns only valid records after any byte was changed", () => {
-    const whole = withRecords("first", "second", "third").bytesOf(FIRST);
+  it("returns only valid records when any byte is corrupted", () => {
+    const whole = withRecords("first", "second", "third").getBytes(FIRST);
     const texts = ["1:first", "2:second", "3:third"];
     for (let at = SEGMENT_HEADER.length; at < whole.length; at++) {
       for (const flip of [0x01, 0x80, 0xff]) {
@@ -138,8 +138,8 @@ describe("damage", () => {
     const files = withRecords("a", "b");
     const { log } = open(files);
     log.startSegment();
-    log.append(3, bytes("c"));
-    const bad = files.bytesOf(FIRST);
+    log.append(3, toBytes("c"));
+    const bad = files.getBytes(FIRST);
     bad[bad.length - 1] = 0;
     files.put(FIRST, bad);
     const { records, report } = open(files);
@@ -149,37 +149,43 @@ describe("damage", () => {
       tornBytes: 10,
       faults: [`${FIRST}: the record at byte 22 does not match its checksum`],
     });
-    expect(files.bytesOf(FIRST), "only the last segment is cut").toEqual(bad);
+    expect(files.getBytes(FIRST), "only the last segment is cut").toEqual(bad);
   });
 
-  it("reuses a segment that contains only zero bytes", () => {
+  it("reuses a segment that is filled with zeros", () => {
     const files = new MemoryLogFiles();
     files.put(FIRST, new Uint8Array(4096));
     const { log, report } = open(files);
-    expect(report.faults).toEqual([`${FIRST}: it holds only zero bytes`]);
-    log.append(1, bytes("a"));
+    expect(report.faults).toEqual([`${FIRST}: it contains only zero bytes`]);
+    log.append(1, toBytes("a"));
     expect(open(files).records).toEqual(["1:a"]);
   });
 
   it.each([
     ["a text", "#!/bin/sh\nexit 0\n", 'it does not begin with "GRATELOG"'],
-    ["a short text", "no", 'it does not begin with "GRATELOG"'],
-    ["a later version", "GRATELOG\x03\0\0\0abc", "it has format version 3, this program reads versions 1 and 2"],
-  ])("rejects %s with a segment's name, and does not modify it", (_name, content, message) => {
+    ["a short text file", "no", 'it does not begin with "GRATELOG"'],
+    [
+      "a newer-version file",
+      "GRATELOG\x03\0\0\0abc",
+      "it has format version 3, but this program supports versions 1 and 2",
+    ],
+  ])("rejects %s that has a segment's file name, leaving it unmodified", (_name, content, message) => {
     const files = new MemoryLogFiles();
-    files.put(FIRST, bytes(content));
+    files.put(FIRST, toBytes(content));
     expect(() => open(files)).toThrow(LogFormatError);
-    expect(() => open(files)).toThrow(`reading log segment ${FIRST}: ${message}; move it away if it is not Grate's`);
-    expect(files.bytesOf(FIRST)).toEqual(bytes(content));
+    expect(() => open(files)).toThrow(
+      `cannot read log segment ${FIRST}: ${message}; move it elsewhere if it does not belong to Grate`,
+    );
+    expect(files.getBytes(FIRST)).toEqual(toBytes(content));
   });
 
-  it("begins a new segment if an incomplete end cannot be removed", () => {
+  it("starts a new segment if an incomplete tail cannot be removed", () => {
     const files = withRecords("a");
-    const torn = files.bytesOf(FIRST);
+    const torn = files.getBytes(FIRST);
     files.put(FIRST, Uint8Array.from([...torn, 1, 2, 3]));
-    files.before = failing("truncate", FIRST);
+    files.before = failOn("truncate", FIRST);
     const { log } = open(files);
-    log.append(2, bytes("b"));
+    log.append(2, toBytes("b"));
     expect(files.list()).toEqual([FIRST, SECOND]);
     expect(open(files).records).toEqual(["1:a", "2:b"]);
   });
@@ -199,27 +205,27 @@ describe("records with marks", () => {
     return files;
   }
 
-  const damaged = (files: MemoryLogFiles, change: (whole: Uint8Array) => Uint8Array): MemoryLogFiles => {
+  const createDamagedCopy = (files: MemoryLogFiles, change: (whole: Uint8Array) => Uint8Array): MemoryLogFiles => {
     const copy = new MemoryLogFiles();
-    copy.put(FIRST, change(files.bytesOf(FIRST).slice()));
+    copy.put(FIRST, change(files.getBytes(FIRST).slice()));
     return copy;
   };
 
-  it("are replayed, and can be followed by others", () => {
-    const files = withMarks(...texts.map(bytes));
+  it("are replayed, and new records can be appended after them", () => {
+    const files = withMarks(...texts.map(toBytes));
     const { log, report } = open(files, { marked: true });
     expect(report).toMatchObject({ records: 4, tornBytes: 0, faults: [], bytes: 4 * 13 + texts.join("").length });
-    log.append(5, bytes("fifth"));
+    log.append(5, toBytes("fifth"));
     expect(open(files, { marked: true }).records).toEqual([...all, "5:fifth"]);
     expect(files.list()).toEqual([FIRST]);
   });
 
-  it("do not affect others when any byte is damaged", () => {
-    const files = withMarks(...texts.map(bytes));
+  it("survive the corruption of any byte in another record", () => {
+    const files = withMarks(...texts.map(toBytes));
     const headerBytes = 16;
-    for (let at = headerBytes; at < files.bytesOf(FIRST).length; at++) {
+    for (let at = headerBytes; at < files.getBytes(FIRST).length; at++) {
       for (const flip of [0x01, 0x80, 0xff]) {
-        const bad = damaged(files, (whole) => {
+        const bad = createDamagedCopy(files, (whole) => {
           whole[at] = (whole[at] as number) ^ flip;
           return whole;
         });
@@ -228,32 +234,32 @@ describe("records with marks", () => {
         expect(lost, `byte ${at}`).toHaveLength(1);
         expect(report, `byte ${at}`).toMatchObject({ records: 3, tornBytes: 13 + (lost[0] as string).length - 2 });
         expect(report.faults, `byte ${at}`).toHaveLength(1);
-        log.append(9, bytes("later"));
+        log.append(9, toBytes("later"));
         expect(open(bad, { marked: true }).records, `byte ${at}`).toEqual([...records, "9:later"]);
       }
     }
   });
 
-  it("are found again after missing bytes", () => {
-    const files = withMarks(...texts.map(bytes));
+  it("are resynchronized after missing bytes", () => {
+    const files = withMarks(...texts.map(toBytes));
     const second = 16 + 13 + "first".length;
     for (let length = 1; length <= 13 + "second".length; length++) {
-      const bad = damaged(files, (whole) =>
+      const bad = createDamagedCopy(files, (whole) =>
         Uint8Array.from([...whole.slice(0, second), ...whole.slice(second + length)]),
       );
       expect(open(bad, { marked: true }).records, `${length} bytes`).toEqual(all.filter((text) => text !== "2:second"));
     }
   });
 
-  it("may be incomplete at the end, like those without marks", () => {
-    const files = withMarks(...texts.map(bytes));
-    const length = files.bytesOf(FIRST).length;
+  it("may be incomplete at the end of the log, like unmarked records", () => {
+    const files = withMarks(...texts.map(toBytes));
+    const length = files.getBytes(FIRST).length;
     for (let missing = 1; missing < 13 + "fourth".length; missing++) {
-      const torn = damaged(files, (whole) => whole.slice(0, length - missing));
+      const torn = createDamagedCopy(files, (whole) => whole.slice(0, length - missing));
       const { log, records, report } = open(torn, { marked: true });
       expect(records).toEqual(all.slice(0, 3));
       expect(report.tornBytes).toBe(13 + "fourth".length - missing);
-      log.append(7, bytes("new"));
+      log.append(7, toBytes("new"));
       expect(open(torn, { marked: true })).toMatchObject({
         records: [...all.slice(0, 3), "7:new"],
         report: { faults: [] },
@@ -262,8 +268,8 @@ describe("records with marks", () => {
   });
 
   it("cannot be forged inside another record, because each segment has its own mark", () => {
-    const forged = withMarks(bytes("forged")).bytesOf(FIRST).slice(16);
-    const files = damaged(withMarks(bytes("first"), forged, bytes("third")), (whole) => {
+    const forged = withMarks(toBytes("forged")).getBytes(FIRST).slice(16);
+    const files = createDamagedCopy(withMarks(toBytes("first"), forged, toBytes("third")), (whole) => {
       // Damages the length of the record that contains the forged one.
       const at = 16 + 13 + "first".length + 4;
       whole[at] = (whole[at] as number) ^ 0xff;
@@ -272,53 +278,53 @@ describe("records with marks", () => {
     expect(open(files, { marked: true }).records).toEqual(["1:first", "3:third"]);
   });
 
-  it("may follow segments without marks", () => {
+  it("may follow unmarked segments", () => {
     const files = withRecords("old");
     const { log, records } = open(files, { marked: true });
     expect(records).toEqual(["1:old"]);
-    log.append(2, bytes("new"));
+    log.append(2, toBytes("new"));
     expect(files.list()).toEqual([FIRST, SECOND]);
     expect(open(files, { marked: true }).records).toEqual(["1:old", "2:new"]);
     expect(open(files).records).toEqual(["1:old", "2:new"]);
   });
 });
 
-/** Makes the operation on the file fail with EIO while this is set. */
-function failing(operation: LogOperation, name?: string, code = "EIO") {
-  return (asked: LogOperation, on: string) => {
-    if (asked === operation && (name === undefined || on === name)) throw diskError(code);
+/** Returns a hook that makes the given operation on the file fail, with EIO by default. */
+function failOn(operation: LogOperation, name?: string, code = "EIO") {
+  return (actual: LogOperation, on: string) => {
+    if (actual === operation && (name === undefined || on === name)) throw createDiskError(code);
   };
 }
 
 describe("when the disk fails", () => {
-  it("removes all of a record that did not fit, however much was written, and accepts it later", () => {
+  it("rolls back a partially written record when the disk is full, and accepts it later", () => {
     const recordBytes = 9 + 6;
-    for (let room = 0; room < recordBytes; room++) {
+    for (let freeBytes = 0; freeBytes < recordBytes; freeBytes++) {
       const files = withRecords("a");
       const { log } = open(files);
-      const before = files.bytesOf(FIRST);
-      files.freeBytes = room;
-      expect(() => log.append(2, bytes("second")), `room ${room}`).toThrow(LogWriteError);
-      expect(files.bytesOf(FIRST), `room ${room}`).toEqual(before);
+      const before = files.getBytes(FIRST);
+      files.freeBytes = freeBytes;
+      expect(() => log.append(2, toBytes("second")), `room ${freeBytes}`).toThrow(LogWriteError);
+      expect(files.getBytes(FIRST), `room ${freeBytes}`).toEqual(before);
       files.freeBytes = 1_000;
-      log.append(3, bytes("third"));
-      expect(open(files).records, `room ${room}`).toEqual(["1:a", "3:third"]);
+      log.append(3, toBytes("third"));
+      expect(open(files).records, `room ${freeBytes}`).toEqual(["1:a", "3:third"]);
     }
   });
 
-  it("reports the action, the file and the system's error", () => {
+  it("reports the action, the file and the system error", () => {
     const files = withRecords("a");
     const { log } = open(files);
     files.freeBytes = 0;
-    expect(() => log.append(2, bytes("b"))).toThrow(`cannot write ${FIRST}: ENOSPC: the test's disk says so`);
+    expect(() => log.append(2, toBytes("b"))).toThrow(`cannot write ${FIRST}: ENOSPC: the test's disk says so`);
   });
 
-  it("continues incomplete writes", () => {
+  it("continues writing after a short write", () => {
     const files = new MemoryLogFiles();
     files.writeBytesMax = 1;
     const { log } = open(files);
-    log.append(1, bytes("piece by piece"));
-    log.append(2, bytes("second"));
+    log.append(1, toBytes("piece by piece"));
+    log.append(2, toBytes("second"));
     expect(open(files).records).toEqual(["1:piece by piece", "2:second"]);
   });
 
@@ -326,10 +332,10 @@ describe("when the disk fails", () => {
     const files = withRecords("a");
     const { log } = open(files);
     files.freeBytes = 4;
-    files.before = failing("truncate", FIRST);
-    expect(() => log.append(2, bytes("lost"))).toThrow(LogWriteError);
+    files.before = failOn("truncate", FIRST);
+    expect(() => log.append(2, toBytes("lost"))).toThrow(LogWriteError);
     files.freeBytes = 1_000;
-    log.append(3, bytes("c"));
+    log.append(3, toBytes("c"));
     expect(files.list()).toEqual([FIRST, SECOND]);
     const { records, report } = open(files);
     expect(records).toEqual(["1:a", "3:c"]);
@@ -339,15 +345,15 @@ describe("when the disk fails", () => {
   it.each<[string, LogOperation]>([
     ["opened", "open"],
     ["written", "write"],
-  ])("removes a new segment that cannot be %s, and tries the same number again", (_name, operation) => {
+  ])("removes a new segment that cannot be %s and retries with the same number", (_name, operation) => {
     const files = withRecords("a");
     const { log } = open(files);
-    files.before = failing(operation, SECOND);
+    files.before = failOn(operation, SECOND);
     expect(() => log.startSegment()).toThrow(`cannot begin ${SECOND}: EIO`);
     expect(files.list()).toEqual([FIRST]);
     files.before = () => {};
     expect(log.startSegment()).toBe(2);
-    log.append(2, bytes("b"));
+    log.append(2, toBytes("b"));
     expect(open(files).records).toEqual(["1:a", "2:b"]);
   });
 
@@ -355,22 +361,22 @@ describe("when the disk fails", () => {
     const files = withRecords("a");
     const { log } = open(files);
     files.freeBytes = 5;
-    files.before = failing("remove", SECOND);
+    files.before = failOn("remove", SECOND);
     expect(() => log.startSegment()).toThrow(LogWriteError);
-    expect(files.bytesOf(SECOND)).toHaveLength(5);
+    expect(files.getBytes(SECOND)).toHaveLength(5);
     files.freeBytes = 1_000;
-    log.append(2, bytes("b"));
+    log.append(2, toBytes("b"));
     expect(open(files).records).toEqual(["1:a", "2:b"]);
   });
 
   it("does not reuse a file after a failed sync", () => {
     const files = withRecords("a");
     const { log } = open(files);
-    log.append(2, bytes("b"));
-    files.before = failing("sync", FIRST);
+    log.append(2, toBytes("b"));
+    files.before = failOn("sync", FIRST);
     expect(() => log.sync()).toThrow(`cannot sync ${FIRST}: EIO`);
     files.before = () => {};
-    log.append(3, bytes("c"));
+    log.append(3, toBytes("c"));
     expect(files.list()).toEqual([FIRST, SECOND]);
     expect(open(files).records).toEqual(["1:a", "2:b", "3:c"]);
   });
@@ -378,8 +384,8 @@ describe("when the disk fails", () => {
   it("closes all files", () => {
     const files = withRecords("a");
     const { log } = open(files);
-    files.before = failing("sync");
-    log.append(2, bytes("b"));
+    files.before = failOn("sync");
+    log.append(2, toBytes("b"));
     expect(() => log.close()).toThrow(LogWriteError);
     log.close();
     expect(files.openHandles).toBe(0);
@@ -387,11 +393,11 @@ describe("when the disk fails", () => {
 });
 
 describe("segments", () => {
-  it("begins a new one before the limit is exceeded", () => {
+  it("starts a new segment before the limit is exceeded", () => {
     const files = new MemoryLogFiles();
     const limit = SEGMENT_HEADER.length + 2 * (9 + 10);
     const { log } = open(files, { segmentBytesMax: limit });
-    for (let i = 0; i < 5; i++) log.append(i, bytes("0123456789"));
+    for (let i = 0; i < 5; i++) log.append(i, toBytes("0123456789"));
     expect(files.list()).toEqual([FIRST, SECOND, "frames-00000003.log"]);
     expect([...files.files.values()].map((file) => file.bytes.length)).toEqual([limit, limit, 12 + 19]);
     expect(log).toMatchObject({ segment: 3, segmentBytes: 12 + 19, bytes: 2 * limit + 12 + 19 });
@@ -401,54 +407,54 @@ describe("segments", () => {
   it("writes a record larger than the limit to a separate segment", () => {
     const files = new MemoryLogFiles();
     const { log } = open(files, { segmentBytesMax: 50 });
-    log.append(1, bytes("x".repeat(100)));
-    log.append(2, bytes("y"));
+    log.append(1, toBytes("x".repeat(100)));
+    log.append(2, toBytes("y"));
     expect(files.list()).toEqual([FIRST, SECOND]);
     expect(open(files).records).toHaveLength(2);
   });
 
-  it("rejects a record larger than the limit for records", () => {
+  it("rejects a record that exceeds the record size limit", () => {
     const files = withRecords("a");
     const { log } = open(files);
     expect(() => log.append(2, new Uint8Array(1_001))).toThrow(
-      "appending to log frames: a record of 1001 bytes, at most 1000 are allowed",
+      "cannot append to log frames: a record of 1001 bytes exceeds the limit of 1000",
     );
-    log.append(3, bytes("c"));
+    log.append(3, toBytes("c"));
     expect(open(files).records).toEqual(["1:a", "3:c"]);
   });
 
-  it("deletes older ones on request, but never the current one", () => {
+  it("deletes older segments on request, but never the current one", () => {
     const files = withRecords("a");
     const { log } = open(files);
     log.startSegment();
-    log.append(2, bytes("b"));
+    log.append(2, toBytes("b"));
     const third = log.startSegment();
-    log.append(3, bytes("c"));
+    log.append(3, toBytes("c"));
     log.dropSegmentsBefore(2);
     expect(open(files).records).toEqual(["2:b", "3:c"]);
     log.dropSegmentsBefore(third + 10);
     expect(files.list()).toEqual(["frames-00000003.log"]);
   });
 
-  it("discards the current one, and reuses its number", () => {
+  it("discards the current segment, and reuses its number", () => {
     const files = withRecords("a");
     const { log } = open(files);
     log.startSegment();
-    log.append(2, bytes("half of"));
+    log.append(2, toBytes("half of"));
     log.discardSegment();
     expect(files.list()).toEqual([FIRST]);
-    log.append(3, bytes("c"));
+    log.append(3, toBytes("c"));
     expect(files.list()).toEqual([FIRST, SECOND]);
     expect(open(files).records).toEqual(["1:a", "3:c"]);
   });
 
-  it("continues after one that cannot be discarded", () => {
+  it("continues after a segment that cannot be discarded", () => {
     const files = withRecords("a");
     const { log } = open(files);
     log.startSegment();
-    files.before = failing("remove", SECOND);
+    files.before = failOn("remove", SECOND);
     expect(() => log.discardSegment()).toThrow(`cannot delete ${SECOND}: EIO`);
-    log.append(3, bytes("c"));
+    log.append(3, toBytes("c"));
     expect(files.list()).toEqual([FIRST, SECOND, "frames-00000003.log"]);
   });
 
@@ -456,8 +462,8 @@ describe("segments", () => {
     const files = withRecords("a");
     const { log } = open(files);
     const second = log.startSegment();
-    log.append(2, bytes("b"));
-    files.before = failing("sync", SECOND);
+    log.append(2, toBytes("b"));
+    files.before = failOn("sync", SECOND);
     expect(() => log.dropSegmentsBefore(second)).toThrow(LogWriteError);
     expect(files.list()).toEqual([FIRST, SECOND]);
   });
@@ -466,7 +472,7 @@ describe("segments", () => {
     const files = withRecords("a");
     const { log } = open(files);
     const second = log.startSegment();
-    files.before = failing("remove", FIRST, "EPERM");
+    files.before = failOn("remove", FIRST, "EPERM");
     expect(() => log.dropSegmentsBefore(second)).toThrow(`cannot delete ${FIRST}: EPERM`);
     files.before = () => {};
     log.dropSegmentsBefore(second);
@@ -475,20 +481,20 @@ describe("segments", () => {
 });
 
 describe("sync", () => {
-  it("protects everything before it from a power failure", () => {
+  it("makes all earlier records survive a power failure", () => {
     const files = new MemoryLogFiles();
     const { log } = open(files);
-    log.append(1, bytes("kept"));
+    log.append(1, toBytes("kept"));
     log.sync();
-    log.append(2, bytes("lost"));
+    log.append(2, toBytes("lost"));
     expect(open(files.afterPowerCut()).records).toEqual(["1:kept"]);
     expect(open(files.afterKill()).records).toEqual(["1:kept", "2:lost"]);
   });
 
-  it("is done for the old segment before a new one begins", () => {
+  it("syncs the old segment before starting a new one", () => {
     const files = new MemoryLogFiles();
     const { log } = open(files);
-    log.append(1, bytes("a"));
+    log.append(1, toBytes("a"));
     log.startSegment();
     expect(open(files.afterPowerCut()).records).toEqual(["1:a"]);
   });
@@ -501,16 +507,16 @@ describe("sync", () => {
       if (operation === "sync") syncs++;
     };
     log.sync();
-    log.append(2, bytes("b"));
+    log.append(2, toBytes("b"));
     log.sync();
     log.sync();
     expect(syncs).toBe(1);
   });
 });
 
-it("reports use after close as a bug", () => {
+it("treats use after close as a programming error", () => {
   const { log } = open(new MemoryLogFiles());
   log.close();
   log.close();
-  expect(() => log.append(1, bytes("a"))).toThrow("BUG: log frames is used after it was closed");
+  expect(() => log.append(1, toBytes("a"))).toThrow("BUG: log frames was used after it was closed");
 });

@@ -1,11 +1,11 @@
-/** Prometheus's own client with the viewer and a collector's query port. */
+/** Runs Prometheus's own client against the viewer and a collector's query port. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import { QueryClient } from "../../../viewer/client/query-client.js";
 import { findProgram } from "../../setup/peers.mjs";
-import { SERVER_NOW_MS, startExtensionServer } from "../../support/extension-server.js";
+import { SERVER_NOW_MS, startQueryPort } from "../../support/query-port-server.js";
 import { makeViewerApp, type ViewerApp } from "../../viewer/support/viewer-app.js";
 
 const NOW_S = SERVER_NOW_MS / 1_000;
@@ -13,11 +13,11 @@ const RANGE = [`--start=${NOW_S - 120}`, `--end=${NOW_S}`];
 const promtool = findProgram("promtool");
 
 describe.skipIf(promtool === undefined)("promtool (needs Debian's prometheus)", () => {
-  let collector: Awaited<ReturnType<typeof startExtensionServer>>;
+  let collector: Awaited<ReturnType<typeof startQueryPort>>;
   let viewer: ViewerApp;
   let url: string;
   beforeAll(async () => {
-    collector = await startExtensionServer();
+    collector = await startQueryPort();
     const client = new QueryClient({ host: "127.0.0.1", port: collector.port }, systemClock);
     viewer = await makeViewerApp(undefined, {
       query: (query, signal) => client.query(query, signal),
@@ -66,13 +66,13 @@ describe.skipIf(promtool === undefined)("promtool (needs Debian's prometheus)", 
     ],
     ["labels", [], ["host"], ["node 2", "node1"]],
     ["labels", RANGE, ["__name__"], ["load_one", "os_name"]],
-  ])("%s %j %j", async (command, flags, args, lines) => {
+  ])("prints the result of query %s %j %j", async (command, flags, args, lines) => {
     const { stdout, stderr } = await run(command, flags, ...args);
     expect([stdout.trimEnd().split("\n"), stderr]).toEqual([lines, ""]);
   });
 
-  test("prints what is wrong with a query", async () => {
+  test("prints the error for an invalid query", async () => {
     const { stderr } = await run("instant", [], "rat(load_one[5m])");
-    expect(stderr).toContain('bad_data: invalid parameter "query": 1:1: parse error: there is no function rat');
+    expect(stderr).toContain('bad_data: invalid parameter "query": 1:1: parse error: unknown function rat');
   });
 });

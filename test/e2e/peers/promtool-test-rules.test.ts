@@ -1,4 +1,7 @@
-/** Unit tests of rules, run by a real promtool and by Grate. They expect Grate's results, some of them altered. */
+/**
+ * Runs rule unit tests with both a real promtool and Grate. The expected values are Grate's results, some of which are
+ * deliberately altered.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,15 +16,15 @@ import { parseQuery } from "../../../core/promql/parse/parse.js";
 import { ruleFileSchema } from "../../../triggers/rules/rule-group.js";
 import { RuleRun, TestData } from "../../../triggers/unit-test/rule-run.js";
 import { runRuleTests } from "../../../triggers/unit-test/run-tests.js";
-import { parseNotedValues, parseSeriesName, testFileSchema } from "../../../triggers/unit-test/test-file.js";
+import { parseSeriesName, parseSeriesValues, testFileSchema } from "../../../triggers/unit-test/test-file.js";
 import { findProgram } from "../../setup/peers.mjs";
 import { runProcess } from "../../support/rig/process.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 
 const SEED = Number(process.env["GRATE_SEED"] ?? 1);
-const RULES = resolve(import.meta.dirname, "../../fixtures/rules/rules.yml");
+const RULES_PATH = resolve(import.meta.dirname, "../../fixtures/rules/rules.yml");
 const STEPS = 40;
-const SPOILT = 12;
+const ALTERED_COUNT = 12;
 const EXTERNAL = { site: "khab" };
 const EXTERNAL_URL = "https://khab.example";
 
@@ -29,7 +32,7 @@ const promtool = findProgram("promtool");
 const folder = mkdtempSync(join(tmpdir(), "grate-rules-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const { groups } = loadSingleFile(RULES, ruleFileSchema).config;
+const { groups } = loadSingleFile(RULES_PATH, ruleFileSchema).config;
 const alerts = [
   ...new Set(groups.flatMap(({ rules }) => rules.flatMap((rule) => ("alert" in rule ? [rule.alert] : [])))),
 ];
@@ -40,22 +43,22 @@ interface ExpectedAlert {
   readonly exp_annotations?: Readonly<Record<string, string>>;
 }
 
-/** Series that begin, pause, change and end. */
-function inputSeries(random: SeededRandom) {
+/** Generates series that start late, have gaps, change value and end early. */
+function generateSeries(random: SeededRandom) {
   const hosts = ["n1", "n2", "n3"];
   const steps = [3, 10, 60];
-  const values = (value: () => string | number) => {
+  const generateValues = (value: () => string | number) => {
     const parts: (string | number)[] = [];
     while (parts.length < STEPS) parts.push(random.next() < 0.05 ? random.pick(["_", "_x2", "stale"]) : value());
     return parts.join(" ");
   };
-  const level = () => `${random.pick([1, 3.5, 6.25, 7, 9])}${random.pick(["", "", "x2", "+0.5x3", "-1x2"])}`;
+  const pickLevel = () => `${random.pick([1, 3.5, 6.25, 7, 9])}${random.pick(["", "", "x2", "+0.5x3", "-1x2"])}`;
   return [
     ...hosts.flatMap((host, i) => {
       const labels = `{host="${host}", job="${host === "n3" ? "db" : "node"}"}`;
       return [
-        { series: `up${labels}`, values: values(() => random.pick(["1x3", "1", "0x2", "0x6"])) },
-        { series: `load${labels}`, values: values(level) },
+        { series: `up${labels}`, values: generateValues(() => random.pick(["1x3", "1", "0x2", "0x6"])) },
+        { series: `load${labels}`, values: generateValues(pickLevel) },
         { series: `requests_total${labels}`, values: `0+${steps[i]}x${STEPS}` },
       ];
     }),
@@ -64,9 +67,9 @@ function inputSeries(random: SeededRandom) {
   ];
 }
 
-/** A test that expects Grate's results. */
-async function madeTest(random: SeededRandom, steps = STEPS) {
-  const series = inputSeries(random);
+/** Creates a rule unit test that uses Grate's results as the expected values. */
+async function createTest(random: SeededRandom, steps = STEPS) {
+  const series = generateSeries(random);
   const data = new TestData();
   const options = {
     data,
@@ -76,7 +79,10 @@ async function madeTest(random: SeededRandom, steps = STEPS) {
     externalUrl: EXTERNAL_URL,
   };
   const run = new RuleRun(options);
-  const parsed = series.map(({ series, values }) => ({ ...parseSeriesName(series), values: parseNotedValues(values) }));
+  const parsed = series.map(({ series, values }) => ({
+    ...parseSeriesName(series),
+    values: parseSeriesValues(values),
+  }));
   const alertTests: { eval_time: string; alertname: string; exp_alerts: ExpectedAlert[] }[] = [];
   const found: { eval_time: string; expr: string; exp_samples: object[] }[] = [];
   for (let minute = 0; minute < steps; minute++) {
@@ -88,7 +94,7 @@ async function madeTest(random: SeededRandom, steps = STEPS) {
     }
     await run.evaluate(groups, nowMs);
     for (const alertname of alerts) {
-      const expected = run.firing(alertname).map(({ labels, annotations }) => {
+      const expected = run.listFiring(alertname).map(({ labels, annotations }) => {
         const { alertname: _, ...exp_labels } = labels.toObject();
         return { exp_labels, exp_annotations: annotations };
       });
@@ -106,58 +112,61 @@ async function madeTest(random: SeededRandom, steps = STEPS) {
   return { series, alertTests, found };
 }
 
-function written(name: string, { series, alertTests, found }: Awaited<ReturnType<typeof madeTest>>): string {
+function writeTestFile(name: string, { series, alertTests, found }: Awaited<ReturnType<typeof createTest>>): string {
   const file = join(folder, name);
-  const one = { interval: "1m", input_series: series, external_labels: EXTERNAL, external_url: EXTERNAL_URL };
-  const tests = [{ ...one, alert_rule_test: alertTests, promql_expr_test: found }];
+  const group = { interval: "1m", input_series: series, external_labels: EXTERNAL, external_url: EXTERNAL_URL };
+  const tests = [{ ...group, alert_rule_test: alertTests, promql_expr_test: found }];
   const order = groups.map(({ name }) => name);
-  writeFileSync(file, stringify({ rule_files: [RULES], evaluation_interval: "1m", group_eval_order: order, tests }));
+  writeFileSync(
+    file,
+    stringify({ rule_files: [RULES_PATH], evaluation_interval: "1m", group_eval_order: order, tests }),
+  );
   return file;
 }
 
-async function failuresOf(file: string): Promise<string> {
+async function runGrateTests(file: string): Promise<string> {
   const { config } = loadSingleFile(file, testFileSchema);
   return (await runRuleTests(config, groups, systemClock)).map(({ what }) => what).join("\n");
 }
 
-async function promtoolSays(file: string): Promise<string> {
+async function runPromtool(file: string): Promise<string> {
   const { code, stdout, stderr } = await runProcess(promtool as string, ["test", "rules", file]);
   return code === 0 ? "" : `${stdout}${stderr}` || `exit code ${code}`;
 }
 
 describe.skipIf(promtool === undefined)("promtool test rules", () => {
-  test(`agrees on ${alerts.length + records.length} rules in each of ${STEPS} minutes, seed ${SEED}`, async () => {
-    const made = await madeTest(new SeededRandom(SEED));
-    const file = written("good.yml", made);
-    expect(await promtoolSays(file)).toBe("");
-    expect(await failuresOf(file)).toBe("");
-    expect(made.alertTests.filter(({ exp_alerts }) => exp_alerts.length > 0).length).toBeGreaterThan(400);
+  test(`agrees with Grate on ${alerts.length + records.length} rules at every minute for ${STEPS} minutes (seed ${SEED})`, async () => {
+    const fixture = await createTest(new SeededRandom(SEED));
+    const file = writeTestFile("good.yml", fixture);
+    expect(await runPromtool(file)).toBe("");
+    expect(await runGrateTests(file)).toBe("");
+    expect(fixture.alertTests.filter(({ exp_alerts }) => exp_alerts.length > 0).length).toBeGreaterThan(400);
   });
 
-  test("both find altered expectations, each in a separate file", async () => {
+  test("rejects the same incorrect expectations as Grate", async () => {
     const random = new SeededRandom(SEED);
-    const made = await madeTest(random, 12);
-    const firing = made.alertTests.filter(({ exp_alerts }) => exp_alerts.length > 0);
+    const fixture = await createTest(random, 12);
+    const firing = fixture.alertTests.filter(({ exp_alerts }) => exp_alerts.length > 0);
     const results: string[] = [];
-    for (let i = 0; i < SPOILT; i++) {
+    for (let i = 0; i < ALTERED_COUNT; i++) {
       const alert = random.pick(firing);
-      const query = random.pick(made.found);
+      const query = random.pick(fixture.found);
       const [first, ...others] = alert.exp_alerts;
-      const spoilt = random.pick([
+      const altered = random.pick([
         { ...alert, exp_alerts: others },
         { ...alert, exp_alerts: [...alert.exp_alerts, { exp_labels: { host: "n7" } }] },
         { ...alert, exp_alerts: [{ ...first, exp_labels: { ...first?.exp_labels, host: "n8" } }, ...others] },
         { ...alert, exp_alerts: [{ ...first, exp_annotations: { text: "other" } }, ...others] },
       ]);
-      const more = { ...query, exp_samples: [...query.exp_samples, { labels: "{}", value: 1 }] };
-      const file = written(`spoilt${i}.yml`, {
-        series: made.series,
-        alertTests: i % 3 === 0 ? [] : [spoilt],
-        found: i % 3 === 0 ? [more] : [],
+      const withExtraSample = { ...query, exp_samples: [...query.exp_samples, { labels: "{}", value: 1 }] };
+      const file = writeTestFile(`spoilt${i}.yml`, {
+        series: fixture.series,
+        alertTests: i % 3 === 0 ? [] : [altered],
+        found: i % 3 === 0 ? [withExtraSample] : [],
       });
-      const [theirs, ours] = [await promtoolSays(file), await failuresOf(file)];
+      const [theirs, ours] = [await runPromtool(file), await runGrateTests(file)];
       results.push(`${theirs.includes("FAILED")} ${ours !== ""}`);
     }
-    expect(results).toEqual(Array.from({ length: SPOILT }, () => "true true"));
+    expect(results).toEqual(Array.from({ length: ALTERED_COUNT }, () => "true true"));
   });
 });

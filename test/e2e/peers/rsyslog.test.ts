@@ -5,25 +5,32 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { IncidentReport } from "../../../triggers/state/incident.js";
 import { findProgram } from "../../setup/peers.mjs";
-import { freePort } from "../../support/loopback.js";
+import { findFreePort } from "../../support/loopback.js";
 import { eventually } from "../../support/rig/eventually.js";
-import { type Running, startProcess } from "../../support/rig/process.js";
+import { type RunningProcess, startProcess } from "../../support/rig/process.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { AT, deliver, ended, HOSTILE, notificationOf, receiverOf } from "../../triggers/notify/notifications.js";
+import {
+  AT,
+  createNotification,
+  createTestReceiver,
+  deliver,
+  ended,
+  HOSTILE,
+} from "../../triggers/notify/notifications.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-syslog-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const rsyslogd = findProgram("rsyslogd");
 
-describe.skipIf(rsyslogd === undefined)("rsyslog reads", () => {
+describe.skipIf(rsyslogd === undefined)("rsyslog", () => {
   const log = join(folder, "log");
   const socket = join(folder, "socket");
-  let running: Running;
+  let running: RunningProcess;
   let port = 0;
 
   beforeAll(async () => {
-    port = await freePort();
+    port = await findFreePort();
     const file = join(folder, "rsyslog.conf");
     writeFileSync(
       file,
@@ -40,38 +47,41 @@ action(type="omfile" file="${log}" template="plain")
       if (!existsSync(socket)) throw new Error(running.stderr());
     });
   });
-  afterAll(() => running.end());
+  afterAll(() => running.stop());
 
-  const lines = () => (existsSync(log) ? readFileSync(log, "utf8").split("\n").slice(0, -1) : []);
+  const readLogLines = () => (existsSync(log) ? readFileSync(log, "utf8").split("\n").slice(0, -1) : []);
 
-  /** What rsyslog wrote about one delivery. */
-  const written = async (server: string, ...reports: Partial<IncidentReport>[]) => {
-    const before = lines().length;
-    const receiver = receiverOf({ type: "syslog", server, facility: "local3" }, { clock: new VirtualClock(AT) });
-    expect((await deliver(receiver, notificationOf(...reports))).deferred).toEqual([]);
+  /** Delivers a notification, and returns the lines that rsyslog wrote for it. */
+  const deliverAndRead = async (server: string, ...reports: Partial<IncidentReport>[]) => {
+    const before = readLogLines().length;
+    const receiver = createTestReceiver(
+      { type: "syslog", server, facility: "local3" },
+      { clock: new VirtualClock(AT) },
+    );
+    expect((await deliver(receiver, createNotification(...reports))).deferred).toEqual([]);
     await eventually("lines", () => {
-      if (lines().length < before + reports.length) throw new Error(`${lines().length}`);
+      if (readLogLines().length < before + reports.length) throw new Error(`${readLogLines().length}`);
     });
-    return lines().slice(before);
+    return readLogLines().slice(before);
   };
 
   const text =
     "FIRING critical: cpu-too-hot on node3 (khab); cpu_temp = 85 Celsius [notification=1f-9a3b-firing-ops incident=1f-9a3b]";
 
-  test.each(["udp", "tcp"])("%s", async (scheme) => {
-    const [first, second] = await written(`${scheme}://127.0.0.1:${port}`, {}, ended);
+  test.each(["udp", "tcp"])("receives notifications over %s", async (scheme) => {
+    const [first, second] = await deliverAndRead(`${scheme}://127.0.0.1:${port}`, {}, ended);
     expect(first).toBe(`local3.crit 2026-11-21T20:00:00.000Z ${hostname()} grate firing ${text}`);
     expect(second).toContain("local3.notice");
   });
 
-  test("the machine's socket", async () => {
-    const [line] = await written(socket, {});
+  test("receives notifications over the local socket", async () => {
+    const [line] = await deliverAndRead(socket, {});
     expect(line).toMatch(/^local3\.crit /);
     expect(line?.endsWith(` grate -  ${text}`)).toBe(true);
   });
 
-  test("one line for each incident, whatever a host is called", async () => {
+  test("writes one line per incident, even for hostile host names", async () => {
     const hostile = { place: HOSTILE, cluster: HOSTILE };
-    expect((await written(`tcp://127.0.0.1:${port}`, hostile, hostile)).length).toBe(2);
+    expect((await deliverAndRead(`tcp://127.0.0.1:${port}`, hostile, hostile)).length).toBe(2);
   });
 });

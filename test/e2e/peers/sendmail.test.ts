@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { findProgram } from "../../setup/peers.mjs";
-import { MailServer, plain, stopMailServers } from "../../triggers/notify/mail-server.js";
-import { fired, receiverOf } from "../../triggers/notify/notifications.js";
+import { decodeQuotedPrintable, MailServer, stopMailServers } from "../../triggers/notify/mail-server.js";
+import { createTestReceiver, fired } from "../../triggers/notify/notifications.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-sendmail-"));
 afterEach(async () => {
@@ -15,11 +15,11 @@ afterEach(async () => {
 
 const msmtp = findProgram("msmtp");
 
-test.skipIf(msmtp === undefined)("an email is sent to those who do not have it yet", async () => {
+test.skipIf(msmtp === undefined)("sends an email only to recipients who have not received it yet", async () => {
   const server = await new MailServer().start();
   const config = join(folder, "msmtprc");
   writeFileSync(config, `account default\nhost 127.0.0.1\nport ${server.port}\n`, { mode: 0o600 });
-  const receiver = receiverOf({
+  const receiver = createTestReceiver({
     type: "sendmail",
     from: "grate@khab.example",
     to: ["root@khab.example", "night@khab.example"],
@@ -30,7 +30,7 @@ test.skipIf(msmtp === undefined)("an email is sent to those who do not have it y
   const [mail] = server.mails;
   expect(mail).toMatchObject({ from: "grate@khab.example", to: ["night@khab.example"] });
   expect(mail?.text).toContain("To: root@khab.example, night@khab.example\r\n");
-  expect(plain(mail?.text ?? "")).toContain("in cluster khab: 85 =C2=B0C.\r\n");
+  expect(decodeQuotedPrintable(mail?.text ?? "")).toContain("in cluster khab: 85 =C2=B0C.\r\n");
   await stopMailServers();
   expect((await deliver()).deferred[0]?.reason).toMatch(/msmtp exited with code \d+ after /);
 });

@@ -1,86 +1,91 @@
-/** The setup of docs/admin/two-head-nodes.md: two real collectors, two real Alertmanagers, and a fake gmetad. */
+/**
+ * Tests the setup in docs/admin/two-head-nodes.md with two real collectors, two real Alertmanagers and a fake gmetad.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { alertsAnswer } from "../../../core/wire/query-port/json-responses.js";
+import { alertsResponse } from "../../../core/wire/query-port/json-responses.js";
 import { type RunningGrate, startGrate } from "../../cli/entry-point.js";
-import { missing, type Server, startAlertmanager } from "../../storage/remote/support/servers.js";
+import { getSkipReason, type Server, startAlertmanager } from "../../storage/remote/support/servers.js";
 import { cluster, document, grid, host, metric } from "../../support/ganglia-documents.js";
-import { httpServer } from "../../support/http-server.js";
-import { ask, freePort } from "../../support/loopback.js";
+import { startHttpServer } from "../../support/http-server.js";
+import { findFreePort, sendRequest } from "../../support/loopback.js";
 import { eventually } from "../../support/rig/eventually.js";
 
 const PAGE = readFileSync("docs/admin/two-head-nodes.md", "utf8");
 
-/** A file from the page, by the name in its first line. */
-function written(file: string): string {
+/** Extracts a file from the documentation page, identified by the name on its first line. */
+function extractFile(file: string): string {
   const [, text] = PAGE.split(`\`\`\`yaml\n# ${file}\n`);
   return text?.split("```")[0] as string;
 }
 
-const fault = missing("prometheus-alertmanager");
+const skipReason = getSkipReason("prometheus-alertmanager");
 
-test.skipIf(fault !== undefined)(
-  `two collectors: one notification, one command${fault === undefined ? "" : ` (${fault})`}`,
+test.skipIf(skipReason !== undefined)(
+  `two collectors send one notification and run one command${skipReason === undefined ? "" : ` (${skipReason})`}`,
   async () => {
     const folder = mkdtempSync(join(tmpdir(), "grate-two-heads-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const hot = new Set(["node1"]);
     const gmetad = await startGmetad(hot);
-    const people = await httpServer();
+    const people = await startHttpServer();
     const alertmanagers = await startPair(folder, people.url);
     const [head1, head2] = (await Promise.all(
       ["head1", "head2"].map((name) => startHead(join(folder, name), gmetad, alertmanagers, name === "head2")),
     )) as [Head, Head];
 
-    await eventually("both have told both Alertmanagers", async () => {
+    await eventually("both have notified both Alertmanagers", async () => {
       for (const { url } of alertmanagers)
-        expect(await counter(url, "alerts_received_total")).toBeGreaterThanOrEqual(2);
+        expect(await fetchCounter(url, "alerts_received_total")).toBeGreaterThanOrEqual(2);
     });
     await eventually("both Alertmanagers have decided whether to notify", async () => {
-      for (const { url } of alertmanagers) expect(await counter(url, "nflog_queries_total")).toBeGreaterThan(0);
+      for (const { url } of alertmanagers) expect(await fetchCounter(url, "nflog_queries_total")).toBeGreaterThan(0);
     });
     await eventually("one notification", () =>
-      expect(people.received.map(({ body }) => hostsOf(JSON.parse(body).alerts))).toEqual([["node1"]]),
+      expect(people.received.map(({ body }) => listHosts(JSON.parse(body).alerts))).toEqual([["node1"]]),
     );
-    await eventually("head1 drains", () => expect(head1.drained()).toBe("NodeName=node1\n"));
-    await eventually("head2 says what it would run", async () =>
+    await eventually("head1 drains", () => expect(head1.readDrainArguments()).toBe("NodeName=node1\n"));
+    await eventually("head2 reports what it would run", async () =>
       expect(await head2.events()).toContainEqual(expect.stringContaining("dry run")),
     );
 
-    await head1.collector.end("SIGKILL");
+    await head1.collector.kill("SIGKILL");
     head2.writeCommands(false);
     head2.collector.signal("SIGHUP");
     await head2.collector.until(({ stderr }) => stderr().includes("configuration reloaded"));
     hot.add("node2");
-    await eventually("head2 drains", () => expect(head2.drained()).toBe("NodeName=node2\n"));
+    await eventually("head2 drains", () => expect(head2.readDrainArguments()).toBe("NodeName=node2\n"));
     await eventually("both Alertmanagers know the new alert", async () => {
       for (const { url } of alertmanagers) {
-        expect(hostsOf(await (await fetch(`${url}/api/v2/alerts`)).json())).toEqual(["node1", "node2"]);
+        expect(listHosts(await (await fetch(`${url}/api/v2/alerts`)).json())).toEqual(["node1", "node2"]);
       }
     });
   },
 );
 
-/** @param hot hosts whose CPU is too hot; read at each poll */
+/**
+ * Starts a fake gmetad.
+ * @param hot hosts whose CPU is too hot; read at each poll
+ */
 async function startGmetad(hot: ReadonlySet<string>): Promise<string> {
   const server = createServer((socket) => {
-    // A cluster for each host, because further alerts of one incident are sent minutes later.
+    // Each host has its own cluster, because additional alerts in the same incident are not sent until minutes later.
     const clusters = ["node1", "node2"].map((name) =>
       cluster(`cluster of ${name}`, host(name, metric("cpu_temp", hot.has(name) ? 95 : 50))),
     );
     socket.on("error", () => {}).end(document(grid("all", clusters.join("")), "gmetad"));
   });
-  const port = await freePort();
+  const port = await findFreePort();
   await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
   onTestFinished(() => void server.close());
   return `127.0.0.1:${port}`;
 }
 
 async function startPair(folder: string, people: string): Promise<Server[]> {
-  const members = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
+  const members = [await findFreePort(), await findFreePort()].map((port) => `127.0.0.1:${port}`);
   const configuration = `
 route: { receiver: people, group_by: [alertname, cluster], group_wait: 3s }
 receivers: [{ name: people, webhook_configs: [{ url: "${people}" }] }]
@@ -89,21 +94,21 @@ receivers: [{ name: people, webhook_configs: [{ url: "${people}" }] }]
     const data = join(folder, `alertmanager${i}`);
     mkdirSync(data);
     const peers = members.map((address) => `--cluster.peer=${address}`);
-    const quick = ["--cluster.gossip-interval=50ms", "--cluster.peer-timeout=3s"];
-    return startAlertmanager(data, configuration, [`--cluster.listen-address=${member}`, ...peers, ...quick]);
+    const fastFlags = ["--cluster.gossip-interval=50ms", "--cluster.peer-timeout=3s"];
+    return startAlertmanager(data, configuration, [`--cluster.listen-address=${member}`, ...peers, ...fastFlags]);
   });
   const servers = await Promise.all(pair);
   for (const server of servers) onTestFinished(() => server.stop());
   await eventually("they know each other", async () => {
-    for (const { url } of servers) expect(await counter(url, "cluster_members")).toBe(2);
+    for (const { url } of servers) expect(await fetchCounter(url, "cluster_members")).toBe(2);
   });
   return servers;
 }
 
 interface Head {
   readonly collector: RunningGrate;
-  /** Arguments with which its command was called. */
-  drained(): string;
+  /** Returns the arguments with which the head node's command was called. */
+  readDrainArguments(): string;
   events(): Promise<string[]>;
   writeCommands(isDry: boolean): void;
 }
@@ -117,7 +122,7 @@ async function startHead(
   mkdirSync(join(folder, "conf.d"), { recursive: true });
   const file = join(folder, "grate.yaml");
   const [first, second] = alertmanagers;
-  const text = written("/etc/grate/grate.yaml")
+  const text = extractFile("/etc/grate/grate.yaml")
     .replace('["node01:8649", "node02:8649"]', `"${gmetad}", every: 1s`)
     .replace("http://head1:9093", first?.url ?? "")
     .replace("http://head2:9093", second?.url ?? "")
@@ -127,29 +132,30 @@ async function startHead(
   const scontrol = join(folder, "scontrol");
   writeFileSync(scontrol, `#!/bin/sh\necho "$2" >> '${log}'\n`, { mode: 0o755 });
   const writeCommands = (isDryNow: boolean) => {
-    const commands = written("/etc/grate/conf.d/commands.yaml")
+    const commands = extractFile("/etc/grate/conf.d/commands.yaml")
       .replace("/usr/bin/scontrol", scontrol)
       .replace("dry-run: true", `dry-run: ${isDryNow}`);
     writeFileSync(join(folder, "conf.d", "commands.yaml"), commands);
   };
   writeCommands(isDry);
   const collector = startGrate(["collector", "-c", file, "--state", join(folder, "state")]);
-  onTestFinished(() => void collector.end("SIGKILL"));
+  onTestFinished(() => void collector.kill("SIGKILL"));
   await collector.until(({ stderr }) => stderr().includes('"msg":"serving"'));
   const query = Number(/"query":"?(?:127\.0\.0\.1:)?(\d+)/.exec(collector.stderr())?.[1]);
   return {
     collector,
-    drained: () => (existsSync(log) ? readFileSync(log, "utf8") : ""),
-    events: async () => alertsAnswer.read(await ask(query, "grate:2/alerts\n")).events.map(({ message }) => message),
+    readDrainArguments: () => (existsSync(log) ? readFileSync(log, "utf8") : ""),
+    events: async () =>
+      alertsResponse.read(await sendRequest(query, "grate:2/alerts\n")).events.map(({ message }) => message),
     writeCommands,
   };
 }
 
-/** One of Alertmanager's own metrics, summed over all labels. */
-async function counter(url: string, name: string): Promise<number> {
+/** Fetches one of Alertmanager's own metrics, summed over all labels. */
+async function fetchCounter(url: string, name: string): Promise<number> {
   const text = await (await fetch(`${url}/metrics`)).text();
   const values = [...text.matchAll(new RegExp(`^alertmanager_${name}(?:\\{.*\\})? (\\S+)$`, "gm"))];
   return values.reduce((sum, [, value]) => sum + Number(value), 0);
 }
 
-const hostsOf = (alerts: { labels: Record<string, string> }[]) => alerts.map(({ labels }) => labels["host"]).sort();
+const listHosts = (alerts: { labels: Record<string, string> }[]) => alerts.map(({ labels }) => labels["host"]).sort();

@@ -1,23 +1,23 @@
-/** A backup to a file system that is too small. Needs root. */
+/** Tests a backup to a file system that is too small. Needs root. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { makeBackup } from "../../../storage/backup/make-backup.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
-import { KeptLog, openTestDatabase } from "../../storage/support/sqlite.js";
-import { temporaryDirectory } from "../../storage/support/temporary.js";
+import { openTestDatabase, RecordingLog } from "../../storage/support/sqlite.js";
+import { createTemporaryDirectory } from "../../storage/support/temporary.js";
 import { mountTmpfs } from "../../storage/support/tmpfs.js";
 
-const directory = temporaryDirectory();
+const directory = createTemporaryDirectory();
 const tmpfs = mountTmpfs(8 * 2 ** 20);
 afterAll(() => {
   tmpfs?.remove();
   directory.remove();
 });
 
-test.skipIf(tmpfs === undefined)("reports missing space before anything is copied (needs root)", async () => {
+test.skipIf(tmpfs === undefined)("reports insufficient space before anything is copied (needs root)", async () => {
   const historyFile = join(directory.path, "history.db");
-  await new SqliteArchive(openTestDatabase(historyFile, new KeptLog()), historyFile).close();
+  await new SqliteArchive(openTestDatabase(historyFile, new RecordingLog()), historyFile).close();
   const backup = makeBackup({
     stateDir: directory.path,
     historyFile,
@@ -29,6 +29,6 @@ test.skipIf(tmpfs === undefined)("reports missing space before anything is copie
     signal: new AbortController().signal,
     progress() {},
   });
-  await expect(backup).rejects.toThrow(/it needs \d+ bytes in .*, \d+ are free; nothing was written/);
+  await expect(backup).rejects.toThrow(/\d+ bytes are required in .*, but only \d+ are free; nothing was written/);
   expect(readdirSync(tmpfs?.path ?? "")).toEqual([]);
 });

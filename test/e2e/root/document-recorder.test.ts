@@ -1,4 +1,4 @@
-/** Documents of the current state are recorded in hourly files, and can be replayed. */
+/** Tests that snapshots of the current state are recorded in hourly files and can be replayed. */
 
 import { appendFileSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,25 +6,25 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeEach, expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
-import { filesOf, readDocuments } from "../../../sensors/replay/documents.js";
+import { listFiles, readDocuments } from "../../../sensors/replay/documents.js";
 import { xmlSchema } from "../../../storage/xml/config.js";
 import { DocumentRecorder } from "../../../storage/xml/document-recorder.js";
-import { temporaryDirectory } from "../../storage/support/temporary.js";
+import { createTemporaryDirectory } from "../../storage/support/temporary.js";
 import { mountTmpfs } from "../../storage/support/tmpfs.js";
-import { until } from "../../support/loopback.js";
+import { waitUntil } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const START_MS = Date.parse("2026-11-22T01:59:30Z");
-const documentOf = (number: number) => `<GANGLIA_XML>${number}</GANGLIA_XML>\n`;
+const createDocument = (number: number) => `<GANGLIA_XML>${number}</GANGLIA_XML>\n`;
 
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof createTemporaryDirectory>;
 let clock: VirtualClock;
 let recorder: DocumentRecorder;
 let number: number;
-/** Added to the beginning of further documents. */
+/** Lines that are prepended to subsequent documents. */
 let lines: string[];
 beforeEach(() => {
-  directory = temporaryDirectory();
+  directory = createTemporaryDirectory();
   clock = new VirtualClock(START_MS);
   number = 0;
   lines = [];
@@ -38,91 +38,94 @@ async function start(config: object = {}, stateDir = directory.path): Promise<vo
   recorder = new DocumentRecorder({
     config: xmlSchema.parse(config),
     stateDir,
-    document: () => [...lines, documentOf(++number).slice(0, 5), documentOf(number).slice(5)],
+    document: () => [...lines, createDocument(++number).slice(0, 5), createDocument(number).slice(5)],
     clock,
     logger: silentLogger,
   });
   await recorder.start();
 }
 
-/** Waits for this many documents, each written or failed. */
+/** Waits until the given number of documents have been written or have failed. */
 async function record(documents: number, everyMs = 15_000): Promise<void> {
-  const done = () => {
+  const countAttempts = () => {
     const { documentsTotal = 0, documentFailuresTotal = 0 } = recorder.health().counters;
     return documentsTotal + documentFailuresTotal;
   };
   for (let i = 0; i < documents; i++) {
-    const before = done();
+    const before = countAttempts();
     await clock.advance(everyMs);
-    await until(() => done() > before);
-    // Lets the recorder set its timer for the next one.
+    await waitUntil(() => countAttempts() > before);
+    // Let the recorder set its timer for the next document.
     await clock.advance(0);
   }
 }
 
-const files = () => readdirSync(join(directory.path, "documents")).sort();
-const textOf = (name: string) => gunzipSync(readFileSync(join(directory.path, "documents", name))).toString();
+const listRecordedFiles = () => readdirSync(join(directory.path, "documents")).sort();
+const readText = (name: string) => gunzipSync(readFileSync(join(directory.path, "documents", name))).toString();
 
-test("a document every 15 s, in a file for each hour", async () => {
+test("records a document every 15 s and starts a new file every hour", async () => {
   await start();
   await record(4);
-  expect(files()).toEqual(["2026-11-22T01-59-45Z.xml.gz", "2026-11-22T02-00-00Z.xml.gz"]);
-  expect(files().map(textOf)).toEqual([documentOf(1), documentOf(2) + documentOf(3) + documentOf(4)]);
+  expect(listRecordedFiles()).toEqual(["2026-11-22T01-59-45Z.xml.gz", "2026-11-22T02-00-00Z.xml.gz"]);
+  expect(listRecordedFiles().map(readText)).toEqual([
+    createDocument(1),
+    createDocument(2) + createDocument(3) + createDocument(4),
+  ]);
   expect(recorder.health()).toMatchObject({ message: "", counters: { documentsTotal: 4, documentFailuresTotal: 0 } });
 });
 
-test("a document truncated by a crash is lost, but ganglia-files replays all others in order", async () => {
+test("ganglia-files skips a document truncated by a crash and replays the rest in order", async () => {
   await start();
   await record(2);
   await recorder.stop();
-  const [, last = ""] = files();
+  const [, last = ""] = listRecordedFiles();
   const path = join(directory.path, "documents", last);
   appendFileSync(path, readFileSync(path).subarray(0, 15));
   await start();
   await record(2);
-  const played: string[] = [];
-  const faults: unknown[] = [];
-  for (const file of await filesOf([join(directory.path, "documents")])) {
+  const replayed: string[] = [];
+  const errors: unknown[] = [];
+  for (const file of await listFiles([join(directory.path, "documents")])) {
     try {
-      for await (const { bytes } of readDocuments(file, 1e6)) played.push(`${Buffer.from(bytes)}`.trim());
+      for await (const { bytes } of readDocuments(file, 1e6)) replayed.push(`${Buffer.from(bytes)}`.trim());
     } catch (error) {
-      faults.push(error);
+      errors.push(error);
     }
   }
-  expect(played).toEqual([1, 2, 3, 4].map((each) => documentOf(each).trim()));
-  expect(faults).toHaveLength(1);
+  expect(replayed).toEqual([1, 2, 3, 4].map((each) => createDocument(each).trim()));
+  expect(errors).toHaveLength(1);
 });
 
-test("files older than `keep` are deleted, but not other files", async () => {
+test("deletes only its own files once they are older than `keep`", async () => {
   await start({ keep: "1h", every: "30m" });
   await record(2, 1_800_000);
   writeFileSync(join(directory.path, "documents", "notes.xml.gz"), "mine");
   await record(5, 1_800_000);
   const hours = ["03", "04", "05"].map((hour) => `2026-11-22T${hour}-29-30Z.xml.gz`);
-  expect(files()).toEqual([...hours, "notes.xml.gz"]);
+  expect(listRecordedFiles()).toEqual([...hours, "notes.xml.gz"]);
 });
 
-test("above `size` the oldest files are deleted", async () => {
+test("deletes the oldest files when `size` is exceeded", async () => {
   await start({ size: "1M", every: "1h" });
   await record(1, HOUR_MS);
-  const [first = ""] = files();
+  const [first = ""] = listRecordedFiles();
   writeFileSync(join(directory.path, "documents", first), Buffer.alloc(2 ** 20));
   await record(2, HOUR_MS);
-  expect(files()).not.toContain(first);
-  expect(files()).toHaveLength(2);
+  expect(listRecordedFiles()).not.toContain(first);
+  expect(listRecordedFiles()).toHaveLength(2);
 });
 
 const tmpfs = mountTmpfs(2 ** 20);
 afterAll(() => tmpfs?.remove());
 
-test.skipIf(tmpfs === undefined)("on a full disk, only the documents of that time are lost", async () => {
+test.skipIf(tmpfs === undefined)("loses only the documents recorded while the disk is full", async () => {
   const path = tmpfs?.path as string;
   clock = new VirtualClock(START_MS + HOUR_MS / 2);
   await start({}, path);
   await record(1);
   const { bavail, bsize } = statfsSync(path);
   writeFileSync(join(path, "filler"), Buffer.alloc(bavail * bsize));
-  // Does not fit into the rest of the current page.
+  // This line is too long for the space left in the file's last disk page.
   const long = Array.from({ length: 2_000 }, (_, i) => Math.sin(i)).join(" ");
   lines = [long];
   await record(1);
@@ -132,5 +135,7 @@ test.skipIf(tmpfs === undefined)("on a full disk, only the documents of that tim
   await record(1);
   expect(recorder.health()).toMatchObject({ message: "", counters: { documentsTotal: 2, documentFailuresTotal: 1 } });
   const [name = ""] = readdirSync(join(path, "documents"));
-  expect(gunzipSync(readFileSync(join(path, "documents", name))).toString()).toBe(documentOf(1) + documentOf(3));
+  expect(gunzipSync(readFileSync(join(path, "documents", name))).toString()).toBe(
+    createDocument(1) + createDocument(3),
+  );
 });

@@ -1,13 +1,13 @@
-/** Owners and permissions of RRD files. Needs root. */
+/** Tests the ownership and permissions of RRD files. Needs root. */
 
 import { chmodSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { archivesOf } from "../../../storage/gmetad/archive/archives.js";
+import { parseArchives } from "../../../storage/gmetad/archive/archives.js";
 import { RrdArchive, type RrdArchiveOptions } from "../../../storage/gmetad/archive/rrd-archive.js";
-import { ourPipe } from "../../../storage/rrd-ts/test/support/our-pipe.js";
-import { batch, KEY, RRAS, START_S, STEP_S } from "../../storage/gmetad/archive/rrd-samples.js";
+import { createPipe } from "../../../storage/rrd-ts/test/support/our-pipe.js";
+import { createBatch, KEY, RRAS, START_S, STEP_S } from "../../storage/gmetad/archive/rrd-samples.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const clock = new VirtualClock();
@@ -17,7 +17,7 @@ function open(directory: string, more: Partial<RrdArchiveOptions> = {}): RrdArch
     directory,
     mode: "write",
     stepS: STEP_S,
-    archivesOf: (stepS) => archivesOf(RRAS, stepS),
+    getArchives: (stepS) => parseArchives(RRAS, stepS),
     lowerCaseHosts: false,
     clock,
     log: { info: () => {}, warn: (message) => warnings.push(message) },
@@ -37,18 +37,18 @@ async function asNobody<T>(work: () => Promise<T>): Promise<T> {
 
 describe("gmetad's layout", () => {
   let directory: string;
-  let answer: ReturnType<typeof ourPipe>;
+  let runRrdtool: ReturnType<typeof createPipe>;
   beforeEach(() => {
     warnings = [];
     directory = mkdtempSync(join(tmpdir(), "grate-rrd-archive-"));
-    answer = ourPipe(directory);
+    runRrdtool = createPipe(directory);
   });
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
   const FILE = "khab/Node1/load_one.rrd";
-  /** Rows of the finest archive as "offset:value", offsets in seconds after START_S. */
-  const rows = (fromS: number, toS: number) =>
-    answer(`fetch ${FILE} AVERAGE -s ${START_S + fromS} -e ${START_S + toS - 1} -r 1`)
+  /** Returns the rows of the finest archive as "offset:value", with offsets in seconds after START_S. */
+  const fetchRows = (fromS: number, toS: number) =>
+    runRrdtool(`fetch ${FILE} AVERAGE -s ${START_S + fromS} -e ${START_S + toS - 1} -r 1`)
       .output.split("\n")
       .filter((line) => /^\d/.test(line.trim()))
       .map((line) => line.trim().split(": "))
@@ -56,28 +56,31 @@ describe("gmetad's layout", () => {
       .join(" ");
 
   describe.skipIf(process.geteuid?.() !== 0)("permissions", () => {
-    test("if no file is writable, the append fails and can be repeated", async () => {
-      await open(directory).append([batch([[START_S, 1]])]);
+    test("an append fails with a retryable error when none of the files are writable", async () => {
+      await open(directory).append([createBatch([[START_S, 1]])]);
       const archive = open(directory);
       chmodSync(directory, 0o755);
-      const more = [batch([[START_S + 15, 2]]), batch([[START_S + 15, 2]], { key: { ...KEY, host: "Node2" } })];
+      const more = [
+        createBatch([[START_S + 15, 2]]),
+        createBatch([[START_S + 15, 2]], { key: { ...KEY, host: "Node2" } }),
+      ];
       await expect(asNobody(() => archive.append(more))).rejects.toMatchObject({
         code: "storage-io",
         message: expect.stringMatching(
-          /^cannot append, no file is writable: load_one of Node2 is not stored: .*EACCES/,
+          /^cannot append because no file is writable: load_one of Node2 was not stored: .*EACCES/,
         ),
       });
       await archive.append(more);
-      expect(rows(-15, 15)).toBe("0:1 15:2");
+      expect(fetchRows(-15, 15)).toBe("0:1 15:2");
       expect(existsSync(join(directory, "khab/Node2/load_one.rrd"))).toBe(true);
     });
 
-    test("a directory that is not writable, with writable files, is reported by name", async () => {
+    test("reports the name of a read-only directory that contains writable files", async () => {
       const archive = open(directory);
-      await archive.append([batch([[START_S, 1]])]);
+      await archive.append([createBatch([[START_S, 1]])]);
       chmodSync(directory, 0o755);
       chmodSync(join(directory, FILE), 0o666);
-      const more = [batch([[START_S + 15, 2]])];
+      const more = [createBatch([[START_S + 15, 2]])];
       await expect(asNobody(() => archive.append(more))).rejects.toMatchObject({
         code: "storage-io",
         message: expect.stringMatching(
@@ -85,20 +88,20 @@ describe("gmetad's layout", () => {
         ),
       });
       await archive.append(more);
-      expect(rows(-15, 15)).toBe("0:1 15:2");
+      expect(fetchRows(-15, 15)).toBe("0:1 15:2");
     });
 
-    test("a file of another user affects only its own metric, even if it is alone in an append", async () => {
+    test("a file owned by another user affects only its own metric, even if it is the only metric in the append", async () => {
       const archive = open(directory);
       const other = { key: { ...KEY, metric: "load_five" } };
-      await archive.append([batch([[START_S, 1]]), batch([[START_S, 1]], other)]);
+      await archive.append([createBatch([[START_S, 1]]), createBatch([[START_S, 1]], other)]);
       chmodSync(directory, 0o777);
       chmodSync(join(directory, "khab/Node1/load_five.rrd"), 0o666);
-      await asNobody(() => archive.append([batch([[START_S + 15, 2]]), batch([[START_S + 15, 2]], other)]));
-      expect(archive.health().message).toContain("load_one of Node1 is not stored");
-      expect(answer("lastupdate khab/Node1/load_five.rrd").output).toContain(`${START_S + 15}: 2\n`);
-      expect(rows(-15, 15)).toBe("0:1 15:-");
-      await asNobody(() => archive.append([batch([[START_S + 30, 3]])]));
+      await asNobody(() => archive.append([createBatch([[START_S + 15, 2]]), createBatch([[START_S + 15, 2]], other)]));
+      expect(archive.health().message).toContain("load_one of Node1 was not stored");
+      expect(runRrdtool("lastupdate khab/Node1/load_five.rrd").output).toContain(`${START_S + 15}: 2\n`);
+      expect(fetchRows(-15, 15)).toBe("0:1 15:-");
+      await asNobody(() => archive.append([createBatch([[START_S + 30, 3]])]));
       expect(archive.health()).toMatchObject({ counters: { fileFaultsTotal: 2 } });
     });
   });

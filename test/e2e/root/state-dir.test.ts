@@ -1,4 +1,4 @@
-/** A state directory that belongs to another user. Needs root. */
+/** Tests a state directory that belongs to another user. Needs root. */
 import { chmodSync, chownSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ describe("claiming the state directory", () => {
   afterEach(() => void process.umask(umask));
 
   test.runIf(process.getuid?.() === 0)(
-    "rejects another user's directory, in which root's commands can still write",
+    "rejects a directory owned by another user, but still lets commands run as root write to it",
     () => {
       chownSync(directory, 65_534, 65_534);
       expect(() => claimStateDir(directory)).toThrow("belongs to user 65534");

@@ -1,6 +1,6 @@
 /**
- * A machine with everything that runbooks look for. It represents the whole site: ssh runs its commands on the same machine.
- * Programs that need hardware, Slurm or an init system print recorded output.
+ * A machine with every problem that the runbooks look for. It represents the whole site: ssh runs its commands on the
+ * same machine. Programs that need hardware, Slurm or an init system print recorded output.
  */
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -29,7 +29,7 @@ const STUBS = [
   "lspci",
 ];
 
-/** Prints the recorded output of exactly this command. */
+/** A stub script that prints the recorded output for the exact command line it was invoked with. */
 const STUB = `#!/bin/sh
 name=$(basename "$0")
 export ASKED="$ $name\${*:+ $*}"
@@ -39,10 +39,10 @@ echo "nothing is recorded of: $ASKED" >&2
 exit 1
 `;
 
-/** Of the gmond that reports web1. */
+/** Port of the gmond that reports web1. */
 export const WEB_PORT = 8749;
 
-/** Hosts that are down have an address that nobody uses. */
+/** Contents of /etc/hosts. Hosts that are down are mapped to an unused address. */
 const HOSTS = `127.0.0.1 localhost head login1
 10.0.0.1 site
 10.0.0.9 web1
@@ -51,8 +51,8 @@ const HOSTS = `127.0.0.1 localhost head login1
 
 const MEMORY = { MemFree: 211_000, MemAvailable: 412_000, SwapTotal: 8_388_604, SwapFree: 81_000 };
 
-/** /proc/meminfo, as if memory and swap space were used up. */
-function memoryUsedUp(): string {
+/** Returns /proc/meminfo as if memory and swap space were exhausted. */
+function createExhaustedMeminfo(): string {
   return Object.entries(MEMORY).reduce(
     (text, [name, value]) => text.replace(new RegExp(`^(${name}:\\s+)\\d+`, "m"), `$1${value}`),
     readFileSync("/proc/meminfo", "utf8"),
@@ -60,11 +60,11 @@ function memoryUsedUp(): string {
 }
 
 /**
- * /mnt is full: of a core dump, and of a trace that was deleted while a program has it open. A process whose child has not begun
- * its own program (CLONE_VFORK) waits as one does for a file server: in state D. web1 has a network of its own, and nothing measures
- * there.
+ * Commands that cause the problems. /mnt is filled by a core dump, and by a trace that was deleted while a process
+ * still has it open. A process whose child has not called exec yet (CLONE_VFORK) waits in state D, as it would for a
+ * file server. web1 has its own network, with no sensor running in it.
  */
-const FAULTS = `
+const PROBLEM_SETUP_SCRIPT = `
 hostname head
 ip link set lo up
 touch web1.net
@@ -93,23 +93,30 @@ for i in 1 2 3 4 5 6 7 8; do perl -e 'syscall($ARGV[0], 0x4000 | 17, 0, 0, 0, 0)
 rm /mnt/log/trace
 `;
 
-/** @param folder empty @param config of the collector that runs there */
+/**
+ * Starts a machine that has all these problems, and a collector on it.
+ * @param folder an empty directory
+ * @param config the collector's configuration
+ */
 export async function startFaultyMachine(folder: string, config: string): Promise<Machine> {
-  const file = (name: string, content: string, mode = 0o644) => {
+  const writeMachineFile = (name: string, content: string, mode = 0o644) => {
     writeFileSync(join(folder, name), content);
     chmodSync(join(folder, name), mode);
   };
   mkdirSync(join(folder, "bin"));
-  file("bin/grate", `#!/bin/sh\nexec ${process.execPath} ${ENTRY_POINT} "$@"\n`, 0o755);
-  file("stub", STUB, 0o755);
+  writeMachineFile("bin/grate", `#!/bin/sh\nexec ${process.execPath} ${ENTRY_POINT} "$@"\n`, 0o755);
+  writeMachineFile("stub", STUB, 0o755);
   for (const name of STUBS) symlinkSync("../stub", join(folder, "bin", name));
-  file("hosts", HOSTS);
-  // As after an update that renamed a module.
-  file("gmond.conf", readFileSync("/etc/ganglia/gmond.conf", "utf8").replace("modload.so", "modload-3.1.so"));
-  file("meminfo", memoryUsedUp());
-  file("loadavg", "214.02 210.11 140.20 214/900 4711\n");
-  file("upgrade", "version 9.0.0 was not ready within 30 s");
-  file("grate.yaml", config);
+  writeMachineFile("hosts", HOSTS);
+  // Break the configuration, simulating an update that renamed a module.
+  writeMachineFile(
+    "gmond.conf",
+    readFileSync("/etc/ganglia/gmond.conf", "utf8").replace("modload.so", "modload-3.1.so"),
+  );
+  writeMachineFile("meminfo", createExhaustedMeminfo());
+  writeMachineFile("loadavg", "214.02 210.11 140.20 214/900 4711\n");
+  writeMachineFile("upgrade", "version 9.0.0 was not ready within 30 s");
+  writeMachineFile("grate.yaml", config);
   const path = [join(folder, "bin"), process.env["PATH"], "/usr/sbin", "/sbin"].join(":");
   const env = {
     PATH: path,
@@ -118,7 +125,7 @@ export async function startFaultyMachine(folder: string, config: string): Promis
     XDG_STATE_HOME: "",
     GRATE_UPGRADE_FAILURE: join(folder, "upgrade"),
   };
-  const machine = await startMachine(`cd ${folder}\n${FAULTS}`, env);
+  const machine = await startMachine(`cd ${folder}\n${PROBLEM_SETUP_SCRIPT}`, env);
   machine.start("grate", ["collector", "-c", join(folder, "grate.yaml"), "--state", "/var/lib/grate"]);
   return machine;
 }

@@ -1,4 +1,7 @@
-/** Follows each runbook on the fault that it describes: its commands run as printed, and each of them shows the fault. */
+/**
+ * Runs each runbook against the problem that it describes. Its commands must work as written, and each command must
+ * reveal the problem.
+ */
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,10 +11,13 @@ import { describeWithPeers } from "../../support/peer-test.js";
 import { eventually } from "../../support/rig/eventually.js";
 import type { Machine } from "../../support/rig/machine.js";
 import { startFaultyMachine, WEB_PORT } from "./faulty-machine.js";
-import { documents, flood, scheduled, unmeasured } from "./faulty-site.js";
+import { createDocuments, createFlood, createSchedulerData, createUnmeasuredDocument } from "./faulty-site.js";
 
-/** The last document is repeated every second: if its source were silent, all hosts would be unknown. */
-const siteConfig = (folder: string) => `
+/**
+ * Creates the site configuration. The last document is repeated every second, because all hosts would become unknown if
+ * their source went silent.
+ */
+const createSiteConfig = (folder: string) => `
 sources:
   - name: site
     type: ganglia-files
@@ -24,38 +30,52 @@ sources:
 pools: [{ name: free.khab.example, hosts: "nfs*", server: "127.0.0.1:1", key: { file: "${folder}/pool.key" } }]
 `;
 
-/** A gmond that tells every client the same. */
-const SERVE = `use IO::Socket::INET; open F, $ARGV[1]; $text = join "", <F>;
+/** A fake gmond that sends the same document to every client. */
+const FAKE_GMOND_SCRIPT = `use IO::Socket::INET; open F, $ARGV[1]; $text = join "", <F>;
 $server = IO::Socket::INET->new(Listen => 9, LocalAddr => "127.0.0.1", LocalPort => $ARGV[0]);
 while ($client = $server->accept) { print $client $text; close $client }`;
 
-/** A history file that was damaged and put aside takes all the space there is. */
+/** Command that fills the disk with a simulated damaged history file. */
 const FILL_DISK = "head -c 20M /dev/zero >> /var/lib/grate/history.db.damaged-20261222T031244Z";
 
-/** Its data arrives once the disk is full: more than fits into memory, and more alerts than fit into their journal. */
-const headConfig = (folder: string) => `
+/**
+ * Creates the head node configuration. Its source sends data after the disk is full. That data exceeds the memory limit
+ * and raises more alerts than the journal can hold.
+ */
+const createHeadConfig = (folder: string) => `
 sources: [{ name: more, type: ganglia-files, files: ["${folder}/flood.xml"], every: 1s }]
 window-memory: 16M
 triggers: [{ name: seen, when: up == 1, for: 10s }]
 `;
 
-/** On a machine that is busy with all other tests, two collectors need a minute until memory and disk are full. */
-const FAULTS_MS = 120_000;
+/**
+ * Time to wait for the problems to appear. On a machine that is busy with all the other tests, two collectors need a
+ * minute to fill memory and disk.
+ */
+const PROBLEMS_TIMEOUT_MS = 120_000;
 
-/** Trigger, values for the placeholders, and what each command must show. */
-type Runbook = readonly [trigger: string, words: Readonly<Record<string, string>>, shown: readonly RegExp[]];
+/** A trigger name, the placeholder values, and the expected output of each command. */
+type Runbook = readonly [trigger: string, placeholders: Readonly<Record<string, string>>, shown: readonly RegExp[]];
 
-const FULL = /9\d% \/mnt/;
-const SILENT = /100% packet loss/;
+const MNT_FULL_PATTERN = /9\d% \/mnt/;
+const PACKET_LOSS_PATTERN = /100% packet loss/;
 
-const OF_SITE: readonly Runbook[] = [
-  ["allocated-but-idle", { HOST: "cn027", USER: "nobody", JOB: "48213" }, [/uses 0 of its 32/, /0\.0 .*relax/, /s=32/]],
-  ["busy-without-job", { HOST: "cn026", USER: "nobody" }, [/no job holds it(.|\n)*97 % user/, /leftover/, /cancelled/]],
-  ["cluster-down", { HOST: "old1" }, [/^old +0 +2 /m, /down\*/, SILENT]],
+const SITE_RUNBOOKS: readonly Runbook[] = [
+  [
+    "allocated-but-idle",
+    { HOST: "cn027", USER: "nobody", JOB: "48213" },
+    [/is using 0 of its 32/, /0\.0 .*relax/, /s=32/],
+  ],
+  [
+    "busy-without-job",
+    { HOST: "cn026", USER: "nobody" },
+    [/no jobs allocated(.|\n)*97 % user/, /leftover/, /cancelled/],
+  ],
+  ["cluster-down", { HOST: "old1" }, [/^old +0 +2 /m, /down\*/, PACKET_LOSS_PATTERN]],
   ["cpu-slow", { HOST: "cn001" }, [/cn001 .* 1200$/m, /AC lost/, /throttled/]],
   ["cpu-throttled", { HOST: "cn002" }, [/cn002 .* [56]\d/, /CPU9/, /FAN3 .* 0 RPM/]],
   ["cpu-too-hot", { HOST: "cn010" }, [/cn010 .* 97$/m, /FAN3 .* 0 RPM/, /throttled/]],
-  ["disk-almost-full", { DIR: "/mnt" }, [FULL, /M\s+\/mnt\/home\/eva$/m, /image\.qcow2/]],
+  ["disk-almost-full", { DIR: "/mnt" }, [MNT_FULL_PATTERN, /M\s+\/mnt\/home\/eva$/m, /image\.qcow2/]],
   ["drained-and-forgotten", { HOST: "cn025" }, [/drained for 63d: bad DIMM/, /bad DIMM +eva/, /DIMM_B1/]],
   ["file-system-hangs", { HOST: "cn011" }, [/cn011 .* 40$/m, /^D/m, /server nfs1 not responding/]],
   ["file-system-missing", { HOST: "cn028" }, [/cn028 .* 0$/m, /home\.mount/, /I\/O error, dev sda/]],
@@ -63,27 +83,31 @@ const OF_SITE: readonly Runbook[] = [
   ["gpu-missing", { HOST: "cn012" }, [/^GPU 2: /m, /^5d:.* \(rev ff\)/m, /5d:00\): 79/]],
   ["gpu-throttled", { HOST: "cn029" }, [/cn029 .* 2$/m, /Slowdown +: Active/, /PS2 .* AC lost/]],
   ["gpu-too-hot", { HOST: "cn012" }, [/cn012 .* 92$/m, /Thermal Slowdown +: Active/, /FAN3 .* 0 RPM/]],
-  ["host-down", { HOST: "cn007", BMC: "cn007-bmc" }, [/down, silent for/, SILENT, /System Power +: off/]],
+  ["host-down", { HOST: "cn007", BMC: "cn007-bmc" }, [/down, silent for/, PACKET_LOSS_PATTERN, /System Power +: off/]],
   ["host-unstable", { HOST: "cn020" }, [/cn020 .* 5$/m, /Hardware Error/, /DIMM_B1/]],
   ["idle-node", { HOST: "ws1" }, [/Load: 0.01/, /State=DOWN/, /Active: failed/]],
-  ["infra-disk-filling", { HOST: "nfs1", DIR: "/mnt" }, [/nfs1 .* 72 +97 +97$/m, FULL, /image\.qcow2/]],
-  ["infra-disk-full", { HOST: "nfs1", DIR: "/mnt" }, [FULL, /\/mnt\/home\/eva$/m, /trace \(deleted\)/]],
-  ["infra-down", { HOST: "head1", BMC: "head1-bmc" }, [SILENT, /No route to host/, /Power Supply AC lost/]],
+  ["infra-disk-filling", { HOST: "nfs1", DIR: "/mnt" }, [/nfs1 .* 72 +97 +97$/m, MNT_FULL_PATTERN, /image\.qcow2/]],
+  ["infra-disk-full", { HOST: "nfs1", DIR: "/mnt" }, [MNT_FULL_PATTERN, /\/mnt\/home\/eva$/m, /trace \(deleted\)/]],
+  [
+    "infra-down",
+    { HOST: "head1", BMC: "head1-bmc" },
+    [PACKET_LOSS_PATTERN, /No route to host/, /Power Supply AC lost/],
+  ],
   ["link-degraded", { HOST: "cn003" }, [/cn003 .* 25$/m, /State: Down/, /^eno1.*NO-CARRIER/m]],
   ["link-errors", { HOST: "cn005", PORT: "eno1" }, [/cn005 .* 4\.2$/m, /65535/, /4711/]],
   ["link-slow", { HOST: "cn004", PORT: "eno1" }, [/cn004 .* 75$/m, /Rate: 50/, /100Mb/]],
   ["link-unstable", { HOST: "cn017" }, [/cn017 .* 20$/m, /LinkDownedCounter:\.+1$/m, /eno1/]],
   ["load-too-high", {}, [/load average: 214/, /leftover/, /^D/m]],
-  // The maximum may include web1, which counts as down for the few seconds until its kernel has been asked.
+  // The maximum may include web1, which counts as down for the few seconds until its kernel has been probed.
   ["many-hosts-down", {}, [/^3 +16$/m, / 2[01] +20$/m, /Not responding/]],
   ["memory-almost-used-up", {}, [/Mem:.* 402Mi$/m, /matlab/, /Killed process 4711 \(matlab\)/]],
   ["memory-corrupted", { HOST: "cn006" }, [/cfd +eva/, /1 UE .*DIMM#0/, /DIMM_B1/]],
   ["memory-failing", { HOST: "cn008" }, [/cn008 .* 2\d{3}/, /12 CE .*DIMM#0/, /M393A4K40CB2/]],
   ["metrics-missing", { HOST: "cn021" }, [/Load: not measured/, /modload-3\.1/, /'load_one'/]],
-  ["node-disk-full", { HOST: "cn023", DIR: "/mnt" }, [FULL, /eva\/core\.4711/, /cfd +eva/]],
+  ["node-disk-full", { HOST: "cn023", DIR: "/mnt" }, [MNT_FULL_PATTERN, /eva\/core\.4711/, /cfd +eva/]],
   ["not-measuring", { HOST: "web1" }, [/not measuring/, /Active: failed/, /Out of memory/]],
   ["out-of-memory", { HOST: "cn009" }, [/4711 \(matlab\)/, /cfd +eva/, / 402Mi$/m]],
-  ["place-silent", { SWITCH: "sw3", BMC: "cn033-bmc" }, [/^3 +16$/m, SILENT, /System Power +: off/]],
+  ["place-silent", { SWITCH: "sw3", BMC: "cn033-bmc" }, [/^3 +16$/m, PACKET_LOSS_PATTERN, /System Power +: off/]],
   [
     "pool-failing",
     { SERVER: "ns1", ZONE: "khab.example" },
@@ -94,36 +118,36 @@ const OF_SITE: readonly Runbook[] = [
   ["series-discarded", {}, [/more samples than\s+sample-limit/, /own .*[1-9]/, /limits\.cells/]],
   ["source-failing", { SOURCE: "login1" }, [/login +failing .*login1:8649/, /Active: failed/, /multicast server/]],
   ["swapping", {}, [/Swap:.* 79Mi$/m, / 812 +4120 /, /matlab/]],
-  ["thrashing", { HOST: "cn022" }, [/61 % waiting for disks/, /Swap:.* 79Mi$/m, /matlab/]],
+  ["thrashing", { HOST: "cn022" }, [/61 % I\/O wait/, /Swap:.* 79Mi$/m, /matlab/]],
 ];
 
 const NO_SPACE = /no space is left/;
-const DISK = /100% \/var\/lib/;
+const STATE_DISK_FULL_PATTERN = /100% \/var\/lib/;
 
-const OF_HEAD: readonly Runbook[] = [
-  ["collector-archive", {}, [/FAULT: archive sqlite: .*no space is left/, DISK, NO_SPACE]],
+const HEAD_RUNBOOKS: readonly Runbook[] = [
+  ["collector-archive", {}, [/ERROR: archive sqlite: .*no space is left/, STATE_DISK_FULL_PATTERN, NO_SPACE]],
   ["collector-history", {}, [/history\.db\.damaged-\S+ damaged/, /1\dM .*damaged-/, /I\/O error, dev sda/]],
-  ["collector-journal", {}, [/FAULT: alerts: .*ENOSPC/, DISK, /triggers-00000001\.log/]],
-  ["collector-log", {}, [/FAULT: log: .*ENOSPC/, DISK, /1\dM.*damaged-/]],
-  ["upgrade-failed", {}, [/upgrade failed: version 9\.0\.0/, NO_SPACE, DISK]],
-  ["gmetad-silent", {}, [/^0$/m, /Active: failed/, DISK]],
-  ["collector-memory", {}, [/FAULT: window: memory is full/, DISK, NO_SPACE]],
+  ["collector-journal", {}, [/ERROR: alerts: .*ENOSPC/, STATE_DISK_FULL_PATTERN, /triggers-00000001\.log/]],
+  ["collector-log", {}, [/ERROR: log: .*ENOSPC/, STATE_DISK_FULL_PATTERN, /1\dM.*damaged-/]],
+  ["upgrade-failed", {}, [/upgrade failed: version 9\.0\.0/, NO_SPACE, STATE_DISK_FULL_PATTERN]],
+  ["gmetad-silent", {}, [/^0$/m, /Active: failed/, STATE_DISK_FULL_PATTERN]],
+  ["collector-memory", {}, [/ERROR: window: memory is full/, STATE_DISK_FULL_PATTERN, NO_SPACE]],
 ];
 
-/** @returns the commands of the page, each with the paragraph that says what to look for */
-function stepsOf(page: string): { readonly command: string; readonly lookFor: readonly string[] }[] {
+/** Returns the commands on a page, each with the paragraph that says what to look for. */
+function parseSteps(page: string): { readonly command: string; readonly lookFor: readonly string[] }[] {
   return [...page.matchAll(/^ {4}(.+)\n\n((?:.+\n)+)/gm)].map(([, command = "", text = ""]) => {
     return { command, lookFor: [...text.matchAll(/`(.+?)`/gs)].map(([, word = ""]) => word) };
   });
 }
 
-async function follow(machine: Machine, [trigger, words, shown]: Runbook): Promise<void> {
-  const { HOST = "", ...others } = words;
+async function followRunbook(machine: Machine, [trigger, placeholders, shown]: Runbook): Promise<void> {
+  const { HOST = "", ...others } = placeholders;
   const page = Object.entries(others).reduce(
     (text, [word, value]) => text.replaceAll(new RegExp(`\\b${word}\\b`, "g"), value),
     await machine.run(`grate runbook ${trigger} ${HOST}`),
   );
-  const steps = stepsOf(page);
+  const steps = parseSteps(page);
   expect(steps).toHaveLength(3);
   for (const [i, { command, lookFor }] of steps.entries()) {
     const output = await machine.run(command);
@@ -134,52 +158,54 @@ async function follow(machine: Machine, [trigger, words, shown]: Runbook): Promi
 
 describeWithPeers("a runbook's commands show the fault", ["ip", "ping", "lsof", "gmond", "ps"], () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-runbooks-"));
-  const file = (name: string, content: string) => writeFileSync(join(folder, name), content);
+  const writeTempFile = (name: string, content: string) => writeFileSync(join(folder, name), content);
   const machines: Machine[] = [];
   let site: Machine;
   let head: Machine;
 
   beforeAll(async () => {
     const nowS = Math.floor(systemClock.nowMs() / 1_000);
-    const hours = documents(nowS);
-    file("hours.xml", hours.join(""));
-    file("now.xml", hours.at(-1) ?? "");
-    file("web.xml", unmeasured(nowS));
-    file("nodes.json", scheduled(nowS));
+    const hours = createDocuments(nowS);
+    writeTempFile("hours.xml", hours.join(""));
+    writeTempFile("now.xml", hours.at(-1) ?? "");
+    writeTempFile("web.xml", createUnmeasuredDocument(nowS));
+    writeTempFile("nodes.json", createSchedulerData(nowS));
     const start = async (name: string, config: string) => {
       mkdirSync(join(folder, name));
       const machine = await startFaultyMachine(join(folder, name), config);
       machines.push(machine);
       return machine;
     };
-    site = await start("site", siteConfig(folder));
-    head = await start("head", headConfig(folder));
-    const says = (machine: Machine, command: string, text: RegExp) =>
+    site = await start("site", createSiteConfig(folder));
+    head = await start("head", createHeadConfig(folder));
+    const waitForOutput = (machine: Machine, command: string, text: RegExp) =>
       eventually(command, async () => expect(await machine.run(command)).toMatch(text), 2_000);
-    await says(head, "grate status", /^STORE/m);
+    await waitForOutput(head, "grate status", /^STORE/m);
     await head.run(FILL_DISK);
-    file("flood.new", flood(nowS));
+    writeTempFile("flood.new", createFlood(nowS));
     renameSync(join(folder, "flood.new"), join(folder, "flood.xml"));
-    site.start("perl", ["-e", SERVE, String(WEB_PORT), join(folder, "web.xml")]);
-    await says(site, "grate explain cn027", /Idle for/);
-    await says(site, "grate explain web1", /not measuring/);
-    await says(site, "grate status", /pool free/);
-    for (const fault of [/FAULT: alerts: .*ENOSPC/, /FAULT: archive/, /FAULT: window/]) {
-      await says(head, "grate status", fault);
+    site.start("perl", ["-e", FAKE_GMOND_SCRIPT, String(WEB_PORT), join(folder, "web.xml")]);
+    await waitForOutput(site, "grate explain cn027", /Idle for/);
+    await waitForOutput(site, "grate explain web1", /not measuring/);
+    await waitForOutput(site, "grate status", /pool free/);
+    for (const problem of [/ERROR: alerts: .*ENOSPC/, /ERROR: archive/, /ERROR: window/]) {
+      await waitForOutput(head, "grate status", problem);
     }
-  }, 5 * FAULTS_MS);
+  }, 5 * PROBLEMS_TIMEOUT_MS);
   afterAll(async () => {
-    for (const machine of machines) await machine.end();
+    for (const machine of machines) await machine.stop();
     rmSync(folder, { recursive: true, force: true });
   });
 
-  // Memory is full only while there is more to keep.
-  test.each(OF_HEAD.toReversed())("%s", (...runbook) => follow(head, runbook));
-  test.each(OF_SITE)("%s", (...runbook) => follow(site, runbook));
+  // Memory stays full only while more data keeps arriving.
+  test.each(HEAD_RUNBOOKS.toReversed())("follows the runbook for %s on the head node", (...runbook) =>
+    followRunbook(head, runbook),
+  );
+  test.each(SITE_RUNBOOKS)("follows the runbook for %s on the site", (...runbook) => followRunbook(site, runbook));
 
-  test("all runbooks were followed", () => {
+  test("covers all runbooks", () => {
     const files = readdirSync("core/runbooks").filter((name) => name.endsWith(".md"));
-    const followed = [...OF_SITE, ...OF_HEAD].map(([trigger]) => `${trigger}.md`);
+    const followed = [...SITE_RUNBOOKS, ...HEAD_RUNBOOKS].map(([trigger]) => `${trigger}.md`);
     expect(followed.sort()).toEqual(files.sort());
   });
 });

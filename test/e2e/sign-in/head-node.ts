@@ -1,6 +1,6 @@
 /**
- * A head node of a cluster on which users can sign in: accounts, munge, saslauthd and nginx, and Grate's services with their
- * own users. Everything is installed by running the commands in deploy/.
+ * A cluster head node that users can sign in to, with accounts, munge, saslauthd, nginx, and Grate's services running
+ * as dedicated users. Everything is installed by running the commands in deploy/.
  */
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -12,12 +12,12 @@ const ROOT = resolve(import.meta.dirname, "../../..");
 
 export const PEERS = ["munged", "saslauthd", "nginx", "faketime", "openssl", "curl", "chromium-headless-shell"];
 
-/** Users of the services, as systemd would create them. */
+/** User IDs of the services, as systemd would assign them. */
 export const COLLECTOR = 61_001;
 export const VIEWER = 61_002;
 export const EVA = 4_711;
 
-/** Not a loopback address, so the collector treats clients from it as another machine. */
+/** A non-loopback address, so that the collector treats clients connecting from it as remote. */
 export const ADDRESS = "10.9.9.1";
 
 /** The configuration of a viewer on another machine. */
@@ -50,8 +50,8 @@ proxy: { secret: { file: /run/credentials/collector/proxy-secret } }
 `;
 
 /**
- * Has its own /etc, /run and shared memory, where faketime leaves files. Grate is in /opt, because others may not be able to enter
- * the directory of this checkout.
+ * Sets up the machine with its own /etc, /run and shared memory (where faketime leaves files). Grate is installed in
+ * /opt, because other users may not have access to the checkout directory.
  */
 const SETUP = `
 ip link set lo up
@@ -82,42 +82,49 @@ cat > /etc/grate/remote.yaml << 'END'${REMOTE}END
 `;
 
 export interface HeadNode extends Machine {
-  /** @param options of curl, quoted for a shell @returns status and body */
+  /**
+   * Runs curl on the node, and returns the status and body.
+   * @param options curl's options, quoted for a shell
+   */
   curl(options: string): Promise<{ readonly status: number; readonly body: string }>;
 }
 
+/** Sets up a head node and starts all its services. Stops the machine if any service fails to start. */
 export async function startHeadNode(): Promise<HeadNode> {
   const machine = await startMachine(SETUP);
   try {
     return await startServices(machine);
   } catch (error) {
-    await machine.end();
+    await machine.stop();
     throw error;
   }
 }
 
 async function startServices(machine: Machine): Promise<HeadNode> {
-  /** Starts a service like systemd, with its own files in /run/credentials. */
-  const service = (name: string, user: number, groups: readonly string[], config: string) => {
+  /** Starts a service as systemd would, with its own files in /run/credentials. */
+  const startService = (name: string, user: number, groups: readonly string[], config: string) => {
     const ids = [`--reuid=${user}`, `--regid=${groups[0]}`, `--groups=${groups.join()}`];
     const environment = ["env", `CREDENTIALS_DIRECTORY=/run/credentials/${name}`, "STATE_DIRECTORY=/run/state"];
     const program = ["/opt/node", "/opt/grate/dist/cli/grate.js", name === "collector" ? name : "viewer"];
     return machine.start("setpriv", [...ids, ...environment, ...program, "-c", config]);
   };
-  const daemon = (program: string, args: string) => machine.start(findProgram(program) ?? program, args.split(" "));
-  const munged = (name: string) =>
+  const startDaemon = (program: string, args: string) =>
+    machine.start(findProgram(program) ?? program, args.split(" "));
+  const formatMungedArgs = (name: string) =>
     `--foreground --force --key-file=/run/munge.key --pid-file=/run/${name}.pid --log-file=/run/${name}.log --seed-file=/run/${name}.seed --socket=/run/munge/${name}`;
-  daemon("munged", munged("munge.socket.2"));
-  // Creates credentials that are ten minutes old.
-  daemon("faketime", `-f -10m ${findProgram("munged")} ${munged("late")}`);
-  daemon("saslauthd", "-d -a pam -m /run/saslauthd -n 5");
+  startDaemon("munged", formatMungedArgs("munge.socket.2"));
+  // This munged instance issues credentials that are already ten minutes old.
+  startDaemon("faketime", `-f -10m ${findProgram("munged")} ${formatMungedArgs("late")}`);
+  startDaemon("saslauthd", "-d -a pam -m /run/saslauthd -n 5");
 
   const [authorities = "", ofMachine = "", ofPerson = ""] = readCommands("Certificates");
-  const ofMachines = ["grate", "web"].map((name) => ofMachine.replace("head.example.org", `${name}.example.org`));
-  const certificates = [authorities, ...ofMachines, ofPerson.replace("pkcs12", "pkcs12 -passout pass:x")];
-  await checked(machine, `cd /etc/grate\n${certificates.join("\n")}`);
-  await checked(machine, readCommands("Behind a reverse proxy").join("\n"));
-  await checked(
+  const certificateCommands = ["grate", "web"].map((name) =>
+    ofMachine.replace("head.example.org", `${name}.example.org`),
+  );
+  const certificates = [authorities, ...certificateCommands, ofPerson.replace("pkcs12", "pkcs12 -passout pass:x")];
+  await runChecked(machine, `cd /etc/grate\n${certificates.join("\n")}`);
+  await runChecked(machine, readCommands("Behind a reverse proxy").join("\n"));
+  await runChecked(
     machine,
     `cd /etc/grate
 install -o ${COLLECTOR} -m 400 proxy-secret /run/credentials/collector/
@@ -130,23 +137,23 @@ rm -f /etc/nginx/sites-enabled/*
 cp /opt/grate/deploy/proxy/nginx-certificates.conf /etc/nginx/sites-enabled/`,
   );
 
-  const collector = service("collector", COLLECTOR, [`${COLLECTOR}`, "sasl"], "/etc/grate/grate.yaml");
+  const collector = startService("collector", COLLECTOR, [`${COLLECTOR}`, "sasl"], "/etc/grate/grate.yaml");
   const copies = ["viewer", "remote"].map(
     (name) => `install -o ${VIEWER} -m 400 /run/state/viewer.token /run/credentials/${name}/`,
   );
   await eventually("the collector's tokens", () =>
-    checked(machine, copies.join("\n")).catch((error) => {
+    runChecked(machine, copies.join("\n")).catch((error) => {
       throw new Error(`${error}\n${collector.stderr()}`);
     }),
   );
-  const viewer = service("viewer", VIEWER, [`${COLLECTOR}`], "/etc/grate/grate.yaml");
-  service("remote", VIEWER, [`${VIEWER}`], "/etc/grate/remote.yaml");
+  const viewer = startService("viewer", VIEWER, [`${COLLECTOR}`], "/etc/grate/grate.yaml");
+  startService("remote", VIEWER, [`${VIEWER}`], "/etc/grate/remote.yaml");
   const nginx = machine.start(findProgram("nginx") ?? "nginx", ["-g", "daemon off;"]);
 
   const curl = async (options: string) => {
-    const answer = await machine.run(`curl --silent --show-error --write-out '\\n%{http_code}' ${options}`);
-    const end = answer.lastIndexOf("\n");
-    return { status: Number(answer.slice(end + 1)), body: answer.slice(0, end) };
+    const output = await machine.run(`curl --silent --show-error --write-out '\\n%{http_code}' ${options}`);
+    const end = output.lastIndexOf("\n");
+    return { status: Number(output.slice(end + 1)), body: output.slice(0, end) };
   };
   const ready = { "http://127.0.0.1:8660/api/v1/me": 200, "http://127.0.0.1:8670/api/v1/me": 200 };
   await eventually("viewers and nginx", async () => {
@@ -158,7 +165,7 @@ cp /opt/grate/deploy/proxy/nginx-certificates.conf /etc/nginx/sites-enabled/`,
   return { ...machine, curl };
 }
 
-/** Returns the blocks of shell commands in a section of the manual's page on signing in. */
+/** Returns the shell command blocks in a section of the manual's sign-in page. */
 function readCommands(heading: string): string[] {
   const page = readFileSync(join(ROOT, "docs/admin/sign-in.md"), "utf8");
   const text = page.split(/^## /m).find((section) => section.startsWith(`${heading}\n`));
@@ -166,8 +173,11 @@ function readCommands(heading: string): string[] {
   return [...text.matchAll(/^ *```sh\n(.*?)^ *```$/gms)].map(([, commands = ""]) => commands);
 }
 
-/** @throws Error if a command fails */
-async function checked(machine: Machine, commands: string): Promise<void> {
+/**
+ * Runs shell commands on the machine.
+ * @throws Error if a command fails
+ */
+async function runChecked(machine: Machine, commands: string): Promise<void> {
   const output = await machine.run(`set -e\n${commands}\necho all done`);
   if (!output.endsWith("all done\n")) throw new Error(`${commands}\n${output}`);
 }

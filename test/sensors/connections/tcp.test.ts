@@ -1,4 +1,4 @@
-/** Peers that misbehave: on the loopback where bytes matter, in memory where time matters. */
+/** Tests misbehaving peers, over loopback when the exact bytes matter and in memory when timing matters. */
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
 import { gzipSync } from "node:zlib";
@@ -14,7 +14,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** A server on the loopback that handles connections as the test says. */
+/** Starts a loopback server that passes each connection to `onConnection`. */
 function serve(onConnection: (socket: Socket) => void): Promise<Address> {
   const server = createServer((socket) => {
     socket.on("error", () => {});
@@ -30,7 +30,7 @@ function serve(onConnection: (socket: Socket) => void): Promise<Address> {
   });
 }
 
-function request(address: Address, changes: Partial<FetchRequest> = {}): FetchRequest {
+function createRequest(address: Address, changes: Partial<FetchRequest> = {}): FetchRequest {
   return {
     address,
     connectTimeoutMs: 5_000,
@@ -42,27 +42,27 @@ function request(address: Address, changes: Partial<FetchRequest> = {}): FetchRe
 }
 
 const fetchReal = createTcpFetch(systemClock);
-const textOf = (bytes: Uint8Array) => Buffer.from(bytes).toString();
+const toText = (bytes: Uint8Array) => Buffer.from(bytes).toString();
 
-describe("fetch from the loopback", () => {
-  it("reads to the end", async () => {
+describe("fetch over loopback", () => {
+  it("reads to the end of the stream", async () => {
     const address = await serve((socket) => socket.end("<GANGLIA_XML/>"));
-    expect(textOf((await fetchReal(request(address))).bytes)).toBe("<GANGLIA_XML/>");
+    expect(toText((await fetchReal(createRequest(address))).bytes)).toBe("<GANGLIA_XML/>");
   });
 
-  it("keeps what a peer sent before it reset the connection without reading the request", async () => {
+  it("keeps the data that a peer sent before resetting the connection without reading the request", async () => {
     let hangUp = () => {};
     const address = await serve((socket) => {
       hangUp = () => socket.resetAndDestroy();
       socket.write("<GANGLIA_XML>");
     });
-    // Only once the first bytes are here: a reset may overtake them.
+    // Hang up only once the first bytes have arrived, because a reset may overtake them.
     const fetch = createTcpFetch(systemClock, (to) => connect(to.port, to.host).once("data", () => hangUp()));
-    const { bytes } = await fetch(request(address, { request: "/?filter=summary\n" }));
-    expect(textOf(bytes)).toBe("<GANGLIA_XML>");
+    const { bytes } = await fetch(createRequest(address, { request: "/?filter=summary\n" }));
+    expect(toText(bytes)).toBe("<GANGLIA_XML>");
   });
 
-  it("sends the request once it is connected, and nothing else", async () => {
+  it("sends only the request once connected", async () => {
     const seen: Buffer[] = [];
     const address = await serve((socket) => {
       socket.on("data", (chunk) => {
@@ -70,86 +70,88 @@ describe("fetch from the loopback", () => {
         if (Buffer.concat(seen).includes("\n")) socket.end("<GANGLIA_XML/>");
       });
     });
-    const { bytes, receivedBytes } = await fetchReal(request(address, { request: "/?filter=summary\n" }));
-    expect([textOf(bytes), receivedBytes, textOf(Buffer.concat(seen))]).toEqual([
+    const { bytes, receivedBytes } = await fetchReal(createRequest(address, { request: "/?filter=summary\n" }));
+    expect([toText(bytes), receivedBytes, toText(Buffer.concat(seen))]).toEqual([
       "<GANGLIA_XML/>",
       14,
       "/?filter=summary\n",
     ]);
   });
 
-  it("joins pieces", async () => {
+  it("joins chunks", async () => {
     const address = await serve((socket) => {
       for (let i = 0; i < 1_000; i++) socket.write(`piece ${i}\n`);
       socket.end();
     });
-    const { bytes } = await fetchReal(request(address));
-    expect(textOf(bytes)).toBe(Array.from({ length: 1_000 }, (_, i) => `piece ${i}\n`).join(""));
+    const { bytes } = await fetchReal(createRequest(address));
+    expect(toText(bytes)).toBe(Array.from({ length: 1_000 }, (_, i) => `piece ${i}\n`).join(""));
   });
 
-  it("returns nothing if nothing was sent", async () => {
+  it("returns an empty result when the peer sends no data", async () => {
     const address = await serve((socket) => socket.end());
-    expect((await fetchReal(request(address))).bytes.length).toBe(0);
+    expect((await fetchReal(createRequest(address))).bytes.length).toBe(0);
   });
 
-  it("unpacks gzip", async () => {
+  it("decompresses gzip", async () => {
     const document = "<GANGLIA_XML>".repeat(10_000);
     const address = await serve((socket) => socket.end(gzipSync(document)));
-    const { bytes, receivedBytes } = await fetchReal(request(address));
-    expect([textOf(bytes), receivedBytes]).toEqual([document, gzipSync(document).length]);
+    const { bytes, receivedBytes } = await fetchReal(createRequest(address));
+    expect([toText(bytes), receivedBytes]).toEqual([document, gzipSync(document).length]);
   });
 
-  it("rejects gzip that unpacks to more than the limit", async () => {
-    const packed = gzipSync(Buffer.alloc(2 ** 20 + 1));
-    const address = await serve((socket) => socket.end(packed));
-    await expect(fetchReal(request(address))).rejects.toThrow(
-      `Cannot unpack the gzip stream of 127.0.0.1:${address.port} (${packed.length} bytes): it unpacks to more than the limit of 1048576 bytes`,
+  it("rejects gzip data that decompresses to more than the limit", async () => {
+    const compressed = gzipSync(Buffer.alloc(2 ** 20 + 1));
+    const address = await serve((socket) => socket.end(compressed));
+    await expect(fetchReal(createRequest(address))).rejects.toThrow(
+      `Cannot decompress the gzip stream from 127.0.0.1:${address.port} (${compressed.length} bytes): the decompressed size exceeds the limit of 1048576 bytes`,
     );
   });
 
   it.each([
-    ["cut", (packed: Buffer) => packed.subarray(0, packed.length / 2)],
-    ["changed", (packed: Buffer) => Buffer.from(packed.map((byte, i) => (i === 40 ? byte ^ 0xff : byte)))],
-    ["only begun", (packed: Buffer) => packed.subarray(0, 2)],
-  ])("rejects gzip that is %s", async (_, spoil) => {
-    const packed = gzipSync(Buffer.from(Array.from({ length: 5_000 }, (_, i) => (i * i) % 251)));
-    const address = await serve((socket) => socket.end(spoil(packed)));
-    await expect(fetchReal(request(address))).rejects.toThrow("Cannot unpack the gzip stream of 127.0.0.1:");
+    ["truncated", (compressed: Buffer) => compressed.subarray(0, compressed.length / 2)],
+    ["corrupted", (compressed: Buffer) => Buffer.from(compressed.map((byte, i) => (i === 40 ? byte ^ 0xff : byte)))],
+    ["only a partial header", (compressed: Buffer) => compressed.subarray(0, 2)],
+  ])("rejects gzip data that is %s", async (_, corrupt) => {
+    const compressed = gzipSync(Buffer.from(Array.from({ length: 5_000 }, (_, i) => (i * i) % 251)));
+    const address = await serve((socket) => socket.end(corrupt(compressed)));
+    await expect(fetchReal(createRequest(address))).rejects.toThrow(
+      "Cannot decompress the gzip stream from 127.0.0.1:",
+    );
   });
 
-  it("reports that nothing listens", async () => {
+  it("reports an error when nothing is listening", async () => {
     const address = await serve(() => {});
     await new Promise((resolve) => servers.pop()?.close(resolve));
-    await expect(fetchReal(request(address))).rejects.toThrow(
-      `Cannot connect to 127.0.0.1:${address.port}: connection refused, nothing listens there`,
+    await expect(fetchReal(createRequest(address))).rejects.toThrow(
+      `Cannot connect to 127.0.0.1:${address.port}: connection refused (nothing is listening on that port)`,
     );
   });
 
   it("reports an unknown host name", async () => {
-    await expect(fetchReal(request({ host: "no-such-host.invalid", port: 8649 }))).rejects.toThrow(
-      /^Cannot connect to no-such-host.invalid:8649: (there is no such host name|the name server does not answer)$/,
+    await expect(fetchReal(createRequest({ host: "no-such-host.invalid", port: 8649 }))).rejects.toThrow(
+      /^Cannot connect to no-such-host.invalid:8649: (no such host name|the name server is not responding)$/,
     );
   });
 
-  it("reports that the peer hung up", async () => {
+  it("reports an error when the peer hangs up", async () => {
     let hangUp = () => {};
     const address = await serve((socket) => {
       hangUp = () => socket.resetAndDestroy();
       socket.write("<GANGLIA_XML>");
     });
-    // Only once the first bytes are here: a reset may overtake them.
+    // Hang up only once the first bytes have arrived, because a reset may overtake them.
     const fetch = createTcpFetch(systemClock, (to) => connect(to.port, to.host).once("data", () => hangUp()));
-    await expect(fetch(request(address))).rejects.toThrow(
+    await expect(fetch(createRequest(address))).rejects.toThrow(
       `Cannot read 127.0.0.1:${address.port}: read ECONNRESET, 13 bytes received`,
     );
   });
 
-  it("cuts off an endless stream at the limit", async () => {
+  it("aborts an endless stream at the size limit", async () => {
     let sentBytes = 0;
     const block = Buffer.alloc(2 ** 16, "x");
     const address = await serve((socket) => {
       const pump = () => {
-        // 200 MB would be sent if we did not hang up.
+        // The peer would send 200 MB if the client did not hang up.
         while (!socket.destroyed && sentBytes < 200 * 2 ** 20) {
           sentBytes += block.length;
           if (!socket.write(block)) return void socket.once("drain", pump);
@@ -158,15 +160,15 @@ describe("fetch from the loopback", () => {
       };
       pump();
     });
-    await expect(fetchReal(request(address, { sizeLimitBytes: 10 * 2 ** 20 }))).rejects.toThrow(
-      `Cannot read 127.0.0.1:${address.port}: more than the limit of 10485760 bytes`,
+    await expect(fetchReal(createRequest(address, { sizeLimitBytes: 10 * 2 ** 20 }))).rejects.toThrow(
+      `Cannot read 127.0.0.1:${address.port}: response exceeds the limit of 10485760 bytes`,
     );
     expect(sentBytes).toBeLessThan(100 * 2 ** 20);
   });
 });
 
 describe("fetch in memory", () => {
-  function inMemory() {
+  function setUpInMemory() {
     const clock = new VirtualClock();
     const streams: PassThrough[] = [];
     const dial = (): Duplex => {
@@ -178,9 +180,9 @@ describe("fetch in memory", () => {
   }
   const PEER = { host: "10.0.0.1", port: 8649 };
 
-  it("reports when the first byte came", async () => {
-    const { clock, fetch, streams } = inMemory();
-    const fetched = fetch(request(PEER));
+  it("reports the arrival time of the first byte", async () => {
+    const { clock, fetch, streams } = setUpInMemory();
+    const fetched = fetch(createRequest(PEER));
     const [stream] = streams;
     await clock.advance(1_000);
     stream?.emit("connect");
@@ -189,13 +191,15 @@ describe("fetch in memory", () => {
     await clock.advance(4_000);
     stream?.end("_XML/>");
     expect((await fetched).receivedMs).toBe(1_700_000_000_000 + 1_500);
-    expect(textOf((await fetched).bytes)).toBe("<GANGLIA_XML/>");
+    expect(toText((await fetched).bytes)).toBe("<GANGLIA_XML/>");
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it("gives up connecting at the limit", async () => {
-    const { clock, fetch, streams } = inMemory();
-    const failed = expect(fetch(request(PEER))).rejects.toThrow("Cannot connect to 10.0.0.1:8649: no answer within 5s");
+  it("gives up connecting after the timeout", async () => {
+    const { clock, fetch, streams } = setUpInMemory();
+    const failed = expect(fetch(createRequest(PEER))).rejects.toThrow(
+      "Cannot connect to 10.0.0.1:8649: no response within 5s",
+    );
     await clock.advance(5_000);
     await failed;
     expect(streams[0]?.destroyed).toBe(true);
@@ -203,9 +207,9 @@ describe("fetch in memory", () => {
   });
 
   it("gives up on a peer that accepts the connection and stays silent", async () => {
-    const { clock, fetch, streams } = inMemory();
-    const failed = expect(fetch(request(PEER))).rejects.toThrow(
-      "Cannot read 10.0.0.1:8649: connected, but nothing came within 30s: is this a query port such as 8652 or 8662, which waits for a request?",
+    const { clock, fetch, streams } = setUpInMemory();
+    const failed = expect(fetch(createRequest(PEER))).rejects.toThrow(
+      "Cannot read 10.0.0.1:8649: connected, but received nothing within 30s: is this a query port such as 8652 or 8662, which waits for a request?",
     );
     await clock.advance(4_000);
     streams[0]?.emit("connect");
@@ -216,20 +220,20 @@ describe("fetch in memory", () => {
     expect(streams[0]?.destroyed).toBe(true);
   });
 
-  it("does not mention query ports if a request was sent and got no answer", async () => {
-    const { clock, fetch, streams } = inMemory();
-    const failed = expect(fetch(request(PEER, { request: "" }))).rejects.toThrow(
-      "Cannot read 10.0.0.1:8649: not finished after 30s, 0 bytes received",
+  it("does not mention query ports if a request was sent and got no response", async () => {
+    const { clock, fetch, streams } = setUpInMemory();
+    const failed = expect(fetch(createRequest(PEER, { request: "" }))).rejects.toThrow(
+      "Cannot read 10.0.0.1:8649: timed out after 30s, 0 bytes received",
     );
     streams[0]?.emit("connect");
     await clock.advance(30_000);
     await failed;
   });
 
-  it("gives up ten seconds after a peer has stopped in the middle, without waiting for the deadline", async () => {
-    const { clock, fetch, streams } = inMemory();
-    const failed = expect(fetch(request(PEER))).rejects.toThrow(
-      "Cannot read 10.0.0.1:8649: it stopped for 10s after 8 bytes",
+  it("times out ten seconds after a peer stalls mid-document, even if the overall deadline is later", async () => {
+    const { clock, fetch, streams } = setUpInMemory();
+    const failed = expect(fetch(createRequest(PEER))).rejects.toThrow(
+      "Cannot read 10.0.0.1:8649: stalled for 10s after 8 bytes",
     );
     streams[0]?.emit("connect");
     await clock.advance(7_000);
@@ -242,22 +246,22 @@ describe("fetch in memory", () => {
   });
 
   it("waits for a peer that pauses for less than ten seconds", async () => {
-    const { clock, fetch, streams } = inMemory();
-    const fetched = fetch(request(PEER));
+    const { clock, fetch, streams } = setUpInMemory();
+    const fetched = fetch(createRequest(PEER));
     streams[0]?.emit("connect");
     await clock.advance(9_000);
-    for (const piece of ["<GANGLIA", "_XML", "/>"]) {
-      streams[0]?.write(piece);
+    for (const chunk of ["<GANGLIA", "_XML", "/>"]) {
+      streams[0]?.write(chunk);
       await clock.advance(6_500);
     }
     streams[0]?.end();
-    expect(textOf((await fetched).bytes)).toBe("<GANGLIA_XML/>");
+    expect(toText((await fetched).bytes)).toBe("<GANGLIA_XML/>");
   });
 
-  it("gives up on a peer that sends a byte a second", async () => {
-    const { clock, fetch, streams } = inMemory();
-    const failed = expect(fetch(request(PEER))).rejects.toThrow(
-      "Cannot read 10.0.0.1:8649: not finished after 30s, 29 bytes received",
+  it("gives up on a peer that sends one byte per second", async () => {
+    const { clock, fetch, streams } = setUpInMemory();
+    const failed = expect(fetch(createRequest(PEER))).rejects.toThrow(
+      "Cannot read 10.0.0.1:8649: timed out after 30s, 29 bytes received",
     );
     streams[0]?.emit("connect");
     for (let i = 0; i < 29; i++) {
@@ -268,10 +272,12 @@ describe("fetch in memory", () => {
     await failed;
   });
 
-  it("ends at once when it is aborted", async () => {
-    const { clock, fetch, streams } = inMemory();
+  it("stops immediately when aborted", async () => {
+    const { clock, fetch, streams } = setUpInMemory();
     const abort = new AbortController();
-    const failed = expect(fetch(request(PEER, { signal: abort.signal }))).rejects.toThrow("Stopped while reading");
+    const failed = expect(fetch(createRequest(PEER, { signal: abort.signal }))).rejects.toThrow(
+      "Cancelled while reading",
+    );
     streams[0]?.emit("connect");
     abort.abort();
     await failed;
@@ -279,24 +285,28 @@ describe("fetch in memory", () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it("does not connect if it was aborted before", async () => {
-    const { fetch, streams } = inMemory();
-    await expect(fetch(request(PEER, { signal: AbortSignal.abort() }))).rejects.toThrow("Stopped before reading");
+  it("does not connect when already aborted", async () => {
+    const { fetch, streams } = setUpInMemory();
+    await expect(fetch(createRequest(PEER, { signal: AbortSignal.abort() }))).rejects.toThrow(
+      "Cancelled before reading",
+    );
     expect(streams).toEqual([]);
   });
 
-  it("survives an error after the end", async () => {
-    const { fetch, streams } = inMemory();
-    const fetched = fetch(request(PEER));
+  it("survives an error after the end of the stream", async () => {
+    const { fetch, streams } = setUpInMemory();
+    const fetched = fetch(createRequest(PEER));
     streams[0]?.emit("connect");
     streams[0]?.end("x");
     await fetched;
     expect(() => streams[0]?.emit("error", new Error("late"))).not.toThrow();
   });
 
-  it("reports a stream that was closed without an end", async () => {
-    const { fetch, streams } = inMemory();
-    const failed = expect(fetch(request(PEER))).rejects.toThrow("closed before its end, 0 bytes received");
+  it("reports a connection that was closed prematurely", async () => {
+    const { fetch, streams } = setUpInMemory();
+    const failed = expect(fetch(createRequest(PEER))).rejects.toThrow(
+      "connection closed prematurely, 0 bytes received",
+    );
     streams[0]?.emit("connect");
     streams[0]?.destroy();
     await failed;

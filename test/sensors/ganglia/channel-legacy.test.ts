@@ -1,4 +1,4 @@
-/** Hosts of Ganglia 3.0 and 2.5 on the same port as current ones. */
+/** Tests Ganglia 3.0 and 2.5 hosts that share a port with hosts running a current version. */
 import { describe, expect, it } from "vitest";
 import type { LegacySystem } from "../../../core/wire/ganglia/packets/legacy-metrics.js";
 import { PacketReader } from "../../../sensors/ganglia/listener/packet-reader.js";
@@ -7,8 +7,8 @@ import { floatPacket, metadataPacket } from "../support/ganglia-packets.js";
 import { RecordingSink } from "../support/recording-sink.js";
 
 const T = 1_700_000_000_000;
-const OLD = "10.0.0.3";
-const NEW = "10.0.0.1";
+const LEGACY_HOST_IP = "10.0.0.3";
+const CURRENT_HOST_IP = "10.0.0.1";
 
 function setUp(legacySystem: LegacySystem = "linux") {
   const sink = new RecordingSink();
@@ -17,66 +17,66 @@ function setUp(legacySystem: LegacySystem = "linux") {
     index,
     source: "live",
     sink,
-    names: { ready: async () => {}, nameOf: async () => undefined },
+    names: { ready: async () => {}, lookUp: async () => undefined },
     onRejected: (reason) => expect.unreachable(reason),
     legacySystem,
   });
   for (const [ip, name] of [
-    [OLD, "old"],
-    [NEW, "new"],
+    [LEGACY_HOST_IP, "old"],
+    [CURRENT_HOST_IP, "new"],
   ] as const) {
     const facts = index.host(index.row(name));
-    if (facts !== undefined) index.describeHost(index.findRow(name), { ...facts, ip });
+    if (facts !== undefined) index.setHostFacts(index.findRow(name), { ...facts, ip });
   }
-  const meta = (host: string, metric: string, kind: "number" | "text" = "number") =>
+  const getMeta = (host: string, metric: string, kind: "number" | "text" = "number") =>
     index.meta(index.findRow(host), index.findColumn(metric, kind));
-  return { sink, index, state, meta };
+  return { sink, index, state, meta: getMeta };
 }
 
-describe("a host of Ganglia 3.0 or 2.5", () => {
-  it("is received on the same port as a current one, each with its own packets", () => {
+describe("a Ganglia 3.0 or 2.5 host", () => {
+  it("can share a port with a current host, each using its own packet format", () => {
     const { sink, state } = setUp();
     for (const packet of [LEGACY_EXAMPLES.cpuUser, LEGACY_EXAMPLES.gmetric, LEGACY_EXAMPLES.heartbeat]) {
-      expect(state.take(packet, OLD, T)).toBe(true);
+      expect(state.receive(packet, LEGACY_HOST_IP, T)).toBe(true);
     }
     for (const packet of [CURRENT_EXAMPLES.metadata, CURRENT_EXAMPLES.gmetric, CURRENT_EXAMPLES.float]) {
-      expect(state.take(packet, NEW, T)).toBe(true);
+      expect(state.receive(packet, CURRENT_HOST_IP, T)).toBe(true);
     }
-    state.handOver(T + 1_000);
+    state.flush(T + 1_000);
     expect(sink.values("old")).toEqual({ cpu_user: 12.5, temp: 42.5 });
     expect(sink.values("new")).toEqual({ load_one: 0.89, temp: 42.5 });
     expect(sink.frames[0]?.seen).toEqual({ old: T, new: T });
     expect(state.counters()).toMatchObject({ packets: 6, legacy: 3, malformed: 0, heldForMetadata: 0 });
   });
 
-  it("has its metadata at once: from the table, or with each gmetric", () => {
-    const { state, meta } = setUp();
-    state.take(LEGACY_EXAMPLES.cpuUser, OLD, T);
-    state.take(LEGACY_EXAMPLES.gmetric25, OLD, T);
-    expect(meta("old", "cpu_user")).toMatchObject({ type: "float", units: "%", tmaxS: 90, slope: "both" });
-    expect(meta("old", "temp")).toMatchObject({ type: "float", units: "Celsius", tmaxS: 60, slope: "both" });
+  it("has metadata immediately, either from the built-in table or from each gmetric packet", () => {
+    const { state, meta: getMeta } = setUp();
+    state.receive(LEGACY_EXAMPLES.cpuUser, LEGACY_HOST_IP, T);
+    state.receive(LEGACY_EXAMPLES.gmetric25, LEGACY_HOST_IP, T);
+    expect(getMeta("old", "cpu_user")).toMatchObject({ type: "float", units: "%", tmaxS: 90, slope: "both" });
+    expect(getMeta("old", "temp")).toMatchObject({ type: "float", units: "Celsius", tmaxS: 60, slope: "both" });
   });
 
-  it("may describe a metric differently than a current host", () => {
-    const { state, meta } = setUp();
-    state.take(metadataPacket("cpu_user", { type: "float", units: "percent", tmaxS: 20 }), NEW, T);
-    state.take(floatPacket("cpu_user", 1), NEW, T);
-    state.take(LEGACY_EXAMPLES.cpuUser, OLD, T);
-    expect([meta("new", "cpu_user")?.tmaxS, meta("old", "cpu_user")?.tmaxS]).toEqual([20, 90]);
+  it("can have different metadata for a metric than a host running a current version", () => {
+    const { state, meta: getMeta } = setUp();
+    state.receive(metadataPacket("cpu_user", { type: "float", units: "percent", tmaxS: 20 }), CURRENT_HOST_IP, T);
+    state.receive(floatPacket("cpu_user", 1), CURRENT_HOST_IP, T);
+    state.receive(LEGACY_EXAMPLES.cpuUser, LEGACY_HOST_IP, T);
+    expect([getMeta("new", "cpu_user")?.tmaxS, getMeta("old", "cpu_user")?.tmaxS]).toEqual([20, 90]);
   });
 
   it("reports its start time with its heartbeat", () => {
     const { state, index } = setUp();
-    state.take(LEGACY_EXAMPLES.heartbeat, OLD, T);
+    state.receive(LEGACY_EXAMPLES.heartbeat, LEGACY_HOST_IP, T);
     expect(index.host(index.findRow("old"))?.startedS).toBe(1_700_000_000);
     expect(index.columnCount).toBe(0);
   });
 
-  it("may be spoofed: a heartbeat shows that it is up, but not when it was started", () => {
+  it("is marked up by a spoofed heartbeat, which does not set its start time", () => {
     const { state, index, sink } = setUp();
-    state.take(LEGACY_EXAMPLES.spoofedHeartbeat, OLD, T);
-    state.take(LEGACY_EXAMPLES.spoofedGmetric, OLD, T + 1);
-    state.handOver(T + 1_000);
+    state.receive(LEGACY_EXAMPLES.spoofedHeartbeat, LEGACY_HOST_IP, T);
+    state.receive(LEGACY_EXAMPLES.spoofedGmetric, LEGACY_HOST_IP, T + 1);
+    state.flush(T + 1_000);
     expect(sink.frames[0]?.seen).toEqual({ pdu9: T + 1 });
     expect(sink.values("pdu9")).toEqual({ temp: 42.5 });
     expect(index.host(index.findRow("pdu9"))).toMatchObject({ ip: "10.0.0.9", startedS: 0 });
@@ -86,10 +86,10 @@ describe("a host of Ganglia 3.0 or 2.5", () => {
     ["linux", "bytes_out"],
     ["solaris", "cpu_wio"],
     ["hpux", "cpu_intr"],
-  ] as const)("of 2.5 on %s sends %s as number 29", (system, metric) => {
+  ] as const)("running version 2.5 on %s has its %s metric decoded from metric ID 29", (system, metric) => {
     const { state, sink } = setUp(system);
-    state.take(Buffer.from("0000001d41480000", "hex"), OLD, T);
-    state.handOver(T + 1_000);
+    state.receive(Buffer.from("0000001d41480000", "hex"), LEGACY_HOST_IP, T);
+    state.flush(T + 1_000);
     expect(sink.values("old")).toEqual({ [metric]: 12.5 });
   });
 });

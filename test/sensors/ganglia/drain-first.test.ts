@@ -1,19 +1,21 @@
-/** A gmond holds its lock while it writes, so the poller receives everything before it parses anything. */
+/**
+ * Tests that the poller receives the whole document before parsing it, because gmond holds its lock while it writes.
+ */
 import { PassThrough } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { createTcpFetch } from "../../../sensors/connections/tcp.js";
 import { GangliaXmlPoller } from "../../../sensors/ganglia/xml-poller.js";
-import { fixture } from "../../support/ganglia-documents.js";
+import { readFixture } from "../../support/ganglia-documents.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { recordingLogger } from "../support/logger.js";
+import { createRecordingLogger } from "../support/logger.js";
 import { RecordingSink } from "../support/recording-sink.js";
 
-/** gmond formats a line at a time and hands each to the kernel. */
+/** Size of each write. gmond formats one line at a time and passes each line to the kernel. */
 const WRITE_BYTES = 200;
 
-it("parses nothing of a document before gmond has written it and closed the connection", async () => {
+it("does not parse a document until gmond has written it and closed the connection", async () => {
   const events: string[] = [];
   class WatchedSink extends RecordingSink {
     override index(name: string): ClusterIndex {
@@ -35,7 +37,7 @@ it("parses nothing of a document before gmond has written it and closed the conn
     take: "detail" as const,
   };
   const sink = new WatchedSink();
-  const deps = { sink, clock, logger: recordingLogger().logger };
+  const deps = { sink, clock, logger: createRecordingLogger().logger };
   const poller = new GangliaXmlPoller(
     source,
     deps,
@@ -44,9 +46,9 @@ it("parses nothing of a document before gmond has written it and closed the conn
   await poller.start();
   await clock.advance(0);
   gmond.emit("connect");
-  const document = fixture("gmond-8649.xml");
+  const document = readFixture("gmond-8649.xml");
   for (let at = 0; at < document.length; at += WRITE_BYTES) {
-    // A client that does not read makes gmond wait, so each write must be received before the next one.
+    // gmond blocks when the client is not reading, so each write must be received before the next one.
     expect(gmond.write(document.subarray(at, at + WRITE_BYTES))).toBe(true);
     await turn();
     expect(gmond.readableLength).toBe(0);

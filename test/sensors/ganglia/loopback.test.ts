@@ -1,4 +1,4 @@
-/** Poller and listener as in production, with real sockets on the loopback and the real clock. */
+/** Tests the poller and the listener as in production, with real loopback sockets and the real clock. */
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
@@ -7,7 +7,7 @@ import { silentLogger } from "../../../core/base/log.js";
 import { sourcesSchema } from "../../../sensors/config.js";
 import { createSource } from "../../../sensors/list.js";
 import { floatPacket, textPacket } from "../support/ganglia-packets.js";
-import { gmondDocument } from "../support/ganglia-xml.js";
+import { buildGmondDocument } from "../support/ganglia-xml.js";
 import { RecordingSink } from "../support/recording-sink.js";
 
 const cleanUp: (() => Promise<unknown> | unknown)[] = [];
@@ -16,11 +16,11 @@ afterEach(async () => {
   for (const undo of cleanUp.splice(0).reverse()) await undo();
 });
 
-/** Something that answers like a gmond with one host, which has the loopback's address. */
+/** Starts a fake gmond that reports a single host with the loopback address, and returns its port. */
 async function serveDocument(): Promise<number> {
   const server = createServer((socket) => {
     const nowS = Math.floor(systemClock.nowMs() / 1_000);
-    socket.end(gmondDocument("khab", nowS, [{ name: "node1", ip: "127.0.0.1", metrics: { fans: 2 } }]));
+    socket.end(buildGmondDocument("khab", nowS, [{ name: "node1", ip: "127.0.0.1", metrics: { fans: 2 } }]));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   cleanUp.push(() => server.close());
@@ -38,7 +38,7 @@ async function start(entry: Record<string, unknown>, sink: RecordingSink) {
   return source;
 }
 
-describe("on the loopback", () => {
+describe("over loopback", () => {
   it("the poller skips a dead address", async () => {
     const port = await serveDocument();
     const sink = new RecordingSink();
@@ -53,11 +53,11 @@ describe("on the loopback", () => {
   it.each([
     ["a group", "239.2.11.71:0", { interface: "lo" }],
     ["an address", "127.0.0.1:0", {}],
-  ])("the listener receives %s, with metadata from a document", async (_, listen, more) => {
+  ])("the listener receives %s using metadata from a document", async (_, listen, overrides) => {
     const port = await serveDocument();
     const sink = new RecordingSink();
     const entry = { name: "live", type: "ganglia-udp", cluster: "khab", listen, "metadata-from": `127.0.0.1:${port}` };
-    const source = await start({ ...entry, ...more }, sink);
+    const source = await start({ ...entry, ...overrides }, sink);
     const socket = createSocket("udp4");
     cleanUp.push(() => new Promise<void>((resolve) => socket.close(() => resolve())));
     await new Promise<void>((resolve) => socket.bind(0, "127.0.0.1", resolve));

@@ -1,14 +1,14 @@
-/** The poller with peers in memory; the bytes of real connections are in connections/tcp.test.ts. */
+/** Tests the poller with in-memory peers. Real connections are tested in connections/tcp.test.ts. */
 import { describe, expect, it } from "vitest";
 import { GrateError } from "../../../core/base/errors.js";
 import type { Address } from "../../../core/net/address.js";
 import type { GangliaXmlConfig } from "../../../sensors/config.js";
 import type { Fetch, FetchRequest } from "../../../sensors/connections/tcp.js";
 import { GangliaXmlPoller } from "../../../sensors/ganglia/xml-poller.js";
-import { versionFixture } from "../../support/ganglia-documents.js";
+import { readVersionFixture } from "../../support/ganglia-documents.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { gmondDocument } from "../support/ganglia-xml.js";
-import { recordingLogger } from "../support/logger.js";
+import { buildGmondDocument } from "../support/ganglia-xml.js";
+import { createRecordingLogger } from "../support/logger.js";
 import { RecordingSink } from "../support/recording-sink.js";
 
 const START_MS = 1_700_000_000_000;
@@ -20,11 +20,11 @@ type Peer = (request: FetchRequest) => Promise<string>;
 function setUp(peers: Record<string, Peer>, changes: Partial<GangliaXmlConfig> = {}) {
   const clock = new VirtualClock(START_MS);
   const sink = new RecordingSink();
-  const { logger, lines } = recordingLogger();
-  const asked: { host: string; atMs: number }[] = [];
+  const { logger, lines } = createRecordingLogger();
+  const fetches: { host: string; atMs: number }[] = [];
   const fetch: Fetch = async (request) => {
     const { host } = request.address;
-    asked.push({ host, atMs: clock.monotonicMs() });
+    fetches.push({ host, atMs: clock.monotonicMs() });
     const receivedMs = clock.nowMs();
     const bytes = Buffer.from((await peers[host]?.(request)) ?? "");
     return { bytes, receivedBytes: bytes.length, receivedMs };
@@ -41,17 +41,17 @@ function setUp(peers: Record<string, Peer>, changes: Partial<GangliaXmlConfig> =
     ...changes,
   };
   const poller = new GangliaXmlPoller(config, { sink, clock, logger }, fetch);
-  const hostsAsked = () => asked.map(({ host }) => host).join("");
-  return { clock, sink, lines, asked, hostsAsked, poller };
+  const listPolledHosts = () => fetches.map(({ host }) => host).join("");
+  return { clock, sink, lines, fetches, listPolledHosts, poller };
 }
 
-/** A gmond with two hosts, a correct clock and growing values. */
-function gmond(clock: () => VirtualClock): Peer {
+/** Simulates a gmond with two hosts, an accurate clock and increasing values. */
+function createFakeGmond(clock: () => VirtualClock): Peer {
   let polls = 0;
   return async () => {
     polls++;
     const localtimeS = Math.floor(clock().nowMs() / 1_000);
-    return gmondDocument("khab", localtimeS, [
+    return buildGmondDocument("khab", localtimeS, [
       { name: "node1", metrics: { load_one: polls } },
       { name: "node2", tn: 7 },
     ]);
@@ -60,11 +60,11 @@ function gmond(clock: () => VirtualClock): Peer {
 
 const down: Peer = () => Promise.reject(new GrateError("Cannot connect: connection refused"));
 
-const SKIPPED = "a round took longer than the interval";
+const SKIPPED = "collection took longer than the interval";
 
 describe("poller", () => {
-  it("makes one frame for each poll", async () => {
-    const peer = gmond(() => clock);
+  it("emits one frame per poll", async () => {
+    const peer = createFakeGmond(() => clock);
     const { clock, sink, poller, lines } = setUp({ a: peer });
     await poller.start();
     await clock.advance(0);
@@ -91,7 +91,7 @@ describe("poller", () => {
       malformed: 0,
       skewMs: 0,
       address: "a:8649",
-      receivedBytes: gmondDocument("khab", START_MS / 1_000, [
+      receivedBytes: buildGmondDocument("khab", START_MS / 1_000, [
         { name: "node1", metrics: { load_one: 1 } },
         { name: "node2", tn: 7 },
       ]).length,
@@ -103,31 +103,31 @@ describe("poller", () => {
   });
 
   it("keeps its schedule however long a poll takes", async () => {
-    const { clock, asked, poller, lines } = setUp({
+    const { clock, fetches, poller, lines } = setUp({
       a: async () => {
         await new Promise<void>((resolve) => clock.setTimer(resolve, 3_000));
-        return gmondDocument("khab", Math.floor(clock.nowMs() / 1_000), []);
+        return buildGmondDocument("khab", Math.floor(clock.nowMs() / 1_000), []);
       },
     });
     await poller.start();
     await clock.advance(120_000);
-    const [, first = 0, ...later] = asked.map(({ atMs }) => atMs);
+    const [, first = 0, ...later] = fetches.map(({ atMs }) => atMs);
     expect(later.length).toBeGreaterThanOrEqual(5);
     expect(later).toEqual(later.map((_, i) => first + (i + 1) * 15_000));
     expect(lines.filter(({ msg }) => msg === SKIPPED)).toEqual([]);
     await poller.stop();
   });
 
-  it("skips and counts polls that a slow one overruns", async () => {
-    const { clock, asked, poller, lines } = setUp({
+  it("skips and counts polls that are missed because of a slow poll", async () => {
+    const { clock, fetches, poller, lines } = setUp({
       a: async () => {
         await new Promise<void>((resolve) => clock.setTimer(resolve, 40_000));
-        return gmondDocument("khab", Math.floor(clock.nowMs() / 1_000), []);
+        return buildGmondDocument("khab", Math.floor(clock.nowMs() / 1_000), []);
       },
     });
     await poller.start();
     await clock.advance(61_000);
-    expect(asked.length).toBe(2);
+    expect(fetches.length).toBe(2);
     const [skipped, ...further] = lines.filter(({ msg }) => msg === SKIPPED);
     expect(skipped?.["ticks"]).toBeGreaterThanOrEqual(2);
     expect(further).toEqual([]);
@@ -136,7 +136,7 @@ describe("poller", () => {
     await stopped;
   });
 
-  it("reports which address fails and why, once a minute, and recovers", async () => {
+  it("reports the failing address and the reason once a minute, and then recovers", async () => {
     let peer: Peer = down;
     const { clock, sink, poller, lines } = setUp({ a: (request) => peer(request) });
     await poller.start();
@@ -147,65 +147,72 @@ describe("poller", () => {
     expect(lines.filter(({ level }) => level === "warn")).toMatchObject([
       { msg: "poll failed", source: "khab", address: "a:8649", fault: "Cannot connect: connection refused" },
     ]);
-    peer = gmond(() => clock);
+    peer = createFakeGmond(() => clock);
     await clock.advance(15_000);
     expect(poller.health()).toMatchObject({ state: "ok", message: "", failures });
     expect(sink.frames).toHaveLength(1);
     await poller.stop();
   });
 
-  it("switches to the next address, keeps it, and returns after twenty polls", async () => {
+  it("fails over to the next address and fails back after twenty polls", async () => {
     let a: Peer = down;
-    const { clock, hostsAsked, poller } = setUp(
-      { a: (request) => a(request), b: gmond(() => clock) },
+    const { clock, listPolledHosts, poller } = setUp(
+      { a: (request) => a(request), b: createFakeGmond(() => clock) },
       { address: [A, B] },
     );
     await poller.start();
     await clock.advance(0);
-    expect(hostsAsked()).toBe("ab");
+    expect(listPolledHosts()).toBe("ab");
     expect(poller.health()).toMatchObject({ state: "ok", address: "b:8649", failures: 0 });
-    a = gmond(() => clock);
-    while (poller.health().address === "b:8649" && hostsAsked().length < 100) await clock.advance(15_000);
-    expect(hostsAsked()).toBe(`ab${"b".repeat(19)}a`);
+    a = createFakeGmond(() => clock);
+    while (poller.health().address === "b:8649" && listPolledHosts().length < 100) await clock.advance(15_000);
+    expect(listPolledHosts()).toBe(`ab${"b".repeat(19)}a`);
     expect(poller.health()).toMatchObject({ state: "ok", address: "a:8649" });
     await poller.stop();
   });
 
-  it("keeps the other address while the preferred one is still down", async () => {
-    const { clock, hostsAsked, poller } = setUp({ a: down, b: gmond(() => clock) }, { address: [A, B] });
+  it("stays on the fallback address while the preferred address is still down", async () => {
+    const { clock, listPolledHosts, poller } = setUp({ a: down, b: createFakeGmond(() => clock) }, { address: [A, B] });
     await poller.start();
-    while (hostsAsked().length < 25) await clock.advance(15_000);
-    expect(hostsAsked()).toBe(`ab${"b".repeat(19)}abbb`);
+    while (listPolledHosts().length < 25) await clock.advance(15_000);
+    expect(listPolledHosts()).toBe(`ab${"b".repeat(19)}abbb`);
     expect(poller.health()).toMatchObject({ state: "ok", address: "b:8649", failures: 0 });
     await poller.stop();
   });
 
-  it("reports all faults when every address fails", async () => {
-    const away: Peer = () => Promise.reject(new GrateError("b is away"));
-    const { clock, poller } = setUp({ a: down, b: away }, { address: [A, B] });
+  it("reports all errors when every address fails", async () => {
+    const unreachable: Peer = () => Promise.reject(new GrateError("b is away"));
+    const { clock, poller } = setUp({ a: down, b: unreachable }, { address: [A, B] });
     await poller.start();
     await clock.advance(0);
     expect(poller.health().message).toBe("Cannot connect: connection refused; b is away");
     await poller.stop();
   });
 
-  it("tries the next address if a document is cut off, and keeps what has arrived", async () => {
-    const whole = gmondDocument("khab", START_MS / 1_000, [{ name: "node1" }, { name: "node2" }]);
-    const cut = whole.slice(0, whole.indexOf('<HOST NAME="node2"') + 30);
-    const { clock, sink, poller, lines } = setUp({ a: async () => cut, b: async () => whole }, { address: [A, B] });
+  it("keeps the data from a truncated document and tries the next address", async () => {
+    const whole = buildGmondDocument("khab", START_MS / 1_000, [{ name: "node1" }, { name: "node2" }]);
+    const truncated = whole.slice(0, whole.indexOf('<HOST NAME="node2"') + 30);
+    const { clock, sink, poller, lines } = setUp(
+      { a: async () => truncated, b: async () => whole },
+      { address: [A, B] },
+    );
     await poller.start();
     await clock.advance(0);
     expect(sink.frames.map((frame) => Object.keys(frame.seen))).toEqual([["node1"], ["node1", "node2"]]);
     expect(lines.find(({ msg }) => msg === "poll failed")).toMatchObject({
       address: "a:8649",
-      fault: "Cannot read all of a:8649: it ended after 1 hosts",
+      fault: "Cannot read all of a:8649: the response ended after 1 hosts",
     });
     expect(poller.health()).toMatchObject({ state: "ok", address: "b:8649" });
     await poller.stop();
   });
 
-  it("counts and names a malformed host, and reads the others", async () => {
-    const whole = gmondDocument("khab", START_MS / 1_000, [{ name: "node1" }, { name: "node2" }, { name: "node3" }]);
+  it("counts and reports a malformed host and still reads the other hosts", async () => {
+    const whole = buildGmondDocument("khab", START_MS / 1_000, [
+      { name: "node1" },
+      { name: "node2" },
+      { name: "node3" },
+    ]);
     const { clock, sink, poller, lines } = setUp({ a: async () => whole.replace('NAME="node2"', 'NAME=""') });
     await poller.start();
     await clock.advance(0);
@@ -217,8 +224,8 @@ describe("poller", () => {
     await poller.stop();
   });
 
-  it("counts a lasting fault with every poll and logs it once a minute", async () => {
-    const whole = gmondDocument("khab", START_MS / 1_000, [{ name: "node1" }, { name: "node2" }]);
+  it("counts a persistent error on every poll and logs it once a minute", async () => {
+    const whole = buildGmondDocument("khab", START_MS / 1_000, [{ name: "node1" }, { name: "node2" }]);
     const { clock, poller, lines } = setUp({ a: async () => whole.replace('NAME="node2"', 'NAME=""') });
     await poller.start();
     await clock.advance(10 * 60_000 - 1);
@@ -228,7 +235,7 @@ describe("poller", () => {
     await poller.stop();
   });
 
-  it("counts an unreachable peer with every poll and logs it once a minute", async () => {
+  it("counts an unreachable peer on every poll and logs it once a minute", async () => {
     const { clock, poller, lines } = setUp({ a: down });
     await poller.start();
     await clock.advance(10 * 60_000 - 1);
@@ -241,7 +248,7 @@ describe("poller", () => {
     [
       "nothing",
       "",
-      "Cannot read a:8649: it closed the connection without an answer; does it accept requests from this machine",
+      "Cannot read a:8649: it closed the connection without responding; does it accept requests from this machine",
     ],
     ["a web page", "<!doctype html><html></html>", "Cannot read a:8649: "],
   ])("fails on %s", async (_, document, message) => {
@@ -253,9 +260,9 @@ describe("poller", () => {
     await poller.stop();
   });
 
-  it("measures the skew of the peer's clock", async () => {
+  it("measures the peer's clock skew", async () => {
     const { clock, sink, poller } = setUp({
-      a: async () => gmondDocument("khab", START_MS / 1_000 - 3_600, [{ name: "node1", tn: 5 }]),
+      a: async () => buildGmondDocument("khab", START_MS / 1_000 - 3_600, [{ name: "node1", tn: 5 }]),
     });
     await poller.start();
     await clock.advance(0);
@@ -264,10 +271,10 @@ describe("poller", () => {
     await poller.stop();
   });
 
-  it("shows a skew that jumps, but never lets it change a time", async () => {
+  it("reports a jump in clock skew without letting it affect timestamps", async () => {
     let skewS = 0;
     const { clock, sink, poller } = setUp({
-      a: async () => gmondDocument("khab", Math.floor(clock.nowMs() / 1_000) + skewS, [{ name: "node1", tn: 5 }]),
+      a: async () => buildGmondDocument("khab", Math.floor(clock.nowMs() / 1_000) + skewS, [{ name: "node1", tn: 5 }]),
     });
     await poller.start();
     await clock.advance(0);
@@ -280,14 +287,14 @@ describe("poller", () => {
       found.push([poller.health().skewMs / 1_000, (frame?.seen["node1"] ?? 0) - (frame?.timeMs ?? 0)]);
     }
     expect(found.map(([skew]) => skew)).toEqual([7_200, -36_000, 0]);
-    // Within the second to which ages are rounded.
+    // Ages are rounded to seconds, so allow one second of error.
     for (const [, age = 0] of found) expect(Math.abs(age + 5_000)).toBeLessThan(1_000);
     await poller.stop();
   });
 
   it("renames clusters and grids as configured", async () => {
     const { clock, sink, poller } = setUp(
-      { a: async () => gmondDocument("unspecified", START_MS / 1_000, [{ name: "node1" }]) },
+      { a: async () => buildGmondDocument("unspecified", START_MS / 1_000, [{ name: "node1" }]) },
       { rename: { unspecified: "gpu" } },
     );
     await poller.start();
@@ -296,7 +303,7 @@ describe("poller", () => {
     await poller.stop();
   });
 
-  it("sends nothing with take: detail", async () => {
+  it("does not send a request with take: detail", async () => {
     const requests: unknown[] = [];
     const { clock, poller } = setUp({
       a: async ({ request }) => {
@@ -310,9 +317,9 @@ describe("poller", () => {
     await poller.stop();
   });
 
-  it("requests summaries with take: summary, and hands on only those of the outermost grid", async () => {
+  it("requests summaries with take: summary, and forwards only those of the outermost grid", async () => {
     const requests: unknown[] = [];
-    const summary = versionFixture("federation-summary-3.7.xml").toString();
+    const summary = readVersionFixture("federation-summary-3.7.xml").toString();
     const { clock, sink, poller } = setUp(
       {
         a: async ({ request }) => {
@@ -345,28 +352,28 @@ describe("poller", () => {
     await poller.stop();
   });
 
-  it("reports a gmond that was asked for summaries, and ignores its hosts", async () => {
-    const { clock, sink, poller } = setUp({ a: gmond(() => clock) }, { take: "summary" });
+  it("reports an error and ignores the hosts when a source that expects summaries turns out to be a gmond", async () => {
+    const { clock, sink, poller } = setUp({ a: createFakeGmond(() => clock) }, { take: "summary" });
     await poller.start();
     await clock.advance(0);
     expect(poller.health()).toMatchObject({
       state: "failing",
       message:
-        "a:8649 sends no summaries, although they were requested (take: summary); expected a query port: a gmetad's 8652, a collector's 8662",
+        "a:8649 did not send any summaries, although they were requested (take: summary); expected a query port: a gmetad's 8652, a collector's 8662",
     });
     expect([sink.frames, sink.summaries, [...sink.indexes]]).toEqual([[], [], []]);
     await poller.stop();
   });
 
-  it("also reports an answer that was cut off, as happens if the request is not read", async () => {
+  it("suggests using a query port when the response is truncated because the peer did not read the request", async () => {
     const { clock, poller } = setUp(
-      { a: async () => (await gmond(() => clock)({} as FetchRequest)).slice(0, -40) },
+      { a: async () => (await createFakeGmond(() => clock)({} as FetchRequest)).slice(0, -40) },
       { take: "summary" },
     );
     await poller.start();
     await clock.advance(0);
     expect(poller.health().message).toBe(
-      "Cannot read all of a:8649: it ended before any summaries, although they were requested (take: summary); " +
+      "Cannot read all of a:8649: the response ended before the first summary, although they were requested (take: summary); " +
         "expected a query port: a gmetad's 8652, a collector's 8662",
     );
     await poller.stop();
@@ -374,19 +381,19 @@ describe("poller", () => {
 
   it.each([
     [
-      "of a gmond that receives nothing",
-      gmondDocument("khab", START_MS / 1_000, []),
-      /^a:8649 reports no hosts: it receives no packets, .*udp_recv_channel/,
+      "from a gmond that receives nothing",
+      buildGmondDocument("khab", START_MS / 1_000, []),
+      /^a:8649 reports no hosts: it is not receiving any packets, .*udp_recv_channel/,
     ],
     [
-      "of a gmetad that has read nothing yet",
+      "from a gmetad that has read nothing yet",
       '<GANGLIA_XML VERSION="3.7.2" SOURCE="gmetad">\n<GRID NAME="g" AUTHORITY="" LOCALTIME="1">\n</GRID>\n</GANGLIA_XML>\n',
       /^a:8649 reports no hosts: its own sources/,
     ],
     [
       "with invalid content only",
       '<GANGLIA_XML VERSION="3.7.2" SOURCE="gmond">\n<CLUSTER NAME="" LOCALTIME="1">\n</CLUSTER>\n</GANGLIA_XML>\n',
-      /^a:8649 reports no hosts: the tag of cluster "": there is no NAME$/,
+      /^a:8649 reports no hosts: invalid tag for cluster "": missing NAME attribute$/,
     ],
   ])("accepts an empty document %s, and explains why it is empty", async (_name, document, message) => {
     let text = document;
@@ -394,36 +401,39 @@ describe("poller", () => {
     await poller.start();
     await clock.advance(0);
     expect(poller.health()).toMatchObject({ state: "ok", failures: 0, message: expect.stringMatching(message) });
-    text = gmondDocument("khab", START_MS / 1_000, [{ name: "node1" }]);
+    text = buildGmondDocument("khab", START_MS / 1_000, [{ name: "node1" }]);
     await clock.advance(30_000);
     expect(poller.health()).toMatchObject({ state: "ok", message: "" });
     await poller.stop();
   });
 
-  it("hands no summaries on after it was stopped", async () => {
-    const { clock, sink, poller } = setUp({ a: async () => versionFixture("federation-3.7.xml").toString() });
+  it("does not forward summaries after it is stopped", async () => {
+    const { clock, sink, poller } = setUp({ a: async () => readVersionFixture("federation-3.7.xml").toString() });
     await poller.start();
     await poller.stop();
     await clock.advance(60_000);
     expect(sink.summaries).toEqual([]);
   });
 
-  it("survives a sink that throws, and does not blame the peer", async () => {
-    const { clock, sink, poller, hostsAsked } = setUp({ a: gmond(() => clock), b: down }, { address: [A, B] });
+  it("does not crash or report a peer error when the sink throws", async () => {
+    const { clock, sink, poller, listPolledHosts } = setUp(
+      { a: createFakeGmond(() => clock), b: down },
+      { address: [A, B] },
+    );
     sink.onFrame = () => {
       throw new Error("No space left on device");
     };
     await poller.start();
     await clock.advance(0);
     expect(poller.health()).toMatchObject({ state: "failing", message: "No space left on device", frames: 0 });
-    expect(hostsAsked()).toBe("a");
+    expect(listPolledHosts()).toBe("a");
     sink.onFrame = () => {};
     await clock.advance(30_000);
     expect(poller.health().state).toBe("ok");
     await poller.stop();
   });
 
-  it("aborts the current poll when it is stopped", async () => {
+  it("aborts the current poll when stopped", async () => {
     const aborted: boolean[] = [];
     const { clock, sink, poller } = setUp({
       a: ({ signal }) =>
@@ -443,18 +453,18 @@ describe("poller", () => {
     expect(poller.health()).toMatchObject({ state: "stopped", failures: 0 });
   });
 
-  it("does not parse what arrives after it was stopped", async () => {
-    let answer: (text: string) => void = () => {};
+  it("does not parse data that arrives after it is stopped", async () => {
+    let respond: (text: string) => void = () => {};
     const { clock, sink, poller } = setUp({
       a: () =>
         new Promise((resolve) => {
-          answer = resolve;
+          respond = resolve;
         }),
     });
     await poller.start();
     await clock.advance(0);
     const stopped = poller.stop();
-    answer(gmondDocument("khab", START_MS / 1_000, [{ name: "node1" }]));
+    respond(buildGmondDocument("khab", START_MS / 1_000, [{ name: "node1" }]));
     await stopped;
     expect(sink.frames).toEqual([]);
     expect(sink.indexes.size).toBe(0);

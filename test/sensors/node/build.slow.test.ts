@@ -1,4 +1,4 @@
-/** How `npm run build` handles the node sensor. */
+/** Tests how `npm run build` handles the node sensor. */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +11,7 @@ const SOURCES = resolve(import.meta.dirname, "../../../sensors/node");
 const folder = mkdtempSync(join(tmpdir(), "grate-build-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("without a C compiler, there is only a line that says so", () => {
+test("the build only prints a one-line notice when there is no C compiler", () => {
   const output = join(folder, "sensor");
   const build = spawnSync(process.execPath, [join(SOURCES, "build.mjs"), output], {
     env: { PATH: folder },
@@ -35,7 +35,7 @@ describeCompiled("without musl", () => {
     return spawnSync(process.execPath, args, { env: { PATH: bin }, encoding: "utf8" });
   }
 
-  test("the build reports the larger size, and prints no linker warning", () => {
+  test("the build reports the larger binary size without printing a linker warning", () => {
     expect(buildWithGcc("")).toMatchObject({
       status: 0,
       stderr: "",
@@ -48,13 +48,13 @@ describeCompiled("without musl", () => {
   });
 });
 
-describe.runIf(spawnSync("systemd-analyze", ["--version"]).status === 0)("systemd accepts its services", () => {
-  test("all units", () => {
+describe.runIf(spawnSync("systemd-analyze", ["--version"]).status === 0)("the sensor's systemd services", () => {
+  test("pass systemd's verification", () => {
     const names = readdirSync(SOURCES).filter((name) => /\.(service|socket)$/.test(name));
-    // The program is not installed here.
-    const textOf = (name: string) =>
+    // The sensor is not installed on the test machine.
+    const readUnit = (name: string) =>
       readFileSync(join(SOURCES, name), "utf8").replace("/usr/sbin/grate-sensor", "/bin/true");
-    for (const name of names) writeFileSync(join(folder, name), textOf(name));
+    for (const name of names) writeFileSync(join(folder, name), readUnit(name));
     const args = ["verify", "--man=no", ...names.map((name) => join(folder, name))];
     const { status, stdout, stderr } = spawnSync("systemd-analyze", args, { encoding: "utf8" });
     expect(stdout + stderr).toBe("");

@@ -1,16 +1,16 @@
-/** Compiles C programs of this folder together with the files of the node sensor. */
+/** Compiles the C programs in this directory together with the node sensor's sources. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe } from "vitest";
-import { servicesHeader, specsHeader, specsTable } from "../../../sensors/node/specs-header.js";
+import { generateServicesHeader, generateSpecsHeader, generateSpecsTable } from "../../../sensors/node/specs-header.js";
 import { findProgram } from "../../setup/peers.mjs";
 
 const SENSOR = resolve(import.meta.dirname, "../../../sensors/node");
 const CACHE = resolve(import.meta.dirname, "../../../node_modules/.cache/sensor-tests");
 
 export interface Build {
-  /** "read-trees" is read-trees.c. */
+  /** The source file without its extension: "read-trees" means read-trees.c. */
   readonly program: string;
   readonly compiler: "musl-gcc" | "gcc";
   readonly flags: readonly string[];
@@ -22,30 +22,33 @@ const FLAGS = [
   "-Wl,-z,muldefs",
 ];
 
-/** What the compilers need; Debian's musl-tools come without gcc. */
-const NEEDED = ["gcc", "musl-gcc", "/usr/include/stdio.h"];
+/** Files and programs required for compiling. Debian's musl-tools package does not include gcc. */
+const PREREQUISITES = ["gcc", "musl-gcc", "/usr/include/stdio.h"];
 
-/** Like describe, for tests of compiled programs. The reason of a skip is part of the suite's name, so that it is listed. */
+/**
+ * Like describe, but for tests of compiled programs. If the suite is skipped, the reason is added to its name so that
+ * it appears in the report.
+ */
 export function describeCompiled(name: string, body: () => void): void {
-  const missing = NEEDED.find((program) => findProgram(program) === undefined);
+  const missing = PREREQUISITES.find((program) => findProgram(program) === undefined);
   if (missing === undefined) describe(name, body);
   else describe.skip(`${name} (${missing} is not installed)`, body);
 }
 
 const compiled = new Map<string, string>();
 
-/** Compiles it once in each process. @returns the program's path */
+/** Compiles a program at most once per process and returns its path. */
 export function compile({ program, compiler, flags }: Build): string {
   const key = `${compiler} ${program}`;
-  const known = compiled.get(key);
-  if (known !== undefined) return known;
+  const cached = compiled.get(key);
+  if (cached !== undefined) return cached;
   mkdirSync(CACHE, { recursive: true });
   const folder = mkdtempSync(join(CACHE, "build-"));
   const path = join(CACHE, `${program}-${compiler}`);
   try {
-    writeFileSync(join(folder, "specs.h"), specsHeader());
-    writeFileSync(join(folder, "specs.c"), specsTable());
-    writeFileSync(join(folder, "services.h"), servicesHeader());
+    writeFileSync(join(folder, "specs.h"), generateSpecsHeader());
+    writeFileSync(join(folder, "specs.c"), generateSpecsTable());
+    writeFileSync(join(folder, "services.h"), generateServicesHeader());
     const sources = readdirSync(SENSOR, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".c"));
     execFileSync(compiler, [
       ...FLAGS,
@@ -61,7 +64,7 @@ export function compile({ program, compiler, flags }: Build): string {
       "-o",
       join(folder, program),
     ]);
-    // Another process may run the same program.
+    // Rename the file into place, because another process may be running the same program.
     renameSync(join(folder, program), path);
   } finally {
     rmSync(folder, { recursive: true });

@@ -1,4 +1,4 @@
-/** find-gmond PROC: prints how to stop the gmond among the processes in the folder. */
+/** find-gmond PROC: looks for gmond among the processes in PROC and prints how to stop it. */
 #include "gmond.h"
 #include "sensor.h"
 

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { compile, describeCompiled } from "./compile.js";
 
-describeCompiled("a gmond beside the sensor", () => {
+describeCompiled("a gmond running alongside the sensor", () => {
   it.each([
     ["/system.slice/ganglia-monitor.service", "systemctl disable --now ganglia-monitor.service"],
-    ["/user.slice/user@1001.service/$(reboot).service", "kill 7, and remove it from the programs started at boot"],
-    ["/user.slice/session-1.scope", "kill 7, and remove it from the programs started at boot"],
-  ])("in %s is stopped by %s", (group, command) => {
+    ["/user.slice/user@1001.service/$(reboot).service", "kill 7, and prevent it from starting at boot"],
+    ["/user.slice/session-1.scope", "kill 7, and prevent it from starting at boot"],
+  ])("for cgroup %s, suggests stopping gmond with: %s", (group, command) => {
     const folder = mkdtempSync(join(tmpdir(), "grate-gmond-"));
     try {
       mkdirSync(join(folder, "7"));

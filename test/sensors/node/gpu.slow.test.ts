@@ -6,7 +6,7 @@ import { eventually } from "../../support/rig/eventually.js";
 import { startProcess } from "../../support/rig/process.js";
 import { compile, describeCompiled } from "./compile.js";
 
-/** As printed by driver 580 for a node with H100s, and by driver 470 for a V100 without ECC. */
+/** nvidia-smi output from driver 580 for a node with H100s, and from driver 470 for a V100 without ECC. */
 const H100 = [
   "0, 00000000:19:00.0, 98, 71230, 81559, 64, 0, [N/A], 0x0000000000000004",
   "1, 00000000:3B:00.0, 0, 4, 81559, 31, 2, [N/A], 0x0000000000000001",
@@ -14,13 +14,16 @@ const H100 = [
 ];
 const V100 = ["0, 00000000:3B:00.0, [N/A], 10, 16160, 35, [N/A], Yes, 0x0000000000000000"];
 
-/** What nvidia-smi prints in its first, second ... run. The last run does not end. Without runs, it is not installed. */
+/**
+ * The output of each successive nvidia-smi run. The last run does not exit. An empty list means that nvidia-smi is not
+ * installed.
+ */
 type Runs = readonly (readonly string[])[];
 
-const record = (number: number, agoS: number, message: string) =>
+const formatKernelRecord = (number: number, agoS: number, message: string) =>
   `4,${number},${Math.round((uptime() - agoS) * 1e6)},-;${message}`;
 
-async function follow(runs: Runs, log: readonly string[], check: (metrics: Map<string, string>) => void) {
+async function runGpuService(runs: Runs, log: readonly string[], check: (metrics: Map<string, string>) => void) {
   const folder = mkdtempSync(join(tmpdir(), "grate-gpu-"));
   const bin = join(folder, "bin");
   const metrics = join(folder, "metrics");
@@ -28,7 +31,7 @@ async function follow(runs: Runs, log: readonly string[], check: (metrics: Map<s
   for (const [i, lines] of runs.entries())
     writeFileSync(join(folder, `run${i}`), lines.map((line) => `${line}\n`).join(""));
   writeFileSync(join(folder, "log"), log.map((line) => `${line}\n`).join(""));
-  // Left by somebody else who may write to the folder.
+  // Simulate a symlink planted by another user with write access to the directory.
   symlinkSync(join(folder, "log"), join(metrics, ".gpu"));
   writeFileSync(
     join(bin, "nvidia-smi"),
@@ -51,22 +54,30 @@ rm $run
     });
     expect(readFileSync(join(folder, "log"), "utf8")).not.toContain("gpu_ok");
   } finally {
-    await running.end("SIGKILL");
+    await running.stop("SIGKILL");
     rmSync(folder, { recursive: true });
   }
 }
 
-describeCompiled("metrics of NVIDIA's GPUs", () => {
-  it("come from one nvidia-smi and the kernel's log", async () => {
+describeCompiled("NVIDIA GPU metrics", () => {
+  it("reads metrics from a single nvidia-smi process and the kernel log", async () => {
     const log = [
-      record(1, 3 * 86_400, "NVRM: Xid (PCI:0000:19:00): 48, pid=4711, name=python, DBE"),
-      record(2, 3_600, "NVRM: Xid (PCI:0000:4c:00): 31, pid=4711, name=python, MMU Fault: ENGINE GRAPHICS"),
-      record(3, 3_000, "NVRM: Xid (PCI:0000:4c:00): 119, pid=4711, name=python, Timeout after 6s of waiting for RPC"),
-      record(4, 2_000, "NVRM: Xid (PCI:0000:5d:00): 79, pid='<unknown>', name=<unknown>, GPU has fallen off the bus."),
+      formatKernelRecord(1, 3 * 86_400, "NVRM: Xid (PCI:0000:19:00): 48, pid=4711, name=python, DBE"),
+      formatKernelRecord(2, 3_600, "NVRM: Xid (PCI:0000:4c:00): 31, pid=4711, name=python, MMU Fault: ENGINE GRAPHICS"),
+      formatKernelRecord(
+        3,
+        3_000,
+        "NVRM: Xid (PCI:0000:4c:00): 119, pid=4711, name=python, Timeout after 6s of waiting for RPC",
+      ),
+      formatKernelRecord(
+        4,
+        2_000,
+        "NVRM: Xid (PCI:0000:5d:00): 79, pid='<unknown>', name=<unknown>, GPU has fallen off the bus.",
+      ),
       " SUBSYSTEM=pci",
       "garbled;NVRM: Xid (PCI:",
     ];
-    await follow([H100], log, (metrics) => {
+    await runGpuService([H100], log, (metrics) => {
       expect(Object.fromEntries(metrics)).toEqual({
         gpu_num: "3 GPUs",
         gpu_free: "1 GPUs",
@@ -98,19 +109,23 @@ describeCompiled("metrics of NVIDIA's GPUs", () => {
         gpu_num: "1 GPUs",
         gpu_free: "0 GPUs",
         gpu0_util: undefined,
-        gpu_faults: "gpu0: bad memory pages until it is reset",
+        gpu_faults: "gpu0: bad memory pages (reset required)",
       },
     ],
-    ["nvidia-smi that ended", [H100, V100], { gpu_num: "1 GPUs" }],
-    ["nvidia-smi that is silent", [[]], { gpu_num: undefined, gpu_ok: "0", gpu_faults: "nvidia-smi does not respond" }],
+    ["an nvidia-smi that has exited", [H100, V100], { gpu_num: "1 GPUs" }],
+    [
+      "an nvidia-smi that prints nothing",
+      [[]],
+      { gpu_num: undefined, gpu_ok: "0", gpu_faults: "nvidia-smi is not responding" },
+    ],
     ["no nvidia-smi", [], { gpu_ok: "0", gpu_faults: "cannot start nvidia-smi: Permission denied" }],
     [
       "no driver",
       [["NVIDIA-SMI has failed because it couldn't communicate with the NVIDIA driver."]],
       { gpu_ok: "0", gpu_faults: expect.stringMatching(/^NVIDIA-SMI has failed/) },
     ],
-  ])("%s", async (_, runs, expected) => {
-    await follow(runs, [], (metrics) => {
+  ])("reports GPU health correctly with %s", async (_, runs, expected) => {
+    await runGpuService(runs, [], (metrics) => {
       const found = Object.keys(expected).map((name) => [name, metrics.get(name)]);
       expect(Object.fromEntries(found)).toEqual(expected);
     });

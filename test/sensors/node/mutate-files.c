@@ -1,11 +1,12 @@
 /**
- * Runs the node sensor's probes and parsers on changed copies of their input:
+ * Runs the node sensor's probes and parsers on mutated copies of their input:
  *
  *   mutate-files SEED COUNT FOLDER
  *
- * FOLDER has sensor.conf, custom metrics in metrics, and trees that replace /proc, /sys and /run in folders such as cpu/first.
- * Files named *.network are what the sensor receives: a datagram of `hear`, a browser's request, a collector's answer.
- * The sanitizers end it at the first fault. It then prints the seed, and leaves the file as it was read.
+ * FOLDER contains sensor.conf, custom metrics (in metrics/), and fixture trees such as cpu/first that replace /proc,
+ * /sys and /run. Files named *.network contain network input: a datagram for `hear`, a browser's request or a
+ * collector's response. The sanitizers abort the program at the first error. The program then prints the seed and
+ * leaves the mutated file in place.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -29,7 +30,10 @@
 #include "settings.h"
 
 enum { FILES_MAX = 4096, TREES_MAX = 512, BYTES_MAX = 1 << 18, SILENT_S_MAX = 60, ALARM_EVERY = 1024 };
-/** The trees of large machines take a hundred times as long. */
+/**
+ * A large machine's tree is used only once per this many iterations, because it takes a hundred times as long to
+ * process.
+ */
 enum { LARGE_EVERY = 400 };
 
 struct file {
@@ -38,7 +42,7 @@ struct file {
   size_t length;
 };
 
-/** The files of a tree follow each other. */
+/** A fixture tree. Its files are stored consecutively. */
 struct tree {
   char *path;
   size_t first;
@@ -56,7 +60,7 @@ static uint64_t seed, state;
 static unsigned long number;
 static const char *current;
 
-/** splitmix64. */
+/** Returns the next pseudorandom number, using splitmix64. */
 static uint64_t next_random(void) {
   uint64_t mixed = state += 0x9e3779b97f4a7c15;
   mixed = (mixed ^ (mixed >> 30)) * 0xbf58476d1ce4e5b9;
@@ -74,7 +78,7 @@ static void fail(const char *what) {
   _exit(1);
 }
 
-static void fail_on_signal(int signal) { fail(signal == SIGALRM ? "no end in sight" : "see above"); }
+static void fail_on_signal(int signal) { fail(signal == SIGALRM ? "timed out" : "see above"); }
 
 void report(const struct value *value) {
   static struct packet packet;
@@ -86,16 +90,16 @@ void report(const struct value *value) {
 }
 
 /** The linker replaces statfs() with this (--wrap=statfs). */
-int __wrap_statfs(const char *path, struct statfs *answer) {
+int __wrap_statfs(const char *path, struct statfs *result) {
   (void)path;
-  static const int FAULTS[] = {EACCES, EIO, ENOENT};
+  static const int ERRORS[] = {EACCES, EIO, ENOENT};
   if (below(8) == 0) {
-    errno = FAULTS[below(3)];
+    errno = ERRORS[below(3)];
     return -1;
   }
-  *answer = (struct statfs){.f_bsize = 512 << below(12), .f_blocks = next_random() >> below(64)};
-  answer->f_bfree = below(answer->f_blocks + 1);
-  answer->f_bavail = below(answer->f_bfree + 1);
+  *result = (struct statfs){.f_bsize = 512 << below(12), .f_blocks = next_random() >> below(64)};
+  result->f_bfree = below(result->f_blocks + 1);
+  result->f_bavail = below(result->f_bfree + 1);
   return 0;
 }
 
@@ -108,7 +112,10 @@ static void write_file(const char *path, const char *bytes, size_t length) {
 static char bytes[BYTES_MAX];
 static size_t length;
 
-/** Replaces `removed` bytes. What does not fit is truncated. */
+/**
+ * Replaces `removed` bytes at offset `at` with `count` bytes from `added`. Anything that does not fit in the buffer is
+ * truncated.
+ */
 static void replace(size_t at, size_t removed, const char *added, size_t count) {
   char rest[BYTES_MAX];
   size_t rest_length = length - at - removed;
@@ -163,7 +170,7 @@ static void mutate(void) {
   }
 }
 
-/** Some files vanish, and some never end. */
+/** Writes a mutated copy of the file. Occasionally removes the file instead, or replaces it with an endless file. */
 static void write_mutated(const struct file *file) {
   if (below(16) == 0) {
     unlink(file->path);
@@ -182,7 +189,7 @@ static void restore(const struct file *file) {
 }
 
 static void run_probes(const char *tree) {
-  static char procfs[4096], sysfs[4096], run[4096], answer[ANSWER_BYTES];
+  static char procfs[4096], sysfs[4096], run[4096], response[RESPONSE_BYTES];
   static struct instant at = {1700000000000, 0};
   snprintf(procfs, sizeof procfs, "%s/proc", tree);
   snprintf(sysfs, sizeof sysfs, "%s/sys", tree);
@@ -190,14 +197,14 @@ static void run_probes(const char *tree) {
   roots = (struct roots){procfs, sysfs, run};
   at.monotonic_ms += (int64_t)below(400000);
   for (size_t i = 0; i < PROBE_COUNT; i++) PROBES[i].measure(at);
-  if (write_top(answer, at.monotonic_ms) > sizeof answer) fail("an answer does not fit into a packet");
+  if (write_top(response, at.monotonic_ms) > sizeof response) fail("a response does not fit into a packet");
 }
 
 static void check_name(const char *name) {
   if (*name == '-' || name[strcspn(name, "\033\n <>&\"'`$;")] != '\0') fail("a harmful name was accepted");
 }
 
-/** Passes the changed bytes to the parser for this file, in a buffer without room to spare. The heard nodes accumulate. */
+/** Passes the mutated bytes to the parser for this file, in a buffer with no spare room. Received nodes accumulate. */
 static void receive(const char *path, const char *folder) {
   static struct node_list list;
   static bool is_open;
@@ -207,37 +214,40 @@ static void receive(const char *path, const char *folder) {
   char *text = calloc(1, length + 1);
   memcpy(text, bytes, length);
   if (strstr(path, "/datagram.") != NULL) {
-    const char *name = hear_datagram(text, length, (struct in_addr){(uint32_t)next_random()}, (uint32_t)next_random());
+    const char *name = store_datagram(text, length, (struct in_addr){(uint32_t)next_random()}, (uint32_t)next_random());
     if (name != NULL) check_name(name);
   } else if (strstr(path, "/request.") != NULL) {
-    answer_browser(text);
+    handle_http_request(text);
   } else {
     for (int i = parse_picked(text, list.nodes, &summary); i > 0; i--) check_name(list.nodes[i - 1].name);
   }
   free(text);
 }
 
-/** `pick` asks nobody, because its collector is a channel. @param tree has a changed run/grate/nodes */
+/**
+ * Runs the commands that use the node list. `pick` does not send requests, because its collector is a channel.
+ * @param tree contains a mutated run/grate/nodes
+ */
 static void use_nodes(const char *tree) {
   static char run[4096];
   char request[] = "GET / HTTP/1.0\n\n", *arguments[] = {"-v", "-n", "9", "--by", "cores", "*[1-9]", "--collector", "239.0.0.1"};
   snprintf(run, sizeof run, "%s/run", tree);
   roots.run = run;
   list_nodes();
-  answer_browser(request);
+  handle_http_request(request);
   pick(sizeof arguments / sizeof *arguments, arguments);
 }
 
-static int add_file(const char *path, const struct stat *status, int type, struct FTW *place) {
+static int add_file(const char *path, const struct stat *status, int type, struct FTW *position) {
   if (type != FTW_F) return 0;
-  if (file_count == FILES_MAX || tree_count == TREES_MAX || status->st_size > BYTES_MAX) fail("too many or too large");
+  if (file_count == FILES_MAX || tree_count == TREES_MAX || status->st_size > BYTES_MAX) fail("too many files, or a file is too large");
   struct file *file = &files[file_count];
   *file = (struct file){strdup(path), malloc((size_t)status->st_size + 1), 0};
   int fd = open(path, O_RDONLY);
   file->length = (size_t)read(fd, file->bytes, (size_t)status->st_size);
   close(fd);
-  // Below the folder, a tree is two names long.
-  const char *end = place->level > 2 ? strchr(strchr(path + folder_length + 1, '/') + 1, '/') : path + strlen(path);
+  // A tree's path is two levels below the top directory.
+  const char *end = position->level > 2 ? strchr(strchr(path + folder_length + 1, '/') + 1, '/') : path + strlen(path);
   size_t tree_length = (size_t)(end - path);
   struct tree *tree = &trees[tree_count];
   if (tree_count == 0 || strncmp(tree[-1].path, path, tree_length) != 0 || tree[-1].path[tree_length] != '\0') {
@@ -259,9 +269,9 @@ int main(int argument_count, char **arguments) {
   folder_length = strlen(folder);
   nftw(folder, add_file, 16, FTW_PHYS);
   signal(SIGALRM, fail_on_signal);
-  // The sanitizers end the program with this signal.
+  // The sanitizers abort the program with this signal.
   signal(SIGABRT, fail_on_signal);
-  // The sensor reports each fault of its settings.
+  // Discard the output, because the sensor reports every error in its settings.
   stdout = stderr = fopen("/dev/null", "w");
   for (number = 1; number <= count; number++) {
     if (number % ALARM_EVERY == 1) alarm(SILENT_S_MAX);

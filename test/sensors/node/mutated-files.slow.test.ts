@@ -1,4 +1,7 @@
-/** The node sensor survives whatever its files and the network contain. `npm run torture -- sensor` reads a million of them. */
+/**
+ * Tests that the node sensor survives arbitrary file contents and network input. `npm run torture -- sensor` runs a
+ * million mutations.
+ */
 import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -24,7 +27,7 @@ requests no
 hear 239.2.11.72:864
 `;
 
-/** Files that the fixtures of the probes do not have: custom metrics, processes, users, and network input. */
+/** Files that the probe fixtures lack: custom metrics, processes, users, and network input. */
 const OTHER_FILES = {
   "sensor.conf": SETTINGS,
   "datagram.network": "grate1 node17.example.org 12.50 64 200000 2",
@@ -43,7 +46,7 @@ const OTHER_FILES = {
 const SANITIZERS = ["-fsanitize=address,undefined,float-cast-overflow", "-fno-sanitize-recover=all"];
 
 describeCompiled(`mutated files (SEED=${SEED})`, () => {
-  it(`${COUNT} of them`, { timeout: 0 }, () => {
+  it(`the sensor survives ${COUNT} mutations`, { timeout: 0 }, () => {
     const program = compile({
       program: "mutate-files",
       compiler: "gcc",
@@ -58,7 +61,7 @@ describeCompiled(`mutated files (SEED=${SEED})`, () => {
     }
     mkdirSync(join(folder, "grate"));
     for (const round of [0, 1]) writeLargeMachine(join(folder, "large", String(round)), round);
-    // Kept after a failure: the last file is still as it was read.
+    // After a failure, the directory is kept so that the last mutated file can be inspected.
     const output = execFileSync(program, [String(SEED), String(COUNT), folder], { encoding: "utf8" });
     expect(output).toBe(`${COUNT} files\n`);
     rmSync(folder, { recursive: true });

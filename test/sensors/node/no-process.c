@@ -1,4 +1,7 @@
-/** no-process PROC: prints whether shared file systems respond, in three rounds on a machine that has no room for another process. */
+/**
+ * no-process PROC: checks shared file systems for three rounds while fork() is failing, and prints whether they
+ * respond.
+ */
 #include <stdio.h>
 #include <unistd.h>
 

@@ -8,7 +8,7 @@ import { describeCompiled } from "./compile.js";
 const BUILD = join(import.meta.dirname, "../../../sensors/node/build.mjs");
 
 describeCompiled("grate-sensor --once", () => {
-  it("prints names, values and units of this machine", () => {
+  it("prints the names, values and units of this machine's metrics", () => {
     const folder = mkdtempSync(join(tmpdir(), "grate-once-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     execFileSync(process.execPath, [BUILD, folder]);

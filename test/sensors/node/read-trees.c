@@ -1,6 +1,6 @@
 /**
- * Runs one probe of the node sensor on trees that replace /proc and /sys, and prints each reading as a line of JSON, null for one
- * that failed:
+ * Runs one probe of the node sensor on trees that replace /proc and /sys, and prints each reading as a line of JSON, or null if
+ * the reading failed:
  *
  *   read-trees PROBE [space PATH BLOCK_BYTES BLOCKS FREE AVAILABLE FILES FREE_FILES]... [read TREE MONOTONIC_MS]...
  */
@@ -32,7 +32,7 @@ static void print_text(const char *text) {
 
 void report(const struct value *value) {
   char name[NAME_BYTES];
-  name_of(value, name);
+  format_metric_name(value, name);
   printf("%s\"%s\":", separator, name);
   separator = ",";
   if (value->text != NULL) {
@@ -43,20 +43,20 @@ void report(const struct value *value) {
 }
 
 /** The linker replaces statfs() with this (--wrap=statfs). */
-int __wrap_statfs(const char *path, struct statfs *answer) {
+int __wrap_statfs(const char *path, struct statfs *result) {
   for (int i = 0; i < space_count; i++) {
     char **words = spaces + i * SPACE_WORDS + 1;
     if (strcmp(words[0], path) != 0) continue;
-    answer->f_bsize = atol(words[1]);
-    if (answer->f_bsize == 0) {
+    result->f_bsize = atol(words[1]);
+    if (result->f_bsize == 0) {
       errno = EACCES;
       return -1;
     }
-    answer->f_blocks = strtoul(words[2], NULL, 10);
-    answer->f_bfree = strtoul(words[3], NULL, 10);
-    answer->f_bavail = strtoul(words[4], NULL, 10);
-    answer->f_files = strtoul(words[5], NULL, 10);
-    answer->f_ffree = strtoul(words[6], NULL, 10);
+    result->f_blocks = strtoul(words[2], NULL, 10);
+    result->f_bfree = strtoul(words[3], NULL, 10);
+    result->f_bavail = strtoul(words[4], NULL, 10);
+    result->f_files = strtoul(words[5], NULL, 10);
+    result->f_ffree = strtoul(words[6], NULL, 10);
     return 0;
   }
   errno = EIO;
@@ -79,7 +79,7 @@ static void read_tree(const struct probe *probe, const char *tree, int64_t monot
   roots = (struct roots){procfs, sysfs, run};
   separator = "{";
   bool is_read = probe->measure((struct instant){START_MS + monotonic_ms, monotonic_ms});
-  // Nothing is reported by a probe that fails.
+  // A failed probe does not report any values.
   puts(!is_read ? "null" : *separator == '{' ? "{}" : "}");
 }
 

@@ -10,12 +10,12 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 let trees = 0;
 
-/** Files by their names, such as "proc/12/stat". */
+/** File contents by path, such as "proc/12/stat". */
 type Tree = Readonly<Record<string, string | Buffer>>;
 
-/** @returns the lines of the last answer: processes and users */
-function answerOf(...given: Tree[]): { processes: string[]; users: string[] } {
-  const folders = given.map((files) => {
+/** Runs one request per tree, and returns the process and user lines of the last response. */
+function requestTop(...snapshots: Tree[]): { processes: string[]; users: string[] } {
+  const folders = snapshots.map((files) => {
     const tree = join(folder, `tree-${trees++}`);
     mkdirSync(join(tree, "proc"), { recursive: true });
     for (const [name, text] of Object.entries({ "proc/1/comm": "init\n", ...files })) {
@@ -29,11 +29,11 @@ function answerOf(...given: Tree[]): { processes: string[]; users: string[] } {
   const text = execFileSync(program, folders, { encoding: "latin1" });
   const last = text.split("grate1 top\n").at(-1) ?? "";
   const [processes = "", users = ""] = last.split(/(?<=^|\n)\n/);
-  const lines = (part: string) => part.split("\n").filter((line) => line !== "");
-  return { processes: lines(processes), users: lines(users) };
+  const splitLines = (part: string) => part.split("\n").filter((line) => line !== "");
+  return { processes: splitLines(processes), users: splitLines(users) };
 }
 
-interface Made {
+interface ProcessOptions {
   readonly name?: string;
   readonly ticks?: number;
   readonly pages?: number;
@@ -41,7 +41,10 @@ interface Made {
   readonly uid?: number;
 }
 
-function processOf(pid: number, { name = "a.out", ticks = 0, pages = 0, flags = 0, uid = 1001 }: Made): Tree {
+function createProcessFiles(
+  pid: number,
+  { name = "a.out", ticks = 0, pages = 0, flags = 0, uid = 1001 }: ProcessOptions,
+): Tree {
   const fields = [1, pid, pid, 0, -1, flags, 0, 0, 0, 0, ticks, 0, 0, 0, 20, 0, 1, 0, 100, 4096, pages, 0, 0];
   return {
     [`proc/${pid}/stat`]: `${pid} (${name}) R ${fields.join(" ")}\n`,
@@ -50,23 +53,31 @@ function processOf(pid: number, { name = "a.out", ticks = 0, pages = 0, flags = 
 }
 
 describeCompiled("processes", () => {
-  it("are the busiest since the last request, then those with the most memory", () => {
-    const before = { ...processOf(1, { ticks: 900 }), ...processOf(7, { ticks: 50 }), ...processOf(9, { pages: 512 }) };
-    const now = { ...processOf(1, { ticks: 900 }), ...processOf(7, { ticks: 200 }), ...processOf(9, { pages: 512 }) };
-    expect(answerOf(before, now).processes).toEqual([
+  it("ranks processes by CPU usage since the last request, then by memory", () => {
+    const before = {
+      ...createProcessFiles(1, { ticks: 900 }),
+      ...createProcessFiles(7, { ticks: 50 }),
+      ...createProcessFiles(9, { pages: 512 }),
+    };
+    const now = {
+      ...createProcessFiles(1, { ticks: 900 }),
+      ...createProcessFiles(7, { ticks: 200 }),
+      ...createProcessFiles(9, { pages: 512 }),
+    };
+    expect(requestTop(before, now).processes).toEqual([
       "7 1001 R 1.50 0 a.out",
       "9 1001 R 0.00 2 a.out",
       "1 1001 R 0.00 0 a.out",
     ]);
   });
 
-  it("have an unknown CPU time at the first request", () => {
-    expect(answerOf(processOf(7, { ticks: 200 })).processes).toEqual(["7 1001 R - 0 a.out"]);
+  it("reports CPU time as unknown on the first request", () => {
+    expect(requestTop(createProcessFiles(7, { ticks: 200 })).processes).toEqual(["7 1001 R - 0 a.out"]);
   });
 
-  it("that are new count from their start, even with the number of an old one", () => {
-    const now = { ...processOf(7, { ticks: 30 }), ...processOf(8, { ticks: 60 }) };
-    expect(answerOf(processOf(7, { ticks: 500 }), now).processes).toEqual([
+  it("measures a new process from its start time, even if it reuses a PID", () => {
+    const now = { ...createProcessFiles(7, { ticks: 30 }), ...createProcessFiles(8, { ticks: 60 }) };
+    expect(requestTop(createProcessFiles(7, { ticks: 500 }), now).processes).toEqual([
       "8 1001 R 0.60 0 a.out",
       "7 1001 R 0.30 0 a.out",
     ]);
@@ -74,41 +85,43 @@ describeCompiled("processes", () => {
 
   it.each([
     ["a name with a line break", "a\nb", "a?b"],
-    ["a name like the next fields", "x) R 1 2 (y", "x) R 1 2 (y"],
+    ["a name that looks like the next fields", "x) R 1 2 (y", "x) R 1 2 (y"],
     ["a control character", "\x1b[31m", "?[31m"],
     ["a long name", "a".repeat(40), "a".repeat(15)],
-  ])("%s", (_, name, shown) => {
-    expect(answerOf(processOf(7, { name })).processes).toEqual([`7 1001 R - 0 ${shown}`]);
+  ])("safely lists a process with %s", (_, name, expected) => {
+    expect(requestTop(createProcessFiles(7, { name })).processes).toEqual([`7 1001 R - 0 ${expected}`]);
   });
 
   it.each([
-    ["a thread of the kernel", processOf(7, { flags: 0x00200040 })],
+    ["a kernel thread", createProcessFiles(7, { flags: 0x00200040 })],
     ["a truncated file", { "proc/7/stat": "7 (a.out) R 1 2 3" }],
     ["an empty file", { "proc/7/stat": "" }],
-    ["a process that has just ended", { "proc/7/stat": processOf(7, {})["proc/7/stat"] ?? "" }],
+    ["a process that has just exited", { "proc/7/stat": createProcessFiles(7, {})["proc/7/stat"] ?? "" }],
     ["something else in /proc", { "proc/self/stat": "7 (a.out) R 1 2 3" }],
-  ])("leave out %s", (_, tree) => {
-    expect(answerOf(tree).processes).toEqual([]);
+  ])("excludes %s", (_, tree) => {
+    expect(requestTop(tree).processes).toEqual([]);
   });
 
-  it("are not reported if those of other users are hidden: a busy host would look idle", () => {
+  it("omits the process list when other users' processes are hidden, so that a busy host does not look idle", () => {
     const tree = {
-      ...processOf(7, {}),
+      ...createProcessFiles(7, {}),
       "run/systemd/sessions/4": "USER=user1\nCLASS=user\nREALTIME=1700000000123456\n",
     };
-    expect(answerOf({ ...tree, "proc/1/comm": "" })).toEqual({ processes: [], users: [] });
+    expect(requestTop({ ...tree, "proc/1/comm": "" })).toEqual({ processes: [], users: [] });
   });
 
-  it("are at most ten", () => {
-    const many = Array.from({ length: 300 }, (_, i) => processOf(i + 1, { pages: i * 256, name: "b".repeat(15) }));
-    const { processes } = answerOf(Object.assign({}, ...many));
+  it("lists at most ten processes", () => {
+    const many = Array.from({ length: 300 }, (_, i) =>
+      createProcessFiles(i + 1, { pages: i * 256, name: "b".repeat(15) }),
+    );
+    const { processes } = requestTop(Object.assign({}, ...many));
     expect(processes).toHaveLength(10);
     expect(processes[0]).toBe(`300 1001 R - 299 ${"b".repeat(15)}`);
   });
 });
 
-/** A record of utmp on x86-64. */
-function login(type: number, user: string, terminal: string, sinceS: number): Buffer {
+/** Builds a utmp record for x86-64. */
+function createUtmpRecord(type: number, user: string, terminal: string, sinceS: number): Buffer {
   const record = Buffer.alloc(384);
   record.writeInt16LE(type);
   record.write(terminal, 8);
@@ -118,15 +131,19 @@ function login(type: number, user: string, terminal: string, sinceS: number): Bu
 }
 
 describeCompiled("users", () => {
-  it.runIf(process.arch === "x64")("are read from utmp", () => {
-    const records = [login(2, "reboot", "~", 5), login(7, "user1", "pts/0", 1_700_000_000), login(8, "", "pts/1", 7)];
-    expect(answerOf({ "run/utmp": Buffer.concat(records) }).users).toEqual(["user1 pts/0 1700000000"]);
+  it.runIf(process.arch === "x64")("reads users from utmp", () => {
+    const records = [
+      createUtmpRecord(2, "reboot", "~", 5),
+      createUtmpRecord(7, "user1", "pts/0", 1_700_000_000),
+      createUtmpRecord(8, "", "pts/1", 7),
+    ];
+    expect(requestTop({ "run/utmp": Buffer.concat(records) }).users).toEqual(["user1 pts/0 1700000000"]);
   });
 
-  it("are read from logind if there is no utmp", () => {
+  it("reads users from logind when there is no utmp", () => {
     const session = "UID=1001\nUSER=user1\nACTIVE=1\nSTATE=active\nTYPE=tty\nCLASS=user\nREALTIME=1700000000123456\n";
     expect(
-      answerOf({
+      requestTop({
         "run/systemd/sessions/4": `${session}TTY=pts/0\n`,
         "run/systemd/sessions/5": session,
         "run/systemd/sessions/c1": session.replace("CLASS=user", "CLASS=greeter"),
@@ -135,12 +152,12 @@ describeCompiled("users", () => {
     ).toEqual(["user1 - 1700000000", "user1 pts/0 1700000000"]);
   });
 
-  it("never make the answer longer than a datagram", () => {
+  it("limits the user list so that the response fits in one datagram", () => {
     const sessions = Array.from({ length: 200 }, (_, i) => [
       `run/systemd/sessions/${i}`,
       `USER=${"u".repeat(100)}\nCLASS=user\nREALTIME=1700000000123456\nTTY=a b\n`,
     ]);
-    const { users } = answerOf(Object.fromEntries(sessions));
+    const { users } = requestTop(Object.fromEntries(sessions));
     expect(users.length).toBeGreaterThan(20);
     expect(new Set(users)).toEqual(new Set([`${"u".repeat(32)} a?b 1700000000`]));
     expect(users.join("\n").length).toBeLessThan(1_472);

@@ -1,5 +1,5 @@
 /**
- * Runs the sensor's main loop by clocks of its own, and prints one line for each packet: seconds since the start, "describes" or
+ * Runs the sensor's main loop with simulated clocks, and prints one line for each packet: seconds since the start, "describes" or
  * "sends", and the metric. Compiled with --wrap, so that its functions replace the system's.
  *
  *   rounds-of-a-day HOST EVERY END_S [SET_AT_S SET_BY_S]
@@ -17,7 +17,7 @@
 
 static const int64_t START_MS = 1700000000000;
 static int64_t slept_ms, end_ms;
-/** When the wall clock is set, and by how much. */
+/** When the wall clock is stepped, and by how much. */
 static int64_t set_at_ms = INT64_MAX, set_by_ms;
 
 static bool measure_often(struct instant at) {
@@ -44,13 +44,13 @@ static bool measure_rarely(struct instant at) {
   return true;
 }
 
-/** The same intervals as in the real table. */
+/** Fake probes with the same intervals as the real probe table. */
 const struct probe PROBES[] = {
     {"load", measure_often, 1}, {"memory", measure_memory_often, 2}, {"disk", measure_disks, 6}, {"system", measure_rarely, 30}};
 const size_t PROBE_COUNT = sizeof PROBES / sizeof *PROBES;
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *time) {
-  // The wall clock loses 1 ms in a minute.
+  // The wall clock loses 1 ms per minute.
   int64_t wall_ms = START_MS + slept_ms - slept_ms / 60000 + (slept_ms >= set_at_ms ? set_by_ms : 0);
   int64_t now_ms = clock == CLOCK_REALTIME ? wall_ms : slept_ms + 1;
   *time = (struct timespec){now_ms / 1000, now_ms % 1000 * 1000000};
@@ -66,7 +66,7 @@ int __wrap_poll(struct pollfd *sockets, nfds_t count, int timeout_ms) {
 
 void send_packet(const struct packet *packet) {
   enum { METADATA = 128, LENGTH_BYTES = 4 };
-  // Each text follows its length and fills whole words.
+  // Each string is length-prefixed and padded to a word boundary.
   const uint8_t *host = packet->bytes + 4, *name = host + LENGTH_BYTES + (host[3] + 3) / 4 * 4;
   const char *kind = packet->bytes[3] == METADATA ? "describes" : "sends";
   printf("%.3f %s %.*s\n", (double)slept_ms / 1000, kind, name[3], name + LENGTH_BYTES);

@@ -1,4 +1,4 @@
-/** When the node sensor sends, with simulated clocks. */
+/** Tests the node sensor's send schedule using simulated clocks. */
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { PROBE_SPECS } from "../../../sensors/probes/specs.js";
@@ -10,7 +10,7 @@ interface Packet {
   readonly metric: string;
 }
 
-function packetsOf(host: string, every: string, endS: number, ...setClock: number[]): Packet[] {
+function simulatePackets(host: string, every: string, endS: number, ...setClock: number[]): Packet[] {
   const wrap = "-Wl,--wrap=clock_gettime,--wrap=poll";
   const program = compile({ program: "rounds-of-a-day", compiler: "musl-gcc", flags: ["-static", wrap] });
   const output = execFileSync(program, [host, every, String(endS), ...setClock.map(String)], { encoding: "utf8" });
@@ -21,12 +21,12 @@ function packetsOf(host: string, every: string, endS: number, ...setClock: numbe
   });
 }
 
-function timesOf(packets: readonly Packet[], kind: string, metric: string): number[] {
+function getSendTimes(packets: readonly Packet[], kind: string, metric: string): number[] {
   return packets.filter((packet) => packet.kind === kind && packet.metric === metric).map(({ atS }) => atS);
 }
 
-/** @returns the longest time between two of them, or to the end */
-function longestGapS(timesS: readonly number[], endS: number): number {
+/** Returns the longest gap between consecutive times, or between the last time and the end. */
+function findLongestGapS(timesS: readonly number[], endS: number): number {
   return Math.max(...timesS.map((atS, i) => (timesS[i + 1] ?? endS) - atS));
 }
 
@@ -38,28 +38,30 @@ describeCompiled("the node sensor's rounds", () => {
     ["20s", 20],
     ["50s", 50],
     ["5m", 300],
-  ])("every %s", (every, everyS) => {
+  ])("with an interval of %s", (every, everyS) => {
     const endS = 5_000;
-    const packets = packetsOf("node1", every, endS);
+    const packets = simulatePackets("node1", every, endS);
 
-    it.each(METRICS)("%s is described and sent in each of the first three rounds", (metric) => {
+    it.each(METRICS)("sends the metadata and value of %s in each of the first three rounds", (metric) => {
       for (const kind of ["describes", "sends"]) {
-        const first = timesOf(packets, kind, metric).filter((atS) => atS <= 3 * everyS);
+        const first = getSendTimes(packets, kind, metric).filter((atS) => atS <= 3 * everyS);
         expect(first).toHaveLength(3);
       }
     });
 
-    it.each(METRICS)("%s never comes later than its TMAX", (metric) => {
+    it.each(METRICS)("always sends %s within its TMAX", (metric) => {
       const tmaxS = PROBE_SPECS.find(({ name }) => name === metric)?.tmaxS ?? 0;
-      expect(longestGapS(timesOf(packets, "sends", metric), endS)).toBeLessThanOrEqual(Math.max(tmaxS, everyS + 1));
+      expect(findLongestGapS(getSendTimes(packets, "sends", metric), endS)).toBeLessThanOrEqual(
+        Math.max(tmaxS, everyS + 1),
+      );
     });
 
-    it.each(METRICS)("%s is described again for a gmond that was restarted", (metric) => {
-      expect(longestGapS(timesOf(packets, "describes", metric), endS)).toBeLessThanOrEqual(601);
+    it.each(METRICS)("periodically resends the metadata of %s in case gmond has restarted", (metric) => {
+      expect(findLongestGapS(getSendTimes(packets, "describes", metric), endS)).toBeLessThanOrEqual(601);
     });
 
-    it("a heartbeat comes often enough for Ganglia, which counts a host as down after 80 s", () => {
-      expect(longestGapS(timesOf(packets, "sends", "heartbeat"), endS)).toBeLessThanOrEqual(31);
+    it("sends heartbeats often enough for Ganglia, which considers a host down after 80 s", () => {
+      expect(findLongestGapS(getSendTimes(packets, "sends", "heartbeat"), endS)).toBeLessThanOrEqual(31);
     });
   });
 
@@ -68,17 +70,17 @@ describeCompiled("the node sensor's rounds", () => {
     ["forward", 3_600],
     ["back by less than a round", -13],
   ])("when the clock is set %s, at most one round is late", (_direction, byS) => {
-    const times = timesOf(packetsOf("node1", "20s", 2_000, 1_000, byS), "sends", "load_one");
-    expect(longestGapS(times, 2_000)).toBeLessThanOrEqual(40);
+    const times = getSendTimes(simulatePackets("node1", "20s", 2_000, 1_000, byS), "sends", "load_one");
+    expect(findLongestGapS(times, 2_000)).toBeLessThanOrEqual(40);
     expect(times.length).toBeGreaterThanOrEqual(99);
   });
 
-  it("each host sends at its own moment, which depends on its name", () => {
+  it("staggers send times across hosts based on their names", () => {
     const hosts = Array.from({ length: 40 }, (_, i) => `node${i}`);
-    const moments = hosts.map((host) => timesOf(packetsOf(host, "20s", 50), "sends", "load_one").at(1) ?? 0);
+    const offsets = hosts.map((host) => getSendTimes(simulatePackets(host, "20s", 50), "sends", "load_one").at(1) ?? 0);
     const inEachSecond = Array.from(
       { length: 20 },
-      (_, s) => moments.filter((atS) => Math.floor(atS % 20) === s).length,
+      (_, s) => offsets.filter((atS) => Math.floor(atS % 20) === s).length,
     );
     expect(Math.max(...inEachSecond)).toBeLessThan(10);
   });

@@ -1,4 +1,4 @@
-/** run-gpu FOLDER KERNEL_LOG: the service for NVIDIA's GPUs, every second. */
+/** run-gpu FOLDER KERNEL_LOG: runs the NVIDIA GPU service with an interval of one second. */
 #include "gpu.h"
 
 int main(int count, char **words) {

@@ -1,4 +1,4 @@
-/** Every probe on every tree: the node sensor must report what the other sensor reports. */
+/** Runs every probe on every tree. The node sensor must report the same values as the TypeScript sensor. */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { PROBES } from "../../../sensors/list.js";
 import type { Space } from "../../../sensors/probes/disk/index.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { inC, inTypeScript, type Look, rootsOf } from "../probes/support.js";
+import { createCReader, createTypeScriptReader, getRoots, type ReadStep } from "../probes/support.js";
 import { describeCompiled } from "./compile.js";
 import { writeLargeMachine } from "./large-machine.js";
 
@@ -17,7 +17,7 @@ const TREES = readdirSync(FIXTURES, { withFileTypes: true })
   .sort();
 
 const MB = 2 ** 20;
-const space = (blocks: number): Space => ({
+const createSpace = (blocks: number): Space => ({
   bsize: MB,
   blocks,
   bfree: blocks / 3,
@@ -25,9 +25,14 @@ const space = (blocks: number): Space => ({
   files: 7 * blocks,
   ffree: blocks,
 });
-const SPACES = { "/": space(120_000), "/srv/big data": space(960_000), "/home": space(48_000), "/tank": space(72_000) };
+const SPACES = {
+  "/": createSpace(120_000),
+  "/srv/big data": createSpace(960_000),
+  "/home": createSpace(48_000),
+  "/tank": createSpace(72_000),
+};
 
-describeCompiled("the node sensor and the other one", () => {
+describeCompiled("the node sensor and the TypeScript sensor", () => {
   let folder = "";
   let large: string[] = [];
   beforeAll(() => {
@@ -37,15 +42,15 @@ describeCompiled("the node sensor and the other one", () => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it.each(PROBES.map((create) => [create(rootsOf("load/normal"), new VirtualClock()).name, create] as const))(
-    "report the same: %s",
+  it.each(PROBES.map((create) => [create(getRoots("load/normal"), new VirtualClock()).name, create] as const))(
+    "report the same values for %s",
     async (name, create) => {
-      // The sensors of a machine are looked for every five minutes.
-      const looks = [...TREES, ...TREES, ...large].map((tree, i): Look => [tree, i * 300_000]);
-      const ours = await inTypeScript(create)(looks, SPACES);
-      const theirs = await inC(name)(looks, SPACES);
-      const byTree = (values: typeof ours) => looks.map(([tree], i) => [tree, values[i]]);
-      expect(byTree(theirs)).toEqual(byTree(ours));
+      // Space the readings five minutes apart, so that the hardware sensors are rescanned for each tree.
+      const steps = [...TREES, ...TREES, ...large].map((tree, i): ReadStep => [tree, i * 300_000]);
+      const fromTypeScript = await createTypeScriptReader(create)(steps, SPACES);
+      const fromC = await createCReader(name)(steps, SPACES);
+      const pairWithTrees = (values: typeof fromTypeScript) => steps.map(([tree], i) => [tree, values[i]]);
+      expect(pairWithTrees(fromC)).toEqual(pairWithTrees(fromTypeScript));
     },
   );
 });

@@ -1,4 +1,7 @@
-/** Enters the sensor's sandbox, tries what it must and must not do, and prints one line for each: sandbox-calls WRITABLE_FOLDER */
+/**
+ * sandbox-calls WRITABLE_FOLDER: enters the sensor's sandbox, tries allowed and forbidden calls, and prints one line
+ * for each.
+ */
 #define _GNU_SOURCE
 #include "sandbox.h"
 
@@ -22,7 +25,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/** @param result negative if the call failed */
+/** Prints the outcome of a call. `result` is negative if the call failed. */
 static void print(const char *what, long result) {
   printf("%s: %s\n", what, result >= 0 ? "works" : errno == EPERM ? "denied" : strerror(errno));
   fflush(stdout);
@@ -35,7 +38,7 @@ static int run_child(void) {
   return child > 0 && waitpid(child, &status, 0) == child && WEXITSTATUS(status) == 7 ? 0 : -1;
 }
 
-static int end_child(void) {
+static int kill_child(void) {
   int status;
   pid_t child = fork();
   if (child == 0) pause();
@@ -48,7 +51,7 @@ int main(int count, char **arguments) {
   struct sockaddr_in other = address;
   other.sin_port = htons(9);
   socklen_t size = sizeof address;
-  // It sends to itself.
+  // The socket sends to itself.
   int fd = socket(AF_INET, SOCK_DGRAM, 0);
   if (bind(fd, (struct sockaddr *)&address, size) < 0 || getsockname(fd, (struct sockaddr *)&address, &size) < 0) return 2;
   if (connect(fd, (struct sockaddr *)&address, size) < 0) return 2;
@@ -58,13 +61,13 @@ int main(int count, char **arguments) {
   struct statfs space;
   struct pollfd readable = {fd, POLLIN, 0};
   print("open for reading", open("old", O_RDONLY));
-  print("list a folder", opendir("/proc") == NULL ? -1 : 0);
+  print("list a directory", opendir("/proc") == NULL ? -1 : 0);
   print("statfs", statfs("/", &space));
   print("send", send(fd, "x", 1, 0));
   print("poll", poll(&readable, 1, 1000));
   print("recv", recv(fd, &byte, 1, 0));
   print("child", run_child());
-  print("end a child", end_child());
+  print("kill a child", kill_child());
 
   print("open for writing", open("old", O_WRONLY));
   print("open for reading and writing", open("old", O_RDWR));
@@ -74,13 +77,13 @@ int main(int count, char **arguments) {
   print("truncate", truncate("old", 0));
   print("remove", unlink("old"));
   print("rename", rename("old", "new"));
-  print("create a folder", mkdir("new", 0755));
+  print("create a directory", mkdir("new", 0755));
   print("change the mode", chmod("old", 0600));
   print("new socket", socket(AF_INET, SOCK_DGRAM, 0));
   print("new local socket", socket(AF_UNIX, SOCK_STREAM, 0));
   print("connect elsewhere", connect(fd, (struct sockaddr *)&other, sizeof other));
   print("send elsewhere", sendto(fd, "x", 1, 0, (struct sockaddr *)&other, sizeof other));
-  // The library's own function has other errors.
+  // Use the raw system call, because the libc wrapper returns different errors.
   print("executable memory", syscall(SYS_mmap, NULL, 4096, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
   print("trace a process", ptrace(PTRACE_TRACEME, 0, 0, 0));
   print("new namespace", unshare(CLONE_NEWUSER));

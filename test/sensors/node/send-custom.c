@@ -1,4 +1,4 @@
-/** Reads custom metrics once, and writes each packet to stdout, after its length in four bytes: send-custom FOLDER */
+/** send-custom FOLDER: reads custom metrics once, and writes each packet to stdout with a four-byte length prefix. */
 #include <time.h>
 #include <unistd.h>
 

@@ -1,6 +1,6 @@
 /**
- * Mounts two file systems where only this process sees them: one that responds, and one that never does. Prints how the node sensor
- * finds them in three rounds, and how many processes it has left.
+ * Mounts two file systems that only this process can see: one that responds, and one that never does. Prints the state
+ * that the node sensor reports for them in three rounds, and how many processes it leaves behind.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -34,7 +34,7 @@ static void require(int result, const char *what) {
   exit(1);
 }
 
-/** @returns the device from which the kernel's requests can be read */
+/** Mounts a FUSE file system, and returns the device from which the kernel's requests can be read. */
 static int mount_shared(const char *name) {
   char options[100];
   int device = open("/dev/fuse", O_RDWR | O_CLOEXEC);
@@ -45,27 +45,27 @@ static int mount_shared(const char *name) {
   return device;
 }
 
-/** Answers statfs, and refuses everything else. */
+/** Responds to statfs and rejects all other requests. */
 static void serve(int device) {
   static char request[FUSE_MIN_READ_BUFFER * 32];
   while (read(device, request, sizeof request) > 0) {
-    const struct fuse_in_header *asked = (const void *)request;
+    const struct fuse_in_header *incoming = (const void *)request;
     struct {
       struct fuse_out_header header;
       union {
         struct fuse_init_out init;
         struct fuse_statfs_out statfs;
       } body;
-    } answer = {.header = {.unique = asked->unique, .len = sizeof answer.header}};
-    if (asked->opcode == FUSE_INIT) {
-      answer.body.init = (struct fuse_init_out){.major = FUSE_KERNEL_VERSION, .minor = FUSE_KERNEL_MINOR_VERSION, .max_write = 4096};
-      answer.header.len += sizeof answer.body.init;
-    } else if (asked->opcode == FUSE_STATFS) {
-      answer.header.len += sizeof answer.body.statfs;
+    } response = {.header = {.unique = incoming->unique, .len = sizeof response.header}};
+    if (incoming->opcode == FUSE_INIT) {
+      response.body.init = (struct fuse_init_out){.major = FUSE_KERNEL_VERSION, .minor = FUSE_KERNEL_MINOR_VERSION, .max_write = 4096};
+      response.header.len += sizeof response.body.init;
+    } else if (incoming->opcode == FUSE_STATFS) {
+      response.header.len += sizeof response.body.statfs;
     } else {
-      answer.header.error = -ENOSYS;
+      response.header.error = -ENOSYS;
     }
-    require((int)write(device, &answer, answer.header.len), "answer");
+    require((int)write(device, &response, response.header.len), "response");
   }
 }
 
@@ -79,7 +79,7 @@ int main(int count, char **words) {
   if (server == 0) serve(good);
   for (int round = 0; round < 3; round++) {
     measure_responses((struct instant){0, 0});
-    // The process that queries the responding file system ends.
+    // Wait for the process that queries the responsive file system to exit.
     siginfo_t ended;
     require(waitid(P_ALL, 0, &ended, WEXITED | WNOWAIT), "waitid");
   }

@@ -1,4 +1,4 @@
-/** Access to exporters over TLS. Needs openssl. */
+/** Tests access to exporters over TLS. Needs openssl. */
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
@@ -12,7 +12,7 @@ import { createScrape } from "../../../sensors/openmetrics/scrape.js";
 import { findProgram } from "../../setup/peers.mjs";
 import { type Authority, makeAuthority } from "../../support/certificates.js";
 
-const never = new AbortController().signal;
+const idleSignal = new AbortController().signal;
 const scrapeWith = (config: AccessConfig) =>
   createScrape({
     clock: systemClock,
@@ -28,13 +28,13 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function file(name: string, text: string): string {
+function writeTestFile(name: string, text: string): string {
   const path = join(folder, name);
   writeFileSync(path, text);
   return path;
 }
 
-describe.skipIf(findProgram("openssl") === undefined)("an exporter that requires no client certificate", () => {
+describe.skipIf(findProgram("openssl") === undefined)("an exporter that does not require a client certificate", () => {
   let authority: Authority;
   let url: string;
 
@@ -53,8 +53,8 @@ describe.skipIf(findProgram("openssl") === undefined)("an exporter that requires
     };
   });
 
-  test("is verified by its CA and its name", async () => {
-    const { bytes } = await scrapeWith({ ca: authority.ca, "server-name": "exporter" })(url, never);
+  test("is verified against the configured CA and name", async () => {
+    const { bytes } = await scrapeWith({ ca: authority.ca, "server-name": "exporter" })(url, idleSignal);
     expect(Buffer.from(bytes).toString()).toBe("a 1\n");
   });
 
@@ -63,15 +63,15 @@ describe.skipIf(findProgram("openssl") === undefined)("an exporter that requires
     ["its address instead of a name", () => ({ ca: authority.ca }), /does not match certificate's altnames/],
     ["another CA", () => ({ ca: makeAuthority(folder, "other").ca, "server-name": "exporter" }), /certificate/],
     ["the system's CAs", () => ({}), /certificate/],
-  ])("is rejected by %s", async (_what, config, reason) => {
-    await expect(scrapeWith(config())(url, never)).rejects.toThrow(reason);
+  ])("is rejected when verified with %s", async (_what, config, reason) => {
+    await expect(scrapeWith(config())(url, idleSignal)).rejects.toThrow(reason);
   });
 
-  test("a new CA in the same file is used at once", async () => {
-    const ca = file("ca-of-exporters.pem", readFileSync(makeAuthority(folder, "old").ca, "latin1"));
+  test("is verified against a new CA as soon as the file changes", async () => {
+    const ca = writeTestFile("ca-of-exporters.pem", readFileSync(makeAuthority(folder, "old").ca, "latin1"));
     const scrape = scrapeWith({ ca, "server-name": "exporter" });
-    await expect(scrape(url, never)).rejects.toThrow("certificate");
+    await expect(scrape(url, idleSignal)).rejects.toThrow("certificate");
     writeFileSync(ca, readFileSync(authority.ca));
-    expect(await scrape(url, never)).toMatchObject({ receivedBytes: 4 });
+    expect(await scrape(url, idleSignal)).toMatchObject({ receivedBytes: 4 });
   });
 });

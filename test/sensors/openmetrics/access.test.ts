@@ -9,11 +9,11 @@ import { type AccessConfig, createAccess } from "../../../sensors/openmetrics/ac
 import type { OpenMetricsConfig } from "../../../sensors/openmetrics/config.js";
 import { OpenMetricsSource } from "../../../sensors/openmetrics/openmetrics-source.js";
 import { createScrape } from "../../../sensors/openmetrics/scrape.js";
-import { answering, httpServer } from "../../support/http-server.js";
+import { respondWith, startHttpServer } from "../../support/http-server.js";
 import { RecordingSink } from "../../support/recording-sink.js";
 
 const SECRET = "s3cret-of-the-test";
-const never = new AbortController().signal;
+const idleSignal = new AbortController().signal;
 const scrapeWith = (config: AccessConfig) =>
   createScrape({
     clock: systemClock,
@@ -29,33 +29,33 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function file(name: string, text: string): string {
+function writeTestFile(name: string, text: string): string {
   const path = join(folder, name);
   writeFileSync(path, text);
   return path;
 }
 
-const basic = (password: string) => `Basic ${Buffer.from(`grate:${password}`).toString("base64")}`;
+const formatBasicAuth = (password: string) => `Basic ${Buffer.from(`grate:${password}`).toString("base64")}`;
 
 test.each<[string, (path: string) => AccessConfig, (secret: string) => string]>([
-  ["a password", (path) => ({ "basic-auth": { user: "grate", password: { file: path } } }), basic],
+  ["a password", (path) => ({ "basic-auth": { user: "grate", password: { file: path } } }), formatBasicAuth],
   ["a token", (path) => ({ "bearer-token": { file: path } }), (token) => `Bearer ${token}`],
-])("%s is sent, and a new one is used at once", async (_what, config, header) => {
-  const server = await httpServer(answering(200, "a 1\n"));
-  const path = file("secret", "old\n");
+])("sends %s and immediately picks up changes to the secret file", async (_what, config, header) => {
+  const server = await startHttpServer(respondWith(200, "a 1\n"));
+  const path = writeTestFile("secret", "old\n");
   const scrape = scrapeWith(config(path));
-  await scrape(server.url, never);
-  file("secret", "n:ew\n");
-  await scrape(server.url, never);
+  await scrape(server.url, idleSignal);
+  writeTestFile("secret", "n:ew\n");
+  await scrape(server.url, idleSignal);
   expect(server.received.map(({ headers }) => headers.authorization)).toEqual([header("old"), header("n:ew")]);
 });
 
-test("the target of a redirect does not get the password", async () => {
-  const other = await httpServer();
-  const server = await httpServer(answering(302, "", { location: other.url }));
-  const scrape = scrapeWith({ "bearer-token": { file: file("secret", SECRET) } });
-  await expect(scrape(server.url, never)).rejects.toMatchObject({
-    fault: "redirects to another address, which is not followed (HTTP 302)",
+test("does not send credentials to a redirect target", async () => {
+  const other = await startHttpServer();
+  const server = await startHttpServer(respondWith(302, "", { location: other.url }));
+  const scrape = scrapeWith({ "bearer-token": { file: writeTestFile("secret", SECRET) } });
+  await expect(scrape(server.url, idleSignal)).rejects.toMatchObject({
+    problem: "redirects to another address, which is not followed (HTTP 302)",
   });
   expect(other.received).toEqual([]);
 });
@@ -63,23 +63,26 @@ test("the target of a redirect does not get the password", async () => {
 test.each<[string, (path: string) => AccessConfig, string | undefined, string]>([
   ["no password", (path) => ({ "basic-auth": { user: "u", password: { file: path } } }), undefined, "cannot read the"],
   ["two lines", (path) => ({ "bearer-token": { file: path } }), `${SECRET}\n${SECRET}`, "expected a single line in"],
-  ["a blank", (path) => ({ "bearer-token": { file: path } }), `${SECRET} x`, "printable ASCII without blanks"],
+  ["a blank", (path) => ({ "bearer-token": { file: path } }), `${SECRET} x`, "printable ASCII without spaces"],
   ["no authority", (path) => ({ ca: path }), undefined, "cannot read ca: ENOENT"],
-  ["text", (path) => ({ ca: path }), SECRET, "cannot use ca: expected certificates in PEM form in"],
-])("a file with %s: no request is sent, and the fault names the file", async (what, config, text, reason) => {
-  const server = await httpServer();
-  const path = text === undefined ? join(folder, "missing") : file(what, text);
-  const error: unknown = await scrapeWith(config(path))(server.url, never).catch((reason: unknown) => reason);
-  expect(error).toMatchObject({ fault: expect.stringContaining("is not asked (cannot") });
-  expect(String(error)).toContain(reason);
-  expect(String(error)).not.toContain(SECRET);
-  expect(server.received).toEqual([]);
-});
+  ["text", (path) => ({ ca: path }), SECRET, "cannot use ca: expected certificates in PEM format in"],
+])(
+  "reports the file name and skips the request when a credential or CA file has %s",
+  async (what, config, text, reason) => {
+    const server = await startHttpServer();
+    const path = text === undefined ? join(folder, "missing") : writeTestFile(what, text);
+    const error: unknown = await scrapeWith(config(path))(server.url, idleSignal).catch((reason: unknown) => reason);
+    expect(error).toMatchObject({ problem: expect.stringContaining("is not scraped (cannot") });
+    expect(String(error)).toContain(reason);
+    expect(String(error)).not.toContain(SECRET);
+    expect(server.received).toEqual([]);
+  },
+);
 
-test("neither health nor log shows the password that an exporter rejects", async () => {
-  const server = await httpServer(answering(401, SECRET));
+test("does not show a rejected password in the health status or the log", async () => {
+  const server = await startHttpServer(respondWith(401, SECRET));
   const lines: string[] = [];
-  const access = { "basic-auth": { user: "grate", password: { file: file("secret", SECRET) } } };
+  const access = { "basic-auth": { user: "grate", password: { file: writeTestFile("secret", SECRET) } } };
   const common = { name: "nodes", type: "openmetrics", cluster: "khab" };
   const [config] = sourcesSchema.parse([{ ...common, ...access, targets: server.host, every: "1s" }]);
   const logger = createLogger("test", "trace", { write: (line: string) => void lines.push(line) });
@@ -91,8 +94,8 @@ test("neither health nor log shows the password that an exporter rejects", async
   await source.start();
   onTestFinished(() => source.stop());
   await vi.waitFor(() => expect(source.health().message).toContain("(HTTP 401)"), 5_000);
-  expect(server.received[0]?.headers.authorization).toBe(basic(SECRET));
-  const shown = JSON.stringify(source.health()) + lines.join("");
+  expect(server.received[0]?.headers.authorization).toBe(formatBasicAuth(SECRET));
+  const output = JSON.stringify(source.health()) + lines.join("");
   expect(lines.join("")).toContain("HTTP 401");
-  for (const secret of [SECRET, basic(SECRET).slice(6)]) expect(shown).not.toContain(secret);
+  for (const secret of [SECRET, formatBasicAuth(SECRET).slice(6)]) expect(output).not.toContain(secret);
 });

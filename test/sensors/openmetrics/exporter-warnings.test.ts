@@ -1,4 +1,4 @@
-/** Warnings of `grate check` about exporters whose configuration is valid but unwise. */
+/** Tests `grate check` warnings for exporter configurations that are valid but inadvisable. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,14 +8,14 @@ import { check } from "../../../cli/commands/set-up/check.js";
 const folder = mkdtempSync(join(tmpdir(), "grate-exporter-warnings-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** @returns the file */
-function written(keys: string): string {
+/** Writes a configuration file with the given source keys, and returns its path. */
+function writeConfig(keys: string): string {
   const file = join(folder, "grate.yaml");
   writeFileSync(file, `sources: [{ name: a, type: openmetrics, cluster: khab, ${keys} }]\n`);
   return file;
 }
 
-function faultOf(action: () => void): string {
+function captureError(action: () => void): string {
   try {
     action();
   } catch (error) {
@@ -25,21 +25,21 @@ function faultOf(action: () => void): string {
 }
 
 const PASSWORD = "basic-auth: { user: grate, password: { env: NO_SUCH_VARIABLE } }";
-const PLAIN = (hosts: string) => `it is sent unencrypted to ${hosts}, use https:// where they speak TLS`;
+const PLAIN = (hosts: string) => `the secret is sent unencrypted to ${hosts}; use https:// where TLS is supported`;
 
 test.each<[string, string]>([
   ['basic-auth: "grate:s3cret"', 'expected { user: NAME, password: { file: "/path" } }'],
   ['basic-auth: { user: "grate:s3cret", password: { env: P } }', 'expected a name without ":"'],
   [
     "basic-auth: { user: grate, password: s3cret }",
-    'expected a secret as { file: "/path" } or { env: "NAME" }, found text',
+    'expected a secret as { file: "/path" } or { env: "NAME" }, found a string',
   ],
   ["basic-auth: { user: grate, pasword: { env: P } }", 'unknown key "pasword", did you mean "password"?'],
-  ["bearer-token: s3cret", 'expected a secret as { file: "/path" } or { env: "NAME" }, found text'],
-])("%s is rejected, without repeating a password", (keys, expected) => {
-  const fault = faultOf(() => check(written(`targets: "n1:9100", ${keys}`), {}));
-  expect(fault).toContain(expected);
-  expect(fault).not.toContain("s3cret");
+  ["bearer-token: s3cret", 'expected a secret as { file: "/path" } or { env: "NAME" }, found a string'],
+])("rejects %s without echoing a password", (keys, expected) => {
+  const message = captureError(() => check(writeConfig(`targets: "n1:9100", ${keys}`), {}));
+  expect(message).toContain(expected);
+  expect(message).not.toContain("s3cret");
 });
 
 test.each<[string, string[]]>([
@@ -53,8 +53,8 @@ test.each<[string, string[]]>([
     `targets: "n1:9100", ca: /no/ca.pem, ${PASSWORD}`,
     ["1:80: warning: cannot read ca: ENOENT: no such file or directory, open '/no/ca.pem'"],
   ],
-])("%s", (keys, expected) => {
-  const file = written(keys);
+])("prints the expected warnings for %s", (keys, expected) => {
+  const file = writeConfig(keys);
   const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   const stdout = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => {

@@ -8,14 +8,14 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import { createAccess } from "../../../sensors/openmetrics/access.js";
-import { createScrape, SILENT } from "../../../sensors/openmetrics/scrape.js";
+import { createScrape, NO_RESPONSE } from "../../../sensors/openmetrics/scrape.js";
 import { makeAuthority } from "../../support/certificates.js";
 
 const common = { clock: systemClock, sizeLimitBytes: 1_000, access: createAccess({}) };
 const scrape = createScrape({ ...common, timeoutMs: 500, tls: undefined });
-const never = new AbortController().signal;
+const idleSignal = new AbortController().signal;
 
-test("with TLS, both sides present certificates, and unknown ones are rejected", async () => {
+test("authenticates both sides over TLS and rejects untrusted certificates", async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-scrape-"));
   const authority = makeAuthority(folder);
   const [exporter, ours] = [authority.sign("exporter"), authority.sign("grate")];
@@ -29,12 +29,14 @@ test("with TLS, both sides present certificates, and unknown ones are rejected",
   try {
     const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
     const peer = { ...ours, ca: authority.ca, serverName: "exporter" };
-    const secure = (tls: typeof peer) => createScrape({ ...common, timeoutMs: 5_000, tls })(url, never);
-    expect(Buffer.from((await secure(peer)).bytes).toString()).toBe("a 1\n");
-    await expect(secure({ ...peer, serverName: "another" })).rejects.toThrow("its certificate is not for");
-    await expect(secure({ ...peer, ca: makeAuthority(folder, "other").ca })).rejects.toThrow("is not signed by tls.ca");
-    // Without certificates of our own, the system's CAs are used.
-    await expect(scrape(url, never)).rejects.toMatchObject({ fault: SILENT });
+    const scrapeOverTls = (tls: typeof peer) => createScrape({ ...common, timeoutMs: 5_000, tls })(url, idleSignal);
+    expect(Buffer.from((await scrapeOverTls(peer)).bytes).toString()).toBe("a 1\n");
+    await expect(scrapeOverTls({ ...peer, serverName: "another" })).rejects.toThrow("its certificate is not valid for");
+    await expect(scrapeOverTls({ ...peer, ca: makeAuthority(folder, "other").ca })).rejects.toThrow(
+      "is not signed by tls.ca",
+    );
+    // When no certificates are configured, the system CAs are used.
+    await expect(scrape(url, idleSignal)).rejects.toMatchObject({ problem: NO_RESPONSE });
   } finally {
     server.close();
     server.closeAllConnections();

@@ -1,4 +1,4 @@
-/** `instance` and `job`: from what exporters answer to queries and triggers. */
+/** Tests how the `instance` and `job` labels propagate from exporter responses to queries and triggers. */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Collector } from "../../../collector/collector.js";
 import { silentLogger } from "../../../core/base/log.js";
@@ -9,17 +9,17 @@ import { sourcesSchema } from "../../../sensors/config.js";
 import type { OpenMetricsConfig } from "../../../sensors/openmetrics/config.js";
 import { OpenMetricsSource } from "../../../sensors/openmetrics/openmetrics-source.js";
 import { CurrentSeries, EVERYTHING } from "../../../triggers/series/current-series.js";
-import { makeCollector, queriesOf } from "../../collector/support.js";
+import { createQueries, makeCollector } from "../../collector/support.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const NODE = "node_load1 7\nnode_load5 3\nprocess_resident_memory_bytes 11\n";
-const ANSWERS: Readonly<Record<string, string>> = {
+const RESPONSES: Readonly<Record<string, string>> = {
   "http://n1:9100/metrics": NODE,
   "http://n2:9100/metrics": NODE.replace("7", "1"),
   "http://n1:8000/metrics": 'queue{instance="own",job="own"} 5\n',
   "http://n1:8001/metrics": "queue 6\n",
-  // The same metric from an exporter at another port.
+  // An exporter on another port has the same metric.
   "http://n3:9200/metrics": NODE,
   "http://n1:9400/metrics": "process_resident_memory_bytes 22\n",
   "http://gw/?target=n1": "bmc_power 300\n",
@@ -50,7 +50,7 @@ beforeEach(async () => {
     { ...common, name: "bmc", url: "http://gw/?target={{ host }}", hosts: "n1" },
   ]);
   const scrape = async (url: string) => {
-    const bytes = Buffer.from(ANSWERS[url] ?? "");
+    const bytes = Buffer.from(RESPONSES[url] ?? "");
     return { bytes, receivedBytes: 0, receivedMs: clock.nowMs(), isOpenMetrics: false, ip: "" };
   };
   sources = configs.map(
@@ -77,35 +77,35 @@ const EXPECTED: [string, string[]][] = [
   ['process_resident_memory_bytes{job="dcgm"}', ["n1 n1:9400 dcgm 22"]],
 ];
 
-test.each(EXPECTED)("a query sees %s", async (text, expected) => {
+test.each(EXPECTED)("returns the expected series for the query %s", async (text, expected) => {
   const atMs = clock.nowMs();
-  const { value } = await queriesOf(collector, clock).query({
+  const { value } = await createQueries(collector, clock).query({
     expression: parseQuery(text),
     startMs: atMs,
     endMs: atMs,
     stepMs: 1,
   });
-  expect(spoken(value)).toEqual(expected);
+  expect(formatSeries(value)).toEqual(expected);
 });
 
-test.each(EXPECTED)("a trigger sees %s", (text, expected) => {
+test.each(EXPECTED)("selects the expected series in a trigger for %s", (text, expected) => {
   const series = new CurrentSeries(new HostLabels({ job: { own: ["n3"] } }));
   series.begin([...collector.views()], clock.nowMs());
   const selector = parseQuery(text);
   if (selector.kind !== "selector") throw new Error(`${text} is no selector`);
-  const made = series.inputs(EVERYTHING, "fresh").instant(selector, Float64Array.of(clock.nowMs()), "value");
-  expect(spoken(made.next().value)).toEqual(expected);
+  const evaluated = series.createInputs(EVERYTHING, "fresh").instant(selector, Float64Array.of(clock.nowMs()), "value");
+  expect(formatSeries(evaluated.next().value)).toEqual(expected);
 });
 
-function spoken(value: unknown): string[] {
+function formatSeries(value: unknown): string[] {
   const { rows, values, present } = value as import("../../../core/promql/vector.js").Vector;
-  const shown = rows.labels.map(
+  const formatted = rows.labels.map(
     (labels, row) => `${["host", "instance", "job"].map((name) => labels.get(name)).join(" ")} ${values[row]}`,
   );
-  return shown.filter((_, row) => present[row] === 1).sort();
+  return formatted.filter((_, row) => present[row] === 1).sort();
 }
 
-test("the archive receives the exporter of each series", async () => {
+test("tells the archive which exporter each series came from", async () => {
   collector.requestSpill();
   await clock.advance(1_000);
   const targets = batches.map(({ key: { host, metric }, target }) => `${host} ${metric} ${target}`);

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { temporaryDirectory } from "../../storage/support/temporary.js";
+import { createTemporaryDirectory } from "../../storage/support/temporary.js";
 import { describeNodeProbe } from "./support.js";
 
 describeNodeProbe("clock", (read) => {
@@ -13,7 +13,7 @@ describeNodeProbe("clock", (read) => {
     ["virtual-machine", { cpu_model: "Intel Xeon Processor (Skylake, IBRS)" }],
     ["garbled", {}],
     ["garbled-values", { cpu_model: "x".repeat(100), cpu_clock: 2000, cpu_throttled: 3 }],
-  ])("reads %s", async (tree, expected) => {
+  ])("reads the %s fixture", async (tree, expected) => {
     expect(await read([`clock/${tree}`])).toEqual([expected]);
   });
 
@@ -23,13 +23,14 @@ describeNodeProbe("clock", (read) => {
     [20, [0, 3, 4, 7, 8, 11, 12, 15]],
     [128, [0, 17, 34, 51, 68, 85, 102, 119]],
     [1_024, [0, 129, 258, 387, 516, 645, 774, 903]],
-  ])("of %i CPUs reads %j", async (count, expected) => {
-    const tree = temporaryDirectory();
+  ])("on a machine with %i CPUs, samples CPUs %j", async (count, expected) => {
+    const tree = createTemporaryDirectory();
     onTestFinished(() => tree.remove());
     const cpus = join(tree.path, "sys/devices/system/cpu");
     mkdirSync(cpus, { recursive: true });
     writeFileSync(join(cpus, "present"), count === 0 ? "" : `0-${count - 1}\n`);
-    // Each expected CPU runs at a different power of two, so the mean changes if one is left out or any other is read.
+    // Give each expected CPU a distinct power-of-two frequency, so that the mean changes if the probe reads the wrong
+    // set of CPUs.
     for (let cpu = 0; cpu < Math.max(count, 1); cpu++) {
       const megahertz = expected.includes(cpu) ? 2 ** expected.indexOf(cpu) : 100_000;
       mkdirSync(join(cpus, `cpu${cpu}/cpufreq`), { recursive: true });

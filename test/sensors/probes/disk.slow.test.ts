@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from "vitest";
 import { createDiskProbe, type Space, sumSpace } from "../../../sensors/probes/disk/index.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { describeProbe, FORBIDDEN, instant, rootsOf, valuesOf } from "./support.js";
+import { createInstant, describeProbe, FORBIDDEN, getRoots, toValues } from "./support.js";
 
 const GB = 10 ** 9;
 
-/** A file system of the given size in GB, with blocks of 1000 bytes. */
+/** Describes a file system of the given size in GB, with 1000-byte blocks. */
 const space = (totalGb: number, freeGb: number): Space => ({
   bsize: 1_000,
   blocks: (totalGb * GB) / 1_000,
@@ -13,38 +13,38 @@ const space = (totalGb: number, freeGb: number): Space => ({
   bavail: (freeGb * GB) / 1_000,
 });
 
-function probeOf(tree: string, answers: Record<string, () => Promise<Space>>) {
-  const asked: string[] = [];
+function createProbe(tree: string, responses: Record<string, () => Promise<Space>>) {
+  const queried: string[] = [];
   const clock = new VirtualClock();
-  const probe = createDiskProbe(rootsOf(tree), clock, (path) => {
-    asked.push(path);
-    return answers[path]?.() ?? Promise.reject(new Error(`${path} should not have been asked`));
+  const probe = createDiskProbe(getRoots(tree), clock, (path) => {
+    queried.push(path);
+    return responses[path]?.() ?? Promise.reject(new Error(`${path} should not have been asked`));
   });
-  return { probe, asked, clock };
+  return { probe, queried, clock };
 }
 
 describeProbe(createDiskProbe, (read) => {
-  it("queries each local disk once, and nothing else", async () => {
+  it("queries each local disk once and skips other file systems", async () => {
     const spaces = { "/": space(100, 25), "/srv/big data": space(900, 875), "/tank": space(0, 0) };
     expect(await read(["disk/normal"], spaces)).toEqual([{ disk_total: 1000, disk_free: 900, part_max_used: 75 }]);
   });
 
   it("counts the file systems of a ZFS pool as one disk", async () => {
-    // Each reports its own data and the free space of the whole pool: 10 and 70 GB of data, and 20 GB free.
+    // Each file system reports its own data and the free space of the whole pool: 10 and 70 GB of data, and 20 GB free.
     const home = { bsize: 4_000, blocks: 22_500_000, bfree: 5_000_000, bavail: 5_000_000 };
     const spaces = { "/": space(30, 20), "/home": home, "/tank": space(100, 50) };
     expect(await read(["disk/zfs"], spaces)).toEqual([{ disk_total: 200, disk_free: 70, part_max_used: 80 }]);
   });
 
   it.each([
-    ["counts", 90, 60, { disk_total: 190, disk_free: 110, part_max_used: 50 }],
-    ["does not count again, as in a container,", 100, 50, { disk_total: 100, disk_free: 50, part_max_used: 50 }],
-  ])("an overlay as root %s beside a disk that is mounted elsewhere", async (_, totalGb, freeGb, values) => {
+    ["counts a separate", 90, 60, { disk_total: 190, disk_free: 110, part_max_used: 50 }],
+    ["does not double-count a container's", 100, 50, { disk_total: 100, disk_free: 50, part_max_used: 50 }],
+  ])("%s overlay root alongside a disk that is mounted elsewhere", async (_, totalGb, freeGb, values) => {
     const spaces = { "/": space(totalGb, freeGb), "/etc/hosts": space(100, 50) };
     expect(await read(["disk/container"], spaces)).toEqual([values]);
   });
 
-  it("leaves out what only root may see", async () => {
+  it("omits file systems that only root can access", async () => {
     const spaces = { "/": space(100, 25), "/srv/big data": FORBIDDEN, "/tank": space(0, 0) };
     expect(await read(["disk/normal"], spaces)).toEqual([{ disk_total: 100, disk_free: 25, part_max_used: 75 }]);
   });
@@ -53,44 +53,50 @@ describeProbe(createDiskProbe, (read) => {
     expect(await read(["disk/diskless"])).toEqual([{}]);
   });
 
-  it("fails on lines that are not mounts", async () => {
+  it("fails on malformed mount lines", async () => {
     expect(await read(["disk/garbled"])).toEqual([null]);
   });
 
-  it("fails if one disk gives an error", async () => {
+  it("fails if one disk returns an error", async () => {
     expect(await read(["disk/normal"], { "/": space(100, 25), "/tank": space(0, 0) })).toEqual([null]);
   });
 });
 
 describe("disk probe", () => {
-  it("reports what it cannot parse", async () => {
-    await expect(probeOf("disk/garbled", {}).probe.measure(instant(0))).rejects.toThrow("Cannot parse /proc/mounts");
+  it("reports a descriptive error for malformed input", async () => {
+    await expect(createProbe("disk/garbled", {}).probe.measure(createInstant(0))).rejects.toThrow(
+      "Cannot parse /proc/mounts",
+    );
   });
 
-  it("names the mount that gives an error", async () => {
-    const { probe } = probeOf("disk/normal", { "/": () => Promise.reject(new Error("EIO: i/o error")) });
-    await expect(probe.measure(instant(0))).rejects.toThrow("Cannot determine the free space of /: EIO: i/o error");
+  it("includes the failing mount point in the error", async () => {
+    const { probe } = createProbe("disk/normal", { "/": () => Promise.reject(new Error("EIO: i/o error")) });
+    await expect(probe.measure(createInstant(0))).rejects.toThrow(
+      "Cannot determine the free space of /: EIO: i/o error",
+    );
   });
 
-  it("gives up on a disk that hangs, and queries it again only after it has answered", async () => {
-    let answer: (space: Space) => void = () => {};
+  it("times out on a hanging disk and does not query it again until it responds", async () => {
+    let respond: (space: Space) => void = () => {};
     const slow = new Promise<Space>((resolve) => {
-      answer = resolve;
+      respond = resolve;
     });
-    const { probe, asked, clock } = probeOf("disk/normal", {
+    const { probe, queried, clock } = createProbe("disk/normal", {
       "/": () => slow,
       "/srv/big data": async () => space(900, 900),
       "/tank": async () => space(0, 0),
     });
-    const first = expect(probe.measure(instant(0))).rejects.toThrow("free space of /: its file system does not answer");
-    await vi.waitFor(() => expect(asked).toEqual(["/"]));
+    const first = expect(probe.measure(createInstant(0))).rejects.toThrow(
+      "free space of /: its file system is not responding",
+    );
+    await vi.waitFor(() => expect(queried).toEqual(["/"]));
     await clock.advance(2_000);
     await first;
-    await expect(probe.measure(instant(15_000))).rejects.toThrow("does not answer");
-    expect(asked).toEqual(["/"]);
-    answer(space(100, 50));
+    await expect(probe.measure(createInstant(15_000))).rejects.toThrow("is not responding");
+    expect(queried).toEqual(["/"]);
+    respond(space(100, 50));
     await clock.advance(1);
-    expect(valuesOf(await probe.measure(instant(30_000)))).toEqual({
+    expect(toValues(await probe.measure(createInstant(30_000)))).toEqual({
       disk_total: 1000,
       disk_free: 950,
       part_max_used: 50,
@@ -98,9 +104,9 @@ describe("disk probe", () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it("reads this machine", async () => {
+  it("reads this machine's disks", async () => {
     const probe = createDiskProbe({ procfs: "/proc", sysfs: "/sys" }, new VirtualClock());
-    for (const { value } of await probe.measure(instant(0))) expect(value).toBeGreaterThanOrEqual(0);
+    for (const { value } of await probe.measure(createInstant(0))) expect(value).toBeGreaterThanOrEqual(0);
   });
 });
 

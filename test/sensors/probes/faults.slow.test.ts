@@ -9,7 +9,7 @@ describeNodeProbe("faults", (read) => {
     ["faults/garbled", { ecc_corrected: 5, ecc_uncorrected: 1 }],
     ["faults/garbled-ecc", { oom_kills: 3 }],
     ["load/normal", null],
-  ])("reads %s", async (tree, expected) => {
+  ])("reads the %s fixture", async (tree, expected) => {
     expect(await read([tree])).toEqual([expected]);
   });
 });

@@ -4,7 +4,7 @@ import { describeNodeProbe } from "./support.js";
 const MEMORY_KB = 34_342_961_152 / 1_024;
 
 describeNodeProbe("gpu", (read) => {
-  it("numbers the GPUs in the order of their cards", async () => {
+  it("numbers GPUs in card order", async () => {
     expect(await read(["gpu/normal"])).toEqual([
       {
         gpu_num: 2,
@@ -22,7 +22,7 @@ describeNodeProbe("gpu", (read) => {
     ]);
   });
 
-  it("reports memory errors, and leaves out what a GPU does not report", async () => {
+  it("reports memory errors and omits values that a GPU does not provide", async () => {
     const faults = "gpu0: 3 uncorrected memory errors, gpu1: 12 uncorrected memory errors";
     expect(await read(["gpu/faulty"])).toEqual([
       {
@@ -39,7 +39,7 @@ describeNodeProbe("gpu", (read) => {
     ]);
   });
 
-  it.each(["gpu/integrated", "load/normal"])("reports nothing without a GPU for computing: %s", async (tree) => {
+  it.each(["gpu/integrated", "load/normal"])("reports nothing without a compute GPU: %s", async (tree) => {
     expect(await read([tree])).toEqual([{}]);
   });
 });

@@ -7,7 +7,7 @@ const IDLE = Object.fromEntries(
 );
 
 describeProbe(createIoProbe, (read) => {
-  it("adds up whole disks that are in both readings, and reports nothing at first", async () => {
+  it("sums whole disks present in both readings, and reports nothing on the first reading", async () => {
     expect(await read(["io/first", ["io/second", 2_000]])).toEqual([
       {},
       {
@@ -15,7 +15,7 @@ describeProbe(createIoProbe, (read) => {
         io_nwrite: ((400 + 40) * 512) / 2,
         io_reads: 100 / 2,
         io_writes: (100 + 10) / 2,
-        // sda: 20 ms of 2 s, and 30 ms for 200 reads and writes.
+        // sda was busy for 20 ms out of 2 s, and spent 30 ms on 200 reads and writes.
         io_busymax: 1,
         io_max_wait_time: 0.000_15,
         io_max_svc_time: 0.000_1,
@@ -23,7 +23,7 @@ describeProbe(createIoProbe, (read) => {
     ]);
   });
 
-  it("leaves out a disk that was reset, for one round", async () => {
+  it("omits a disk for one round after its counters are reset", async () => {
     const [, ...values] = await read(["io/second", ["io/went-back", 10_000], ["io/went-back", 20_000]]);
     expect(values).toEqual([
       {
@@ -36,16 +36,16 @@ describeProbe(createIoProbe, (read) => {
     ]);
   });
 
-  it("fails on invalid counts", async () => {
+  it("fails on invalid counters", async () => {
     expect(await read(["io/words"])).toEqual([null]);
   });
 });
 
-it("reports what it cannot parse", () => {
+it("reports a descriptive error for malformed input", () => {
   expect(() => parseDisks("8 0 sda 1 1 many 1 1 1 1")).toThrow("Cannot parse a line of /proc/diskstats");
 });
 
-it("ignores partitions, and devices on top of other disks", () => {
+it("ignores partitions and devices layered on other disks", () => {
   const names = [
     "sda",
     "sdaa",

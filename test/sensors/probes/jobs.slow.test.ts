@@ -11,11 +11,11 @@ describeNodeProbe("jobs", (read) => {
     ["no-job", ""],
     ["no-memory", "4711 83.7 -;"],
     ["just-ended", "4713 1.0 -;"],
-  ])("reads %s", async (tree, jobs) => {
+  ])("reads the %s fixture", async (tree, jobs) => {
     expect(await read([`jobs/${tree}`])).toEqual([{ jobs }]);
   });
 
-  it("reports the newest of many, in a text that is short enough for gmond", async () => {
+  it("reports only the newest jobs when there are many, keeping the string short enough for gmond", async () => {
     const tree = mkdtempSync(join(tmpdir(), "grate-jobs-"));
     for (let number = 100_001; number <= 100_120; number++) {
       const folder = join(tree, `sys/fs/cgroup/system.slice/slurmstepd.scope/job_${number}`);

@@ -8,7 +8,7 @@ describe("parseLoadAverages", () => {
     ["0.00 0.00 0.00", { one: 0, five: 0, fifteen: 0 }],
     ["  3 2\t1\n", { one: 3, five: 2, fifteen: 1 }],
     ["65536.00 1.00 1.00 1/1 1", { one: 65536, five: 1, fifteen: 1 }],
-  ])("%j", (text, expected) => {
+  ])("parses %j", (text, expected) => {
     expect(parseLoadAverages(text)).toEqual(expected);
   });
 
@@ -18,7 +18,7 @@ describe("parseLoadAverages", () => {
     );
   });
 
-  it("quotes only the beginning of invalid text", () => {
+  it("quotes only the beginning of invalid input in the error", () => {
     expect(() => parseLoadAverages("x".repeat(10_000))).toThrow(/^.{1,200}$/);
   });
 });
@@ -27,15 +27,18 @@ describeProbe(createLoadProbe, (read) => {
   it.each([
     ["load/normal", { load_one: 0.2, load_five: 0.18, load_fifteen: 0.12 }],
     ["load/busy", { load_one: 1024.31, load_five: 987, load_fifteen: 512.9 }],
-  ])("reads %s", async (tree, expected) => {
+  ])("reads the %s fixture", async (tree, expected) => {
     expect(await read([tree])).toEqual([expected]);
   });
 
-  it.each(["load/short", "load/words", "load/negative", "load/empty", "memory/normal"])("fails on %s", async (tree) => {
-    expect(await read([tree])).toEqual([null]);
-  });
+  it.each(["load/short", "load/words", "load/negative", "load/empty", "memory/normal"])(
+    "fails on the %s fixture",
+    async (tree) => {
+      expect(await read([tree])).toEqual([null]);
+    },
+  );
 });
 
-it("names the missing file", async () => {
+it("includes the name of a missing file in the error", async () => {
   await expect(measureOnce(createLoadProbe, "memory/normal")).rejects.toThrow(/^Cannot read .*loadavg: ENOENT/);
 });

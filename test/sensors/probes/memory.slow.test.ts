@@ -20,7 +20,7 @@ describeProbe(createMemoryProbe, (read) => {
     ]);
   });
 
-  it("leaves out what an old kernel does not print", async () => {
+  it("omits fields that an old kernel does not provide", async () => {
     expect(await read(["memory/linux-2.4"])).toEqual([
       {
         mem_total: 1030252,
@@ -39,11 +39,11 @@ describeProbe(createMemoryProbe, (read) => {
   });
 });
 
-it("reports what it cannot parse", () => {
+it("reports a descriptive error for malformed input", () => {
   expect(() => parseMeminfo("MemFree: 9 kB")).toThrow("Cannot parse /proc/meminfo");
 });
 
-it("reads fields with brackets and does not take SwapCached for Cached", () => {
+it("reads fields with parentheses and does not mistake SwapCached for Cached", () => {
   const fields = parseMeminfo("MemTotal: 9 kB\nSwapCached: 1 kB\nCached: 2 kB\nActive(anon): 3 kB\n");
   expect([...fields]).toEqual([
     ["MemTotal", 9],

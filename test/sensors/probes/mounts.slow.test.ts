@@ -1,40 +1,52 @@
 import { expect, it } from "vitest";
 import { HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import { createMountsProbe } from "../../../sensors/probes/mounts/index.js";
-import { describeProbe, type Look } from "./support.js";
+import { describeProbe, type ReadStep } from "./support.js";
 
 const ALL = { fs_mounted: 1, fs_missing: "none" };
-const without = (fs_missing: string) => ({ fs_mounted: 0, fs_missing });
+const createMissingValues = (fs_missing: string) => ({ fs_mounted: 0, fs_missing });
 
 describeProbe(createMountsProbe, (read) => {
   it.each([
-    ["finds everything in /etc/fstab, whatever the mount point is called", "normal", ALL],
-    ["names what is not mounted", "missing", without("/scratch, /home")],
-    ["names disks that the kernel has made read-only", "read-only", without("/ (read-only), /scratch (read-only)")],
-    ["needs no /etc/fstab", "no-table", ALL],
-    ["reports nothing if nothing is expected", "all-vanished", {}],
-    ["fails on lines that are not mounts", "garbled", null],
+    ["finds every /etc/fstab entry regardless of its mount point name", "normal", ALL],
+    ["lists file systems that are not mounted", "missing", createMissingValues("/scratch, /home")],
     [
-      "says how many do not fit",
+      "lists disks that the kernel has remounted read-only",
+      "read-only",
+      createMissingValues("/ (read-only), /scratch (read-only)"),
+    ],
+    ["works without /etc/fstab", "no-table", ALL],
+    ["reports no metrics when no mounts are expected", "all-vanished", {}],
+    ["fails on malformed mount lines", "garbled", null],
+    [
+      "truncates a long list and reports the number of omitted names",
       "many",
-      without(`${[0, 1, 2].map((i) => `/projects/with-a-long-name-0${i}`).join(", ")} and 29 more`),
+      createMissingValues(`${[0, 1, 2].map((i) => `/projects/with-a-long-name-0${i}`).join(", ")} and 29 more`),
     ],
   ])("%s", async (_, tree, expected) => {
     expect(await read([`mounts/${tree}`])).toEqual([expected]);
   });
 
-  const there = (ms: number): Look => ["mounts/no-table", ms];
-  const gone = (ms: number): Look => ["mounts/all-vanished", ms];
-  it.each<[string, readonly Look[], object]>([
+  const mountedAt = (ms: number): ReadStep => ["mounts/no-table", ms];
+  const unmountedAt = (ms: number): ReadStep => ["mounts/all-vanished", ms];
+  it.each<[string, readonly ReadStep[], object]>([
     [
       "for a day",
-      [there(0), there(HOUR_MS), gone(HOUR_MS + 1), gone(24 * HOUR_MS)],
-      without("/gpfs, /mnt/beegfs, /data"),
+      [mountedAt(0), mountedAt(HOUR_MS), unmountedAt(HOUR_MS + 1), unmountedAt(24 * HOUR_MS)],
+      createMissingValues("/gpfs, /mnt/beegfs, /data"),
     ],
-    ["no longer", [there(0), there(HOUR_MS), gone(25 * HOUR_MS)], {}],
-    ["until they are back", [there(0), there(HOUR_MS), gone(2 * HOUR_MS), there(3 * HOUR_MS)], ALL],
-    ["not if they were mounted for minutes", [there(0), there(10 * MINUTE_MS), gone(11 * MINUTE_MS)], {}],
-  ])("reports shared file systems that vanish, except those of an automounter, %s", async (_, looks, expected) => {
-    expect((await read(looks)).at(-1)).toEqual(expected);
+    ["for no longer than a day", [mountedAt(0), mountedAt(HOUR_MS), unmountedAt(25 * HOUR_MS)], {}],
+    [
+      "until they are remounted",
+      [mountedAt(0), mountedAt(HOUR_MS), unmountedAt(2 * HOUR_MS), mountedAt(3 * HOUR_MS)],
+      ALL,
+    ],
+    [
+      "unless they were mounted for only a few minutes",
+      [mountedAt(0), mountedAt(10 * MINUTE_MS), unmountedAt(11 * MINUTE_MS)],
+      {},
+    ],
+  ])("reports missing shared file systems (excluding automounts) %s", async (_, steps, expected) => {
+    expect((await read(steps)).at(-1)).toEqual(expected);
   });
 });

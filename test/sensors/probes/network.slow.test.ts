@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { createNetworkProbe, isCounted, parseInterfaces } from "../../../sensors/probes/network/index.js";
 import { readProc } from "../../../sensors/probes/probe.js";
-import { describeProbe, rootsOf } from "./support.js";
+import { describeProbe, getRoots } from "./support.js";
 
 describeProbe(createNetworkProbe, (read) => {
-  it("adds up interfaces that are in both readings, without loopback and bonds, and reports nothing at first", async () => {
+  it("sums interfaces present in both readings, excluding loopback and bonds, and reports nothing on the first reading", async () => {
     expect(await read(["network/first", ["network/second", 15_000]])).toEqual([
       {},
       {
@@ -16,7 +16,7 @@ describeProbe(createNetworkProbe, (read) => {
     ]);
   });
 
-  it("leaves out an interface that was reset, for one round", async () => {
+  it("omits an interface for one round after its counters are reset", async () => {
     const [, ...values] = await read([
       "network/second",
       ["network/eth1-reset", 10_000],
@@ -46,12 +46,12 @@ describe("parseInterfaces", () => {
   it.each([
     ["eth0: 1 2", 'Cannot parse /proc/net/dev: found "eth0: 1 2"'],
     ["Inter-|\n face |\neth0: 1 2", 'Cannot parse a line of /proc/net/dev: found "eth0: 1 2"'],
-  ])("reports what it cannot parse: %j", (text, message) => {
+  ])("reports a descriptive error for the malformed input %j", (text, message) => {
     expect(() => parseInterfaces(text)).toThrow(message);
   });
 
-  it("reads names with a colon, and counts directly after one", async () => {
-    const interfaces = parseInterfaces(await readProc(rootsOf("network/no-blank-behind-colon"), "net/dev"));
+  it("parses names that contain a colon, and counters with no space after the colon", async () => {
+    const interfaces = parseInterfaces(await readProc(getRoots("network/no-blank-behind-colon"), "net/dev"));
     expect(Object.fromEntries(interfaces)).toEqual({
       eth0: { bytesIn: 1_000_000, packetsIn: 1_000, bytesOut: 500_000, packetsOut: 800 },
       "eth0:1": { bytesIn: 2_000, packetsIn: 20, bytesOut: 4_000, packetsOut: 40 },
@@ -67,7 +67,7 @@ describe("isCounted", () => {
     ["ib0", true],
     ["lowpan0", true],
     ["br-bond", true],
-  ])("%s: %s", (name, expected) => {
+  ])("for interface %s, returns %s", (name, expected) => {
     expect(isCounted(name)).toBe(expected);
   });
 });

@@ -7,7 +7,7 @@ describeProbe(createProcessesProbe, (read) => {
     ["processes/normal", { proc_run: 3, proc_total: 96 }],
     ["processes/nothing-counted", { proc_run: 0, proc_total: 96 }],
     ["load/busy", { proc_run: 96, proc_total: 18231 }],
-  ])("reads %s", async (tree, expected) => {
+  ])("reads the %s fixture", async (tree, expected) => {
     expect(await read([tree])).toEqual([expected]);
   });
 
@@ -16,8 +16,8 @@ describeProbe(createProcessesProbe, (read) => {
   });
 });
 
-it("reports what it expected", async () => {
+it("describes the expected format when the input is malformed", async () => {
   await expect(measureOnce(createProcessesProbe, "load/empty")).rejects.toThrow(
-    'expected a fourth word such as "1/80"',
+    'expected a fourth field such as "1/80"',
   );
 });

@@ -1,9 +1,9 @@
 import { machine } from "node:os";
 import { describe, expect, it } from "vitest";
-import { createSystemProbe, parseCpuSpeed, smallestMtu } from "../../../sensors/probes/system/index.js";
+import { createSystemProbe, findSmallestMtu, parseCpuSpeed } from "../../../sensors/probes/system/index.js";
 import { describeProbe, measureOnce } from "./support.js";
 
-const ALWAYS = { boottime: 1795294485, sys_clock: 1_700_000_000, cpu_num: 2, machine_type: machine() };
+const COMMON_VALUES = { boottime: 1795294485, sys_clock: 1_700_000_000, cpu_num: 2, machine_type: machine() };
 
 describeProbe(createSystemProbe, (read) => {
   it.each([
@@ -11,16 +11,16 @@ describeProbe(createSystemProbe, (read) => {
     ["cpufreq", { cpu_speed: 3500, os_name: "Linux", os_release: "6.1.0-41-amd64", mtu: 1500 }],
     ["power", { cpu_speed: 3800 }],
     ["bare", {}],
-  ])("reads %s", async (tree, expected) => {
-    expect(await read([`system/${tree}`])).toEqual([{ ...ALWAYS, ...expected }]);
+  ])("reads the %s fixture", async (tree, expected) => {
+    expect(await read([`system/${tree}`])).toEqual([{ ...COMMON_VALUES, ...expected }]);
   });
 
-  it("fails without a boot time", async () => {
+  it("fails when the boot time is missing", async () => {
     expect(await read(["system/no-boot-time"])).toEqual([null]);
   });
 });
 
-it("reports what it cannot parse", async () => {
+it("reports a descriptive error for malformed input", async () => {
   await expect(measureOnce(createSystemProbe, "system/no-boot-time")).rejects.toThrow("Cannot parse /proc/stat");
 });
 
@@ -32,12 +32,12 @@ describe("parseCpuSpeed", () => {
     [undefined, "model name : x\ncpu MHz : 800\n", 800],
     [undefined, "model name : x\n", Number.NaN],
     ["<unknown>", undefined, Number.NaN],
-  ])("%j, %j", (maxFrequency, cpuinfo, expected) => {
+  ])("derives the CPU speed from maximum frequency %j and cpuinfo %j", (maxFrequency, cpuinfo, expected) => {
     expect(parseCpuSpeed(maxFrequency, cpuinfo)).toBe(expected);
   });
 });
 
-describe("smallestMtu", () => {
+describe("findSmallestMtu", () => {
   it.each([
     [[], Number.NaN],
     [[{ flags: "0x1002", mtu: "1500" }], Number.NaN],
@@ -51,7 +51,7 @@ describe("smallestMtu", () => {
       ],
       1400,
     ],
-  ])("%j", (interfaces, expected) => {
-    expect(smallestMtu(interfaces)).toBe(expected);
+  ])("finds the smallest MTU of %j", (interfaces, expected) => {
+    expect(findSmallestMtu(interfaces)).toBe(expected);
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { createTemperatureProbe, nameSensors, parseTemperature } from "../../../sensors/probes/temperature/index.js";
-import { describeProbe, instant, switchableProbe } from "./support.js";
+import { createInstant, createSwitchableProbe, describeProbe } from "./support.js";
 
 describeProbe(createTemperatureProbe, (read) => {
-  it("reads chips and zones of a machine with two sockets", async () => {
+  it("reads the chips and thermal zones of a two-socket machine", async () => {
     expect(await read(["temperature/two-sockets"])).toEqual([
       {
         temp_acpitz_1: 27.8,
@@ -29,21 +29,21 @@ describeProbe(createTemperatureProbe, (read) => {
     ["temperature/garbled", {}],
     ["temperature/virtual-machine", {}],
     ["load/normal", {}],
-  ])("reads %s", async (tree, expected) => {
+  ])("reads the %s fixture", async (tree, expected) => {
     expect(await read([tree])).toEqual([expected]);
   });
 
-  it("looks for sensors every five minutes", async () => {
-    const looks = ["temperature/virtual-machine", ["temperature/arm", 299_999], ["temperature/arm", 300_000]] as const;
+  it("scans for sensors every five minutes", async () => {
+    const steps = ["temperature/virtual-machine", ["temperature/arm", 299_999], ["temperature/arm", 300_000]] as const;
     const arm = { temp_cpu_thermal: 48.312, temp_gpu_thermal: 51, cpu_temp: 48.312 };
-    expect(await read(looks)).toEqual([{}, {}, arm]);
+    expect(await read(steps)).toEqual([{}, {}, arm]);
   });
 });
 
-it("gives the same spec each time", async () => {
-  const { probe } = switchableProbe(createTemperatureProbe, "temperature/amd");
-  const first = await probe.measure(instant(0));
-  const second = await probe.measure(instant(15_000));
+it("returns the same metric spec on every reading", async () => {
+  const { probe } = createSwitchableProbe(createTemperatureProbe, "temperature/amd");
+  const first = await probe.measure(createInstant(0));
+  const second = await probe.measure(createInstant(15_000));
   second.forEach(({ spec }, i) => {
     expect(spec).toBe(first[i]?.spec);
   });
@@ -55,7 +55,7 @@ describe("parseTemperature", () => {
     ["-5500", -5.5],
     ["125875", 125.875],
     ["1", 0.001],
-  ])("%s is %s", (text, expected) => {
+  ])("parses %s as %s", (text, expected) => {
     expect(parseTemperature(text)).toBe(expected);
   });
 
@@ -68,7 +68,7 @@ describe("parseTemperature", () => {
 });
 
 describe("nameSensors", () => {
-  const sensor = (chip: string, device: string, label: string) => ({
+  const createSensor = (chip: string, device: string, label: string) => ({
     chip,
     device,
     label,
@@ -76,22 +76,22 @@ describe("nameSensors", () => {
     faultPath: undefined,
   });
 
-  it("keeps a sensor's name when another of its kind is added after it", () => {
-    const one = nameSensors([sensor("nvme", "nvme0", "Composite")]);
-    const two = nameSensors([sensor("nvme", "nvme0", "Composite"), sensor("nvme", "nvme1", "Composite")]);
-    expect(two.map(({ part }) => part)).toEqual(["nvme_composite", "nvme_2_composite"]);
-    expect(one[0]?.part).toBe(two[0]?.part);
+  it("keeps a sensor's name when another sensor of the same kind is added after it", () => {
+    const before = nameSensors([createSensor("nvme", "nvme0", "Composite")]);
+    const after = nameSensors([createSensor("nvme", "nvme0", "Composite"), createSensor("nvme", "nvme1", "Composite")]);
+    expect(after.map(({ part }) => part)).toEqual(["nvme_composite", "nvme_2_composite"]);
+    expect(before[0]?.part).toBe(after[0]?.part);
   });
 
-  it("never gives one name twice", () => {
+  it("never assigns the same name twice", () => {
     const parts = nameSensors([
-      sensor("a", "x", "1"),
-      sensor("a", "x", "1"),
-      sensor("A", "x", "1"),
-      sensor("a 1", "x", ""),
-      sensor("a!", "x", "1 2"),
-      sensor("___", "x", "//"),
-      sensor("ä", "x", "ö"),
+      createSensor("a", "x", "1"),
+      createSensor("a", "x", "1"),
+      createSensor("A", "x", "1"),
+      createSensor("a 1", "x", ""),
+      createSensor("a!", "x", "1 2"),
+      createSensor("___", "x", "//"),
+      createSensor("ä", "x", "ö"),
     ]).map(({ part }) => part);
     expect(new Set(parts).size).toBe(parts.length);
     for (const part of parts) expect(part).toMatch(/^[a-z0-9_]*$/);

@@ -7,14 +7,14 @@ const DOCUMENTS = ["<a>1</GANGLIA_XML>", "\n<b></GANGLIA_XM></GANGLIA_XML>", "<c
 function split(...chunks: Buffer[]) {
   const splitter = new DocumentSplitter(1_000);
   const documents = chunks.flatMap((chunk) => [...splitter.push(chunk)].map(String));
-  return { documents, isCut: splitter.isCut };
+  return { documents, isCut: splitter.isTruncated };
 }
 
-test("a stream in one piece", () => {
+test("splits a stream that arrives in one chunk", () => {
   expect(split(STREAM)).toEqual({ documents: DOCUMENTS, isCut: false });
 });
 
-test("cut in two at every byte", () => {
+test("splits a stream that arrives in two chunks, wherever the boundary falls", () => {
   for (let at = 0; at <= STREAM.length; at++) {
     expect(split(STREAM.subarray(0, at), STREAM.subarray(at)), `cut at ${at}`).toEqual({
       documents: DOCUMENTS,
@@ -23,11 +23,11 @@ test("cut in two at every byte", () => {
   }
 });
 
-test("byte by byte", () => {
+test("splits a stream that arrives byte by byte", () => {
   expect(split(...Array.from(STREAM, (byte) => Buffer.of(byte)))).toEqual({ documents: DOCUMENTS, isCut: false });
 });
 
-test("cut off at every byte: complete documents are returned, and a cut one is noticed", () => {
+test("returns the complete documents and detects the incomplete one, wherever the stream is truncated", () => {
   const ends = DOCUMENTS.map((_, i) => DOCUMENTS.slice(0, i + 1).join("").length);
   for (let length = 0; length <= STREAM.length; length++) {
     const { documents, isCut } = split(STREAM.subarray(0, length));
@@ -41,14 +41,14 @@ test("cut off at every byte: complete documents are returned, and a cut one is n
 });
 
 describe("limits", () => {
-  test("a document without end is rejected", () => {
+  test("rejects an endless document", () => {
     const splitter = new DocumentSplitter(100);
     expect(() => {
       for (let i = 0; i < 20; i++) [...splitter.push(Buffer.from("0123456789"))];
-    }).toThrow("more than 100 bytes");
+    }).toThrow("exceeds 100 bytes");
   });
 
-  test("many small ones are not", () => {
+  test("accepts many small documents", () => {
     const splitter = new DocumentSplitter(40);
     expect([...splitter.push(Buffer.from("<a></GANGLIA_XML>".repeat(50)))]).toHaveLength(50);
   });

@@ -7,7 +7,7 @@ import { createFileReader } from "../../../sensors/scheduler/file/index.js";
 import { HostLists, parseReport } from "../../../sensors/scheduler/file/parse-report.js";
 import { readWithDeadline } from "../../../sensors/scheduler/reader.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { configOf, FakeCommands } from "./fake-commands.js";
+import { FakeCommands, parseSchedulerConfig } from "./fake-commands.js";
 
 const MANUAL = readFileSync(join(import.meta.dirname, "../../../docs/admin/schedulers.md"), "utf8");
 
@@ -17,7 +17,7 @@ function parse(report: object | string) {
   return { ...parseReport(text, entries), warning: entries.warning };
 }
 
-test("the example in the manual", () => {
+test("parses the example in the manual", () => {
   const example = /```yml\n(# Written by .*?)```/s.exec(MANUAL)?.[1] ?? "";
   const { nodes, jobs, writtenMs, warning } = parse(example);
   expect(warning).toBe("");
@@ -32,7 +32,7 @@ test("the example in the manual", () => {
   expect(jobs).toMatchObject([{ id: "48213", nodes: ["cn001", "cn002"], user: "anna", limitMs: 86_400_000 }]);
 });
 
-test("a few fields are enough", () => {
+test("accepts a minimal report and fills in defaults", () => {
   const { nodes, jobs } = parse({ nodes: ["cn1", { name: "cn2" }], jobs: [{ id: 17, nodes: "cn2" }] });
   expect(nodes.map(({ name, state, allocatedCores }) => `${name} ${state} ${allocatedCores}`)).toEqual([
     "cn1 available 0",
@@ -45,40 +45,40 @@ test.each([
   ["{}", 0],
   ["nodes: []", 0],
   ['{"nodes": null, "later": {"x": 1}}', 0],
-])("%s is an empty cluster", (text, count) => {
+])("parses %s as an empty cluster", (text, count) => {
   expect(parse(text).nodes).toHaveLength(count);
 });
 
 test.each([
-  ["", "a report that is not a map of fields"],
-  ["cn1", "a report that is not a map of fields"],
-  ['{"nodes": [{"name": "cn', "half written, or neither JSON nor YAML"],
-  ["nodes: [cn1", "half written, or neither JSON nor YAML"],
-  ["nodes: cn1", 'a report with nodes "cn1", expected a list'],
-  ["time: yesterday", 'a report with time "yesterday", expected a time such as'],
-  ["# ".padEnd(2 ** 18 + 1, "x"), "write JSON"],
+  ["", "a report must be a map of fields"],
+  ["cn1", "a report must be a map of fields"],
+  ['{"nodes": [{"name": "cn', "the file is incomplete, or is neither JSON nor YAML"],
+  ["nodes: [cn1", "the file is incomplete, or is neither JSON nor YAML"],
+  ["nodes: cn1", 'a report has nodes "cn1", expected a list'],
+  ["time: yesterday", 'a report has time "yesterday", expected a time such as'],
+  ["# ".padEnd(2 ** 18 + 1, "x"), "use JSON"],
   ["a: &a [x, x]\nb: &b [*a, *a]\nc: &c [*b, *b]\n".concat("d: [".concat("*c, ".repeat(100), "*c]")), "alias"],
-])("%# is one clear error", (text, message) => {
+])("reports one clear error for invalid file %#", (text, message) => {
   expect(() => parse(text)).toThrow(message);
 });
 
 const NODE = { name: "cn1" };
 const JOB = { id: 1, nodes: "cn1" };
 
-describe("a bad entry affects only itself", () => {
+describe("a bad entry does not affect other entries", () => {
   test.each([
-    [5, "a node that is not a map of fields"],
-    [{}, "a node without names of nodes"],
+    [5, "a node must be a map of fields"],
+    [{}, "a node has no node names"],
     [{ name: "a\u0007" }, "it has a control character"],
-    [{ name: "cn*" }, "which is not a list of hosts"],
-    [{ name: "cn[1-99999999]" }, "is too long"],
-    [{ name: "x", state: "broken" }, 'a node with state "broken", expected available, draining'],
-    [{ name: "x", cores: -1 }, "a node with cores -1, expected a whole number from 0"],
-    [{ name: "x", cores: "8" }, 'a node with cores "8", expected a whole number from 0'],
-    [{ name: "x", reason: ["a"] }, 'a node with reason ["a"], expected text'],
-    [{ name: "x", partitions: [1] }, "a node with partitions [1], expected a text or a list of them"],
+    [{ name: "cn*" }, "has an invalid or overly long host list"],
+    [{ name: "cn[1-99999999]" }, "overly long host list"],
+    [{ name: "x", state: "broken" }, 'a node has state "broken", expected available, draining'],
+    [{ name: "x", cores: -1 }, "a node has cores -1, expected a non-negative integer"],
+    [{ name: "x", cores: "8" }, 'a node has cores "8", expected a non-negative integer'],
+    [{ name: "x", reason: ["a"] }, 'a node has reason ["a"], expected text'],
+    [{ name: "x", partitions: [1] }, "a node has partitions [1], expected a string or a list of strings"],
     [{ name: "x", since: "2026-12-22 05:30" }, "expected a time such as"],
-  ])("node %j", (node, message) => {
+  ])("skips the node %j", (node, message) => {
     const { nodes, warning } = parse({ nodes: [node, NODE] });
     expect(nodes.map(({ name }) => name)).toEqual(["cn1"]);
     expect(warning).toMatch(/^1 node skipped: /);
@@ -87,28 +87,28 @@ describe("a bad entry affects only itself", () => {
 
   test.each([
     [{ nodes: "cn1" }, 'job "": it is empty'],
-    [{ id: "17" }, "job 17 without names of nodes"],
-    [{ ...JOB, limit: "long" }, 'a job with limit "long", expected a duration'],
-  ])("job %j", (job, message) => {
+    [{ id: "17" }, "job 17 has no node names"],
+    [{ ...JOB, limit: "long" }, 'a job has limit "long", expected a duration'],
+  ])("skips the job %j", (job, message) => {
     const { jobs, warning } = parse({ jobs: [job, JOB] });
     expect(jobs).toHaveLength(1);
     expect(warning).toContain(message);
   });
 });
 
-test("entries beyond the limit are skipped", () => {
+test("skips entries beyond the limit", () => {
   const { nodes, warning } = parse({ nodes: Array.from({ length: 100_001 }, () => "a") });
-  expect([nodes.length, warning]).toEqual([100_000, "more than 100000 nodes: the rest was skipped"]);
+  expect([nodes.length, warning]).toEqual([100_000, "more than 100000 nodes: the rest were skipped"]);
 });
 
-test("all lists of hosts together have a limit", () => {
+test("limits the total size of all host lists", () => {
   const hosts = new HostLists(5);
   expect(hosts.expand("a", ["cn[1-3]"])).toEqual(["cn1", "cn2", "cn3"]);
-  expect(() => hosts.expand("b", ["cn[1-3]"])).toThrow('b on "cn[1-3]"');
+  expect(() => hosts.expand("b", ["cn[1-3]"])).toThrow('b has an invalid or overly long host list: "cn[1-3]"');
   expect(hosts.expand("c", ["cn1", "cn2"])).toEqual(["cn1", "cn2"]);
 });
 
-describe("the file", () => {
+describe("reading the file", () => {
   let folder: string;
   let path: string;
   const clock = new VirtualClock();
@@ -123,58 +123,58 @@ describe("the file", () => {
     const timeS = (clock.nowMs() - agoMs) / 1_000;
     utimesSync(path, timeS, timeS);
   };
-  function readerOf() {
-    const config = configOf({ scheduler: "file", file: path });
+  function createReader() {
+    const config = parseSchedulerConfig({ scheduler: "file", file: path });
     const reader = createFileReader(config, { run: new FakeCommands().run, clock });
     return () => reader.read(new AbortController().signal);
   }
 
-  test("is read again only when it has changed", async () => {
+  test("rereads the file only when it has changed", async () => {
     write('{"nodes":["cn1"]}');
-    const read = readerOf();
+    const read = createReader();
     const first = await read();
     expect((await read()).nodes).toBe(first.nodes);
     write('{"nodes":["cn22"]}');
     expect((await read()).nodes).toMatchObject([{ name: "cn22" }]);
   });
 
-  test("is reported as old after ten minutes, until it is written again", async () => {
+  test("reports the file as stale after ten minutes, until it is rewritten", async () => {
     write('{"nodes":["cn1"]}', 10 * 60_000);
-    const read = readerOf();
+    const read = createReader();
     await read();
     write('{"nodes":["cn1"]}', 25 * 60_000);
-    await expect(read()).rejects.toThrow(`${path} was written 25m ago, expected a new one every 10m`);
+    await expect(read()).rejects.toThrow(`${path} was written 25m ago, but must be updated at least every 10m`);
     write('{"nodes":["cn1"]}');
     expect((await read()).nodes).toHaveLength(1);
   });
 
-  test("is as old as the time that it contains", async () => {
+  test("computes the file's age from its embedded timestamp", async () => {
     const time = clock.nowMs() / 1_000;
     write(JSON.stringify({ time: time - 3_600 }));
-    await expect(readerOf()()).rejects.toThrow("was written 1h ago");
+    await expect(createReader()()).rejects.toThrow("was written 1h ago");
     write(JSON.stringify({ time: time + 3_600 }), 3_600_000);
-    await expect(readerOf()()).rejects.toThrow("was written 1h ago");
+    await expect(createReader()()).rejects.toThrow("was written 1h ago");
   });
 
-  test("that is incomplete is read again as soon as it is complete", async () => {
+  test("rereads a partially written file as soon as it is complete", async () => {
     write('{"nodes":["cn1"');
-    const read = readerOf();
-    await expect(read()).rejects.toThrow(`${path}: half written`);
+    const read = createReader();
+    await expect(read()).rejects.toThrow(`${path}: the file is incomplete`);
     write('{"nodes":["cn1"]}');
     expect((await read()).nodes).toHaveLength(1);
   });
 
-  test("may be missing", async () => {
-    await expect(readerOf()()).rejects.toThrow("ENOENT");
+  test("fails with ENOENT when the file is missing", async () => {
+    await expect(createReader()()).rejects.toThrow("ENOENT");
   });
 });
 
-test("a read that hangs is continued by the next call, and its result is not lost", async () => {
+test("waits on a hung read instead of starting a second one", async () => {
   const clock = new VirtualClock();
   const readings: ((text: string) => void)[] = [];
   const read = readWithDeadline("/mnt/dead", () => new Promise<string>((resolve) => readings.push(resolve)), clock);
   const get = () => read(new AbortController().signal);
-  const late = expect(get()).rejects.toThrow("/mnt/dead cannot be read: no answer within 10s");
+  const late = expect(get()).rejects.toThrow("/mnt/dead cannot be read: no response within 10s");
   await clock.advance(10_000);
   await late;
   const second = get();

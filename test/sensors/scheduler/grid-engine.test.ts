@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { NodeState } from "../../../core/model/jobs/scheduler.js";
 import { EntryReader } from "../../../sensors/scheduler/entry-reader.js";
-import { accountingPath, parseAccounting } from "../../../sensors/scheduler/grid-engine/accounting.js";
-import { createGridEngineReader, growingFile } from "../../../sensors/scheduler/grid-engine/index.js";
-import { nodeOf, parseQueues } from "../../../sensors/scheduler/grid-engine/parse-queues.js";
+import { getAccountingPath, parseAccounting } from "../../../sensors/scheduler/grid-engine/accounting.js";
+import { createGridEngineReader, tailFile } from "../../../sensors/scheduler/grid-engine/index.js";
+import { createNode, parseQueues } from "../../../sensors/scheduler/grid-engine/parse-queues.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { configOf, FakeCommands, fixture } from "./fake-commands.js";
+import { FakeCommands, parseSchedulerConfig, readFixture } from "./fake-commands.js";
 
 const QSTAT = "qstat -f -F num_proc -explain E -r -s prs -u * -xml";
 
@@ -18,9 +18,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test("queues on hosts become nodes, and parts of jobs one job", () => {
+test("converts queue instances to nodes and merges the parts of a job", () => {
   const entries = new EntryReader();
-  const { nodes, jobs } = parseQueues(fixture("grid-engine.xml"), entries);
+  const { nodes, jobs } = parseQueues(readFixture("grid-engine.xml"), entries);
   expect(nodes.map(({ name, state, allocatedCores, cores }) => `${name} ${state} ${allocatedCores}/${cores}`)).toEqual([
     "cn01.cluster.example available 12/16",
     "cn02.cluster.example draining 9/16",
@@ -67,7 +67,7 @@ test.each<[string, number, NodeState]>([
   ["d|u", 0, "down"],
   ["d|d", 1, "draining"],
   ["d|E", 0, "down"],
-])("queues in states %j with %i slots in use: %s", (states, slotsUsed, state) => {
+])("maps queue states %j with %i slots in use to the node state %s", (states, slotsUsed, state) => {
   const instances = states.split("|").map((letters, i) => ({
     queue: `q${i}`,
     host: "cn01",
@@ -77,21 +77,21 @@ test.each<[string, number, NodeState]>([
     cores: 16,
     message: "",
   }));
-  expect(nodeOf("cn01", instances).state).toBe(state);
+  expect(createNode("cn01", instances).state).toBe(state);
 });
 
-test("a bad queue is skipped, but half a document is an error", () => {
+test("skips a bad queue but rejects a truncated document", () => {
   const entries = new EntryReader();
-  const queue = (name: string) => `<Queue-List><name>${name}</name></Queue-List>`;
-  const text = `<job_info><queue_info>${queue("all.q")}${queue("all.q@")}${queue("all.q@cn01")}</queue_info></job_info>`;
+  const formatQueue = (name: string) => `<Queue-List><name>${name}</name></Queue-List>`;
+  const text = `<job_info><queue_info>${formatQueue("all.q")}${formatQueue("all.q@")}${formatQueue("all.q@cn01")}</queue_info></job_info>`;
   expect(parseQueues(text, entries).nodes.map(({ name }) => name)).toEqual(["all.q", "cn01"]);
-  expect(entries.warning).toBe('1 queue skipped: host of the queue "": it is empty');
-  expect(() => parseQueues(text.slice(0, -5), entries)).toThrow("cut off");
+  expect(entries.warning).toBe('1 queue skipped: queue host "": it is empty');
+  expect(() => parseQueues(text.slice(0, -5), entries)).toThrow("truncated");
   expect(parseQueues("<job_info><queue_info/></job_info>", new EntryReader())).toEqual({ nodes: [], jobs: [] });
 });
 
-/** A line as the master writes it, with the fields that matter here. */
-function line(fields: Partial<Record<"job" | "task" | "failed" | "exit" | "part" | "project", string>>): string {
+/** Formats an accounting line as the master writes it, with the fields that matter here. */
+function formatLine(fields: Partial<Record<"job" | "task" | "failed" | "exit" | "part" | "project", string>>): string {
   const { job = "4711", task = "0", failed = "0", exit = "0", part = "NONE", project = "NONE" } = fields;
   const usage = Array.from({ length: 18 }, () => "0.0").join(":");
   const times = "1766370000:1766371000:1766379000";
@@ -101,7 +101,7 @@ function line(fields: Partial<Record<"job" | "task" | "failed" | "exit" | "part"
   );
 }
 
-describe("a line of the accounting file", () => {
+describe("accounting file lines", () => {
   test.each([
     [{}, "4711 completed 0"],
     [{ task: "3", exit: "1" }, "4711.3 failed 1"],
@@ -110,13 +110,13 @@ describe("a line of the accounting file", () => {
     [{ failed: "21", exit: "0" }, "4711 node-failed 0"],
     [{ failed: "25" }, undefined],
     [{ part: "1.cn02" }, undefined],
-  ])("%j", (fields, ended) => {
-    const [job] = parseAccounting(`# Version: 8.1.9\n${line(fields)}`, new EntryReader());
+  ])("parses a line with %j", (fields, ended) => {
+    const [job] = parseAccounting(`# Version: 8.1.9\n${formatLine(fields)}`, new EntryReader());
     expect(job && `${job.id} ${job.state} ${job.exitCode}`).toBe(ended);
   });
 
-  test("has the job's times, project and slots", () => {
-    const [job] = parseAccounting(line({ project: "climate" }), new EntryReader());
+  test("extracts the job's times, project and slots", () => {
+    const [job] = parseAccounting(formatLine({ project: "climate" }), new EntryReader());
     expect(job).toMatchObject({
       account: "climate",
       cores: 20,
@@ -125,23 +125,23 @@ describe("a line of the accounting file", () => {
       startMs: 1_766_371_000_000,
       endMs: 1_766_379_000_000,
     });
-    const inMs = line({}).replaceAll(/:(17663\d{5})(?=:)/g, ":$1000");
+    const inMs = formatLine({}).replaceAll(/:(17663\d{5})(?=:)/g, ":$1000");
     expect(parseAccounting(inMs, new EntryReader())[0]?.endMs).toBe(1_766_379_000_000);
   });
 
-  test("that is cut off affects only itself", () => {
+  test("skips a truncated line without affecting other lines", () => {
     const entries = new EntryReader();
-    expect(parseAccounting(`all.q:cn01\n${line({})}`, entries)).toHaveLength(1);
+    expect(parseAccounting(`all.q:cn01\n${formatLine({})}`, entries)).toHaveLength(1);
     expect(entries.warning).toContain("2 fields, expected more than 35");
   });
 });
 
-describe("a file that grows", () => {
+describe("a growing file", () => {
   const path = () => join(folder, "accounting");
 
-  test("returns complete lines, each once", async () => {
+  test("yields each complete line once", async () => {
     writeFileSync(path(), "old\n");
-    const readNew = growingFile(path());
+    const readNew = tailFile(path());
     expect(await readNew()).toBe("");
     appendFileSync(path(), "a\nb\nhal");
     expect(await readNew()).toBe("a\nb\n");
@@ -150,8 +150,8 @@ describe("a file that grows", () => {
     expect(await readNew()).toBe("half\n");
   });
 
-  test("is read from the start after it was rotated, emptied or created", async () => {
-    const readNew = growingFile(path());
+  test("is read from the start after being rotated, truncated or created", async () => {
+    const readNew = tailFile(path());
     expect(await readNew()).toBe("");
     writeFileSync(path(), "made\n");
     expect(await readNew()).toBe("made\n");
@@ -162,9 +162,9 @@ describe("a file that grows", () => {
     expect(await readNew()).toBe("rotated\n");
   });
 
-  test("returns only the newest lines if there are too many", async () => {
+  test("yields only the newest lines if there are too many", async () => {
     writeFileSync(path(), "");
-    const readNew = growingFile(path(), 8);
+    const readNew = tailFile(path(), 8);
     await readNew();
     appendFileSync(path(), "first\nsecond\nx\n");
     expect(await readNew()).toBe("x\n");
@@ -174,39 +174,39 @@ describe("a file that grows", () => {
 test.each([
   [{}, "/var/lib/gridengine/default/common/accounting"],
   [{ SGE_ROOT: "/opt/sge", SGE_CELL: "hpc" }, "/opt/sge/hpc/common/accounting"],
-])("the accounting file of %j", (env, path) => {
-  expect(accountingPath(env)).toBe(path);
+])("finds the accounting file for %j", (env, path) => {
+  expect(getAccountingPath(env)).toBe(path);
 });
 
-test("an ended job has its exit code and all its hosts", async () => {
+test("reports a finished job with its exit code and all its hosts", async () => {
   mkdirSync(join(folder, "default/common"), { recursive: true });
   const accounting = join(folder, "default/common/accounting");
-  writeFileSync(accounting, line({ job: "1" }));
+  writeFileSync(accounting, formatLine({ job: "1" }));
   const commands = new FakeCommands();
   const deps = { run: commands.run, clock: new VirtualClock() };
-  const reader = createGridEngineReader(configOf({ scheduler: "grid-engine" }), deps, { SGE_ROOT: folder });
+  const reader = createGridEngineReader(parseSchedulerConfig({ scheduler: "grid-engine" }), deps, { SGE_ROOT: folder });
   const read = () => reader.read(new AbortController().signal);
-  commands.answers = { [QSTAT]: fixture("grid-engine.xml") };
+  commands.responses = { [QSTAT]: readFixture("grid-engine.xml") };
   expect((await read()).jobs.map(({ id }) => id)).toEqual(["4711", "4712.3"]);
   expect(commands.environments[0]).toMatchObject({ SGE_ROOT: folder, TZ: "UTC" });
-  // A part of the job, which the master does not list otherwise.
-  appendFileSync(accounting, line({ job: "4711" }));
+  // An accounting record for a job that is still listed as running covers only part of the job.
+  appendFileSync(accounting, formatLine({ job: "4711" }));
   expect((await read()).jobs).toHaveLength(2);
-  commands.answers = { [QSTAT]: "<job_info><queue_info/><job_info/></job_info>" };
-  appendFileSync(accounting, line({ job: "4711", exit: "2" }) + line({ job: "4713" }));
+  commands.responses = { [QSTAT]: "<job_info><queue_info/><job_info/></job_info>" };
+  appendFileSync(accounting, formatLine({ job: "4711", exit: "2" }) + formatLine({ job: "4713" }));
   expect((await read()).jobs).toMatchObject([
     { id: "4711", state: "failed", exitCode: 2, nodes: ["cn01.cluster.example", "cn02.cluster.example"], gpus: 2 },
     { id: "4713", state: "completed", nodes: ["cn01.cluster.example"] },
   ]);
 });
 
-test("everything else works without a readable accounting file", async () => {
-  // A folder in its place.
+test("still reads nodes and jobs when the accounting file is unreadable", async () => {
+  // Replace the accounting file with a directory.
   mkdirSync(join(folder, "default/common/accounting"), { recursive: true });
   const commands = new FakeCommands();
-  commands.answers = { [QSTAT]: fixture("grid-engine.xml") };
+  commands.responses = { [QSTAT]: readFixture("grid-engine.xml") };
   const deps = { run: commands.run, clock: new VirtualClock() };
-  const reader = createGridEngineReader(configOf({ scheduler: "grid-engine" }), deps, { SGE_ROOT: folder });
+  const reader = createGridEngineReader(parseSchedulerConfig({ scheduler: "grid-engine" }), deps, { SGE_ROOT: folder });
   const { nodes, jobs, warning } = await reader.read(new AbortController().signal);
   expect([nodes.length, jobs.length, warning]).toEqual([3, 2, ""]);
 });

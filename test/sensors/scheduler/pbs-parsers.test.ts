@@ -1,15 +1,20 @@
 import { describe, expect, test } from "vitest";
 import type { Job, NodeState, SchedulerNode, WaitingJobs } from "../../../core/model/jobs/scheduler.js";
-import { countTasks, EntryReader, parseSpanMs, parseTimeMs } from "../../../sensors/scheduler/entry-reader.js";
-import { nodeStateOf, parseExecHost } from "../../../sensors/scheduler/pbs/common.js";
+import {
+  countTasks,
+  EntryReader,
+  parseSchedulerDurationMs,
+  parseTimeMs,
+} from "../../../sensors/scheduler/entry-reader.js";
+import { parseExecHost, parseNodeState } from "../../../sensors/scheduler/pbs/common.js";
 import { parseOpenPbsJobs, parseOpenPbsNodes } from "../../../sensors/scheduler/pbs/openpbs.js";
 import { parseTorqueJobs, parseTorqueNodes } from "../../../sensors/scheduler/pbs/torque.js";
 import { collectGarbage } from "../../support/collect-garbage.js";
-import { fixture } from "./fake-commands.js";
+import { readFixture } from "./fake-commands.js";
 
 type Parse<T> = (text: string, entries: EntryReader) => T[];
 
-function waitingIn(parse: Parse<unknown>, text: string): WaitingJobs {
+function countWaiting(parse: Parse<unknown>, text: string): WaitingJobs {
   const entries = new EntryReader();
   parse(text, entries);
   return entries.waiting.all;
@@ -20,9 +25,9 @@ function read<T>(parse: Parse<T>, text: string): { found: T[]; warning: string }
   return { found: parse(text, entries), warning: entries.warning };
 }
 
-const nodeLine = ({ name, state, allocatedCores, cores, reason }: SchedulerNode) =>
+const formatNode = ({ name, state, allocatedCores, cores, reason }: SchedulerNode) =>
   `${name} ${state} ${allocatedCores}/${cores} ${reason}`.trim();
-const jobLine = ({ id, state, user, nodes, cores, gpus }: Job) => `${id} ${state} ${user} ${nodes} ${cores} ${gpus}`;
+const formatJob = ({ id, state, user, nodes, cores, gpus }: Job) => `${id} ${state} ${user} ${nodes} ${cores} ${gpus}`;
 
 test.each<[string, boolean, NodeState]>([
   ["free", false, "available"],
@@ -45,8 +50,8 @@ test.each<[string, boolean, NodeState]>([
   ["Stale", false, "down"],
   ["", false, "unknown"],
   ["of a later version", false, "unknown"],
-])("a node that is %j (jobs: %s) is %s", (words, hasJobs, state) => {
-  expect(nodeStateOf(words, hasJobs)).toBe(state);
+])("maps node state %j (jobs: %s) to %s", (words, hasJobs, state) => {
+  expect(parseNodeState(words, hasJobs)).toBe(state);
 });
 
 test.each<[string, string[], number]>([
@@ -55,19 +60,19 @@ test.each<[string, string[], number]>([
   ["cn01/0-15+cn02/0,2-4", ["cn01", "cn02"], 20],
   ["cn01/7+cn02/3+cn01/6", ["cn01", "cn02"], 3],
   ["cn01", ["cn01"], 1],
-])("%s is a place", (text, nodes, cores) => {
+])("parses the exec_host %s", (text, nodes, cores) => {
   expect(parseExecHost(text)).toEqual({ nodes, cores });
 });
 
-test.each(["", "/0", "cn01/0+"])("%j is not a place", (text) => {
-  expect(() => parseExecHost(text)).toThrow("a place without host");
+test.each(["", "/0", "cn01/0+"])("rejects the exec_host %j", (text) => {
+  expect(() => parseExecHost(text)).toThrow("a slot has no host");
 });
 
 test.each([
   ["5-1", 1],
   ["x", 1],
   ["0,1,2", 3],
-])("slots %s are %i", (text, count) => {
+])("parses %s as %i slots", (text, count) => {
   expect(countTasks(text)).toBe(count);
 });
 
@@ -78,7 +83,7 @@ test.each([
   ["2025-12-22T04:10:00+01:00", Date.UTC(2025, 11, 22, 3, 10)],
   ["", 0],
   ["soon", 0],
-])("time %j", (text, timeMs) => {
+])("parses the time %j", (text, timeMs) => {
   expect(parseTimeMs(text)).toBe(timeMs);
 });
 
@@ -89,23 +94,23 @@ test.each([
   ["1:00:00:00", 86_400_000],
   ["INFINITY", 0],
   ["", 0],
-])("span %j", (text, spanMs) => {
-  expect(parseSpanMs(text)).toBe(spanMs);
+])("parses the duration %j", (text, spanMs) => {
+  expect(parseSchedulerDurationMs(text)).toBe(spanMs);
 });
 
-const NOBODY: WaitingJobs = { count: 0, reasons: [] };
+const NO_WAITING_JOBS: WaitingJobs = { count: 0, reasons: [] };
 
-describe("waiting jobs are counted", () => {
+describe("waiting jobs", () => {
   test.each<[string, Parse<unknown>, string, WaitingJobs]>([
     [
-      "of OpenPBS, those of arrays by the array",
+      "OpenPBS, including each task of a job array",
       parseOpenPbsJobs,
       "openpbs-jobs.json",
       { count: 97, reasons: [{ reason: "Insufficient amount of resource: ncpus", count: 1 }] },
     ],
-    ["of Torque", parseTorqueJobs, "torque-jobs.xml", { count: 1, reasons: [] }],
-  ])("%s", (_what, parse, name, expected) => {
-    expect(waitingIn(parse, fixture(name))).toEqual(expected);
+    ["Torque", parseTorqueJobs, "torque-jobs.xml", { count: 1, reasons: [] }],
+  ])("counts waiting jobs for %s", (_what, parse, name, expected) => {
+    expect(countWaiting(parse, readFixture(name))).toEqual(expected);
   });
 
   test.each([
@@ -115,17 +120,17 @@ describe("waiting jobs are counted", () => {
     ["T", "a\nb", "a?b"],
     ["R", "Job run at Mon Dec 22 at 04:10", undefined],
     ["M", "", undefined],
-  ])("%s %j: %s", (job_state, comment, reason) => {
+  ])("given state %s and comment %j, reports the reason %s", (job_state, comment, reason) => {
     const text = JSON.stringify({ Jobs: { "1.pbs01": { job_state, comment }, "2[4].pbs01": { job_state, comment } } });
-    const expected = reason === undefined ? NOBODY : { count: 1, reasons: [{ reason, count: 1 }] };
-    expect(waitingIn(parseOpenPbsJobs, text)).toEqual(expected);
+    const expected = reason === undefined ? NO_WAITING_JOBS : { count: 1, reasons: [{ reason, count: 1 }] };
+    expect(countWaiting(parseOpenPbsJobs, text)).toEqual(expected);
   });
 });
 
 describe("OpenPBS", () => {
-  test("nodes, even if a comment is badly escaped", () => {
-    const { found, warning } = read(parseOpenPbsNodes, fixture("openpbs-nodes.json"));
-    expect(found.map(nodeLine)).toEqual([
+  test("parses nodes, even if a comment is badly escaped", () => {
+    const { found, warning } = read(parseOpenPbsNodes, readFixture("openpbs-nodes.json"));
+    expect(found.map(formatNode)).toEqual([
       "cn01 available 16/32",
       "cn02 available 32/32",
       'cn03 drained 0/32 bad "DIMM" in slot 4',
@@ -137,9 +142,9 @@ describe("OpenPBS", () => {
     expect(warning).toBe("");
   });
 
-  test("jobs, even if users' variables are badly escaped", () => {
-    const { found, warning } = read(parseOpenPbsJobs, fixture("openpbs-jobs.json"));
-    expect(found.map(jobLine)).toEqual([
+  test("parses jobs, even if users' variables are badly escaped", () => {
+    const { found, warning } = read(parseOpenPbsJobs, readFixture("openpbs-jobs.json"));
+    expect(found.map(formatJob)).toEqual([
       "4711.pbs01 running anna cn01,gpu01 32 2",
       "4712[3].pbs01 suspended boris cn02 8 0",
     ]);
@@ -173,7 +178,7 @@ describe("OpenPBS", () => {
     [{ Exit_status: -1 }, "failed", undefined],
     [{ substate: 91 }, "cancelled", undefined],
     [{}, "ended", undefined],
-  ])("a job that ended with %j is %s", (end, state, exitCode) => {
+  ])("maps a job that ended with %j to the state %s", (end, state, exitCode) => {
     const job = {
       job_state: "F",
       exec_host: "cn01/0",
@@ -187,9 +192,9 @@ describe("OpenPBS", () => {
 });
 
 describe("Torque", () => {
-  test("nodes", () => {
-    const { found, warning } = read(parseTorqueNodes, fixture("torque-nodes.xml"));
-    expect(found.map(nodeLine)).toEqual([
+  test("parses nodes", () => {
+    const { found, warning } = read(parseTorqueNodes, readFixture("torque-nodes.xml"));
+    expect(found.map(formatNode)).toEqual([
       "cn01 available 16/16",
       "cn02 available 4/16",
       "cn03 drained 0/16 bad DIMM <slot 4> & fan",
@@ -200,9 +205,9 @@ describe("Torque", () => {
     expect(warning).toBe("");
   });
 
-  test("jobs, and those that have just ended", () => {
-    const { found, warning } = read(parseTorqueJobs, fixture("torque-jobs.xml"));
-    expect(found.map(jobLine)).toEqual([
+  test("parses jobs, including those that have just ended", () => {
+    const { found, warning } = read(parseTorqueJobs, readFixture("torque-jobs.xml"));
+    expect(found.map(formatJob)).toEqual([
       "88.torque01 running anna cn01,cn02 18 2",
       "90[7].torque01 suspended boris cn02 2 0",
       "91.torque01 running anna cn04 1 0",
@@ -216,61 +221,61 @@ describe("Torque", () => {
 });
 
 const PARSERS: readonly (readonly [string, Parse<unknown>, string])[] = [
-  ["nodes of OpenPBS", parseOpenPbsNodes, "openpbs-nodes.json"],
-  ["jobs of OpenPBS", parseOpenPbsJobs, "openpbs-jobs.json"],
-  ["nodes of Torque", parseTorqueNodes, "torque-nodes.xml"],
-  ["jobs of Torque", parseTorqueJobs, "torque-jobs.xml"],
+  ["OpenPBS nodes", parseOpenPbsNodes, "openpbs-nodes.json"],
+  ["OpenPBS jobs", parseOpenPbsJobs, "openpbs-jobs.json"],
+  ["Torque nodes", parseTorqueNodes, "torque-nodes.xml"],
+  ["Torque jobs", parseTorqueJobs, "torque-jobs.xml"],
 ];
 
 describe.each(PARSERS)("%s", (_what, parse, name) => {
-  test("half a document is one clear error, wherever it ends", () => {
-    const whole = fixture(name).trim();
+  test("reports one clear error wherever a document is truncated", () => {
+    const whole = readFixture(name).trim();
     for (let length = 1; length < whole.length; length += 7) {
-      expect(() => read(parse, whole.slice(0, length)), `${length} characters`).toThrow(/cut off|not a </);
+      expect(() => read(parse, whole.slice(0, length)), `${length} characters`).toThrow(/truncated|not a </);
     }
   });
 
-  test.each(["pbsnodes: Server has no node list", "<html></html>", "[1", "\u0000"])("%j is not an answer", (text) => {
-    expect(() => read(parse, text)).toThrow(/cut off|not a </);
+  test.each(["pbsnodes: Server has no node list", "<html></html>", "[1", "\u0000"])("rejects the output %j", (text) => {
+    expect(() => read(parse, text)).toThrow(/truncated|not a </);
   });
 });
 
 test.each<[string, Parse<unknown>, string]>([
-  ["nodes of OpenPBS", parseOpenPbsNodes, '{"timestamp":1,"pbs_server":"pbs01"}'],
-  ["jobs of OpenPBS", parseOpenPbsJobs, '{"timestamp":1,"pbs_server":"pbs01"}'],
-  ["nodes of Torque", parseTorqueNodes, "<Data></Data>"],
-  ["jobs of Torque", parseTorqueJobs, "<Data></Data>"],
-  ["jobs of Torque before 6.1", parseTorqueJobs, "\n"],
-])("an empty cluster has no %s", (_what, parse, text) => {
+  ["OpenPBS nodes", parseOpenPbsNodes, '{"timestamp":1,"pbs_server":"pbs01"}'],
+  ["OpenPBS jobs", parseOpenPbsJobs, '{"timestamp":1,"pbs_server":"pbs01"}'],
+  ["Torque nodes", parseTorqueNodes, "<Data></Data>"],
+  ["Torque jobs", parseTorqueJobs, "<Data></Data>"],
+  ["Torque jobs before 6.1", parseTorqueJobs, "\n"],
+])("parses an empty list of %s", (_what, parse, text) => {
   expect(read(parse, text)).toEqual({ found: [], warning: "" });
 });
 
-const torqueJob = (id: string, name: string, host = "cn01/0") =>
+const formatTorqueJob = (id: string, name: string, host = "cn01/0") =>
   `<Job><Job_Id>${id}</Job_Id><Job_Name>${name}</Job_Name><job_state>R</job_state><exec_host>${host}</exec_host></Job>`;
 const openPbsJob = (name: string, exec_host = "cn01/0") => ({ Job_Name: name, job_state: "R", exec_host });
 
-describe("a bad entry affects only itself", () => {
+describe("a bad entry does not affect other entries", () => {
   test.each<[string, Parse<{ id?: string; name: string }>, string, string]>([
     [
-      "a node without name",
+      "a node without a name",
       parseTorqueNodes,
       "<Data><Node><name></name></Node><Node><name>cn01</name></Node></Data>",
       '1 node skipped: node "": it is empty',
     ],
     [
-      "a node whose name breaks lines",
+      "a node whose name contains a line break",
       parseOpenPbsNodes,
       JSON.stringify({ nodes: { "a\nb": {}, cn01: {} } }),
       '1 node skipped: node "a\\nb": it has a control character (code 10) at position 1',
     ],
     [
-      "a job without host",
+      "a job without a host",
       parseTorqueJobs,
-      `<Data>${torqueJob("1", "a", "/0")}${torqueJob("2", "cn01")}</Data>`,
-      '1 job skipped: a place without host in "/0"',
+      `<Data>${formatTorqueJob("1", "a", "/0")}${formatTorqueJob("2", "cn01")}</Data>`,
+      '1 job skipped: a slot has no host in "/0"',
     ],
     ["a job that is a number", parseOpenPbsJobs, JSON.stringify({ Jobs: { "1": 5, "2": openPbsJob("cn01") } }), ""],
-  ])("%s", (_what, parse, text, warning) => {
+  ])("skips %s", (_what, parse, text, warning) => {
     const read = new EntryReader();
     expect([parse(text, read).map(({ name }) => name), read.warning]).toEqual([["cn01"], warning]);
   });
@@ -282,9 +287,9 @@ test.each([
   ["\u202egnp.exe", "?gnp.exe"],
   ["&lt;&#1;&unknown;", "&lt;&#1;&unknown;"],
   ["x".repeat(5_000), `${"x".repeat(197)}...`],
-])("a job called %j stays text", (name, shown) => {
+])("treats the job name %j as plain text", (name, expected) => {
   const json = JSON.stringify({ Jobs: { "1": openPbsJob(name) } });
-  expect(read(parseOpenPbsJobs, json).found[0]?.name).toBe(shown);
+  expect(read(parseOpenPbsJobs, json).found[0]?.name).toBe(expected);
 });
 
 test.each([
@@ -292,24 +297,24 @@ test.each([
   ["a\u001b[2Jb", "a?[2Jb"],
   ["&#1;&#xd800;&unknown;", "&#1;&#xd800;&unknown;"],
   ["a]]>b&amp;c", "a]]>b&c"],
-])("a job that Torque writes as %j stays text", (written, shown) => {
-  expect(read(parseTorqueJobs, `<Data>${torqueJob("1", written)}</Data>`).found[0]?.name).toBe(shown);
+])("treats the Torque-encoded job name %j as plain text", (raw, expected) => {
+  expect(read(parseTorqueJobs, `<Data>${formatTorqueJob("1", raw)}</Data>`).found[0]?.name).toBe(expected);
 });
 
-test("a name that is kept does not keep the whole answer in memory", () => {
+test("does not keep the whole response in memory when a job name is retained", () => {
   const MEGABYTES = 32;
   const parse = () => {
-    const job = torqueJob("4711.torque01.cluster.example", "a name of some length", "cn0001.cluster.example/0");
+    const job = formatTorqueJob("4711.torque01.cluster.example", "a name of some length", "cn0001.cluster.example/0");
     const rest = `<comment>${"x".repeat(MEGABYTES * 2 ** 20)}</comment>`;
-    const answer = Buffer.from(`<Data>${job.replace("</Job>", `${rest}</Job>`)}</Data>`).toString();
-    return read(parseTorqueJobs, answer).found;
+    const response = Buffer.from(`<Data>${job.replace("</Job>", `${rest}</Job>`)}</Data>`).toString();
+    return read(parseTorqueJobs, response).found;
   };
   collectGarbage();
   const before = process.memoryUsage().heapUsed;
   const jobs = parse();
-  // JavaScript remembers what a pattern matched last (RegExp.input).
+  // Run another match, because JavaScript retains the last matched string (RegExp.input).
   expect(/x/.test("x")).toBe(true);
   collectGarbage();
   expect((process.memoryUsage().heapUsed - before) / 2 ** 20).toBeLessThan(MEGABYTES / 2);
-  expect(jobs.map(jobLine)).toEqual(["4711.torque01.cluster.example running  cn0001.cluster.example 1 0"]);
+  expect(jobs.map(formatJob)).toEqual(["4711.torque01.cluster.example running  cn0001.cluster.example 1 0"]);
 });

@@ -1,96 +1,96 @@
 import { describe, expect, test } from "vitest";
 import { createPbsReader } from "../../../sensors/scheduler/pbs/index.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { configOf, FakeCommands, fixture } from "./fake-commands.js";
+import { FakeCommands, parseSchedulerConfig, readFixture } from "./fake-commands.js";
 
 const OPENPBS = {
-  "pbsnodes -a -F json": fixture("openpbs-nodes.json"),
-  "qstat -t -f -F json": fixture("openpbs-jobs.json"),
+  "pbsnodes -a -F json": readFixture("openpbs-nodes.json"),
+  "qstat -t -f -F json": readFixture("openpbs-jobs.json"),
 };
-const TORQUE = { "pbsnodes -x": fixture("torque-nodes.xml"), "qstat -t -x": fixture("torque-jobs.xml") };
+const TORQUE = { "pbsnodes -x": readFixture("torque-nodes.xml"), "qstat -t -x": readFixture("torque-jobs.xml") };
 
-function readerOf(source: object = {}) {
+function createReader(source: object = {}) {
   const commands = new FakeCommands();
   const clock = new VirtualClock();
-  const reader = createPbsReader(configOf({ scheduler: "pbs", ...source }), { run: commands.run, clock });
+  const reader = createPbsReader(parseSchedulerConfig({ scheduler: "pbs", ...source }), { run: commands.run, clock });
   return { commands, clock, read: () => reader.read(new AbortController().signal) };
 }
 
 test.each([
   ["OpenPBS", OPENPBS, 4, 2, Object.keys(OPENPBS)],
   ["Torque", TORQUE, 5, 5, ["pbsnodes -a -F json", ...Object.keys(TORQUE)]],
-])("%s is recognized by its first answer", async (_name, answers, nodeCount, jobCount, first) => {
-  const { commands, read } = readerOf();
-  commands.answers = answers;
+])("detects %s from the server's first response", async (_name, responses, nodeCount, jobCount, first) => {
+  const { commands, read } = createReader();
+  commands.responses = responses;
   const { nodes, jobs, warning } = await read();
   expect([nodes.length, jobs.length, warning]).toEqual([nodeCount, jobCount, ""]);
-  expect(commands.asked).toEqual(first);
+  expect(commands.calls).toEqual(first);
   await read();
-  expect(commands.asked).toEqual([...first, ...Object.keys(answers)]);
+  expect(commands.calls).toEqual([...first, ...Object.keys(responses)]);
 });
 
-test("commands are taken from the configured folder", async () => {
-  const { commands, read } = readerOf({ commands: "/opt/pbs/bin" });
-  await expect(read()).rejects.toThrow("pbsnodes ended with code 1");
-  expect(commands.asked).toEqual(["/opt/pbs/bin/pbsnodes -a -F json", "/opt/pbs/bin/pbsnodes -x"]);
+test("runs commands from the configured directory", async () => {
+  const { commands, read } = createReader({ commands: "/opt/pbs/bin" });
+  await expect(read()).rejects.toThrow("pbsnodes exited with code 1");
+  expect(commands.calls).toEqual(["/opt/pbs/bin/pbsnodes -a -F json", "/opt/pbs/bin/pbsnodes -x"]);
 });
 
 test.each<[string, Readonly<Record<string, string | Error>>, string]>([
   [
-    "a server of OpenPBS that is down",
+    "an OpenPBS server that is down",
     { "pbsnodes -a -F json": new Error("pbsnodes: cannot connect to server pbs01, error=111") },
-    "pbsnodes ended with code 1: pbsnodes: cannot connect to server pbs01, error=111",
+    "pbsnodes exited with code 1: pbsnodes: cannot connect to server pbs01, error=111",
   ],
   [
-    "a server of Torque that is down",
+    "a Torque server that is down",
     { "pbsnodes -x": new Error("pbsnodes: cannot connect to server torque01, error=111") },
-    "pbsnodes ended with code 1: pbsnodes: cannot connect to server torque01, error=111",
+    "pbsnodes exited with code 1: pbsnodes: cannot connect to server torque01, error=111",
   ],
   [
-    "half an answer",
-    { ...OPENPBS, "qstat -t -f -F json": fixture("openpbs-jobs.json").slice(0, 500) },
-    "qstat: the answer is cut off or not JSON",
+    "a truncated response",
+    { ...OPENPBS, "qstat -t -f -F json": readFixture("openpbs-jobs.json").slice(0, 500) },
+    "qstat: the output is truncated or not JSON",
   ],
-])("%s gives one clear error", async (_what, answers, message) => {
-  const { commands, read } = readerOf();
-  commands.answers = answers;
+])("reports one clear error for %s", async (_what, responses, message) => {
+  const { commands, read } = createReader();
+  commands.responses = responses;
   await expect(read()).rejects.toThrow(message);
 });
 
-describe("jobs that have disappeared from the list of OpenPBS", () => {
+describe("jobs that have disappeared from the OpenPBS list", () => {
   const NONE = '{"pbs_server":"pbs01"}';
   const HISTORY = "qstat -x -f -F json 4711.pbs01 4712[3].pbs01";
   const ENDED = JSON.stringify({
     Jobs: { "4711.pbs01": { job_state: "F", exec_host: "cn01/0", Exit_status: 0, obittime: 1_766_380_000 } },
   });
-  const jobs = (answer: string) => ({ ...OPENPBS, "qstat -t -f -F json": answer });
+  const jobs = (response: string) => ({ ...OPENPBS, "qstat -t -f -F json": response });
 
-  test("are queried by their ids", async () => {
-    const { commands, read } = readerOf();
-    commands.answers = OPENPBS;
+  test("are queried by ID", async () => {
+    const { commands, read } = createReader();
+    commands.responses = OPENPBS;
     await read();
-    commands.answers = { ...jobs(NONE), [HISTORY]: ENDED };
+    commands.responses = { ...jobs(NONE), [HISTORY]: ENDED };
     expect((await read()).jobs).toMatchObject([{ id: "4711.pbs01", state: "completed", exitCode: 0 }]);
-    expect(commands.asked.at(-1)).toBe(HISTORY);
+    expect(commands.calls.at(-1)).toBe(HISTORY);
     expect((await read()).jobs).toEqual([]);
-    expect(commands.asked.at(-1)).toBe("qstat -t -f -F json");
+    expect(commands.calls.at(-1)).toBe("qstat -t -f -F json");
   });
 
   test.each<[string, string | Error]>([
-    ["keeps no history", NONE],
+    ["does not keep job history", NONE],
     ["fails", new Error("qstat: Unknown Job Id")],
-  ])("are not queried again for ten minutes if the server %s", async (_what, answer) => {
-    const { commands, clock, read } = readerOf();
-    const go = async () => {
-      commands.answers = OPENPBS;
+  ])("are not queried again for ten minutes if the server %s", async (_what, response) => {
+    const { commands, clock, read } = createReader();
+    const endJobsAndCountQueries = async () => {
+      commands.responses = OPENPBS;
       await read();
-      commands.answers = { ...jobs(NONE), [HISTORY]: answer };
+      commands.responses = { ...jobs(NONE), [HISTORY]: response };
       expect((await read()).jobs).toEqual([]);
-      return commands.asked.filter((command) => command === HISTORY).length;
+      return commands.calls.filter((command) => command === HISTORY).length;
     };
-    expect(await go()).toBe(1);
-    expect(await go()).toBe(1);
+    expect(await endJobsAndCountQueries()).toBe(1);
+    expect(await endJobsAndCountQueries()).toBe(1);
     await clock.advance(10 * 60_000);
-    expect(await go()).toBe(2);
+    expect(await endJobsAndCountQueries()).toBe(2);
   });
 });

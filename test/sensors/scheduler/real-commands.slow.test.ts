@@ -1,11 +1,11 @@
-/** Readers as a collector makes them, with programs in place of the schedulers' own. */
+/** Tests readers created the same way as in a collector, with stub scripts in place of the scheduler commands. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import { createReader } from "../../../sensors/scheduler/scheduler-source.js";
-import { configOf, fixture } from "./fake-commands.js";
+import { parseSchedulerConfig, readFixture } from "./fake-commands.js";
 
 let folder: string;
 let commands: string;
@@ -16,10 +16,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** @param answers by arguments, what the program prints; others end it with an error */
-function install(program: string, answers: Readonly<Record<string, string>>): void {
-  const cases = Object.entries(answers).map(([args, name], i) => {
-    writeFileSync(join(folder, `${program}-${i}`), fixture(name));
+/**
+ * Installs a fake program.
+ * @param responses the program's output, keyed by its arguments; any other arguments make it exit with an error
+ */
+function install(program: string, responses: Readonly<Record<string, string>>): void {
+  const cases = Object.entries(responses).map(([args, name], i) => {
+    writeFileSync(join(folder, `${program}-${i}`), readFixture(name));
     return `'${args}') exec cat '${join(folder, `${program}-${i}`)}' ;;`;
   });
   const script = `#!/bin/sh\ncase "$*" in\n${cases.join("\n")}\n*) echo "${program}: invalid option" >&2; exit 2 ;;\nesac\n`;
@@ -48,9 +51,9 @@ test.each<[string, "pbs" | "grid-engine", Readonly<Record<string, Readonly<Recor
     { qstat: { "-f -F num_proc -explain E -r -s prs -u * -xml": "grid-engine.xml" } },
     ["4711", "4712.3"],
   ],
-])("%s", async (_name, scheduler, programs, ids) => {
-  for (const [program, answers] of Object.entries(programs)) install(program, answers);
-  const reader = createReader(configOf({ scheduler, commands }), systemClock);
+])("reads jobs from %s", async (_name, scheduler, programs, ids) => {
+  for (const [program, responses] of Object.entries(programs)) install(program, responses);
+  const reader = createReader(parseSchedulerConfig({ scheduler, commands }), systemClock);
   const { nodes, jobs, warning } = await reader.read(new AbortController().signal);
   expect(jobs.map(({ id }) => id)).toEqual(ids);
   expect(nodes.length).toBeGreaterThan(2);

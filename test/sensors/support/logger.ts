@@ -1,4 +1,3 @@
-/** A logger that keeps its lines as objects. */
 import { createLogger, type Logger } from "../../../core/base/log.js";
 
 export interface LogLine {
@@ -7,7 +6,8 @@ export interface LogLine {
   readonly [field: string]: unknown;
 }
 
-export function recordingLogger(): { logger: Logger; lines: LogLine[] } {
+/** Creates a logger that records each log line as an object. */
+export function createRecordingLogger(): { logger: Logger; lines: LogLine[] } {
   const lines: LogLine[] = [];
   const logger = createLogger("test", "debug", { write: (line: string) => void lines.push(JSON.parse(line)) });
   return { logger, lines };

@@ -1,4 +1,3 @@
-/** A sink that remembers frames as plain objects. */
 import { ClusterIndex, type IndexLimits } from "../../../core/model/hosts/cluster-index.js";
 import type { Frame, FrameSink } from "../../../core/model/hosts/frame.js";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
@@ -20,11 +19,12 @@ export interface RecordedFrame {
   readonly seen: Readonly<Record<string, number>>;
 }
 
+/** A sink that records frames as plain objects. */
 export class RecordingSink implements FrameSink {
   readonly summaries: ReportedSummary[] = [];
   readonly frames: RecordedFrame[] = [];
   readonly indexes = new Map<string, ClusterIndex>();
-  /** Called for each frame, after it was recorded. */
+  /** Called for each frame after it is recorded. */
   onFrame: (frame: RecordedFrame) => void = () => {};
   readonly #limits: IndexLimits | undefined;
 
@@ -33,11 +33,11 @@ export class RecordingSink implements FrameSink {
   }
 
   index(clusterName: string): ClusterIndex {
-    const known = this.indexes.get(clusterName);
-    if (known !== undefined) return known;
-    const made = new ClusterIndex(clusterName, this.#limits);
-    this.indexes.set(clusterName, made);
-    return made;
+    const existing = this.indexes.get(clusterName);
+    if (existing !== undefined) return existing;
+    const created = new ClusterIndex(clusterName, this.#limits);
+    this.indexes.set(clusterName, created);
+    return created;
   }
 
   acceptSummary(summaries: ReportedSummary): void {
@@ -50,7 +50,7 @@ export class RecordingSink implements FrameSink {
     this.onFrame(recorded);
   }
 
-  /** The newest value of each metric of a host, over all frames. */
+  /** Returns the newest value of each metric of a host, across all frames. */
   values(host: string): Record<string, number | string> {
     const cells = this.frames.flatMap((frame) => frame.cells).filter((cell) => cell.host === host);
     return Object.fromEntries(cells.map((cell) => [cell.metric, cell.value]));
@@ -59,12 +59,12 @@ export class RecordingSink implements FrameSink {
 
 function record(frame: Frame): RecordedFrame {
   const { index } = frame;
-  const hostOf = (row: number) => index.host(row)?.name ?? `free row ${row}`;
+  const getHostName = (row: number) => index.host(row)?.name ?? `free row ${row}`;
   const cells = Array.from({ length: frame.count }, (_, i): RecordedCell => {
     const facts = index.columnFacts(frame.columns[i] as number);
     const value = frame.values[i] as number;
     return {
-      host: hostOf(frame.rows[i] as number),
+      host: getHostName(frame.rows[i] as number),
       metric: facts.name,
       value: facts.kind === "text" ? (frame.texts[value] as string) : value,
       timeMs: frame.timesMs[i] as number,
@@ -72,7 +72,7 @@ function record(frame: Frame): RecordedFrame {
     };
   });
   const seen = Array.from({ length: frame.seenCount }, (_, i) => [
-    hostOf(frame.seenRows[i] as number),
+    getHostName(frame.seenRows[i] as number),
     frame.seenTimesMs[i] as number,
   ]);
   return {

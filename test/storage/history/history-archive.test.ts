@@ -1,4 +1,4 @@
-/** SQLite with outputs, and with other stores that have more history. The clock is virtual. */
+/** Tests SQLite combined with outputs and with other stores that hold additional history. Uses a virtual clock. */
 
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
@@ -7,19 +7,19 @@ import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { HistoryArchive } from "../../../storage/history/history-archive.js";
 import { Output } from "../../../storage/history/output.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
-import { archiveContract } from "../../contract/archive-contract.js";
+import { describeArchive } from "../../contract/archive-contract.js";
 import type { MemoryData } from "../../support/memory-archive.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { KeptLog, openTestDatabase } from "../support/sqlite.js";
-import { temporaryDirectory } from "../support/temporary.js";
+import { openTestDatabase, RecordingLog } from "../support/sqlite.js";
+import { createTemporaryDirectory } from "../support/temporary.js";
 import { FakeStore } from "./support.js";
 
 const START_MS = 1_700_000_000_000;
 const KEY = { cluster: "khab", host: "n1", metric: "load_one" };
 const ALL = { key: KEY, fromMs: 0, toMs: 9e12 };
 
-/** One sample per minute; its value is the minute. */
-function batch(fromMinute: number, toMinute: number, key = KEY): SeriesBatch {
+/** Creates a batch with one sample per minute, using the minute as the value. */
+function createBatch(fromMinute: number, toMinute: number, key = KEY): SeriesBatch {
   const values = Float64Array.from({ length: toMinute - fromMinute }, (_, i) => fromMinute + i);
   const timesMs = values.map((minute) => START_MS + minute * MINUTE_MS);
   return {
@@ -33,21 +33,21 @@ function batch(fromMinute: number, toMinute: number, key = KEY): SeriesBatch {
   };
 }
 
-const minutes = (fromMinute: number, toMinute: number) =>
+const listMinutes = (fromMinute: number, toMinute: number) =>
   Array.from({ length: toMinute - fromMinute }, (_, i) => fromMinute + i);
 
-const full = () => new Error("disk full");
+const createDiskFullError = () => new Error("disk full");
 
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof createTemporaryDirectory>;
 let clock: VirtualClock;
-let log: KeptLog;
+let log: RecordingLog;
 let opened: HistoryArchive[];
 let history: SqliteArchive;
 let outputs: Output[];
 beforeEach(() => {
-  directory = temporaryDirectory();
+  directory = createTemporaryDirectory();
   clock = new VirtualClock(START_MS);
-  log = new KeptLog();
+  log = new RecordingLog();
   opened = [];
 });
 afterEach(async () => {
@@ -56,8 +56,8 @@ afterEach(async () => {
 });
 
 /**
- * Opens the archive as after a start.
- * @param isLate whether the history did not respond in time
+ * Opens the archive the way startup does.
+ * @param isLate whether the history store failed to respond in time
  */
 async function open(
   followers: readonly FakeStore[],
@@ -70,7 +70,7 @@ async function open(
   outputs = [];
   for (const store of followers) {
     const output = new Output({ store, feed, clock, log });
-    if (!isLate) await output.readLack();
+    if (!isLate) await output.loadBacklog();
     outputs.push(output);
   }
   const archive = new HistoryArchive({ history, feed, outputs, others, clock, log });
@@ -78,76 +78,76 @@ async function open(
   return archive;
 }
 
-async function valuesOf(store: { read: FakeStore["read"] }, query = ALL): Promise<number[]> {
+async function readValues(store: { read: FakeStore["read"] }, query = ALL): Promise<number[]> {
   const series = await store.read(query);
   return series?.kind === "number" ? [...series.values] : [];
 }
 
-archiveContract("history with two outputs, one of which fails every other time", async () => {
+describeArchive("history with two outputs, one of which fails every other time", async () => {
   const good = new FakeStore({ name: "good" });
   const bad = new FakeStore({ name: "bad" });
-  const take = bad.append.bind(bad);
+  const originalAppend = bad.append.bind(bad);
   bad.append = (batches) => {
-    bad.fault = bad.appends % 2 === 0 ? full() : undefined;
-    return take(batches);
+    bad.error = bad.appends % 2 === 0 ? createDiskFullError() : undefined;
+    return originalAppend(batches);
   };
   const archive = await open([good, bad]);
   return { archive, reopen: () => open([new FakeStore({ name: "good" })]), cleanup: async () => {} };
 });
 
-describe("an output", () => {
-  test("receives every append after the history", async () => {
+describe("outputs", () => {
+  test("appends to an output after appending to the history", async () => {
     const store = new FakeStore({ name: "out" });
     const archive = await open([store]);
-    await archive.append([batch(0, 10)]);
-    expect(await valuesOf(store)).toEqual(minutes(0, 10));
-    await expect(archive.append([{ ...batch(10, 11), type: "string" }])).rejects.toThrow("cannot append");
+    await archive.append([createBatch(0, 10)]);
+    expect(await readValues(store)).toEqual(listMinutes(0, 10));
+    await expect(archive.append([{ ...createBatch(10, 11), type: "string" }])).rejects.toThrow("cannot append");
     expect(store.appends).toBe(1);
   });
 
-  test("that fails delays nothing, and receives missing samples at the end of the spill", async () => {
+  test("a failing output does not block appends and receives the missed samples at the end of the spill", async () => {
     const store = new FakeStore({ name: "out" });
     const archive = await open([store]);
-    await archive.append([batch(0, 10)]);
-    store.fault = full();
-    await archive.append([batch(10, 20)]);
-    await archive.append([batch(20, 30)]);
+    await archive.append([createBatch(0, 10)]);
+    store.error = createDiskFullError();
+    await archive.append([createBatch(10, 20)]);
+    await archive.append([createBatch(20, 30)]);
     expect(store.appends).toBe(2);
-    expect(await valuesOf(archive)).toEqual(minutes(0, 30));
+    expect(await readValues(archive)).toEqual(listMinutes(0, 30));
     expect(outputs[0]?.health({ store: "out", message: "", counters: {} })).toEqual({
       store: "out",
       message: "disk full; samples since 2023-11-14T22:23:20.000Z have not been written yet",
       counters: { behindMs: 1 },
     });
-    store.fault = undefined;
+    store.error = undefined;
     await archive.endSpill([]);
     await clock.advance(0);
-    expect(await valuesOf(store)).toEqual(minutes(0, 30));
+    expect(await readValues(store)).toEqual(listMinutes(0, 30));
     expect(outputs[0]?.isUpToDate).toBe(true);
     expect(log.lines).toEqual([
-      "warn out cannot accept samples, and will receive them later: disk full",
+      "warn out is not accepting samples, will retry: disk full",
       "info out has caught up with the history",
     ]);
-    await archive.append([batch(30, 40)]);
-    expect(await valuesOf(store)).toEqual(minutes(0, 40));
+    await archive.append([createBatch(30, 40)]);
+    expect(await readValues(store)).toEqual(listMinutes(0, 40));
   });
 
-  test("that hangs delays only one append, by a minute", async () => {
+  test("a hung output delays only one append, by at most a minute", async () => {
     const store = new FakeStore({ name: "out" });
     const archive = await open([store]);
     store.gate = new Promise(() => {});
-    const appended = archive.append([batch(0, 1)]);
+    const appended = archive.append([createBatch(0, 1)]);
     await clock.advance(60_000);
     await appended;
-    await archive.append([batch(1, 2)]);
+    await archive.append([createBatch(1, 2)]);
     expect(store.appends).toBe(1);
   });
 
-  test("is tried again after 1 s, 2 s ... 60 s", async () => {
+  test("retries a failing output with exponential backoff from 1 s to 60 s", async () => {
     const store = new FakeStore({ name: "out" });
     const archive = await open([store]);
-    store.fault = full();
-    await archive.append([batch(0, 1)]);
+    store.error = createDiskFullError();
+    await archive.append([createBatch(0, 1)]);
     await archive.endSpill([]);
     for (const [tries, waitS] of [1, 2, 4, 8, 16, 32, 60, 60].entries()) {
       await clock.advance(0);
@@ -158,101 +158,101 @@ describe("an output", () => {
     }
   });
 
-  test("catches up with an earlier spill first, and with the current one after its end", async () => {
+  test("an output catches up on an earlier spill first, and on the current spill once it ends", async () => {
     const store = new FakeStore({ name: "out" });
     const archive = await open([store]);
-    store.fault = full();
-    await archive.append([batch(0, 10)]);
+    store.error = createDiskFullError();
+    await archive.append([createBatch(0, 10)]);
     await archive.endSpill([]);
     await clock.advance(0);
-    // The next spill is half done when the store works again: the history has no samples of n2 yet.
-    await archive.append([batch(10, 20)]);
-    store.fault = undefined;
+    // The next spill is half done when the store recovers, so the history has no samples for n2 yet.
+    await archive.append([createBatch(10, 20)]);
+    store.error = undefined;
     await clock.advance(1_000);
-    expect(await valuesOf(store)).toEqual(minutes(0, 10));
+    expect(await readValues(store)).toEqual(listMinutes(0, 10));
     const other = { ...KEY, host: "n2" };
-    await archive.append([batch(10, 20, other)]);
-    expect(await valuesOf(store, { ...ALL, key: other })).toEqual([]);
+    await archive.append([createBatch(10, 20, other)]);
+    expect(await readValues(store, { ...ALL, key: other })).toEqual([]);
     await archive.endSpill([]);
     await clock.advance(0);
-    expect(await valuesOf(store)).toEqual(minutes(0, 20));
-    expect(await valuesOf(store, { ...ALL, key: other })).toEqual(minutes(10, 20));
+    expect(await readValues(store)).toEqual(listMinutes(0, 20));
+    expect(await readValues(store, { ...ALL, key: other })).toEqual(listMinutes(10, 20));
   });
 
-  test("catches up after a restart, and receives the metadata of series", async () => {
+  test("an output catches up and receives the series metadata after a restart", async () => {
     const data: MemoryData = new Map();
     const before = new FakeStore({ name: "out" }, data);
     const first = await open([before]);
-    await first.append([batch(0, 10)]);
-    before.fault = full();
-    await first.append([batch(10, 200)]);
+    await first.append([createBatch(0, 10)]);
+    before.error = createDiskFullError();
+    await first.append([createBatch(10, 200)]);
     await first.close();
     const store = new FakeStore({ name: "out" }, data);
-    const given: SeriesBatch[] = [];
-    const take = store.append.bind(store);
+    const received: SeriesBatch[] = [];
+    const originalAppend = store.append.bind(store);
     store.append = (batches) => {
-      given.push(...batches);
-      return take(batches);
+      received.push(...batches);
+      return originalAppend(batches);
     };
     const archive = await open([store]);
     await archive.endSpill([]);
     await clock.advance(0);
-    expect(await valuesOf(store)).toEqual(minutes(0, 200));
-    // Hour by hour, beginning with the first missing sample.
-    expect(given.map(({ series }) => series.timesMs.length)).toEqual([60, 60, 60, 10]);
-    expect(given[0]).toMatchObject({ type: "double", units: "", tmaxS: 60, slope: "both", target: "9100 node" });
+    expect(await readValues(store)).toEqual(listMinutes(0, 200));
+    // The samples arrive one hour at a time, starting with the first missing sample.
+    expect(received.map(({ series }) => series.timesMs.length)).toEqual([60, 60, 60, 10]);
+    expect(received[0]).toMatchObject({ type: "double", units: "", tmaxS: 60, slope: "both", target: "9100 node" });
   });
 
-  test("catches up if the history opened late", async () => {
+  test("an output catches up when the history store opens late", async () => {
     const data: MemoryData = new Map();
     const before = new FakeStore({ name: "out" }, data);
     const first = await open([before]);
-    await first.append([batch(0, 10)]);
-    before.fault = full();
-    await first.append([batch(10, 20)]);
+    await first.append([createBatch(0, 10)]);
+    before.error = createDiskFullError();
+    await first.append([createBatch(10, 20)]);
     await first.close();
     const store = new FakeStore({ name: "out" }, data);
     const archive = await open([store], [], true);
-    await archive.append([batch(20, 30)]);
-    expect(await valuesOf(store)).toEqual(minutes(0, 10));
+    await archive.append([createBatch(20, 30)]);
+    expect(await readValues(store)).toEqual(listMinutes(0, 10));
     await archive.endSpill([]);
     await clock.advance(0);
-    expect(await valuesOf(store)).toEqual(minutes(0, 30));
+    expect(await readValues(store)).toEqual(listMinutes(0, 30));
   });
 
-  test("if missing samples cannot be recorded, the append fails and can be repeated", async () => {
+  test("fails the append so that it can be retried if an output's backlog cannot be recorded", async () => {
     const store = new FakeStore({ name: "out" });
     const archive = await open([store]);
-    store.fault = full();
-    const setLacksFrom = history.setLacksFrom.bind(history);
-    history.setLacksFrom = () => Promise.reject(new Error("no space"));
-    await expect(archive.append([batch(0, 10)])).rejects.toThrow("no space");
-    history.setLacksFrom = setLacksFrom;
-    store.fault = undefined;
-    await archive.append([batch(0, 10)]);
-    expect(await valuesOf(store)).toEqual(minutes(0, 10));
+    store.error = createDiskFullError();
+    const setLacksFrom = history.setBacklogStart.bind(history);
+    history.setBacklogStart = () => Promise.reject(new Error("no space"));
+    await expect(archive.append([createBatch(0, 10)])).rejects.toThrow("no space");
+    history.setBacklogStart = setLacksFrom;
+    store.error = undefined;
+    await archive.append([createBatch(0, 10)]);
+    expect(await readValues(store)).toEqual(listMinutes(0, 10));
   });
 
-  test("receives summaries only when it has all samples; until then, they must be repeated", async () => {
+  test("holds back summaries until an output has caught up, requesting a resend in the meantime", async () => {
     const store = new FakeStore({ name: "out", summariesEveryMs: 15_000 });
     const archive = await open([store]);
     expect(archive.traits.summariesEveryMs).toBe(15_000);
     const summaries = [{}] as unknown as SummaryTable[];
-    store.fault = full();
-    await archive.append([batch(0, 10)]);
-    store.fault = undefined;
+    store.error = createDiskFullError();
+    await archive.append([createBatch(0, 10)]);
+    store.error = undefined;
     await expect(archive.endSpill(summaries)).rejects.toThrow("still receiving older samples");
     await clock.advance(0);
     await archive.endSpill(summaries);
-    expect(store.ends).toEqual([1]);
+    expect(store.summaryCounts).toEqual([1]);
   });
 
-  test("finally has everything that the history has, whatever failed and whenever the process was killed", async () => {
+  test("an output eventually matches the history despite random failures and crashes", async () => {
     const seed = Math.floor(Math.random() * 1e6);
     let state = seed;
-    const random = (below: number) => {
+    const random = (limit: number) => {
       state = (state * 1_103_515_245 + 12_345) % 2 ** 31;
-      return Math.floor((state / 2 ** 31) * below);
+      return Math.floor((state / 2 ** 31) * limit);
     };
     const hosts = ["n1", "n2", "n3"].map((host) => ({ ...KEY, host }));
     const data: MemoryData = new Map();
@@ -262,11 +262,11 @@ describe("an output", () => {
     for (let spill = 0; spill < 60; spill++) {
       const to = minute + 1 + random(90);
       for (let attempt = 0; attempt < 9; attempt++) {
-        // Killed during a spill: the next process repeats all of it.
+        // If the process is killed during a spill, the next process repeats the entire spill.
         const parts = random(4) === 0 && attempt < 8 ? random(3) : 3;
         for (const key of hosts.slice(0, parts)) {
-          store.fault = random(3) === 0 ? full() : undefined;
-          await archive.append([batch(minute, to, key)]);
+          store.error = random(3) === 0 ? createDiskFullError() : undefined;
+          await archive.append([createBatch(minute, to, key)]);
         }
         if (parts === 3) break;
         await archive.close();
@@ -277,147 +277,160 @@ describe("an output", () => {
       await clock.advance(random(5_000));
       minute = to;
     }
-    store.fault = undefined;
+    store.error = undefined;
     await clock.advance(120_000);
     await archive.endSpill([]);
     await clock.advance(120_000);
-    for (const key of hosts) expect(await valuesOf(store, { ...ALL, key }), `seed ${seed}`).toEqual(minutes(0, minute));
+    for (const key of hosts)
+      expect(await readValues(store, { ...ALL, key }), `seed ${seed}`).toEqual(listMinutes(0, minute));
   });
 });
 
-describe("reading times outside the history's intervals", () => {
+describe("reads outside the history's intervals", () => {
   const at = (minute: number) => START_MS + minute * MINUTE_MS;
 
-  /** The history has minutes 100 to 200 and 300 to 400. */
-  async function withOthers(...others: FakeStore[]): Promise<HistoryArchive> {
+  /** Opens an archive whose history covers minutes 100 to 200 and 300 to 400. */
+  async function openWithOtherStores(...others: FakeStore[]): Promise<HistoryArchive> {
     const archive = await open([], others);
-    await archive.append([batch(100, 200)]);
-    await archive.append([batch(300, 400)]);
+    await archive.append([createBatch(100, 200)]);
+    await archive.append([createBatch(300, 400)]);
     return archive;
   }
-  const storeWith = async (fromMinute: number, toMinute: number, offset = 1_000) => {
+  const createFilledStore = async (fromMinute: number, toMinute: number, offset = 1_000) => {
     const store = new FakeStore({ name: `from ${fromMinute}` });
-    const { series, ...rest } = batch(fromMinute, toMinute);
+    const { series, ...rest } = createBatch(fromMinute, toMinute);
     if (series.kind !== "number") throw new Error("BUG: no numbers");
     await store.append([{ ...rest, series: { ...series, values: series.values.map((value) => value + offset) } }]);
     return store;
   };
 
-  test("uses another store before, between and after the intervals, but not within them", async () => {
-    const archive = await withOthers(await storeWith(0, 500));
-    const expected = minutes(0, 500).map((minute) =>
+  test("falls back to another store before, between and after the intervals, but not within them", async () => {
+    const archive = await openWithOtherStores(await createFilledStore(0, 500));
+    const expected = listMinutes(0, 500).map((minute) =>
       (minute >= 100 && minute < 200) || (minute >= 300 && minute < 400) ? minute : minute + 1_000,
     );
-    expect(await valuesOf(archive)).toEqual(expected);
+    expect(await readValues(archive)).toEqual(expected);
     expect(await archive.coverage()).toEqual({ fromMs: at(0), toMs: at(499) });
   });
 
-  test("other stores are not queried for times that the history has", async () => {
-    const other = await storeWith(0, 500);
-    const archive = await withOthers(other);
-    expect(await valuesOf(archive, { key: KEY, fromMs: at(110), toMs: at(190) })).toEqual(minutes(110, 190));
-    expect(other.asked).toEqual([]);
+  test("does not query other stores for ranges that the history covers", async () => {
+    const other = await createFilledStore(0, 500);
+    const archive = await openWithOtherStores(other);
+    expect(await readValues(archive, { key: KEY, fromMs: at(110), toMs: at(190) })).toEqual(listMinutes(110, 190));
+    expect(other.queries).toEqual([]);
   });
 
-  test("the first store answers for the times that it covers, the next one for the rest", async () => {
-    const archive = await withOthers(await storeWith(50, 90, 1_000), await storeWith(0, 95, 2_000));
-    const found = await valuesOf(archive, { key: KEY, fromMs: 0, toMs: at(102) });
-    const of = (from: number, to: number, offset: number) => minutes(from, to).map((minute) => minute + offset);
-    expect(found).toEqual([...of(0, 50, 2_000), ...of(50, 90, 1_000), ...of(90, 95, 2_000), 100, 101]);
+  test("reads from the first store where it has coverage and from the next store elsewhere", async () => {
+    const archive = await openWithOtherStores(
+      await createFilledStore(50, 90, 1_000),
+      await createFilledStore(0, 95, 2_000),
+    );
+    const found = await readValues(archive, { key: KEY, fromMs: 0, toMs: at(102) });
+    const listValues = (from: number, to: number, offset: number) =>
+      listMinutes(from, to).map((minute) => minute + offset);
+    expect(found).toEqual([
+      ...listValues(0, 50, 2_000),
+      ...listValues(50, 90, 1_000),
+      ...listValues(90, 95, 2_000),
+      100,
+      101,
+    ]);
   });
 
-  test("isolated samples of the history are used if no other store has the series", async () => {
-    const archive = await withOthers(await storeWith(210, 290));
+  test("returns isolated samples from the history when no other store has the series", async () => {
+    const archive = await openWithOtherStores(await createFilledStore(210, 290));
     const rare = { ...KEY, metric: "boottime" };
-    await archive.append([batch(250, 251, rare)]);
-    expect(await valuesOf(archive, { key: rare, fromMs: 0, toMs: 9e12 })).toEqual([250]);
+    await archive.append([createBatch(250, 251, rare)]);
+    expect(await readValues(archive, { key: rare, fromMs: 0, toMs: 9e12 })).toEqual([250]);
   });
 
-  test("a failing store is skipped and logged; if no other store has samples, the read fails", async () => {
-    const other = await storeWith(0, 500);
-    const archive = await withOthers(other);
+  test("logs and skips a failing store, and fails the read if no other store has samples", async () => {
+    const other = await createFilledStore(0, 500);
+    const archive = await openWithOtherStores(other);
     const coverage = await other.coverage();
     other.coverage = async () => coverage;
-    other.fault = new Error("away");
-    expect(await valuesOf(archive)).toEqual([...minutes(100, 200), ...minutes(300, 400)]);
-    expect(log.lines).toEqual([`warn history queries skip ${other.traits.name}: away`]);
+    other.error = new Error("away");
+    expect(await readValues(archive)).toEqual([...listMinutes(100, 200), ...listMinutes(300, 400)]);
+    expect(log.lines).toEqual([`warn history queries are skipping ${other.traits.name}: away`]);
     await expect(archive.read({ key: KEY, fromMs: 0, toMs: at(50) })).rejects.toThrow("away");
   });
 
-  test("many series are read with one query for each part of the range, if its store supports that", async () => {
-    const other = await storeWith(0, 250);
-    const archive = await withOthers(other);
-    const many = (from: number, to: number) =>
+  test("uses one bulk query per subrange when the store supports reading multiple series", async () => {
+    const other = await createFilledStore(0, 250);
+    const archive = await openWithOtherStores(other);
+    const readRange = (from: number, to: number) =>
       archive.readMany({ cluster: "khab", metric: "load_one", fromMs: at(from), toMs: at(to), samplesMax: 1e6 });
-    expect((await many(110, 120))?.map(({ series }) => series.timesMs.length)).toEqual([10]);
-    expect((await many(260, 350))?.map(({ series }) => series.timesMs.length)).toEqual([50]);
-    expect(await many(90, 120)).toBeUndefined();
-    const asked: unknown[] = [];
-    Object.assign(other, { readMany: async (query: unknown) => asked.push(query) && [] });
-    expect(await many(10, 20)).toEqual([]);
-    expect(asked).toHaveLength(1);
-    // A store without texts cannot have this series.
+    expect((await readRange(110, 120))?.map(({ series }) => series.timesMs.length)).toEqual([10]);
+    expect((await readRange(260, 350))?.map(({ series }) => series.timesMs.length)).toEqual([50]);
+    expect(await readRange(90, 120)).toBeUndefined();
+    const queries: unknown[] = [];
+    Object.assign(other, { readMany: async (query: unknown) => queries.push(query) && [] });
+    expect(await readRange(10, 20)).toEqual([]);
+    expect(queries).toHaveLength(1);
+    // A store without text support cannot have this series.
     Object.assign(other.traits, { text: false });
     const text = { cluster: "khab", metric: "os_name", isText: true, fromMs: at(10), toMs: at(20), samplesMax: 1e6 };
     expect(await archive.readMany(text)).toEqual([]);
-    expect(asked).toHaveLength(1);
-    // If both have a part, there is one query for the gap.
-    const found = batch(50, 100).series;
-    Object.assign(other, { readMany: async (query: unknown) => asked.push(query) && [{ name: "n1", series: found }] });
-    const [both] = (await many(50, 120)) ?? [];
-    expect(both?.series.kind === "number" && [...both.series.values]).toEqual(minutes(50, 120));
-    expect(asked).toHaveLength(2);
+    expect(queries).toHaveLength(1);
+    // If each store covers part of the range, the gap is filled with a single query.
+    const found = createBatch(50, 100).series;
+    Object.assign(other, {
+      readMany: async (query: unknown) => queries.push(query) && [{ name: "n1", series: found }],
+    });
+    const [both] = (await readRange(50, 120)) ?? [];
+    expect(both?.series.kind === "number" && [...both.series.values]).toEqual(listMinutes(50, 120));
+    expect(queries).toHaveLength(2);
   });
 });
 
 describe("rarely sent values", () => {
-  const RARE = { ...KEY, metric: "cpu_num" };
-  const rare = (minute: number) => ({ ...batch(minute, minute + 1, RARE), tmaxS: 1_200 });
-  /** Records the values that the store receives before it is given samples. */
-  const resuming = (store: FakeStore & { starts?: number }) => {
-    const told: string[] = [];
+  const RARE_KEY = { ...KEY, metric: "cpu_num" };
+  const createRareBatch = (minute: number) => ({ ...createBatch(minute, minute + 1, RARE_KEY), tmaxS: 1_200 });
+  /** Records the values that are passed to the store's resume() before each append. */
+  const recordResumes = (store: FakeStore & { starts?: number }) => {
+    const resumed: string[] = [];
     const resume = async (batches: readonly SeriesBatch[], fromMs: number) => {
       for (const { key, series } of batches) {
         const minutesOld = (fromMs - 1 - (series.timesMs[0] as number)) / MINUTE_MS;
-        told.push(`${key.metric} ${minutesOld} before append ${store.appends + 1}`);
+        resumed.push(`${key.metric} ${minutesOld} before append ${store.appends + 1}`);
       }
     };
-    return Object.assign(store, { resume, told });
+    return Object.assign(store, { resume, told: resumed });
   };
 
-  test("a store receives the values that are still valid after a restart, and after losing its memory", async () => {
-    await (await open([new FakeStore({ name: "follower" })])).append([rare(0), batch(0, 10)]);
+  test("resends still-valid values to a store after a restart and after the store loses its state", async () => {
+    await (await open([new FakeStore({ name: "follower" })])).append([createRareBatch(0), createBatch(0, 10)]);
     clock.jumpWall(20 * MINUTE_MS);
-    const store = resuming(new FakeStore({ name: "follower" }));
+    const store = recordResumes(new FakeStore({ name: "follower" }));
     const archive = await open([store]);
-    await archive.append([batch(10, 11)]);
-    await archive.append([batch(11, 12)]);
+    await archive.append([createBatch(10, 11)]);
+    await archive.append([createBatch(11, 12)]);
     expect(store.told.sort()).toEqual(["cpu_num 9 before append 1", "load_one 0 before append 1"]);
     store.told.length = 0;
     store.starts = 1;
-    await archive.append([batch(12, 13)]);
+    await archive.append([createBatch(12, 13)]);
     expect(store.told.sort()).toEqual(["cpu_num 11 before append 3", "load_one 0 before append 3"]);
   });
 
-  test("expired values are not sent", async () => {
+  test("does not resend expired values", async () => {
     await (await open([new FakeStore({ name: "follower" })])).append([
-      rare(0),
-      batch(0, 10),
-      batch(0, 80, { ...KEY, host: "n2" }),
+      createRareBatch(0),
+      createBatch(0, 10),
+      createBatch(0, 80, { ...KEY, host: "n2" }),
     ]);
     clock.jumpWall(100 * MINUTE_MS);
-    const store = resuming(new FakeStore({ name: "follower" }));
-    await (await open([store])).append([batch(81, 82)]);
+    const store = recordResumes(new FakeStore({ name: "follower" }));
+    await (await open([store])).append([createBatch(81, 82)]);
     expect(store.told.sort()).toEqual(["cpu_num 79 before append 1", "load_one 0 before append 1"]);
   });
 
-  test("a store that is behind receives valid values before it catches up", async () => {
-    const store = resuming(new FakeStore({ name: "follower" }));
+  test("resends still-valid values to a lagging store before it catches up", async () => {
+    const store = recordResumes(new FakeStore({ name: "follower" }));
     const archive = await open([store]);
-    await archive.append([rare(0), batch(0, 10)]);
-    store.fault = full();
-    await archive.append([batch(10, 20)]);
-    store.fault = undefined;
+    await archive.append([createRareBatch(0), createBatch(0, 10)]);
+    store.error = createDiskFullError();
+    await archive.append([createBatch(10, 20)]);
+    store.error = undefined;
     store.told.length = 0;
     await archive.endSpill([]);
     await clock.advance(1);

@@ -1,4 +1,3 @@
-/** A store in memory with configurable traits. It fails on demand and records queries. */
 import type {
   Archive,
   ArchiveTraits,
@@ -8,16 +7,17 @@ import type {
 } from "../../../core/model/history/archive.js";
 import { MemoryArchive, type MemoryData } from "../../support/memory-archive.js";
 
+/** An in-memory store with configurable traits. It fails on demand and records queries. */
 export class FakeStore implements Archive {
   readonly traits: ArchiveTraits;
   readonly #inner: MemoryArchive;
-  readonly asked: SeriesQuery[] = [];
+  readonly queries: SeriesQuery[] = [];
   appends = 0;
-  /** Number of summary tables at the end of each spill. */
-  readonly ends: number[] = [];
-  /** Thrown by every call; undefined: calls succeed. */
-  fault: Error | undefined;
-  /** All calls wait for this. */
+  /** The number of summary tables passed at the end of each spill. */
+  readonly summaryCounts: number[] = [];
+  /** If set, every call throws this error. */
+  error: Error | undefined;
+  /** If set, every call waits for this promise. */
   gate: Promise<void> | undefined;
 
   constructor(traits: Partial<ArchiveTraits> = {}, data: MemoryData = new Map()) {
@@ -27,23 +27,23 @@ export class FakeStore implements Archive {
 
   async append(batches: readonly SeriesBatch[]): Promise<void> {
     this.appends++;
-    await this.#meet();
+    await this.#beforeCall();
     await this.#inner.append(batches);
   }
 
   async endSpill(summaries: readonly SummaryTable[]): Promise<void> {
-    await this.#meet();
-    this.ends.push(summaries.length);
+    await this.#beforeCall();
+    this.summaryCounts.push(summaries.length);
   }
 
   async read(query: SeriesQuery) {
-    this.asked.push(query);
-    await this.#meet();
+    this.queries.push(query);
+    await this.#beforeCall();
     return this.#inner.read(query);
   }
 
   async coverage() {
-    await this.#meet();
+    await this.#beforeCall();
     return this.#inner.coverage();
   }
 
@@ -51,8 +51,8 @@ export class FakeStore implements Archive {
     return this.#inner.close();
   }
 
-  async #meet(): Promise<void> {
+  async #beforeCall(): Promise<void> {
     await this.gate;
-    if (this.fault !== undefined) throw this.fault;
+    if (this.error !== undefined) throw this.error;
   }
 }

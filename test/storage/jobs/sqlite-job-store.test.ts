@@ -1,29 +1,29 @@
-/** Jobs in their file: queries, retention, damage, a full disk, and erased names. */
+/** Tests the job database: queries, retention, corruption, a full disk and name erasure. */
 
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { isAskedFor } from "../../../collector/jobs/job-filter.js";
-import { ERASED, type KeptJob } from "../../../core/model/jobs/kept-job.js";
-import type { JobQuestion } from "../../../core/model/jobs/scheduler.js";
+import { matchesFilter } from "../../../collector/jobs/job-filter.js";
+import type { JobFilter } from "../../../core/model/jobs/scheduler.js";
+import { ERASED, type StoredJob } from "../../../core/model/jobs/stored-job.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { JobTables } from "../../../storage/jobs/job-tables.js";
-import { requireTables } from "../../../storage/jobs/schema.js";
+import { ensureTables } from "../../../storage/jobs/schema.js";
 import { SqliteJobStore } from "../../../storage/jobs/sqlite-job-store.js";
-import { madeKeptJob, START_MS } from "../../support/fake-job.js";
+import { createStoredJob, START_MS } from "../../support/fake-job.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { KeptLog } from "../support/sqlite.js";
-import { type TemporaryDirectory, temporaryDirectory } from "../support/temporary.js";
+import { RecordingLog } from "../support/sqlite.js";
+import { createTemporaryDirectory, type TemporaryDirectory } from "../support/temporary.js";
 
-const ANY: JobQuestion = { fromMs: 0, toMs: 9e15, limit: 10_000 };
+const ANY: JobFilter = { fromMs: 0, toMs: 9e15, limit: 10_000 };
 
 let directory: TemporaryDirectory;
-let log: KeptLog;
+let log: RecordingLog;
 let store: SqliteJobStore;
 beforeEach(() => {
-  directory = temporaryDirectory();
-  log = new KeptLog();
+  directory = createTemporaryDirectory();
+  log = new RecordingLog();
   store = open();
 });
 afterEach(() => {
@@ -31,13 +31,13 @@ afterEach(() => {
   directory.remove();
 });
 
-const file = () => join(directory.path, "jobs.sqlite");
-const open = (path = file()) => new SqliteJobStore({ file: path, clock: new VirtualClock(START_MS), log });
-const ended = (id: string, more: Partial<KeptJob> = {}) =>
-  madeKeptJob({ id, state: "completed", endMs: START_MS + HOUR_MS, exitCode: 0, ...more });
+const getDatabasePath = () => join(directory.path, "jobs.sqlite");
+const open = (path = getDatabasePath()) => new SqliteJobStore({ file: path, clock: new VirtualClock(START_MS), log });
+const createEndedJob = (id: string, overrides: Partial<StoredJob> = {}) =>
+  createStoredJob({ id, state: "completed", endMs: START_MS + HOUR_MS, exitCode: 0, ...overrides });
 
-test("there is no file without jobs, and only its owner can access it and the files next to it", () => {
-  expect([store.running(), store.get(madeKeptJob(), 9e15), store.ended(ANY), store.forget(9e15)]).toEqual([
+test("creates the database and its companion files lazily, with owner-only permissions", () => {
+  expect([store.running(), store.get(createStoredJob(), 9e15), store.ended(ANY), store.forget(9e15)]).toEqual([
     [],
     undefined,
     [],
@@ -46,7 +46,7 @@ test("there is no file without jobs, and only its owner can access it and the fi
   expect(store.eraseUser("eva")).toEqual({ jobs: 0, damagedFiles: [] });
   expect(readdirSync(directory.path)).toEqual([]);
   const umask = process.umask(0);
-  store.save([madeKeptJob()]);
+  store.save([createStoredJob()]);
   process.umask(umask);
   const modes = readdirSync(directory.path).map((name) => [name, statSync(join(directory.path, name)).mode & 0o777]);
   expect(Object.fromEntries(modes)).toEqual({
@@ -56,18 +56,20 @@ test("there is no file without jobs, and only its owner can access it and the fi
   });
 });
 
-test("on request, the shortest jobs are left out instead of the oldest", () => {
+test("returns the longest jobs instead of the newest when ordering by duration", () => {
   store.save(
-    [3, 9, 1, 2].map((hours, i) => ended(`${hours}h`, { startMs: START_MS + i, endMs: START_MS + hours * HOUR_MS })),
+    [3, 9, 1, 2].map((hours, i) =>
+      createEndedJob(`${hours}h`, { startMs: START_MS + i, endMs: START_MS + hours * HOUR_MS }),
+    ),
   );
   const found = store.ended({ ...ANY, order: "longest", limit: 2 });
   expect(found.map(({ id }) => id).sort()).toEqual(["3h", "9h"]);
 });
 
-test("a job is read as it was saved, whatever its names are, and the last version counts", () => {
+test("returns a job as it was last saved, even with hostile names", () => {
   const hostile = "'; DROP TABLE job; --\u0000<b>\u202e\u{1f427}";
-  const job = madeKeptJob({ id: hostile, name: hostile, user: hostile, nodes: [hostile], usedShares: [0.5] });
-  store.save([madeKeptJob({ id: hostile }), job]);
+  const job = createStoredJob({ id: hostile, name: hostile, user: hostile, nodes: [hostile], usedShares: [0.5] });
+  store.save([createStoredJob({ id: hostile }), job]);
   store.close();
   store = open();
   expect(store.get(job, 0)).toEqual(job);
@@ -76,10 +78,10 @@ test("a job is read as it was saved, whatever its names are, and the last versio
   expect([store.running(), store.ended({ ...ANY, host: hostile, user: hostile }).length]).toEqual([[], 1]);
 });
 
-test("each run of a job has its own record", () => {
-  const runs = [0, 1, 2].map((i) => ended("7", { startMs: START_MS + i * HOUR_MS, nodes: [`cn${i}`] }));
+test("stores a separate record for each run of a job", () => {
+  const runs = [0, 1, 2].map((i) => createEndedJob("7", { startMs: START_MS + i * HOUR_MS, nodes: [`cn${i}`] }));
   store.save(runs);
-  const [first, second] = runs as [KeptJob, KeptJob];
+  const [first, second] = runs as [StoredJob, StoredJob];
   expect(store.ended(ANY)).toEqual(runs.toReversed());
   expect(store.get(first, 9e15)).toEqual(first);
   expect(store.get({ ...first, startMs: 1 }, START_MS + 2 * HOUR_MS)).toEqual(second);
@@ -87,11 +89,11 @@ test("each run of a job has its own record", () => {
 });
 
 describe("queries", () => {
-  /** 400 jobs on 12 hosts within two days; the longest take a day. */
+  /** 400 jobs on 12 hosts over two days. The longest jobs run for a day. */
   const all = Array.from({ length: 400 }, (_, i) => {
     const startMs = START_MS + ((i * 7_919) % 2_880) * 60_000;
     const first = i % 11;
-    return ended(`${100 + (i % 150)}${["", "_1", ".pbs"][i % 3]}`, {
+    return createEndedJob(`${100 + (i % 150)}${["", "_1", ".pbs"][i % 3]}`, {
       source: `s${Math.floor(i / 150)}`,
       user: ["eva", "tom", "ida"][i % 3] ?? "",
       cluster: i % 5 === 0 ? "lab" : "khab",
@@ -103,37 +105,37 @@ describe("queries", () => {
   });
 
   const day = { fromMs: START_MS + 24 * HOUR_MS, toMs: START_MS + 25 * HOUR_MS };
-  test.each<[string, Partial<JobQuestion>]>([
+  test.each<[string, Partial<JobFilter>]>([
     ["everything", {}],
     ["an hour", day],
     ["one moment", { fromMs: day.fromMs, toMs: day.fromMs }],
-    ["before all of them", { toMs: START_MS }],
+    ["a time before all jobs", { toMs: START_MS }],
     ["a user", { user: "eva" }],
-    ["a user in an hour", { user: "eva", ...day }],
+    ["a user within a one-hour range", { user: "eva", ...day }],
     ["an unknown user", { user: "EVA" }],
     ["a cluster", { cluster: "lab" }],
-    ["a host by Ganglia's name", { host: "cn3.khab" }],
-    ["a host by the scheduler's name", { host: "cn3", ...day }],
-    ["an id, including its array", { id: "104" }],
-    ["an id of an array", { id: "103_1" }],
-    ["an id of one scheduler", { id: "103_1", source: "s1" }],
-    ["the beginning of an id", { id: "10" }],
-    ["an id that is a pattern", { id: "10*" }],
+    ["a host by its Ganglia name", { host: "cn3.khab" }],
+    ["a host by its scheduler name", { host: "cn3", ...day }],
+    ["an ID, including its array", { id: "104" }],
+    ["an array ID", { id: "103_1" }],
+    ["an ID within one scheduler", { id: "103_1", source: "s1" }],
+    ["an ID prefix", { id: "10" }],
+    ["an ID that looks like a pattern", { id: "10*" }],
     ["everything combined", { id: "110", user: "ida", host: "cn4", cluster: "khab" }],
-  ])("%s: the same jobs as by the collector's rule, newest first", (_, some) => {
+  ])("%s: returns the same jobs as the collector's filter, newest first", (_, criteria) => {
     store.save(all);
-    const question = { ...ANY, ...some };
-    const expected = all.filter((job) => isAskedFor(job, question)).map(({ source, id }) => `${source} ${id}`);
-    const found = store.ended(question);
+    const filter = { ...ANY, ...criteria };
+    const expected = all.filter((job) => matchesFilter(job, filter)).map(({ source, id }) => `${source} ${id}`);
+    const found = store.ended(filter);
     expect(found.map(({ source, id }) => `${source} ${id}`).sort()).toEqual(expected.sort());
     const starts = found.map(({ startMs }) => startMs);
     expect(starts).toEqual([...starts].sort((a, b) => b - a));
-    expect(store.ended({ ...question, limit: 2 })).toHaveLength(Math.min(2, expected.length));
+    expect(store.ended({ ...filter, limit: 2 })).toHaveLength(Math.min(2, expected.length));
   });
 
-  test("no query scans all jobs", () => {
+  test("avoids a full table scan for every query", () => {
     const db = new Database(":memory:");
-    requireTables(db, "");
+    ensureTables(db, "");
     const plans: string[] = [];
     const prepare = db.prepare.bind(db);
     db.prepare = ((sql: string) => {
@@ -145,7 +147,8 @@ describe("queries", () => {
       return prepare(sql);
     }) as typeof db.prepare;
     const tables = new JobTables(db);
-    for (const some of [{}, { user: "eva" }, { id: "1" }, { host: "cn1" }]) tables.ended({ ...ANY, ...some });
+    for (const criteria of [{}, { user: "eva" }, { id: "1" }, { host: "cn1" }])
+      tables.listFinished({ ...ANY, ...criteria });
     db.close();
     expect(plans).toEqual([
       expect.stringMatching(/^SEARCH job USING INDEX job_by_start/),
@@ -155,63 +158,70 @@ describe("queries", () => {
     ]);
   });
 
-  test("a job that moved is found only on its new hosts", () => {
-    store.save([ended("1")]);
-    store.save([ended("1", { nodes: ["cn7"], hosts: ["cn7"] })]);
+  test("lists a relocated job only under its new hosts", () => {
+    store.save([createEndedJob("1")]);
+    store.save([createEndedJob("1", { nodes: ["cn7"], hosts: ["cn7"] })]);
     expect(["cn1", "cn7"].map((host) => store.ended({ ...ANY, host }).length)).toEqual([0, 1]);
   });
 });
 
-test("old jobs are deleted, but not running ones", () => {
-  store.save([ended("1"), ended("2", { endMs: START_MS + 2 * HOUR_MS }), madeKeptJob({ id: "3" })]);
+test("deletes old jobs unless they are still running", () => {
+  store.save([
+    createEndedJob("1"),
+    createEndedJob("2", { endMs: START_MS + 2 * HOUR_MS }),
+    createStoredJob({ id: "3" }),
+  ]);
   expect(store.forget(START_MS + HOUR_MS)).toBe(false);
   expect([...store.ended(ANY), ...store.running()].map(({ id }) => id)).toEqual(["2", "3"]);
 });
 
-test("if there are too many jobs, the oldest are deleted, a thousand at a time", () => {
+test("deletes the oldest jobs in batches of 1,000 when there are too many", () => {
   const db = new Database(":memory:");
-  requireTables(db, "");
+  ensureTables(db, "");
   const tables = new JobTables(db);
-  tables.save(Array.from({ length: 1_100 }, (_, i) => (i === 0 ? madeKeptJob({ id: "0" }) : ended(String(i)))));
-  expect([tables.forget(0, 50), tables.forget(0, 50)]).toEqual([true, false]);
-  expect([tables.ended(ANY).length, tables.running().length]).toEqual([50, 1]);
+  tables.save(
+    Array.from({ length: 1_100 }, (_, i) => (i === 0 ? createStoredJob({ id: "0" }) : createEndedJob(String(i)))),
+  );
+  expect([tables.deleteOldJobs(0, 50), tables.deleteOldJobs(0, 50)]).toEqual([true, false]);
+  expect([tables.listFinished(ANY).length, tables.listRunning().length]).toEqual([50, 1]);
   expect(db.prepare("SELECT count(DISTINCT number) FROM job_host").pluck().get()).toBe(51);
   db.close();
 });
 
-test("an erased name is no longer in any file", () => {
+test("removes an erased name from all database files", () => {
   const jobs = Array.from({ length: 500 }, (_, i) =>
-    ended(String(i), { user: i % 2 === 0 ? "zaphod" : "tom", name: i % 2 === 0 ? "heartofgold" : "vasp" }),
+    createEndedJob(String(i), { user: i % 2 === 0 ? "zaphod" : "tom", name: i % 2 === 0 ? "heartofgold" : "vasp" }),
   );
   store.save(jobs);
   store.save(jobs.map((job) => ({ ...job, exitCode: 1 })));
-  const bytes = () => readdirSync(directory.path).map((name) => readFileSync(join(directory.path, name), "latin1"));
-  expect(bytes().join("")).toContain("zaphod");
+  const readDatabaseFiles = () =>
+    readdirSync(directory.path).map((name) => readFileSync(join(directory.path, name), "latin1"));
+  expect(readDatabaseFiles().join("")).toContain("zaphod");
   expect(store.eraseUser("zaphod")).toEqual({ jobs: 250, damagedFiles: [] });
-  expect(bytes().join("")).not.toMatch(/zaphod|heartofgold/);
+  expect(readDatabaseFiles().join("")).not.toMatch(/zaphod|heartofgold/);
   expect(store.ended({ ...ANY, user: ERASED })).toHaveLength(250);
   expect(store.ended({ ...ANY, user: "tom" })).toHaveLength(250);
 });
 
-describe("an unusable file is moved aside, and jobs are saved in a new one", () => {
+describe("unusable database files", () => {
   test.each<[string, () => void]>([
-    ["not a database", () => writeFileSync(file(), "x".repeat(10_000))],
-    ["an earlier version", () => void new Database(file()).exec("PRAGMA user_version = 1").close()],
-    ["a later version", () => void new Database(file()).exec("PRAGMA user_version = 99").close()],
+    ["not a database", () => writeFileSync(getDatabasePath(), "x".repeat(10_000))],
+    ["from an earlier version", () => void new Database(getDatabasePath()).exec("PRAGMA user_version = 1").close()],
+    ["from a later version", () => void new Database(getDatabasePath()).exec("PRAGMA user_version = 99").close()],
     [
       "damaged pages",
       () => {
-        store.save(Array.from({ length: 200 }, (_, i) => ended(String(i))));
+        store.save(Array.from({ length: 200 }, (_, i) => createEndedJob(String(i))));
         store.close();
-        const bytes = readFileSync(file());
-        writeFileSync(file(), bytes.fill(0xa5, 4_096));
+        const bytes = readFileSync(getDatabasePath());
+        writeFileSync(getDatabasePath(), bytes.fill(0xa5, 4_096));
       },
     ],
-  ])("%s", (_, damage) => {
+  ])("quarantines a file that is %s and saves jobs to a new file", (_, damage) => {
     damage();
     store = open();
     expect(store.ended(ANY)).toEqual([]);
-    store.save([ended("7")]);
+    store.save([createEndedJob("7")]);
     expect(store.ended(ANY)).toHaveLength(1);
     const [moved = ""] = readdirSync(directory.path).filter((name) => name.includes(".damaged-"));
     expect(log.lines).toEqual([expect.stringContaining(`It was moved to ${join(directory.path, moved)}`)]);

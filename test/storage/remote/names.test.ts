@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { SELF_CLUSTER } from "../../../core/model/alerts/alert.js";
-import { hostOf, labelsOf, metricOf, selectorOf } from "../../../storage/remote/names.js";
+import { buildLabels, buildSelector, getColumnName, getHostName } from "../../../storage/remote/names.js";
 
 const NAMING = { prefix: "ganglia_", labels: { site: "north", zone: "z" } };
 
@@ -16,8 +16,8 @@ describe("labels", () => {
     ["🐧", "ganglia__", "🐧"],
     [" ", "ganglia__", " "],
   ];
-  test.each(cases)("%j", (metric, name, original) => {
-    const labels = labelsOf({ cluster: "khab", host: "n1", metric }, NAMING);
+  test.each(cases)("converts the metric name %j to labels", (metric, name, original) => {
+    const labels = buildLabels({ cluster: "khab", host: "n1", metric }, NAMING);
     expect(labels.map(([label]) => label)).toEqual([...labels.map(([label]) => label)].sort());
     expect(Object.fromEntries(labels)).toEqual({
       __name__: name,
@@ -30,34 +30,34 @@ describe("labels", () => {
   });
 });
 
-test("a metric's own labels become labels", () => {
+test("preserves a metric's own labels", () => {
   const metric = 'ipmi:temp{metric="x",name="CPU1 \\"Temp\\""}';
-  const labels = Object.fromEntries(labelsOf({ cluster: "c", host: "h", metric }, NAMING));
+  const labels = Object.fromEntries(buildLabels({ cluster: "c", host: "h", metric }, NAMING));
   const own = { metric: "x", name: 'CPU1 "Temp"' };
   expect(labels).toEqual({ __name__: "ganglia_ipmi:temp", cluster: "c", host: "h", site: "north", zone: "z", ...own });
-  expect(metricOf(labels, NAMING)).toBe(metric);
+  expect(getColumnName(labels, NAMING)).toBe(metric);
 });
 
 describe("selectors", () => {
   const key = { cluster: "khab", host: "n1", metric: "load_one" };
   const cases: [name: string, part: Partial<typeof key>, selector: string][] = [
-    ["plain", {}, '{__name__="g_load_one",cluster="khab",host="n1",metric=""}'],
+    ["a plain name", {}, '{__name__="g_load_one",cluster="khab",host="n1",metric=""}'],
     ["labels", { metric: 't{x="1"}' }, '{__name__="g_t",cluster="khab",host="n1",metric="",x="1"}'],
-    ["a changed name", { metric: "a/b" }, '{__name__="g_a_b",cluster="khab",host="n1",metric="a/b"}'],
+    ["a converted name", { metric: "a/b" }, '{__name__="g_a_b",cluster="khab",host="n1",metric="a/b"}'],
     ["a quote and a backslash", { host: 'a"}\\' }, '{__name__="g_load_one",cluster="khab",host="a\\"}\\\\",metric=""}'],
   ];
-  test.each(cases)("%s", (_, part, selector) => {
-    expect(selectorOf({ ...key, ...part }, { prefix: "g_", labels: {} })).toBe(selector);
+  test.each(cases)("builds the selector for %s", (_, part, selector) => {
+    expect(buildSelector({ ...key, ...part }, { prefix: "g_", labels: {} })).toBe(selector);
   });
 
-  test("labels from the configuration are included, with escaped line breaks", () => {
-    expect(selectorOf(key, { prefix: "g_", labels: { a: "1\n2" } })).toBe(
+  test("includes configured labels and escapes their line breaks", () => {
+    expect(buildSelector(key, { prefix: "g_", labels: { a: "1\n2" } })).toBe(
       '{__name__="g_load_one",a="1\\n2",cluster="khab",host="n1",metric=""}',
     );
   });
 });
 
-describe("selectors of many series", () => {
+describe("multi-series selectors", () => {
   const naming = { prefix: "g_", labels: { site: 'n"' } };
   const cases: [names: { host?: string; metric?: string }, selector: string][] = [
     [{ metric: "load_one" }, '{__name__="g_load_one",site="n\\"",cluster="k\\\\",metric=""}'],
@@ -65,18 +65,22 @@ describe("selectors of many series", () => {
     [{ metric: "a/b" }, '{__name__="g_a_b",site="n\\"",cluster="k\\\\",metric="a/b"}'],
     [{ host: 'h"' }, '{__name__=~"g_.*",site="n\\"",cluster="k\\\\",host="h\\""}'],
   ];
-  test.each(cases)("%j", (names, selector) => {
-    expect(selectorOf({ cluster: "k\\", ...names }, naming)).toBe(selector);
+  test.each(cases)("builds the selector for %j", (names, selector) => {
+    expect(buildSelector({ cluster: "k\\", ...names }, naming)).toBe(selector);
   });
 
-  test("Grate's own series are selected by the labels of their subject", () => {
+  test("selects Grate's own series by their subject's labels", () => {
     const host = '{"cluster":"c","host":"h"}';
-    const labels = Object.fromEntries(labelsOf({ cluster: SELF_CLUSTER, host, metric: "up" }, naming));
-    expect(hostOf(SELF_CLUSTER, labels, naming)).toBe(host);
-    expect(selectorOf({ cluster: SELF_CLUSTER, metric: "up" }, naming)).toBe('{__name__="g_up",site="n\\"",metric=""}');
+    const labels = Object.fromEntries(buildLabels({ cluster: SELF_CLUSTER, host, metric: "up" }, naming));
+    expect(getHostName(SELF_CLUSTER, labels, naming)).toBe(host);
+    expect(buildSelector({ cluster: SELF_CLUSTER, metric: "up" }, naming)).toBe(
+      '{__name__="g_up",site="n\\"",metric=""}',
+    );
   });
 
-  test.each(["load_one", "a/b", "é", "_"])("the name %j is restored from its labels", (metric) => {
-    expect(metricOf(Object.fromEntries(labelsOf({ cluster: "c", host: "h", metric }, naming)), naming)).toBe(metric);
+  test.each(["load_one", "a/b", "é", "_"])("reconstructs the name %j from its labels", (metric) => {
+    expect(getColumnName(Object.fromEntries(buildLabels({ cluster: "c", host: "h", metric }, naming)), naming)).toBe(
+      metric,
+    );
   });
 });

@@ -1,27 +1,27 @@
 import { describe, expect, test } from "vitest";
-import { parseQueryAnswer } from "../../../storage/remote/query-response.js";
+import { parseQueryResponse } from "../../../storage/remote/query-response.js";
 
-const answer = (...series: unknown[]) =>
+const createResponse = (...series: unknown[]) =>
   JSON.stringify({
     status: "success",
     data: { resultType: "matrix", result: series.map((values) => ({ metric: {}, values })) },
   });
 
-function pairs(text: string): unknown {
-  const series = parseQueryAnswer(text, () => "").get("");
+function parsePairs(text: string): unknown {
+  const series = parseQueryResponse(text, () => "").get("");
   return series === undefined ? undefined : [...series.timesMs].map((timeMs, i) => [timeMs, series.values[i]]);
 }
 
-describe("accepted", () => {
-  const cases: [name: string, text: string, found: unknown][] = [
-    ["no series", answer(), undefined],
-    ["a series without samples", answer([]), undefined],
-    ["a value", answer([[1.5, "0.25"]]), [[1_500, 0.25]]],
-    ["ms as fractions of seconds", answer([[1700000000.001, "1"]]), [[1_700_000_000_001, 1]]],
-    ["before 1970", answer([[-0.005, "1"]]), [[-5, 1]]],
+describe("valid responses", () => {
+  const cases: [name: string, text: string, expected: unknown][] = [
+    ["no series", createResponse(), undefined],
+    ["a series without samples", createResponse([]), undefined],
+    ["a value", createResponse([[1.5, "0.25"]]), [[1_500, 0.25]]],
+    ["milliseconds as fractions of seconds", createResponse([[1700000000.001, "1"]]), [[1_700_000_000_001, 1]]],
+    ["times before 1970", createResponse([[-0.005, "1"]]), [[-5, 1]]],
     [
       "exponents and signs",
-      answer([
+      createResponse([
         [1, "1e-07"],
         [2, "-1.5E+3"],
         [3, "+2"],
@@ -34,7 +34,7 @@ describe("accepted", () => {
     ],
     [
       "NaN and infinities",
-      answer([
+      createResponse([
         [1, "NaN"],
         [2, "+Inf"],
         [3, "-Inf"],
@@ -47,7 +47,7 @@ describe("accepted", () => {
     ],
     [
       "several series, in order of time",
-      answer(
+      createResponse(
         [
           [1, "1"],
           [3, "3"],
@@ -61,8 +61,8 @@ describe("accepted", () => {
       ],
     ],
     [
-      "several samples with the same time: the first is used",
-      answer(
+      "several samples with the same time, using the first",
+      createResponse(
         [
           [1, "1"],
           [1, "9"],
@@ -72,31 +72,31 @@ describe("accepted", () => {
       [[1_000, 1]],
     ],
   ];
-  test.each(cases)("%s", (_, text, found) => {
-    expect(pairs(text)).toEqual(found);
+  test.each(cases)("parses %s", (_, text, expected) => {
+    expect(parsePairs(text)).toEqual(expected);
   });
 });
 
-describe("rejected", () => {
-  const cases: [name: string, text: string, words: string][] = [
-    ["an empty answer", "", "not JSON"],
+describe("invalid responses", () => {
+  const cases: [name: string, text: string, expectedText: string][] = [
+    ["an empty response", "", "not JSON"],
     ["an HTML page", "<html>", "not JSON"],
-    ["a truncated answer", answer([[1, "1"]]).slice(0, -1), "not JSON"],
+    ["a truncated response", createResponse([[1, "1"]]).slice(0, -1), "not JSON"],
     ["null", "null", "status"],
     ["a list", "[]", "status"],
     ["an error", '{"status":"error","error":"x"}', '"error"'],
-    ["no data", '{"status":"success"}', "matrix"],
-    ["another type", '{"status":"success","data":{"resultType":"vector","result":[]}}', '"vector"'],
+    ["a response without data", '{"status":"success"}', "matrix"],
+    ["another result type", '{"status":"success","data":{"resultType":"vector","result":[]}}', '"vector"'],
     ["an object instead of a list", '{"status":"success","data":{"resultType":"matrix","result":{}}}', "matrix"],
     ["an invalid series", '{"status":"success","data":{"resultType":"matrix","result":[1]}}', "no list of values"],
-    ["an invalid sample", answer([1]), "expected [seconds"],
-    ["a time as text", answer([["1", "1"]]), "expected [seconds"],
-    ["a value as number", answer([[1, 1]]), "expected [seconds"],
-    ["a value that is a word", answer([[1, "many"]]), "expected [seconds"],
-    ["hexadecimal", answer([[1, "0x10"]]), "expected [seconds"],
-    ["an empty value", answer([[1, ""]]), "expected [seconds"],
+    ["an invalid sample", createResponse([1]), "expected [seconds"],
+    ["a time given as text", createResponse([["1", "1"]]), "expected [seconds"],
+    ["a value given as a number", createResponse([[1, 1]]), "expected [seconds"],
+    ["a value that is a word", createResponse([[1, "many"]]), "expected [seconds"],
+    ["a hexadecimal value", createResponse([[1, "0x10"]]), "expected [seconds"],
+    ["an empty value", createResponse([[1, ""]]), "expected [seconds"],
   ];
-  test.each(cases)("%s", (_, text, words) => {
-    expect(() => parseQueryAnswer(text, () => "")).toThrow(words);
+  test.each(cases)("rejects %s", (_, text, expectedText) => {
+    expect(() => parseQueryResponse(text, () => "")).toThrow(expectedText);
   });
 });

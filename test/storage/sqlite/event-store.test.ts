@@ -6,12 +6,12 @@ import { EVENTS_READ_MAX } from "../../../storage/event-store.js";
 import { closeDatabase } from "../../../storage/sqlite/database.js";
 import { SqliteEventStore } from "../../../storage/sqlite/event-store.js";
 import { openTestDatabase } from "../support/sqlite.js";
-import { temporaryDirectory } from "../support/temporary.js";
+import { createTemporaryDirectory } from "../support/temporary.js";
 
-const directory = temporaryDirectory();
+const directory = createTemporaryDirectory();
 afterAll(() => directory.remove());
 
-function event(sequence: number, message = `event ${sequence}`): AlertEvent {
+function createEvent(sequence: number, message = `event ${sequence}`): AlertEvent {
   return {
     sequence,
     timeMs: 1_700_000_000_000 + sequence,
@@ -24,7 +24,7 @@ function event(sequence: number, message = `event ${sequence}`): AlertEvent {
     details: { evidence: "cpu_temp = 85 Celsius", "'; --": "\u0000<b>🐧" },
   };
 }
-const events = (...sequences: number[]) => sequences.map((sequence) => event(sequence));
+const createEvents = (...sequences: number[]) => sequences.map((sequence) => createEvent(sequence));
 
 let fileNumber = 0;
 let file: string;
@@ -38,71 +38,71 @@ beforeEach(() => {
 });
 afterAll(() => closeDatabase(db));
 
-const sequences = async (query: { limit: number; beforeSequence?: number }) =>
+const readSequenceNumbers = async (query: { limit: number; beforeSequence?: number }) =>
   (await store.read(query)).map(({ sequence }) => sequence);
 
-test("an event is read as it was appended", async () => {
-  await store.append([event(1)]);
-  expect(await store.read({ limit: 9 })).toEqual([event(1)]);
+test("reads an event back exactly as it was appended", async () => {
+  await store.append([createEvent(1)]);
+  expect(await store.read({ limit: 9 })).toEqual([createEvent(1)]);
 });
 
 describe("reading", () => {
-  const cases: [name: string, query: { limit: number; beforeSequence?: number }, found: number[]][] = [
-    ["newest first", { limit: 9 }, [5, 4, 3, 2, 1]],
-    ["with a limit", { limit: 2 }, [5, 4]],
-    ["before a number", { limit: 2, beforeSequence: 4 }, [3, 2]],
-    ["before the first", { limit: 2, beforeSequence: 1 }, []],
+  const cases: [name: string, query: { limit: number; beforeSequence?: number }, expected: number[]][] = [
+    ["in newest-first order", { limit: 9 }, [5, 4, 3, 2, 1]],
+    ["up to a limit", { limit: 2 }, [5, 4]],
+    ["before a sequence number", { limit: 2, beforeSequence: 4 }, [3, 2]],
+    ["before the first one", { limit: 2, beforeSequence: 1 }, []],
     ["before a future number", { limit: 1, beforeSequence: 99 }, [5]],
-    ["a limit of 0", { limit: 0 }, []],
-    ["a negative limit", { limit: -1 }, []],
-    ["a limit with a fraction", { limit: 1.5 }, [5]],
-    ["NaN as the limit", { limit: Number.NaN }, []],
-    ["an infinite limit", { limit: Number.POSITIVE_INFINITY }, [5, 4, 3, 2, 1]],
+    ["for a limit of 0", { limit: 0 }, []],
+    ["for a negative limit", { limit: -1 }, []],
+    ["for a fractional limit", { limit: 1.5 }, [5]],
+    ["for a limit of NaN", { limit: Number.NaN }, []],
+    ["for an infinite limit", { limit: Number.POSITIVE_INFINITY }, [5, 4, 3, 2, 1]],
   ];
-  test.each(cases)("%s", async (_, query, found) => {
-    await store.append(events(1, 2, 3, 4, 5));
-    expect(await sequences(query)).toEqual(found);
+  test.each(cases)("returns the matching events %s", async (_, query, expected) => {
+    await store.append(createEvents(1, 2, 3, 4, 5));
+    expect(await readSequenceNumbers(query)).toEqual(expected);
   });
 
-  test("one read has a limit", async () => {
-    await store.append(events(...Array.from({ length: EVENTS_READ_MAX + 5 }, (_, i) => i)));
-    expect((await sequences({ limit: Number.POSITIVE_INFINITY })).length).toBe(EVENTS_READ_MAX);
+  test("limits the size of a single read", async () => {
+    await store.append(createEvents(...Array.from({ length: EVENTS_READ_MAX + 5 }, (_, i) => i)));
+    expect((await readSequenceNumbers({ limit: Number.POSITIVE_INFINITY })).length).toBe(EVENTS_READ_MAX);
   });
 });
 
 describe("appending", () => {
-  test("a repeated event is skipped", async () => {
-    await store.append(events(1, 2));
-    await store.append([event(2, "other"), event(3)]);
+  test("skips duplicate events", async () => {
+    await store.append(createEvents(1, 2));
+    await store.append([createEvent(2, "other"), createEvent(3)]);
     expect((await store.read({ limit: 9 })).map(({ message }) => message)).toEqual(["event 3", "event 2", "event 1"]);
   });
 
-  test("out of order", async () => {
-    await store.append(events(3, 1));
-    await store.append(events(2));
-    expect(await sequences({ limit: 9 })).toEqual([3, 2, 1]);
+  test("accepts events out of order", async () => {
+    await store.append(createEvents(3, 1));
+    await store.append(createEvents(2));
+    expect(await readSequenceNumbers({ limit: 9 })).toEqual([3, 2, 1]);
   });
 
-  test("no events", async () => {
+  test("accepts an empty list", async () => {
     await store.append([]);
-    expect(await sequences({ limit: 9 })).toEqual([]);
+    expect(await readSequenceNumbers({ limit: 9 })).toEqual([]);
   });
 
-  test.each([Number.NaN, 1.5, 2 ** 60])("sequence %s is rejected with all others", async (bad) => {
-    await expect(store.append([event(1), event(bad)])).rejects.toMatchObject({ code: "storage-bad-batch" });
-    expect(await sequences({ limit: 9 })).toEqual([]);
+  test.each([Number.NaN, 1.5, 2 ** 60])("rejects the whole batch if a sequence number is %s", async (bad) => {
+    await expect(store.append([createEvent(1), createEvent(bad)])).rejects.toMatchObject({ code: "storage-bad-batch" });
+    expect(await readSequenceNumbers({ limit: 9 })).toEqual([]);
   });
 
-  test("the oldest are deleted if there are too many", async () => {
+  test("deletes the oldest events if there are too many", async () => {
     store = new SqliteEventStore(db, file, 3);
-    await store.append(events(1, 2, 3, 4));
-    await store.append(events(5));
-    expect(await sequences({ limit: 9 })).toEqual([5, 4, 3]);
+    await store.append(createEvents(1, 2, 3, 4));
+    await store.append(createEvents(5));
+    expect(await readSequenceNumbers({ limit: 9 })).toEqual([5, 4, 3]);
   });
 });
 
-test("closed: every call rejects", async () => {
+test("rejects all calls after the store is closed", async () => {
   closeDatabase(db);
-  await expect(store.append([event(1)])).rejects.toMatchObject({ code: "storage-closed" });
+  await expect(store.append([createEvent(1)])).rejects.toMatchObject({ code: "storage-closed" });
   await expect(store.read({ limit: 1 })).rejects.toMatchObject({ code: "storage-closed" });
 });

@@ -1,18 +1,21 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type FileSystemProbe, mountOf, rejectNetworkFileSystem } from "../../../storage/sqlite/file-system.js";
-import { temporaryDirectory } from "../support/temporary.js";
+import { type FileSystemProbe, findMountType, rejectNetworkFileSystem } from "../../../storage/sqlite/file-system.js";
+import { createTemporaryDirectory } from "../support/temporary.js";
 
-const directory = temporaryDirectory();
+const directory = createTemporaryDirectory();
 afterAll(() => directory.remove());
 
 const FUSE = 0x65735546;
-const probe = (type: number, mounts = ""): FileSystemProbe => ({ typeOf: () => type, mountTable: () => mounts });
-const mounted = (type: string) =>
+const createProbe = (type: number, mounts = ""): FileSystemProbe => ({
+  getType: () => type,
+  readMountTable: () => mounts,
+});
+const createMountTable = (type: string) =>
   `25 1 8:1 / / rw - ext4 /dev/sda1 rw\n99 25 0:55 / ${directory.path} rw shared:9 - ${type} remote:/x rw`;
 
-describe("rejected", () => {
+describe("network file systems", () => {
   const cases: [name: string, type: number][] = [
     ["NFS", 0x6969],
     ["SMB", 0x517b],
@@ -29,27 +32,29 @@ describe("rejected", () => {
     ["OCFS2", 0x7461636f],
     ["GFS2", 0x01161970],
   ];
-  test.each(cases)("%s (%d)", (name, type) => {
-    expect(() => rejectNetworkFileSystem(directory.path, probe(type))).toThrow(
+  test.each(cases)("rejects %s (%d)", (name, type) => {
+    expect(() => rejectNetworkFileSystem(directory.path, createProbe(type))).toThrow(
       new RegExp(`^${directory.path} is on a network file system \\(${name}\\), .*--state DIR$`),
     );
   });
 
   test.each(["fuse.sshfs", "fuse.glusterfs", "fuse.ceph-fuse", "fuse.s3fs", "fuse.rclone", "fuse.juicefs"])(
-    "%s",
+    "rejects %s",
     (type) => {
-      expect(() => rejectNetworkFileSystem(directory.path, probe(FUSE, mounted(type)))).toThrow(`(${type})`);
+      expect(() => rejectNetworkFileSystem(directory.path, createProbe(FUSE, createMountTable(type)))).toThrow(
+        `(${type})`,
+      );
     },
   );
 
-  test("the error has a code for callers", () => {
-    expect(() => rejectNetworkFileSystem("/", probe(0x6969))).toThrow(
+  test("sets an error code that callers can check", () => {
+    expect(() => rejectNetworkFileSystem("/", createProbe(0x6969))).toThrow(
       expect.objectContaining({ code: "storage-network-file-system" }),
     );
   });
 });
 
-describe("allowed", () => {
+describe("local file systems", () => {
   const cases: [name: string, type: number][] = [
     ["ext4", 0xef53],
     ["xfs", 0x58465342],
@@ -59,34 +64,37 @@ describe("allowed", () => {
     ["zfs", 0x2fc12fc1],
     ["another system's number", 0x1a],
   ];
-  test.each(cases)("%s", (_, type) => expect(rejectNetworkFileSystem(directory.path, probe(type))).toBeUndefined());
+  test.each(cases)("allows %s", (_, type) =>
+    expect(rejectNetworkFileSystem(directory.path, createProbe(type))).toBeUndefined(),
+  );
 
-  test.each(["fuseblk", "fuse.ntfs-3g", "fuse.lxcfs", "fuse.mergerfs", "fuse"])("%s", (type) => {
-    expect(rejectNetworkFileSystem(directory.path, probe(FUSE, mounted(type)))).toBeUndefined();
+  test.each(["fuseblk", "fuse.ntfs-3g", "fuse.lxcfs", "fuse.mergerfs", "fuse"])("allows %s", (type) => {
+    expect(rejectNetworkFileSystem(directory.path, createProbe(FUSE, createMountTable(type)))).toBeUndefined();
   });
 
-  test("FUSE without a mount table", () => {
-    expect(rejectNetworkFileSystem(directory.path, probe(FUSE))).toBeUndefined();
+  test("allows FUSE if there is no mount table", () => {
+    expect(rejectNetworkFileSystem(directory.path, createProbe(FUSE))).toBeUndefined();
   });
 
-  test("the file system of this machine", () => {
+  test("allows this machine's file system", () => {
     expect(rejectNetworkFileSystem(directory.path)).toBeUndefined();
   });
 });
 
-describe("the directory that is checked", () => {
-  const asked = (path: string): string => {
+describe("choosing the directory to check", () => {
+  const getProbedPath = (path: string): string => {
     const paths: string[] = [];
-    rejectNetworkFileSystem(path, { typeOf: (each) => paths.push(each), mountTable: () => "" });
+    rejectNetworkFileSystem(path, { getType: (probed) => paths.push(probed), readMountTable: () => "" });
     return paths.join();
   };
 
-  test("the directory itself", () => expect(asked(directory.path)).toBe(directory.path));
-  test("the nearest existing parent", () => expect(asked(join(directory.path, "a/b/c"))).toBe(directory.path));
-  test("the target of a link", () => {
+  test("checks the directory itself if it exists", () => expect(getProbedPath(directory.path)).toBe(directory.path));
+  test("checks the nearest existing parent if the directory does not exist", () =>
+    expect(getProbedPath(join(directory.path, "a/b/c"))).toBe(directory.path));
+  test("checks the target of a symlink", () => {
     mkdirSync(join(directory.path, "real"));
     symlinkSync("real", join(directory.path, "link"));
-    expect(asked(join(directory.path, "link/a"))).toBe(join(directory.path, "real"));
+    expect(getProbedPath(join(directory.path, "link/a"))).toBe(join(directory.path, "real"));
   });
 });
 
@@ -109,6 +117,8 @@ describe("mount table", () => {
     ["/srv/a b/c", "fuse.sshfs"],
     ["/over/x", "fuse.glusterfs"],
   ];
-  test.each(cases)("%s is on %s", (path, type) => expect(mountOf(path, table)).toBe(type));
-  test("an empty table", () => expect(mountOf("/", "")).toBeUndefined());
+  test.each(cases)("resolves the path %s to file system %s", (path, type) =>
+    expect(findMountType(path, table)).toBe(type),
+  );
+  test("finds no file system in an empty mount table", () => expect(findMountType("/", "")).toBeUndefined());
 });

@@ -1,21 +1,28 @@
-/** Runs a process that appends numbered batches and prints the number of each acknowledged one, and kills it. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { expect } from "vitest";
 
-export interface KillOrder {
-  /** The program; it receives the first number in the environment variable FIRST. */
+export interface KillOptions {
+  /** The program to run. It receives the first batch number in the environment variable FIRST. */
   readonly child: string;
   readonly first: number;
-  /** Number of acknowledgements before the kill. */
+  /** Number of acknowledgements to wait for before killing the process. */
   readonly acknowledgements: number;
-  /** Additional delay. */
+  /** Additional delay before the process is killed. */
   readonly delayMs: number;
 }
 
-/** @returns the number of acknowledged batches, including earlier ones */
-export async function appendAndKill({ child: program, first, acknowledgements, delayMs }: KillOrder): Promise<number> {
+/**
+ * Runs a process that appends numbered batches and prints each acknowledged batch number, then kills the process.
+ * Returns the total number of acknowledged batches, including those from earlier runs.
+ */
+export async function appendAndKill({
+  child: program,
+  first,
+  acknowledgements,
+  delayMs,
+}: KillOptions): Promise<number> {
   const child = spawn(process.execPath, [program], {
     env: { ...process.env, FIRST: String(first) },
     stdio: ["ignore", "pipe", "inherit"],

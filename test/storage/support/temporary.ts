@@ -1,4 +1,3 @@
-/** Creates temporary directories for tests. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +7,8 @@ export interface TemporaryDirectory {
   remove(): void;
 }
 
-export function temporaryDirectory(): TemporaryDirectory {
+/** Creates a temporary directory, and returns its path with a function that removes it. */
+export function createTemporaryDirectory(): TemporaryDirectory {
   const path = mkdtempSync(join(tmpdir(), "grate-storage-"));
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
 }

@@ -1,17 +1,22 @@
-/** Mounts a small file system, which tests can fill or make read-only. Needs root. */
 import { spawnSync } from "node:child_process";
-import { temporaryDirectory } from "./temporary.js";
+import { createTemporaryDirectory } from "./temporary.js";
 
 export interface Tmpfs {
   readonly path: string;
-  /** @throws Error if the kernel does not permit it */
+  /**
+   * Remounts the file system as read-only or read-write.
+   * @throws Error if the kernel does not permit it
+   */
   remount(option: "ro" | "rw"): void;
   remove(): void;
 }
 
-/** @returns undefined if mounting is not permitted */
+/**
+ * Mounts a small file system that tests can fill up or make read-only. Requires root, and returns undefined if mounting
+ * is not permitted.
+ */
 export function mountTmpfs(sizeBytes: number): Tmpfs | undefined {
-  const directory = temporaryDirectory();
+  const directory = createTemporaryDirectory();
   const { path } = directory;
   if (!run("mount", "-t", "tmpfs", "-o", `size=${sizeBytes}`, "tmpfs", path)) {
     directory.remove();

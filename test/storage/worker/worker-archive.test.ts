@@ -1,4 +1,4 @@
-/** The store in its worker thread, which runs the current sources, compiled for the test. */
+/** Tests the store in its worker thread. The worker runs the current sources, which are compiled for the test. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -8,13 +8,13 @@ import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import { openStorage, type Storage } from "../../../storage/open.js";
 import { WorkerClient } from "../../../storage/worker/worker-client.js";
-import { archiveContract } from "../../contract/archive-contract.js";
-import { until } from "../../support/loopback.js";
+import { describeArchive } from "../../contract/archive-contract.js";
+import { waitUntil } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { compile } from "../support/compiled.js";
-import { madeWorker } from "../support/fake-worker.js";
+import { createFakeWorker } from "../support/fake-worker.js";
 import { DEFAULT_CONFIG } from "../support/sqlite.js";
-import { temporaryDirectory } from "../support/temporary.js";
+import { createTemporaryDirectory } from "../support/temporary.js";
 
 const compiled = await compile("storage/worker/worker.ts");
 const workerUrl = compiled.url("storage/worker/worker.ts");
@@ -23,23 +23,26 @@ afterAll(() => compiled.remove());
 const open = (stateDir: string, logger = silentLogger) =>
   openStorage({ stateDir, config: DEFAULT_CONFIG, logger, clock: systemClock, workerUrl });
 
-/** Covers every call, with numbers and texts. SQLite passes the whole contract without a thread. */
-const CARRIED = [
+/**
+ * The contract tests to run. They cover every call with both numbers and text. The full contract is tested against
+ * SQLite without a worker thread.
+ */
+const CONTRACT_SUBSET = [
   "has exactly the declared capabilities",
   "appended samples can be read",
-  "many appends, alongside numbers",
-  "aggregated by steps, a series ends earlier if the query asks for it",
-  "many concurrent appends and queries",
-  "extends from the first to the last sample of all series",
+  "stores text and numbers across many appends",
+  "ends an aggregated series early on request",
+  "handles many concurrent appends and queries",
+  "spans from the earliest to the latest sample across all series",
   "everything survives a restart",
-  "concurrent appends and reads all complete, in order",
-  "can be closed twice; then every call rejects",
+  "concurrent appends and reads all complete in order",
+  "can be closed twice, and rejects every call afterwards",
 ];
 
-archiveContract(
+describeArchive(
   "sqlite in its worker",
   async () => {
-    const directory = temporaryDirectory();
+    const directory = createTemporaryDirectory();
     const opened: Storage[] = [];
     const openOne = async () => {
       const storage = await open(directory.path);
@@ -56,20 +59,20 @@ archiveContract(
     };
   },
   [],
-  CARRIED,
+  CONTRACT_SUBSET,
 );
 
-const directory = temporaryDirectory();
+const directory = createTemporaryDirectory();
 afterAll(() => directory.remove());
 
 const KEY = { cluster: "khab", host: "node1", metric: "load_one" };
 const READ = { key: KEY, fromMs: 0, toMs: 9e12 };
-function batch(...timesMs: number[]): SeriesBatch {
+function createBatch(...timesMs: number[]): SeriesBatch {
   const times = Float64Array.from(timesMs);
   return { key: KEY, type: "float", units: "", series: { kind: "number", timesMs: times, values: times.slice() } };
 }
 
-test("appends of different lengths keep their own samples", async () => {
+test("does not mix up samples between appends of different lengths", async () => {
   const storage = await open(join(directory.path, "parts"));
   const lengths = [900, 3, 20_000, 1, 4_000, 0, 20_001, 7];
   let fromMs = 0;
@@ -78,7 +81,7 @@ test("appends of different lengths keep their own samples", async () => {
     const times = Array.from({ length }, (_, i) => fromMs + 1_000 * (i + 1));
     fromMs = times.at(-1) ?? fromMs;
     all.push(...times);
-    await storage.archive.append([batch(...times), { ...batch(...times), key: { ...KEY, host: "node2" } }]);
+    await storage.archive.append([createBatch(...times), { ...createBatch(...times), key: { ...KEY, host: "node2" } }]);
   }
   for (const host of ["node1", "node2"]) {
     const series = await storage.archive.read({ ...READ, key: { ...KEY, host } });
@@ -100,7 +103,7 @@ describe("openStorage", () => {
     await storage.close();
   });
 
-  test("samples and events share the store; closing it closes both", async () => {
+  test("stores samples and events in the same store and closes both together", async () => {
     const { archive, events, close } = await open(join(directory.path, "both"));
     const event: AlertEvent = {
       sequence: 7,
@@ -113,7 +116,7 @@ describe("openStorage", () => {
       message: "m",
       details: { a: "b" },
     };
-    await Promise.all([archive.append([batch(1, 2)]), events.append([event])]);
+    await Promise.all([archive.append([createBatch(1, 2)]), events.append([event])]);
     expect(await events.read({ limit: 9 })).toEqual([event]);
     expect(await events.read({ limit: 9, beforeSequence: 7 })).toEqual([]);
     await close();
@@ -121,34 +124,34 @@ describe("openStorage", () => {
     await expect(archive.read(READ)).rejects.toMatchObject({ code: "storage-closed" });
   });
 
-  test("a file that is not a database: the error says what to do, in one line", async () => {
+  test("rejects a file that is not a database with an actionable one-line error", async () => {
     const stateDir = join(directory.path, "bad");
     await (await open(stateDir)).close();
     writeFileSync(join(stateDir, "history.db"), "sources: []\n".repeat(50));
     await expect(open(stateDir)).rejects.toMatchObject({
       name: "StorageError",
       code: "storage-corrupt",
-      message: expect.stringMatching(/^\S+history\.db is not a valid SQLite database of Grate: .* Move it aside .*$/),
+      message: expect.stringMatching(/^\S+history\.db is not a valid Grate SQLite database: .* Move it aside .*$/),
     });
   });
 
-  test("messages of the store are logged", async () => {
+  test("logs the store's messages", async () => {
     const lines: string[] = [];
     const logger = createLogger("test", "info", { write: (line: string) => void lines.push(line) });
     const stateDir = join(directory.path, "unclean");
     const storage = await open(stateDir);
-    // Another program opens the file before the first one has closed it.
+    // A second instance opens the file before the first instance has closed it.
     const second = await open(stateDir, logger);
     await second.close();
     await storage.close();
     expect(lines.map((line) => (JSON.parse(line) as { msg: string }).msg)).toEqual([
-      `${join(stateDir, "history.db")} was not closed last time; checked, no damage found`,
+      `${join(stateDir, "history.db")} was not closed cleanly; the integrity check found no damage`,
     ]);
   });
 
-  test("errors keep their code", async () => {
+  test("preserves error codes across threads", async () => {
     const storage = await open(join(directory.path, "faults"));
-    await expect(storage.archive.append([batch(2, 1)])).rejects.toMatchObject({ code: "storage-bad-batch" });
+    await expect(storage.archive.append([createBatch(2, 1)])).rejects.toMatchObject({ code: "storage-bad-batch" });
     await expect(storage.events.append([{ sequence: 0.5 } as AlertEvent])).rejects.toMatchObject({
       name: "StorageError",
       code: "storage-bad-batch",
@@ -157,7 +160,7 @@ describe("openStorage", () => {
   });
 });
 
-describe("the client of a worker", () => {
+describe("worker client", () => {
   let clock: VirtualClock;
   let client: WorkerClient;
   let lines: { msg: string; level: string }[];
@@ -168,9 +171,12 @@ describe("the client of a worker", () => {
   });
   afterEach(() => client.close());
 
-  /** @param script see madeWorker */
-  function clientOf(script: string, limits: { requestsMax?: number; bytesMax?: number } = {}): WorkerClient {
-    const url = madeWorker(directory.path, `worker${++number}`, script);
+  /**
+   * Creates a client for a fake worker.
+   * @param script see createFakeWorker
+   */
+  function createClient(script: string, limits: { requestsMax?: number; bytesMax?: number } = {}): WorkerClient {
+    const url = createFakeWorker(directory.path, `worker${++number}`, script);
     const data = { role: "grate-store", store: "sqlite", stateDir: directory.path, config: DEFAULT_CONFIG } as const;
     const logger = createLogger("test", "info", { write: (line: string) => void lines.push(JSON.parse(line)) });
     client = new WorkerClient({ url, data, clock, logger, ...limits });
@@ -178,10 +184,10 @@ describe("the client of a worker", () => {
   }
   const coverage = () => client.request({ op: "coverage" });
   const read = () => client.request({ op: "read", args: [READ] });
-  const errors = () => lines.filter(({ level }) => level === "error").map(({ msg }) => msg);
+  const getLoggedErrors = () => lines.filter(({ level }) => level === "error").map(({ msg }) => msg);
 
-  /** Answers coverage, dies on a read, and otherwise only closes. */
-  const FRAIL = `
+  /** A worker script that handles coverage and close requests, and crashes on a read request. */
+  const CRASHING_WORKER = `
     post(opened);
     on((id, { op }) => {
       if (op === "coverage") post({ kind: "done", id, value: "here" });
@@ -190,36 +196,36 @@ describe("the client of a worker", () => {
     });
   `;
 
-  test("if the worker dies, all waiting requests are rejected with the reason", async () => {
-    await clientOf(FRAIL).start();
+  test("rejects all pending requests with the cause when the worker dies", async () => {
+    await createClient(CRASHING_WORKER).start();
     const waiting = [client.request({ op: "append", part: "events", args: [[]] }), read(), coverage()];
     for (const result of await Promise.allSettled(waiting)) {
       expect(result).toMatchObject({ status: "rejected", reason: { code: "storage-crashed" } });
     }
     await expect(waiting[0]).rejects.toThrow(
-      "the storage worker died: out of luck; what was being appended may or may not",
+      "the storage worker died: out of luck; an append in progress may or may not",
     );
-    expect(errors()).toEqual([expect.stringContaining("out of luck")]);
+    expect(getLoggedErrors()).toEqual([expect.stringContaining("out of luck")]);
   });
 
-  test("the next call starts a new worker, but only after the back-off", async () => {
-    await clientOf(FRAIL).start();
+  test("starts a new worker on the next call once the backoff has elapsed", async () => {
+    await createClient(CRASHING_WORKER).start();
     await expect(read()).rejects.toMatchObject({ code: "storage-crashed" });
     await expect(coverage()).rejects.toThrow(
-      "out of luck; what was being appended may or may not be written, appending it again is safe; the storage is opened again in 1s",
+      "out of luck; an append in progress may or may not have been written, and is safe to retry; the storage will be reopened in 1s",
     );
     await clock.advance(999);
-    await expect(coverage()).rejects.toThrow("opened again in 1ms");
+    await expect(coverage()).rejects.toThrow("will be reopened in 1ms");
     await clock.advance(1);
     expect(await coverage()).toBe("here");
   });
 
-  test("the back-off doubles up to a minute, and an answer resets it", async () => {
-    await clientOf(FRAIL).start();
+  test("doubles the backoff up to one minute and resets it after a response", async () => {
+    await createClient(CRASHING_WORKER).start();
     for (const waitMs of [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]) {
       await expect(read()).rejects.toThrow("out of luck");
       await clock.advance(waitMs - 1);
-      await expect(read()).rejects.toThrow("opened again in 1ms");
+      await expect(read()).rejects.toThrow("will be reopened in 1ms");
       await clock.advance(1);
     }
     expect(await coverage()).toBe("here");
@@ -228,14 +234,14 @@ describe("the client of a worker", () => {
     expect(await coverage()).toBe("here");
   });
 
-  test("a worker that exits by itself is treated as dead", async () => {
-    await clientOf("post(opened); on(() => process.exit(3));").start();
-    await expect(coverage()).rejects.toThrow("the storage worker died: it ended with code 3");
+  test("treats a worker that exits unexpectedly as dead", async () => {
+    await createClient("post(opened); on(() => process.exit(3));").start();
+    await expect(coverage()).rejects.toThrow("the storage worker died: it exited with code 3");
   });
 
-  test("a store that cannot be opened reports the reason once", async () => {
+  test("reports the reason only once when the store cannot be opened", async () => {
     await expect(
-      clientOf(
+      createClient(
         `post({ kind: "not-opened", error: { code: "storage-newer", message: "too new" } }); parentPort.close();`,
       ).start(),
     ).rejects.toMatchObject({ name: "StorageError", code: "storage-newer", message: "too new" });
@@ -243,8 +249,8 @@ describe("the client of a worker", () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test("a missing worker file", async () => {
-    clientOf("");
+  test("reports a missing worker file", async () => {
+    createClient("");
     client = new WorkerClient({
       url: new URL("file:///nowhere/worker.js"),
       data: { role: "grate-store", store: "sqlite", stateDir: "/", config: DEFAULT_CONFIG },
@@ -257,8 +263,8 @@ describe("the client of a worker", () => {
     });
   });
 
-  test("too many requests: the next one is rejected, earlier ones are answered", async () => {
-    await clientOf(FRAIL, { requestsMax: 3 }).start();
+  test("rejects new requests when too many are pending, but completes the earlier ones", async () => {
+    await createClient(CRASHING_WORKER, { requestsMax: 3 }).start();
     const waiting = [coverage(), coverage(), coverage()];
     await expect(coverage()).rejects.toMatchObject({
       code: "storage-busy",
@@ -268,8 +274,8 @@ describe("the client of a worker", () => {
     expect(await coverage()).toBe("here");
   });
 
-  test("too many bytes", async () => {
-    await clientOf(FRAIL, { bytesMax: 1_000 }).start();
+  test("rejects a request that exceeds the byte limit", async () => {
+    await createClient(CRASHING_WORKER, { bytesMax: 1_000 }).start();
     const waiting = client.request({ op: "coverage" }, [], 600);
     await expect(client.request({ op: "coverage" }, [], 401)).rejects.toMatchObject({ code: "storage-busy" });
     await expect(client.request({ op: "coverage" }, [], 1_001)).rejects.toMatchObject({ code: "storage-too-much" });
@@ -277,15 +283,15 @@ describe("the client of a worker", () => {
     expect(await client.request({ op: "coverage" }, [], 1_000)).toBe("here");
   });
 
-  test("a request that cannot be sent is rejected without affecting others", async () => {
-    await clientOf(FRAIL, { requestsMax: 1 }).start();
+  test("rejects an unsendable request without affecting other requests", async () => {
+    await createClient(CRASHING_WORKER, { requestsMax: 1 }).start();
     const details = { no: (() => {}) as unknown as string };
     await expect(client.request({ op: "append", part: "events", args: [[{ details }]] })).rejects.toThrow("clone");
     expect(await coverage()).toBe("here");
   });
 
-  test("close waits for earlier requests", async () => {
-    await clientOf(FRAIL).start();
+  test("waits for pending requests when closing", async () => {
+    await createClient(CRASHING_WORKER).start();
     const waiting = coverage();
     await Promise.all([client.close(), client.close()]);
     expect(await waiting).toBe("here");
@@ -294,24 +300,24 @@ describe("the client of a worker", () => {
     expect(lines).toEqual([]);
   });
 
-  test("a store that does not answer is reported, and its requests time out", async () => {
-    await clientOf(`post(opened); on((id, { op }) => op === "close" && parentPort.close());`).start();
+  test("reports an unresponsive store and times out its requests", async () => {
+    await createClient(`post(opened); on((id, { op }) => op === "close" && parentPort.close());`).start();
     await clock.advance(3_600_000);
-    const late = expect(coverage()).rejects.toMatchObject({
+    const timedOut = expect(coverage()).rejects.toMatchObject({
       code: "storage-busy",
-      message: "cannot coverage: no answer within 2m",
+      message: "cannot coverage: no response within 2m",
     });
     expect(client.health.message).toBe("");
     await clock.advance(12_345);
-    expect(client.health.message).toBe("no answer for 12s");
+    expect(client.health.message).toBe("no response for 12s");
     await clock.advance(120_000);
-    await late;
-    expect(client.health.message).toBe("no answer for 2m 12s");
+    await timedOut;
+    expect(client.health.message).toBe("no response for 2m 12s");
   });
 
-  test("a store that does not open in time delays nothing, is reported, and is used once it is open", async () => {
+  test("reports a slow-opening store without blocking, and uses the store once it opens", async () => {
     const channel = new BroadcastChannel("disk");
-    const starting = clientOf(`
+    const starting = createClient(`
       const disk = new BroadcastChannel("disk");
       disk.onmessage = () => post(opened);
       on((id, { op }) => {
@@ -325,36 +331,36 @@ describe("the client of a worker", () => {
     });
     await clock.advance(30_000);
     await starting;
-    expect(client.health.message).toContain("has not opened within 30s");
-    expect(errors()).toEqual([client.health.message]);
+    expect(client.health.message).toContain("did not open within 30s");
+    expect(getLoggedErrors()).toEqual([client.health.message]);
     await expect(coverage()).rejects.toMatchObject({ code: "storage-busy" });
     channel.postMessage("answers");
-    await until(() => client.health.message === "");
+    await waitUntil(() => client.health.message === "");
     expect(await coverage()).toBe("here");
     channel.close();
   });
 
-  test("a store that has answered all requests is healthy, however long ago that was", async () => {
-    await clientOf(FRAIL).start();
+  test("considers an idle store healthy no matter how long ago it last responded", async () => {
+    await createClient(CRASHING_WORKER).start();
     await coverage();
     await clock.advance(3_600_000);
     expect(client.health.message).toBe("");
   });
 
-  test("a worker that does not close is terminated", async () => {
-    await clientOf("post(opened); on(() => {});").start();
+  test("terminates a worker that fails to close", async () => {
+    await createClient("post(opened); on(() => {});").start();
     const waiting = expect(coverage()).rejects.toMatchObject({ code: "storage-crashed" });
     const closed = client.close();
     await clock.advance(4_000);
     await closed;
     await waiting;
     expect(lines.map(({ msg }) => msg)).toEqual([
-      "cannot close the storage, ending its thread: it did not close within 4s",
+      "cannot close the storage, killing its thread: it did not close within 4s",
     ]);
   });
 
-  test("closing a store whose worker has died", async () => {
-    await clientOf(FRAIL).start();
+  test("can close a store whose worker has died", async () => {
+    await createClient(CRASHING_WORKER).start();
     await expect(read()).rejects.toThrow("out of luck");
     await client.close();
     await expect(coverage()).rejects.toMatchObject({ code: "storage-closed" });

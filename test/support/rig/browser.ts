@@ -1,21 +1,28 @@
-/** Debian's Chromium, started inside a namespace or a machine of its own, driven by playwright-core. */
+/** Debian's Chromium, started inside a namespace or an isolated machine and driven by playwright-core. */
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { CHROMIUM_FLAGS } from "../../setup/peers.mjs";
 
-/** Makes its pages wait as long as `expect.poll` does in CI: Playwright's 30 s are too short on a busy machine. */
-export function patient(browser: Browser): Browser {
+/**
+ * Gives the browser's pages the same timeout as `expect.poll` in CI, because Playwright's default of 30 s is too short
+ * on a busy machine.
+ */
+export function withLongTimeout(browser: Browser): Browser {
   return browser.on("context", (context) => context.setDefaultTimeout(120_000));
 }
 
+/** Launches Chromium inside a network namespace. */
 export const launchBrowser = (namespace: string, folder: string) =>
-  launchBrowserBy(`ip netns exec ${namespace}`, folder);
+  launchBrowserVia(`ip netns exec ${namespace}`, folder);
 
-/** @param enter the beginning of a command that is to run there */
-export async function launchBrowserBy(enter: string, folder: string): Promise<Browser> {
+/**
+ * Launches Chromium through a wrapper script that is written to `folder`.
+ * @param commandPrefix runs a command in the target environment
+ */
+export async function launchBrowserVia(commandPrefix: string, folder: string): Promise<Browser> {
   const wrapper = join(folder, "chromium-in-namespace");
-  writeFileSync(wrapper, `#!/bin/sh\nexec ${enter} chromium-headless-shell "$@"\n`);
+  writeFileSync(wrapper, `#!/bin/sh\nexec ${commandPrefix} chromium-headless-shell "$@"\n`);
   chmodSync(wrapper, 0o755);
-  return patient(await chromium.launch({ executablePath: wrapper, args: CHROMIUM_FLAGS }));
+  return withLongTimeout(await chromium.launch({ executablePath: wrapper, args: CHROMIUM_FLAGS }));
 }

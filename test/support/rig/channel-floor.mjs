@@ -1,4 +1,7 @@
-/** The least that Node can do with datagrams: it counts them. This is the baseline for the cost of our listener. */
+/**
+ * A baseline for measuring our listener's overhead. It only counts datagrams, so it shows the minimum cost of receiving
+ * them in Node.js.
+ */
 import { createSocket } from "node:dgram";
 
 let packets = 0;

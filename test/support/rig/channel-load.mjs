@@ -1,7 +1,7 @@
 /**
- * Sends packets for many hosts, each with its own address, to a UDP port on loopback, at the rates requested on stdin:
- * "metadata 5000" sends the metadata of all metrics once, "values 20000 10" sends values for ten seconds. Prints "done COUNT"
- * after each request. Runs inside a namespace.
+ * Sends packets from many simulated hosts, each with its own address, to a loopback UDP port. Commands on stdin set the
+ * rate: "metadata 5000" sends the metadata of all metrics once, and "values 20000 10" sends values for ten seconds.
+ * Prints "done COUNT" after each command. Runs inside a namespace.
  */
 import { createSocket } from "node:dgram";
 import { createInterface } from "node:readline";
@@ -9,10 +9,10 @@ import { createInterface } from "node:readline";
 const [portText, hostsText] = process.argv.slice(2);
 const PORT = Number(portText);
 const HOSTS = Number(hostsText);
-/** Packets are sent in bursts at this interval, as in a real cluster. */
+/** The interval between bursts. Packets are sent in bursts, as in a real cluster. */
 const BURST_MS = 5;
 
-/** What a gmond sends, by name: packet id, format and type of 22 metrics. */
+/** The 22 metrics that a gmond sends, with their packet id, format and type. */
 const METRICS = [
   ..."cpu_user cpu_system cpu_idle cpu_nice cpu_wio cpu_steal"
     .split(" ")
@@ -26,14 +26,15 @@ const METRICS = [
   ["gpu0_temp", 133, "%s", "uint32", "C"],
 ];
 
-const u32 = (value) => {
+const encodeUint32 = (value) => {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32BE(value);
   return bytes;
 };
-const text = (value) =>
-  Buffer.concat([u32(value.length), Buffer.from(value), Buffer.alloc((4 - (value.length % 4)) % 4)]);
-const head = (id, host, name) => Buffer.concat([u32(id), text(host), text(name), u32(0)]);
+const encodeString = (value) =>
+  Buffer.concat([encodeUint32(value.length), Buffer.from(value), Buffer.alloc((4 - (value.length % 4)) % 4)]);
+const encodeHeader = (id, host, name) =>
+  Buffer.concat([encodeUint32(id), encodeString(host), encodeString(name), encodeUint32(0)]);
 
 const hosts = [];
 for (let i = 0; i < HOSTS; i++) {
@@ -45,25 +46,25 @@ for (let i = 0; i < HOSTS; i++) {
     socket,
     metadata: METRICS.map(([metric, , , type, units]) =>
       Buffer.concat([
-        head(128, name, metric),
-        ...[type, metric, units].map(text),
-        ...[3, 90, 0, 2].map(u32),
-        ...["TITLE", metric, "GROUP", "bench"].map(text),
+        encodeHeader(128, name, metric),
+        ...[type, metric, units].map(encodeString),
+        ...[3, 90, 0, 2].map(encodeUint32),
+        ...["TITLE", metric, "GROUP", "bench"].map(encodeString),
       ]),
     ),
     values: METRICS.map(([metric, id, format]) =>
       Buffer.concat([
-        head(id, name, metric),
-        text(format),
-        id === 133 ? text("0040") : Buffer.alloc(id === 135 ? 8 : 4),
+        encodeHeader(id, name, metric),
+        encodeString(format),
+        id === 133 ? encodeString("0040") : Buffer.alloc(id === 135 ? 8 : 4),
       ]),
     ),
   });
 }
 
 let round = 0;
-/** Changes only the value in the packet. */
-function renew(packet, metric) {
+/** Updates the packet's value in place. */
+function updateValue(packet, metric) {
   const value = (round * 7 + metric * 13) % 1000;
   const id = METRICS[metric][1];
   if (id === 134) packet.writeFloatBE(value / 10, packet.length - 4);
@@ -73,8 +74,8 @@ function renew(packet, metric) {
 }
 
 /**
- * The order of packets: a gmond sends a whole collection group at once, and hosts and groups follow in no order. Each group is
- * a range of metrics, without its end.
+ * Collection groups, which determine the packet order: a gmond sends a whole group at once, and hosts and groups follow
+ * in random order. Each group is a half-open range of metrics.
  */
 const GROUPS = [
   [0, 6],
@@ -84,10 +85,10 @@ const GROUPS = [
   [17, 19],
   [19, 22],
 ];
-const turn = { host: 0, metric: 0, last: 0 };
-/** State of mulberry32, which gives the same order in each run. */
+const cursor = { host: 0, metric: 0, last: 0 };
+/** State of the mulberry32 generator, which produces the same order on every run. */
 let state = 1;
-function below(limit) {
+function randomBelow(limit) {
   state = (state + 0x6d2b79f5) >>> 0;
   let mixed = Math.imul(state ^ (state >>> 15), state | 1);
   mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
@@ -95,22 +96,22 @@ function below(limit) {
 }
 
 function sendValue() {
-  if (turn.metric === turn.last) {
-    turn.host = below(HOSTS);
-    [turn.metric, turn.last] = GROUPS[below(GROUPS.length)];
+  if (cursor.metric === cursor.last) {
+    cursor.host = randomBelow(HOSTS);
+    [cursor.metric, cursor.last] = GROUPS[randomBelow(GROUPS.length)];
     round++;
   }
-  const { socket, values } = hosts[turn.host];
-  const packet = values[turn.metric];
-  renew(packet, turn.metric);
-  turn.metric++;
+  const { socket, values } = hosts[cursor.host];
+  const packet = values[cursor.metric];
+  updateValue(packet, cursor.metric);
+  cursor.metric++;
   socket.send(packet);
 }
 
-let described = 0;
+let metadataSent = 0;
 function sendMetadata() {
-  const { socket, metadata } = hosts[Math.floor(described / METRICS.length) % HOSTS];
-  socket.send(metadata[described++ % METRICS.length]);
+  const { socket, metadata } = hosts[Math.floor(metadataSent / METRICS.length) % HOSTS];
+  socket.send(metadata[metadataSent++ % METRICS.length]);
 }
 
 function send(kind, rate, count) {

@@ -1,10 +1,10 @@
 /**
- * Only our listener, from the socket to the table of the current state. The argument is a parsed source as JSON. Each line on
- * stdin is answered with the listener's counters.
+ * Runs our listener in isolation, from the socket to the current-state table. Takes a parsed source as a JSON argument,
+ * and prints the listener's counters for each line on stdin.
  */
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
 import { systemClock } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { createLogger } from "../../../core/base/log.js";
 import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import type { FrameSink } from "../../../core/model/hosts/frame.js";
@@ -31,7 +31,7 @@ const listener = new GangliaMulticastListener(config, {
 try {
   await listener.start();
 } catch (error) {
-  process.stdout.write(`rejected ${messageOf(error)}\n`);
+  process.stdout.write(`rejected ${getErrorMessage(error)}\n`);
   process.exit(1);
 }
 process.stdout.write("ready\n");

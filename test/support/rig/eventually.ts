@@ -1,21 +1,24 @@
-/** Waits for real programs, which take an unknown time. */
-
-/** One for all, and generous: a shorter one only fails on busy machines. Less than the limit of a test, which does not say what was missing. */
-const LIMIT_MS = 240_000;
-/** The default interval between checks. */
-const PAUSE_MS = 200;
+/** Helpers for waiting on real programs, whose timing is unpredictable. */
 
 /**
- * Repeats a check until it does not throw.
- * @param limitMs only for benchmarks that wait longer than a test may
- * @returns what the check returned
- * @throws the last error of the check, if it never succeeds
+ * A single generous timeout for all waits. A shorter timeout would only cause failures on busy machines. It expires
+ * before the test timeout, because a test timeout error does not say what the test was waiting for.
+ */
+const TIMEOUT_MS = 240_000;
+/** The default interval between checks. */
+const POLL_INTERVAL_MS = 200;
+
+/**
+ * Retries a check until it no longer throws.
+ * @param limitMs overrides the timeout; only for benchmarks that must wait longer than tests are allowed to
+ * @returns the check's result
+ * @throws the check's last error if it never succeeds
  */
 export async function eventually<T>(
-  what: string,
+  description: string,
   check: () => T | Promise<T>,
-  pauseMs = PAUSE_MS,
-  limitMs = LIMIT_MS,
+  pauseMs = POLL_INTERVAL_MS,
+  limitMs = TIMEOUT_MS,
 ): Promise<T> {
   const startMs = performance.now();
   for (;;) {
@@ -23,7 +26,9 @@ export async function eventually<T>(
       return await check();
     } catch (error) {
       if (performance.now() - startMs > limitMs) {
-        throw new Error(`${what}: not within ${limitMs / 1000} s: ${(error as Error).message}`, { cause: error });
+        throw new Error(`${description}: not within ${limitMs / 1000} s: ${(error as Error).message}`, {
+          cause: error,
+        });
       }
     }
     await new Promise((resolve) => setTimeout(resolve, pauseMs));

@@ -1,7 +1,7 @@
-/** The hosts of a Ganglia document, read by an independent parser. */
-import { elements, tree } from "../ganglia-tree.js";
+/** Extracts the hosts from a Ganglia document using an independent parser. */
+import { findElements, parseTree } from "../ganglia-tree.js";
 
-export interface SeenMetric {
+export interface ParsedMetric {
   readonly NAME: string;
   readonly VAL: string;
   readonly TYPE: string;
@@ -12,19 +12,21 @@ export interface SeenMetric {
   readonly TN: string;
 }
 
-export interface SeenHost {
+export interface ParsedHost {
   readonly NAME: string;
   readonly IP: string;
-  readonly metrics: ReadonlyMap<string, SeenMetric>;
+  readonly metrics: ReadonlyMap<string, ParsedMetric>;
 }
 
-/** @returns the hosts of all clusters by name */
-export function hostsOf(document: string): Map<string, SeenHost> {
-  const hosts = new Map<string, SeenHost>();
-  for (const host of elements(tree(document), "HOST")) {
-    const seen = [...elements(host, "METRIC")].map(({ attributes }) => attributes as unknown as SeenMetric);
+/** Parses a document and returns the hosts of all clusters, keyed by name. */
+export function parseGangliaHosts(document: string): Map<string, ParsedHost> {
+  const hosts = new Map<string, ParsedHost>();
+  for (const host of findElements(parseTree(document), "HOST")) {
+    const parsedMetrics = [...findElements(host, "METRIC")].map(
+      ({ attributes }) => attributes as unknown as ParsedMetric,
+    );
     const { NAME = "", IP = "" } = host.attributes;
-    hosts.set(NAME, { NAME, IP, metrics: new Map(seen.map((metric) => [metric.NAME, metric])) });
+    hosts.set(NAME, { NAME, IP, metrics: new Map(parsedMetrics.map((metric) => [metric.NAME, metric])) });
   }
   return hosts;
 }

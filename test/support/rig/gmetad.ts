@@ -1,23 +1,26 @@
-/** Debian's gmetad in one of our namespaces, on its usual ports 8651 and 8652. */
+/** Runs Debian's gmetad in a test namespace on its default ports, 8651 and 8652. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findProgram } from "../../setup/peers.mjs";
-import { type Running, startProcess } from "./process.js";
+import { type RunningProcess, startProcess } from "./process.js";
 
-export interface GmetadWords {
-  /** Also the name of its folder. */
+export interface GmetadOptions {
+  /** The grid name. It is also used as the name of this gmetad's directory. */
   readonly grid: string;
-  /** Label and address:port of each source; several addresses are separated by spaces. */
+  /** The address:port of each source, keyed by label. Multiple addresses are separated by spaces. */
   readonly sources: Readonly<Record<string, string>>;
-  /** Seconds between two polls; gmetad's own default is 15. */
+  /** Polling interval in seconds; gmetad's own default is 15. */
   readonly stepS?: number;
-  /** If off, grids are ignored, and their clusters are kept in full as if they were its own. gmetad's own default is on. */
+  /**
+   * If "off", gmetad flattens child grids and stores their clusters in full, as if it had polled them directly.
+   * gmetad's default is "on".
+   */
   readonly scalable?: "on" | "off";
 }
 
-/** Runs in the foreground, open to everybody, without RRD files and with a short interval. */
-export function startGmetad(namespace: string, folder: string, words: GmetadWords): Running {
-  const { grid, sources, stepS = 2, scalable = "on" } = words;
+/** Starts gmetad in the foreground. It accepts all clients, writes no RRD files and uses a short polling interval. */
+export function startGmetad(namespace: string, folder: string, options: GmetadOptions): RunningProcess {
+  const { grid, sources, stepS = 2, scalable = "on" } = options;
   const home = join(folder, `gmetad-${grid}`);
   mkdirSync(home, { recursive: true });
   const lines = [

@@ -1,19 +1,22 @@
-/** Debian's gmond, with Debian's configuration, in one of our namespaces. */
+/** Runs Debian's gmond with the Debian configuration in a test namespace. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findProgram } from "../../setup/peers.mjs";
 import { eventually } from "./eventually.js";
 import type { Rig } from "./namespaces.js";
-import { type Running, runProcess, startProcess } from "./process.js";
-import { ask } from "./request.js";
+import { type RunningProcess, runProcess, startProcess } from "./process.js";
+import { sendRequestIn } from "./request.js";
 
 const DEBIAN_CONFIG = "/etc/ganglia/gmond.conf";
 
 /**
- * Debian's file, but in the foreground, with a cluster name and repeated metadata.
- * @param tmaxS instead of 20, with a heartbeat every second; hosts count as dead after four times as long
+ * Writes a copy of Debian's configuration that makes gmond run in the foreground, sets the cluster name and enables
+ * resending metadata.
+ * @param tmaxS overrides the default TMAX of 20 s and enables a heartbeat every second; hosts are considered dead after
+ *   four times TMAX
+ * @returns the path of the file
  */
-export function gmondConfig(folder: string, cluster: string, tmaxS?: number): string {
+export function writeGmondConfig(folder: string, cluster: string, tmaxS?: number): string {
   const changed = readFileSync(DEBIAN_CONFIG, "utf8")
     .replace(/daemonize = yes/, "daemonize = no")
     .replace(/setuid = yes/, "setuid = no")
@@ -30,19 +33,21 @@ function withTmax(config: string, tmaxS: number): string {
     .replace(/time_threshold = 20(?=\s+metric \{\s+name = "heartbeat")/, "time_threshold = 1");
 }
 
-export function startGmond(namespace: string, configFile: string): Running {
+/** Starts gmond in the foreground inside the namespace. */
+export function startGmond(namespace: string, configFile: string): RunningProcess {
   return startProcess(findProgram("gmond") ?? "gmond", ["-c", configFile, "-f"], { namespace });
 }
 
 /**
- * Starts a gmond on each host, the first one before the others. Some metrics (CPUs, boot time) are sent only every 20 minutes,
- * and a gmond that has not joined the group yet misses them, so only the first one is known to receive everything.
+ * Starts a gmond on each host, beginning with the first host. Only the first gmond is guaranteed to receive every
+ * metric: some (CPU count, boot time) are sent only every 20 minutes, and a gmond that joins the group later misses
+ * them.
  */
-export async function startGmondGroup(rig: Rig, hosts: Rig["hosts"], configFile: string): Promise<Running[]> {
+export async function startGmondGroup(rig: Rig, hosts: Rig["hosts"], configFile: string): Promise<RunningProcess[]> {
   const [first, ...others] = hosts;
   if (first === undefined) return [];
   const running = [startGmond(first.namespace, configFile)];
-  await eventually(`the gmond of ${first.address} answers`, () => ask(rig.bridge, first.address, 8649));
+  await eventually(`the gmond of ${first.address} answers`, () => sendRequestIn(rig.bridge, first.address, 8649));
   for (const host of others) running.push(startGmond(host.namespace, configFile));
   return running;
 }
@@ -55,7 +60,7 @@ export interface GmetricSample {
 }
 
 /** Sends one value the way a user's script would. */
-export async function gmetric(namespace: string, configFile: string, sample: GmetricSample): Promise<void> {
+export async function runGmetric(namespace: string, configFile: string, sample: GmetricSample): Promise<void> {
   const args = ["-c", configFile, "-n", sample.name, "-v", sample.value, "-t", sample.type, "-u", sample.units ?? ""];
   const run = await runProcess("gmetric", args, { namespace });
   if (run.code !== 0) throw new Error(`gmetric ${args.join(" ")} exited ${run.code}: ${run.stderr}${run.stdout}`);

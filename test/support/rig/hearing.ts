@@ -1,55 +1,57 @@
-/** Nodes whose sensors hear each other. */
+/** Nodes whose sensors receive each other's datagrams (the `hear` option). */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runProcess, startProcess } from "./process.js";
-import { sensorProgram } from "./sensor.js";
+import { ensureSensorBinary } from "./sensor.js";
 
 const [GROUP, PORT] = ["239.2.11.72", "864"];
 
 /**
- * A node with its own name and its own /run, which is `folder/name`.
- * @returns its folder /run/grate, and functions that start its sensor and run `grate-sensor` there
+ * Sets up a node with its own host name and its own /run, which is backed by `folder/name`.
+ * @returns the node's /run/grate directory, and functions to start its sensor and to run `grate-sensor` on it
  */
-export function hearingNode(namespace: string, folder: string, name: string) {
-  const run = join(folder, name);
-  mkdirSync(join(run, "grate/metrics"), { recursive: true });
+export function createHearingNode(namespace: string, folder: string, name: string) {
+  const runDirectory = join(folder, name);
+  mkdirSync(join(runDirectory, "grate/metrics"), { recursive: true });
   const script = 'hostname "$0" && mount --bind "$1" /run && input=$2 && shift 2 && exec "$@" < "$input"';
-  const command = (input: string, args: readonly string[]) => [
+  const buildCommand = (input: string, args: readonly string[]) => [
     "--uts",
     "--mount",
     "sh",
     "-c",
     script,
     name,
-    run,
+    runDirectory,
     input,
-    sensorProgram(),
+    ensureSensorBinary(),
     ...args,
   ];
   return {
-    files: join(run, "grate"),
+    files: join(runDirectory, "grate"),
     start: () =>
-      startProcess("unshare", command("/dev/null", ["--hear", `${GROUP}:${PORT}`, "--every", "1s"]), { namespace }),
-    sensor: (...args: string[]) => runProcess("unshare", command("/dev/null", args), { namespace }),
-    /** @returns the whole HTTP response */
+      startProcess("unshare", buildCommand("/dev/null", ["--hear", `${GROUP}:${PORT}`, "--every", "1s"]), {
+        namespace,
+      }),
+    sensor: (...args: string[]) => runProcess("unshare", buildCommand("/dev/null", args), { namespace }),
+    /** Sends an HTTP request to `grate-sensor page` and returns the whole response. */
     async page(request = "GET / HTTP/1.1\r\nHost: 10.77.0.11:8664\r\n\r\n") {
-      writeFileSync(join(run, "request"), request);
-      return (await runProcess("unshare", command("/run/request", ["page"]), { namespace })).stdout;
+      writeFileSync(join(runDirectory, "request"), request);
+      return (await runProcess("unshare", buildCommand("/run/request", ["page"]), { namespace })).stdout;
     },
   };
 }
 
 export interface Datagrams {
-  /** Where they come from. */
+  /** The sender's address. */
   readonly address: string;
   readonly port: number;
   readonly texts: readonly string[];
 }
 
-/** Sends them to the nodes' group, in this order. */
-export async function sendDatagrams(namespace: string, folder: string, all: readonly Datagrams[]): Promise<void> {
+/** Sends the datagrams to the nodes' multicast group, in order. */
+export async function sendDatagrams(namespace: string, folder: string, batches: readonly Datagrams[]): Promise<void> {
   const file = join(folder, "datagrams.json");
-  writeFileSync(file, JSON.stringify(all));
+  writeFileSync(file, JSON.stringify(batches));
   const args = [join(import.meta.dirname, "send-datagrams.mjs"), GROUP, PORT, file];
   const { code, stderr } = await runProcess(process.execPath, args, { namespace });
   if (code !== 0) throw new Error(stderr);

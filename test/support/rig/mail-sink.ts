@@ -1,20 +1,21 @@
-/** An SMTP server inside a namespace, and the mails that it received. */
+/** An SMTP server inside a namespace that records the emails it receives. */
 import { join } from "node:path";
-import { type Running, startProcess } from "./process.js";
+import { type RunningProcess, startProcess } from "./process.js";
 
 const SINK = join(import.meta.dirname, "smtp-sink.mjs");
 
 export interface Mail {
   readonly from: string;
   readonly to: readonly string[];
-  /** With quoted-printable decoded, as far as it is used for ASCII. */
+  /** The message text, with quoted-printable ASCII escapes decoded. */
   readonly text: string;
 }
 
-export interface MailSink extends Running {
+export interface MailSink extends RunningProcess {
   mails(): Mail[];
 }
 
+/** Starts the SMTP server on a port inside the namespace. */
 export function startMailSink(namespace: string, port: number): MailSink {
   const running = startProcess(process.execPath, [SINK, String(port)], { namespace });
   const mails = () =>

@@ -1,6 +1,7 @@
 /**
- * Hosts in network namespaces: a bridge, and N hosts that can multicast to each other but cannot reach other machines. Names
- * include the process id, so that runs do not collide, and everything is removed at the end.
+ * Simulates hosts with network namespaces: a bridge and N hosts that can multicast to each other but cannot reach other
+ * machines. Namespace names include the process ID so that concurrent runs do not collide, and everything is removed
+ * afterwards.
  */
 import { spawnSync } from "node:child_process";
 import { findProgram } from "../../setup/peers.mjs";
@@ -9,43 +10,44 @@ import { findProgram } from "../../setup/peers.mjs";
 export const BRIDGE_ADDRESS = "10.77.0.1";
 
 export interface Rig {
-  /** Namespace with the bridge. */
+  /** The namespace that contains the bridge. */
   readonly bridge: string;
   readonly hosts: readonly { readonly namespace: string; readonly address: string }[];
   remove(): void;
 }
 
-let rigs = 0;
+let rigCount = 0;
 
-/** @returns why namespaces cannot be used here, undefined if they can */
-export function rigFault(): string | undefined {
+/** Returns the reason why namespaces are unavailable, or undefined if they are available. */
+export function findRigProblem(): string | undefined {
   if (process.getuid?.() !== 0) return "namespaces need root";
   if (findProgram("ip") === undefined) return "ip (iproute2) is missing";
   const name = `grate${process.pid}-probe`;
-  const made = spawnSync("ip", ["netns", "add", name], { encoding: "utf8" });
-  if (made.status !== 0) return `namespaces cannot be made: ${made.stderr.trim()}`;
+  const created = spawnSync("ip", ["netns", "add", name], { encoding: "utf8" });
+  if (created.status !== 0) return `cannot create namespaces: ${created.stderr.trim()}`;
   ip("netns", "del", name);
   return undefined;
 }
 
+/** Creates a bridge and `hostCount` hosts, each in its own namespace, with addresses starting at 10.77.0.11. */
 export function makeRig(hostCount: number): Rig {
-  const prefix = `grate${process.pid}-${rigs++}`;
+  const prefix = `grate${process.pid}-${rigCount++}`;
   const bridge = `${prefix}-col`;
-  const made: string[] = [];
+  const created: string[] = [];
   const remove = () => {
-    for (const namespace of made.splice(0)) removeNamespace(namespace);
+    for (const namespace of created.splice(0)) removeNamespace(namespace);
   };
   try {
-    addNamespaces([bridge], made);
+    addNamespaces([bridge], created);
     const hosts = Array.from({ length: hostCount }, (_, i) => ({
       namespace: `${prefix}-h${i + 1}`,
       address: `10.77.0.${11 + i}`,
     }));
     addNamespaces(
       hosts.map(({ namespace }) => namespace),
-      made,
+      created,
     );
-    ipLines(bridge, [
+    runIpBatch(bridge, [
       "link set lo up",
       "link add br0 type bridge mcast_snooping 0",
       `addr add ${BRIDGE_ADDRESS}/24 dev br0`,
@@ -57,7 +59,7 @@ export function makeRig(hostCount: number): Rig {
       ]),
     ]);
     for (const { namespace, address } of hosts) {
-      ipLines(namespace, [
+      runIpBatch(namespace, [
         "link set lo up",
         `addr add ${address}/24 dev eth0`,
         "link set eth0 up",
@@ -71,38 +73,40 @@ export function makeRig(hostCount: number): Rig {
   }
 }
 
-/** A namespace with nothing but loopback. */
+/** Creates a namespace that has only a loopback interface. */
 export function makeEmptyNamespace(): { readonly namespace: string; remove(): void } {
-  const made: string[] = [];
-  const namespace = `grate${process.pid}-${rigs++}-empty`;
-  addNamespaces([namespace], made);
-  ipLines(namespace, ["link set lo up"]);
+  const created: string[] = [];
+  const namespace = `grate${process.pid}-${rigCount++}-empty`;
+  addNamespaces([namespace], created);
+  runIpBatch(namespace, ["link set lo up"]);
   return { namespace, remove: () => removeNamespace(namespace) };
 }
 
-function addNamespaces(names: readonly string[], made: string[]): void {
-  made.push(...names);
-  ipLines(
+function addNamespaces(names: readonly string[], created: string[]): void {
+  created.push(...names);
+  runIpBatch(
     undefined,
     names.map((name) => `netns add ${name}`),
   );
 }
 
-/** All processes that are still running in our namespaces were started by us. */
+/**
+ * Removes a namespace and kills any processes left in it. Only processes started by the tests can be in the namespace.
+ */
 function removeNamespace(name: string): void {
   const pids = spawnSync("ip", ["netns", "pids", name], { encoding: "utf8" }).stdout.split("\n").filter(Boolean);
   for (const pid of pids) {
     try {
       process.kill(Number(pid), "SIGKILL");
     } catch {
-      // It has just exited.
+      // The process has already exited.
     }
   }
   spawnSync("ip", ["netns", "del", name]);
 }
 
-/** In one process, because a rig may have hundreds of hosts. */
-function ipLines(namespace: string | undefined, lines: readonly string[]): void {
+/** Runs many `ip` commands in one process, because a rig may have hundreds of hosts. */
+function runIpBatch(namespace: string | undefined, lines: readonly string[]): void {
   const args = [...(namespace === undefined ? [] : ["-n", namespace]), "-batch", "-"];
   const run = spawnSync("ip", args, { encoding: "utf8", input: lines.join("\n") });
   if (run.status !== 0) throw new Error(`ip ${args.join(" ")}: ${run.stderr.trim()}\n${lines.join("\n")}`);

@@ -1,4 +1,4 @@
-/** The kernel's counters of a network namespace: everything that was sent, and every lost datagram. */
+/** Reads a network namespace's kernel counters for sent traffic and lost datagrams. */
 import { isDeepStrictEqual } from "node:util";
 import { runProcess } from "./process.js";
 
@@ -8,20 +8,21 @@ export interface NetCounters {
   /** IP packets sent, including those on loopback. */
   readonly sentIp: number;
   readonly sentIp6: number;
-  /** Sent to multicast addresses; these are only IGMP reports if nothing else is sent there. */
+  /** Packets sent to multicast addresses. If no program is sending multicast traffic, this counts only IGMP reports. */
   readonly sentMulticast: number;
   readonly sentTcp: number;
   readonly sentUdp: number;
   readonly sentIcmp: number;
   readonly receivedUdp: number;
-  /** Datagrams lost because buffers were full, or for other errors. */
+  /** Datagrams lost to full buffers or other errors. */
   readonly lostUdp: number;
 }
 
 /**
- * Reads until two readings agree, because the counters are in several files. @param device interface whose frames are counted
+ * Reads the counters repeatedly until two readings agree, because the counters are spread across several files.
+ * @param device the interface whose frames are counted
  */
-export async function netCounters(namespace: string, device: string): Promise<NetCounters> {
+export async function readNetCounters(namespace: string, device: string): Promise<NetCounters> {
   let before = await read(namespace, device);
   for (let tries = 0; tries < 50; tries++) {
     const after = await read(namespace, device);
@@ -40,25 +41,25 @@ async function read(namespace: string, device: string): Promise<NetCounters> {
   if (!Number.isFinite(sentFrames)) throw new Error(`no interface ${device} in ${namespace}`);
   return {
     sentFrames,
-    sentIp: paired(snmp, "Ip", "OutRequests"),
+    sentIp: parseCounter(snmp, "Ip", "OutRequests"),
     sentIp6: Number(/^Ip6OutRequests\s+(\d+)/m.exec(snmp6)?.[1] ?? 0),
-    sentMulticast: paired(netstat, "IpExt", "OutMcastPkts"),
-    sentTcp: paired(snmp, "Tcp", "OutSegs"),
-    sentUdp: paired(snmp, "Udp", "OutDatagrams"),
-    sentIcmp: paired(snmp, "Icmp", "OutMsgs"),
-    receivedUdp: paired(snmp, "Udp", "InDatagrams"),
-    lostUdp: paired(snmp, "Udp", "InErrors") + paired(snmp, "Udp", "RcvbufErrors"),
+    sentMulticast: parseCounter(netstat, "IpExt", "OutMcastPkts"),
+    sentTcp: parseCounter(snmp, "Tcp", "OutSegs"),
+    sentUdp: parseCounter(snmp, "Udp", "OutDatagrams"),
+    sentIcmp: parseCounter(snmp, "Icmp", "OutMsgs"),
+    receivedUdp: parseCounter(snmp, "Udp", "InDatagrams"),
+    lostUdp: parseCounter(snmp, "Udp", "InErrors") + parseCounter(snmp, "Udp", "RcvbufErrors"),
   };
 }
 
-/** What was counted between two readings. */
-export function since(before: NetCounters, after: NetCounters): NetCounters {
+/** Returns the difference between two readings. */
+export function diffCounters(before: NetCounters, after: NetCounters): NetCounters {
   const keys = Object.keys(after) as (keyof NetCounters)[];
   return Object.fromEntries(keys.map((key) => [key, after[key] - before[key]])) as unknown as NetCounters;
 }
 
-/** The kernel writes two lines of each protocol: names, then numbers. */
-function paired(text: string, protocol: string, name: string): number {
+/** Parses one counter. The kernel writes two lines per protocol: the counter names, followed by their values. */
+function parseCounter(text: string, protocol: string, name: string): number {
   const [names, numbers] = text
     .split("\n")
     .filter((line) => line.startsWith(`${protocol}: `))

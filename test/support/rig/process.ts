@@ -1,18 +1,18 @@
-/** Real programs as child processes of a test. */
+/** Runs real programs as child processes of a test. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 
-/** Limit of output that is kept for messages, so that a verbose child cannot fill the memory. */
+/** Maximum output retained for error messages, so that a verbose child cannot exhaust memory. */
 const OUTPUT_CHARS_MAX = 1_000_000;
 
-export interface Running {
+export interface RunningProcess {
   readonly child: ChildProcess;
   stdout(): string;
   stderr(): string;
-  /** Resolves with the exit code, or -1 if a signal ended it. */
-  readonly ended: Promise<number>;
-  /** Sends the signal and waits for the end. */
-  end(signal?: NodeJS.Signals): Promise<number>;
+  /** Resolves with the exit code, or -1 if the process was killed by a signal. */
+  readonly exited: Promise<number>;
+  /** Sends the signal and waits for the process to exit. */
+  stop(signal?: NodeJS.Signals): Promise<number>;
 }
 
 export interface StartOptions {
@@ -22,7 +22,8 @@ export interface StartOptions {
   readonly cwd?: string;
 }
 
-export function startProcess(program: string, args: readonly string[], options: StartOptions = {}): Running {
+/** Starts a program, optionally inside a namespace, and captures its output. */
+export function startProcess(program: string, args: readonly string[], options: StartOptions = {}): RunningProcess {
   const [command, fullArgs] =
     options.namespace === undefined
       ? [program, [...args]]
@@ -39,22 +40,22 @@ export function startProcess(program: string, args: readonly string[], options: 
       output[name] = (output[name] + text).slice(-OUTPUT_CHARS_MAX);
     });
   }
-  const ended = once(child, "close").then(([code]) => (code as number | null) ?? -1);
+  const exited = once(child, "close").then(([code]) => (code as number | null) ?? -1);
   return {
     child,
     stdout: () => output.stdout,
     stderr: () => output.stderr,
-    ended,
-    end(signal = "SIGTERM") {
+    exited,
+    stop(signal = "SIGTERM") {
       child.kill(signal);
-      return ended;
+      return exited;
     },
   };
 }
 
-/** Runs a program until it ends. */
+/** Runs a program to completion and returns its exit code and output. */
 export async function runProcess(program: string, args: readonly string[], options: StartOptions = {}) {
   const running = startProcess(program, args, options);
-  const code = await running.ended;
+  const code = await running.exited;
   return { code, stdout: running.stdout(), stderr: running.stderr() };
 }

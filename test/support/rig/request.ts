@@ -2,70 +2,72 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { resolve } from "node:path";
 
-const ASKER = resolve(import.meta.dirname, "requester.mjs");
+const REQUESTER_SCRIPT = resolve(import.meta.dirname, "requester.mjs");
 
-/** By namespace. A new process for each request would cost more than everything that is tested. */
-const askers = new Map<string, Asker>();
+/**
+ * One requester process per namespace. Starting a process for each request would cost more than the code under test.
+ */
+const requesters = new Map<string, Requester>();
 
-interface Asker {
+interface Requester {
   readonly child: ChildProcess;
   readonly waiting: Map<number, { resolve(value: unknown): void; reject(error: Error): void }>;
 }
 
-/** Connects, sends the line if there is one, and returns everything that it receives. */
-export async function ask(namespace: string, host: string, port: number, line?: string): Promise<string> {
-  return answerTo<string>(namespace, `asking ${host}:${port} ${line ?? ""}`, { host, port, line });
+/** Connects, sends `line` if given, and returns all data received. */
+export async function sendRequestIn(namespace: string, host: string, port: number, line?: string): Promise<string> {
+  return dispatch<string>(namespace, `request to ${host}:${port} ${line ?? ""}`, { host, port, line });
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly body: string;
 }
 
-/** GET of a URL inside the namespace, with a bearer token if there is one. */
-export async function get(namespace: string, url: string, token?: string): Promise<HttpAnswer> {
-  return answerTo<HttpAnswer>(namespace, `GET ${url}`, { url, token });
+/** Sends a GET request inside the namespace, with a bearer token if one is given. */
+export async function get(namespace: string, url: string, token?: string): Promise<HttpResponse> {
+  return dispatch<HttpResponse>(namespace, `GET ${url}`, { url, token });
 }
 
-/** Ends the process that sends requests inside the namespace; the next request starts a new one. */
-export async function stopAsking(namespace: string): Promise<void> {
-  const child = askers.get(namespace)?.child;
+/** Kills the namespace's requester process. The next request starts a new one. */
+export async function stopRequester(namespace: string): Promise<void> {
+  const child = requesters.get(namespace)?.child;
   if (child === undefined) return;
-  const ended = new Promise((resolve) => child.once("exit", resolve));
+  const exited = new Promise((resolve) => child.once("exit", resolve));
   child.kill("SIGKILL");
-  await ended;
+  await exited;
 }
 
-let questions = 0;
+let nextId = 0;
 
-function answerTo<T>(namespace: string, what: string, question: object): Promise<T> {
-  const { child, waiting } = askers.get(namespace) ?? startAsker(namespace);
-  const id = questions++;
+function dispatch<T>(namespace: string, description: string, request: object): Promise<T> {
+  const { child, waiting } = requesters.get(namespace) ?? startRequester(namespace);
+  const id = nextId++;
   return new Promise<T>((resolve, reject) => {
-    const failed = (error: Error) => reject(new Error(`${what}: ${error.message}`));
-    waiting.set(id, { resolve: resolve as (value: unknown) => void, reject: failed });
-    child.send({ id, question });
+    const fail = (error: Error) => reject(new Error(`${description}: ${error.message}`));
+    waiting.set(id, { resolve: resolve as (value: unknown) => void, reject: fail });
+    child.send({ id, request });
   });
 }
 
-function startAsker(namespace: string): Asker {
-  const child = spawn("ip", ["netns", "exec", namespace, process.execPath, ASKER], {
+function startRequester(namespace: string): Requester {
+  const child = spawn("ip", ["netns", "exec", namespace, process.execPath, REQUESTER_SCRIPT], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
   });
-  const asker: Asker = { child, waiting: new Map() };
-  askers.set(namespace, asker);
+  const requester: Requester = { child, waiting: new Map() };
+  requesters.set(namespace, requester);
   child.on("message", ({ id, value, error }: { id: number; value: unknown; error?: string }) => {
-    const question = asker.waiting.get(id);
-    asker.waiting.delete(id);
-    if (error === undefined) question?.resolve(value);
-    else question?.reject(new Error(error));
+    const pending = requester.waiting.get(id);
+    requester.waiting.delete(id);
+    if (error === undefined) pending?.resolve(value);
+    else pending?.reject(new Error(error));
   });
   child.once("exit", () => {
-    askers.delete(namespace);
-    for (const { reject } of asker.waiting.values()) reject(new Error("the process that asks has ended"));
+    requesters.delete(namespace);
+    for (const { reject } of requester.waiting.values()) reject(new Error("the requester process has exited"));
   });
-  // The child must not keep this process running.
+  // The child must not keep this process alive.
   child.unref();
   child.channel?.unref();
-  return asker;
+  return requester;
 }

@@ -1,10 +1,13 @@
-/** Queries servers inside a namespace for tests outside: each IPC message is a request, and its answer has the same id. */
+/**
+ * Queries servers inside a namespace on behalf of tests outside it. Each IPC message is a request, and its response has
+ * the same id.
+ */
 import { request } from "node:http";
 import { connect } from "node:net";
 
 const TIMEOUT_MS = 40_000;
 
-/** Connects and sends the line if there is one. @returns everything that it receives */
+/** Connects, sends `line` if given, and returns all data received. */
 function exchange({ host, port, line }) {
   const socket = connect({ host, port });
   socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error("timed out")));
@@ -12,29 +15,29 @@ function exchange({ host, port, line }) {
   return readAll(socket);
 }
 
-/** Uses a new connection, because the server may have been restarted. */
+/** Sends a GET request on a new connection, because the server may have been restarted. */
 function get({ url, token }) {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   return new Promise((resolve, reject) => {
-    const asked = request(url, { agent: false, headers }, (response) => {
+    const outgoing = request(url, { agent: false, headers }, (response) => {
       readAll(response).then((body) => resolve({ status: response.statusCode, body }), reject);
     });
-    asked.setTimeout(TIMEOUT_MS, () => asked.destroy(new Error("timed out")));
-    asked.on("error", reject);
-    asked.end();
+    outgoing.setTimeout(TIMEOUT_MS, () => outgoing.destroy(new Error("timed out")));
+    outgoing.on("error", reject);
+    outgoing.end();
   });
 }
 
 async function readAll(stream) {
   stream.setEncoding("utf8");
   let text = "";
-  for await (const part of stream) text += part;
+  for await (const chunk of stream) text += chunk;
   return text;
 }
 
-process.on("message", ({ id, question }) => {
-  const answer = question.url === undefined ? exchange(question) : get(question);
-  answer.then(
+process.on("message", ({ id, request: spec }) => {
+  const result = spec.url === undefined ? exchange(spec) : get(spec);
+  result.then(
     (value) => process.send({ id, value }),
     (error) => process.send({ id, error: error.message }),
   );

@@ -1,4 +1,7 @@
-/** Sends datagrams to a group: send-datagrams.mjs GROUP PORT FILE. The file is a JSON array of { address, port, texts }. */
+/**
+ * Sends datagrams to a multicast group. Usage: send-datagrams.mjs GROUP PORT FILE. The file is a JSON array of {
+ * address, port, texts }.
+ */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

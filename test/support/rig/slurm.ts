@@ -1,4 +1,3 @@
-/** Debian's Slurm on the hosts of a rig: the controller on the bridge, cn01, cn02 ... on the hosts, and munge for all. */
 import { randomBytes } from "node:crypto";
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
@@ -6,46 +5,53 @@ import { join } from "node:path";
 import { findProgram } from "../../setup/peers.mjs";
 import { eventually } from "./eventually.js";
 import { BRIDGE_ADDRESS, type Rig } from "./namespaces.js";
-import { type Running, runProcess, startProcess } from "./process.js";
+import { type RunningProcess, runProcess, startProcess } from "./process.js";
 
 export const SLURM_PROGRAMS = ["munged", "slurmctld", "slurmd", "squeue"];
 
-/** Jobs start as soon as possible. */
-export const SCHEDULING = "SchedulerParameters=batch_sched_delay=0,sched_min_interval=0";
+/** Scheduler settings that make jobs start as soon as possible. */
+export const FAST_SCHEDULING_SETTINGS = "SchedulerParameters=batch_sched_delay=0,sched_min_interval=0";
 
+/**
+ * Runs Debian's Slurm on a rig: the controller on the bridge, nodes cn01, cn02 etc. on the hosts, and munge for
+ * all of them.
+ */
 export class SlurmRig {
   readonly env: Readonly<Record<string, string>>;
   readonly #rig: Rig;
   readonly #folder: string;
-  readonly #running: Running[] = [];
-  #controller: Running | undefined;
+  readonly #running: RunningProcess[] = [];
+  #controller: RunningProcess | undefined;
 
-  /** @param folder for all files; the caller removes it */
+  /**
+   * Writes the configuration without starting anything.
+   * @param folder the directory for all files, which the caller removes
+   */
   constructor(rig: Rig, folder: string) {
     this.#rig = rig;
     this.#folder = join(folder, "slurm");
     this.env = { SLURM_CONF: this.#file("slurm.conf") };
     mkdirSync(this.#folder);
     writeFileSync(this.#file("munge.key"), randomBytes(128), { mode: 0o400 });
-    writeFileSync(this.#file("slurm.conf"), this.#config());
+    writeFileSync(this.#file("slurm.conf"), this.#buildConfig());
     writeFileSync(this.#file("gres.conf"), "Name=gpu File=/dev/tty[0-1]\n");
-    // It is not used, but daemons do not start if their default does not work.
+    // The cgroup plugin is not used, but the daemons fail to start if the default plugin does not work.
     writeFileSync(this.#file("cgroup.conf"), "CgroupPlugin=cgroup/v1\n");
   }
 
-  /** Resolves when all nodes can be used. */
+  /** Starts the daemons and resolves once all nodes are usable. */
   async start(): Promise<void> {
     this.#start("munged", this.#rig.bridge, ["--foreground", "--force", ...this.#mungeFiles()]);
     this.startController();
     for (const [i, { namespace }] of this.#rig.hosts.entries()) {
-      // The daemon finds its node in the configuration by the name of the host.
+      // The daemon looks up its node in the configuration by host name.
       const script = 'hostname "$0" && exec "$@"';
       const daemon = findProgram("slurmd") ?? "slurmd";
       this.#running.push(
         startProcess("unshare", ["--uts", "sh", "-c", script, nodeName(i), daemon, "-D"], { namespace, env: this.env }),
       );
     }
-    await this.ready();
+    await this.waitUntilReady();
   }
 
   startController(): void {
@@ -58,13 +64,16 @@ export class SlurmRig {
     await this.run("scontrol", "reconfigure");
   }
 
-  /** Not with SIGKILL: the controller saves its state only every few seconds, and would revive a job that has just ended. */
+  /**
+   * Stops the controller gracefully. The controller saves its state only every few seconds, so after a SIGKILL it could
+   * restore a job that had just finished.
+   */
   async stopController(): Promise<void> {
-    await this.#controller?.end("SIGTERM");
+    await this.#controller?.stop("SIGTERM");
   }
 
-  /** Resolves when the controller answers and all nodes are idle. */
-  async ready(): Promise<void> {
+  /** Resolves once the controller responds and all nodes are idle. */
+  async waitUntilReady(): Promise<void> {
     const count = this.#rig.hosts.length;
     await eventually(`${count} nodes of Slurm are idle`, async () => {
       const idle = await this.run("sinfo", "--noheader", "--states=idle", "--responding", "--format=%D");
@@ -72,24 +81,27 @@ export class SlurmRig {
     });
   }
 
-  /** @returns its output @throws Error if it fails */
+  /**
+   * Runs a Slurm command and returns its output.
+   * @throws Error if it fails
+   */
   async run(program: string, ...args: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await runProcess(program, args, { namespace: this.#rig.bridge, env: this.env });
     if (code !== 0) throw new Error(`${program} ${args.join(" ")} exited ${code}: ${stderr}${stdout}`);
     return stdout.trim();
   }
 
-  /** @returns the job's number */
+  /** Submits a job and returns its id. */
   async submit(command: string, ...options: readonly string[]): Promise<string> {
-    const answer = await this.run("sbatch", "--parsable", "--output=/dev/null", ...options, `--wrap=${command}`);
-    return answer.split(";", 1)[0] as string;
+    const output = await this.run("sbatch", "--parsable", "--output=/dev/null", ...options, `--wrap=${command}`);
+    return output.split(";", 1)[0] as string;
   }
 
-  async end(): Promise<void> {
-    for (const process of [...this.#running].reverse()) await process.end("SIGKILL");
+  async stop(): Promise<void> {
+    for (const process of [...this.#running].reverse()) await process.stop("SIGKILL");
   }
 
-  #start(program: string, namespace: string, args: readonly string[]): Running {
+  #start(program: string, namespace: string, args: readonly string[]): RunningProcess {
     const running = startProcess(findProgram(program) ?? program, args, { namespace, env: this.env });
     this.#running.push(running);
     return running;
@@ -105,8 +117,11 @@ export class SlurmRig {
     return [`--socket=${this.#file("munge.socket")}`, ...options];
   }
 
-  /** No control groups, which containers rarely have; no plugins that measure; the shortest delays. */
-  #config(): string {
+  /**
+   * Builds a configuration with minimal delays and without accounting plugins or cgroups, which are rarely available in
+   * containers.
+   */
+  #buildConfig(): string {
     const nodes = this.#rig.hosts.map(
       ({ address }, i) =>
         `NodeName=${nodeName(i)} NodeAddr=${address} CPUs=4 RealMemory=100 Gres=gpu:2 Feature=${i === 0 ? "ib,big" : "ib"}`,
@@ -131,7 +146,7 @@ export class SlurmRig {
       SlurmdParameters: "config_overrides",
       ReturnToService: 2,
       KillWait: 1,
-      // Nodes can be powered down, but none is idle for long enough.
+      // Allow nodes to be rebooted and powered down. No node stays idle long enough to be powered down automatically.
       RebootProgram: "/bin/true",
       SuspendProgram: "/bin/true",
       ResumeProgram: "/bin/true",
@@ -140,7 +155,7 @@ export class SlurmRig {
       ResumeTimeout: 60,
     };
     const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
-    return `${[...lines, SCHEDULING, ...nodes, "PartitionName=batch Nodes=ALL Default=YES MaxTime=60 State=UP"].join("\n")}\n`;
+    return `${[...lines, FAST_SCHEDULING_SETTINGS, ...nodes, "PartitionName=batch Nodes=ALL Default=YES MaxTime=60 State=UP"].join("\n")}\n`;
   }
 }
 

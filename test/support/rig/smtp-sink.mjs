@@ -1,6 +1,6 @@
 /**
- * A real SMTP server for tests: prints each mail as one line of JSON. Runs inside
- * a namespace; the first line names the port.
+ * A real SMTP server for tests. It runs inside a namespace, prints its port on the first line of output, and then
+ * prints each email as one line of JSON.
  */
 import { SMTPServer } from "smtp-server";
 

@@ -1,54 +1,60 @@
-/** Sends inputs to all entry points at the same pace, and counts the outcomes. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemClock } from "../../../core/base/clock.js";
 import type { Outcome } from "./clients.js";
 
 export interface EntryPoint {
   readonly name: string;
-  /** Share of all inputs. */
+  /** The fraction of all inputs that go to this entry point. */
   readonly share: number;
-  /** How many at a time. */
-  readonly atOnce: number;
-  /** For an entry point that polls us: how often it has done so. */
+  /** Number of inputs sent concurrently. */
+  readonly concurrency: number;
+  /** Returns the number of polls served so far. Only set for entry points where the collector polls the test. */
   readonly served?: () => number;
   /** Sends the next input. */
   readonly send?: () => Promise<Outcome>;
 }
 
-/** No entry point may be ahead of the slowest by more than this share of its inputs, so that the attack stays the same. */
-const LEAD = 0.005;
-/** A minimum, so that entry points with few inputs do not wait for each other. */
+/**
+ * How far an entry point may get ahead of the slowest entry point, as a fraction of its quota. The limit keeps the
+ * input mix constant.
+ */
+const LEAD_FRACTION_MAX = 0.005;
+/** Additional lead allowed, in inputs, so that entry points with small quotas do not wait for each other. */
 const LEAD_INPUTS = 10;
 const PAUSE_MS = 20;
 
+/** An attack that sends inputs to all entry points at the same pace, and counts the outcomes. */
 export class Attack {
-  readonly #lines: Line[];
+  readonly #lanes: Lane[];
 
   constructor(entryPoints: readonly EntryPoint[], count: number) {
-    this.#lines = entryPoints.map(
-      (entryPoint) => new Line(entryPoint, Math.max(1, Math.round(count * entryPoint.share))),
+    this.#lanes = entryPoints.map(
+      (entryPoint) => new Lane(entryPoint, Math.max(1, Math.round(count * entryPoint.share))),
     );
   }
 
   get sent(): number {
-    return this.#lines.reduce((sum, line) => sum + line.sent, 0);
+    return this.#lanes.reduce((sum, lane) => sum + lane.sent, 0);
   }
 
   get isOver(): boolean {
-    return this.#slowest() >= 1;
+    return this.#getMinProgress() >= 1;
   }
 
-  /** @param isEnough can end it early */
+  /**
+   * Sends inputs until every entry point has received its quota.
+   * @param isEnough stops the attack early when it returns true
+   */
   async run(isEnough: () => boolean): Promise<void> {
-    const workers = this.#lines.flatMap((line) =>
-      Array.from({ length: line.entryPoint.atOnce }, async () => {
+    const workers = this.#lanes.flatMap((lane) =>
+      Array.from({ length: lane.entryPoint.concurrency }, async () => {
         while (!isEnough() && !this.isOver) {
           if (
-            line.entryPoint.send === undefined ||
-            line.part >= Math.min(1, this.#slowest() + LEAD + LEAD_INPUTS / line.quota)
+            lane.entryPoint.send === undefined ||
+            lane.progress >= Math.min(1, this.#getMinProgress() + LEAD_FRACTION_MAX + LEAD_INPUTS / lane.quota)
           )
             await sleep(PAUSE_MS);
-          else await line.next(line.entryPoint.send);
+          else await lane.sendNext(lane.entryPoint.send);
         }
       }),
     );
@@ -56,24 +62,24 @@ export class Attack {
   }
 
   outcomes(outcome: Outcome): number {
-    return this.#lines.reduce((sum, { outcomes }) => sum + (outcomes[outcome] ?? 0), 0);
+    return this.#lanes.reduce((sum, { outcomes }) => sum + (outcomes[outcome] ?? 0), 0);
   }
 
-  table(): string {
+  formatTable(): string {
     return [
-      `${"entry point".padEnd(24)}${["inputs", "answered", "refused", "busy", "closed", "left", "fault", "silent", "slowest"].map((word) => word.padStart(10)).join("")}`,
-      ...this.#lines.map(String),
+      `${"entry point".padEnd(24)}${["inputs", "answered", "refused", "busy", "closed", "left", "fault", "silent", "slowest"].map((heading) => heading.padStart(10)).join("")}`,
+      ...this.#lanes.map(String),
     ].join("\n");
   }
 
-  #slowest(): number {
-    return Math.min(...this.#lines.map(({ part }) => part));
+  #getMinProgress(): number {
+    return Math.min(...this.#lanes.map(({ progress }) => progress));
   }
 }
 
-class Line {
+class Lane {
   readonly outcomes: Partial<Record<Outcome, number>> = {};
-  #begun = 0;
+  #started = 0;
   #slowestMs = 0;
 
   constructor(
@@ -82,15 +88,15 @@ class Line {
   ) {}
 
   get sent(): number {
-    return Math.min(this.quota, this.entryPoint.served?.() ?? this.#begun);
+    return Math.min(this.quota, this.entryPoint.served?.() ?? this.#started);
   }
 
-  get part(): number {
+  get progress(): number {
     return this.sent / this.quota;
   }
 
-  async next(send: () => Promise<Outcome>): Promise<void> {
-    this.#begun++;
+  async sendNext(send: () => Promise<Outcome>): Promise<void> {
+    this.#started++;
     const startMs = systemClock.monotonicMs();
     const outcome = await send();
     this.outcomes[outcome] = (this.outcomes[outcome] ?? 0) + 1;

@@ -1,23 +1,29 @@
-/** Clients that send valid requests, clients that send only a part and wait, and clients that never read. */
+/** Clients that send valid requests, send partial requests and stall, or never read the response. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 
 /**
- * Queries may take 30 s and have to wait for their turn, and the machine may be busy; after this time, no answer is expected.
+ * The response timeout. It is generous because queries may be queued and take 30 s each, and the machine may be busy.
  */
-const ANSWER_MS_MAX = 300_000;
-/** Only the beginning of an answer is checked. */
+const RESPONSE_MS_MAX = 300_000;
+/** Number of bytes checked at the start of each response. */
 const HEAD_BYTES = 4_096;
-/** Connections that an attacker holds on each port; beyond this number, the oldest one is closed. */
+/**
+ * Maximum number of connections that an attacker holds open per port. When the limit is exceeded, the oldest connection
+ * is closed.
+ */
 const HELD_MAX = 100;
 
-/** refused: the request is invalid; busy: it may work later; closed: without an answer; left: nobody waited for an answer. */
+/**
+ * The outcome of a request. "refused" means that the request is invalid, "busy" that it may succeed later, "closed"
+ * that the connection closed without a response, and "left" that the client did not wait for a response.
+ */
 export type Outcome = "answered" | "refused" | "busy" | "closed" | "left" | "fault" | "silent";
 
-const held = new Map<number, Socket[]>();
+const heldSockets = new Map<number, Socket[]>();
 
-/** Sends a whole request and reads the answer to its end. */
-export async function ask(port: number, request: string | Uint8Array): Promise<Outcome> {
+/** Sends a complete request and reads the entire response. */
+export async function sendRequest(port: number, request: string | Uint8Array): Promise<Outcome> {
   const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
   let head = "";
   socket.on("data", (chunk) => {
@@ -26,26 +32,26 @@ export async function ask(port: number, request: string | Uint8Array): Promise<O
   socket.on("error", () => {});
   socket.write(request);
   const ended = new Promise<boolean>((resolve) => {
-    const late = setTimeout(() => resolve(false), ANSWER_MS_MAX);
+    const timer = setTimeout(() => resolve(false), RESPONSE_MS_MAX);
     for (const event of ["end", "close"]) {
       socket.once(event, () => {
-        clearTimeout(late);
+        clearTimeout(timer);
         resolve(true);
       });
     }
   });
   const isEnded = await ended;
   socket.destroy();
-  return isEnded ? outcomeOf(head) : "silent";
+  return isEnded ? classifyResponse(head) : "silent";
 }
 
-/** Sends something, and neither waits for an answer nor closes the connection. */
-export async function leave(port: number, bytes: string | Uint8Array, isReading: boolean): Promise<Outcome> {
+/** Sends data without waiting for a response or closing the connection. */
+export async function sendAndAbandon(port: number, bytes: string | Uint8Array, isReading: boolean): Promise<Outcome> {
   const socket = connect({ port, host: "127.0.0.1" });
   socket.on("error", () => {});
   if (isReading) socket.resume();
-  const sockets = held.get(port) ?? [];
-  held.set(port, sockets);
+  const sockets = heldSockets.get(port) ?? [];
+  heldSockets.set(port, sockets);
   sockets.push(socket);
   if (sockets.length > HELD_MAX) sockets.shift()?.destroy();
   socket.write(bytes);
@@ -53,12 +59,13 @@ export async function leave(port: number, bytes: string | Uint8Array, isReading:
   return "left";
 }
 
-export function letGo(): void {
-  for (const socket of [...held.values()].flat()) socket.destroy();
-  held.clear();
+/** Closes all connections that the hostile clients are holding open. */
+export function closeHeldConnections(): void {
+  for (const socket of [...heldSockets.values()].flat()) socket.destroy();
+  heldSockets.clear();
 }
 
-function outcomeOf(head: string): Outcome {
+function classifyResponse(head: string): Outcome {
   if (head === "") return "closed";
   const status = Number(/^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1] ?? 200);
   if (status === 503 || head.includes('<ERROR CODE="unavailable"')) return "busy";

@@ -1,27 +1,26 @@
-/** Requests to every port: valid ones, and the same with hostile values. */
 import { systemClock } from "../../../core/base/clock.js";
-import { QueryMaker } from "../../core/promql/peer/generated-queries.js";
+import { QueryGenerator } from "../../core/promql/peer/generated-queries.js";
 import type { SeededRandom } from "../../support/seeded-random.js";
 import { CALM_HOSTS, type SitePorts } from "./site.js";
 
-const PALETTE = Buffer.from("=&?%*/-:.0123456789smhd+{}[]()\"'<>\u0000\r\n\t \u00ff", "latin1");
+const MUTATION_ALPHABET = Buffer.from("=&?%*/-:.0123456789smhd+{}[]()\"'<>\u0000\r\n\t \u00ff", "latin1");
 
-const nested = (count: number, inner: string, outer: (inner: string) => string): string =>
-  count === 0 ? inner : nested(count - 1, outer(inner), outer);
+const nestExpression = (count: number, inner: string, outer: (inner: string) => string): string =>
+  count === 0 ? inner : nestExpression(count - 1, outer(inner), outer);
 
-/** Each would take minutes or gigabytes if it were evaluated in full. */
-const EXPENSIVE = [
+/** Queries that would take minutes or use gigabytes of memory if fully evaluated. */
+const EXPENSIVE_QUERIES = [
   "max_over_time(load[1d:1ms])",
   "max_over_time(load[12h:1ms])",
   "sum(max_over_time(max_over_time(load[1h:1s])[1h:1s]))",
   'count({__name__=~".+"}) by (__name__, host)',
   'topk(100000, {__name__=~".*"}) * on() group_left() count({host=~".*"})',
-  nested(24, "load", (x) => `label_join(${x},"a","","a","a","host")`),
+  nestExpression(24, "load", (x) => `label_join(${x},"a","","a","a","host")`),
   `count(label_replace(load,"b","x","host","(.*x?){900}z"))`,
   `load{host=~"${"(a|b?c*)*".repeat(900)}"}`,
   `count_values("v", {__name__=~".+"} % 997)`,
-  nested(500, "load", (x) => `(${x})`),
-  nested(200, "load", (x) => `-abs(${x} + 1)`),
+  nestExpression(500, "load", (x) => `(${x})`),
+  nestExpression(200, "load", (x) => `-abs(${x} + 1)`),
   "quantile_over_time(0.5, load[10000w])",
   "load offset -99999999w",
   "load @ 1e300",
@@ -29,8 +28,8 @@ const EXPENSIVE = [
   `"${"\\u0000".repeat(5_000)}"`,
 ];
 
-/** Names and values that nobody would use. */
-const HOSTILE = [
+/** Malicious or nonsensical names and values. */
+const HOSTILE_STRINGS = [
   "",
   "*",
   "..",
@@ -90,7 +89,7 @@ const QUERY_LINES = [
 
 const RANGE = { from: "-1h", to: "-1m", step: "15" };
 
-/** Paths of the viewer; `%` stands for a name. */
+/** Viewer paths. `%` is a placeholder for a name. */
 const PAGES = [
   ["/", {}],
   ["/host/calm/%", {}],
@@ -116,7 +115,7 @@ const PAGES = [
   ["/api/v1/status", {}],
 ] as const;
 
-const PICTURES = [
+const IMAGES = [
   ["/api/v1/chart.svg", { strip: "cpu", cluster: "calm", host: "n1", from: "-1h", width: "2000", height: "1200" }],
   ["/api/v1/chart.png", { query: "load", from: "-1h", width: "400", height: "100", scale: "1", title: "a", tz: "UTC" }],
   ["/graph.php", { c: "calm", h: "n1", m: "load", r: "hour", z: "large", x: "10", n: "0", title: "a" }],
@@ -150,40 +149,41 @@ const ACTIONS = [
 
 type Template = readonly [path: string, parameters: Readonly<Record<string, string>>];
 
-export class RequestMaker {
+/** Generates valid requests for every port, as well as variants with hostile values. */
+export class RequestGenerator {
   readonly #random: SeededRandom;
-  readonly #queries: QueryMaker;
+  readonly #queries: QueryGenerator;
   readonly #ports: SitePorts;
   readonly #token: string;
   #count = 0;
 
   constructor(random: SeededRandom, ports: SitePorts, token: string) {
     this.#random = random;
-    this.#queries = new QueryMaker(random);
+    this.#queries = new QueryGenerator(random);
     this.#ports = ports;
     this.#token = token;
   }
 
   queryLine(): string {
     if (this.#random.chance(0.3))
-      return `grate:2/query?${this.#parameters({ expr: this.promQl(), ...this.#steps() })}\n`;
+      return `grate:2/query?${this.#formatParameters({ expr: this.promQl(), ...this.#pickRangeParameters() })}\n`;
     return this.#random.chance(0.1)
-      ? this.#http(this.#ports.query, this.#address(QUERY_LINES.slice(-4)))
-      : `${this.#address(QUERY_LINES)}\n`;
+      ? this.#formatHttpRequest(this.#ports.query, this.#pickAddress(QUERY_LINES.slice(-4)))
+      : `${this.#pickAddress(QUERY_LINES)}\n`;
   }
 
   page(): string {
-    return this.#http(this.#ports.viewer, this.#address(PAGES));
+    return this.#formatHttpRequest(this.#ports.viewer, this.#pickAddress(PAGES));
   }
 
-  picture(): string {
-    return this.#http(this.#ports.viewer, this.#address(PICTURES));
+  image(): string {
+    return this.#formatHttpRequest(this.#ports.viewer, this.#pickAddress(IMAGES));
   }
 
-  /** An open stream of events. */
+  /** Returns a request that opens an event stream. */
   stream(): string {
-    const address = this.#address([["/api/v1/events", { since: "i1-1", metric: "load" }]]);
-    return this.#http(this.#ports.viewer, address, "accept: text/event-stream\r\n");
+    const address = this.#pickAddress([["/api/v1/events", { since: "i1-1", metric: "load" }]]);
+    return this.#formatHttpRequest(this.#ports.viewer, address, "accept: text/event-stream\r\n");
   }
 
   prometheus(): string {
@@ -195,79 +195,98 @@ export class RequestMaker {
       if (value === "-") return [key, `${nowS - random.pick([60, 3_600, 86_400, 1e9])}`];
       return [key, value || `${nowS}`];
     });
-    const parameters = this.#parameters(Object.fromEntries(filled));
-    const address = `/prometheus/api/v1${this.#named(path)}`;
-    if (random.chance(0.7)) return this.#http(this.#ports.viewer, `${address}?${parameters}`);
-    const head = `content-type: application/x-www-form-urlencoded\r\ncontent-length: ${parameters.length}\r\n`;
-    return this.#http(this.#ports.viewer, address, head, "POST") + parameters;
+    const parameters = this.#formatParameters(Object.fromEntries(filled));
+    const address = `/prometheus/api/v1${this.#fillName(path)}`;
+    if (random.chance(0.7)) return this.#formatHttpRequest(this.#ports.viewer, `${address}?${parameters}`);
+    const headers = `content-type: application/x-www-form-urlencoded\r\ncontent-length: ${parameters.length}\r\n`;
+    return this.#formatHttpRequest(this.#ports.viewer, address, headers, "POST") + parameters;
   }
 
   control(): string {
     const random = this.#random;
-    const head = random.chance(0.7) ? `authorization: Bearer ${this.#token}\r\nx-grate-user: somebody\r\n` : "";
+    const headers = random.chance(0.7) ? `authorization: Bearer ${this.#token}\r\nx-grate-user: somebody\r\n` : "";
     if (random.chance(0.5)) {
-      const reads = ["/livez", "/readyz", "/metrics", "/status", "/jobs", "/scheduler", "/idle", "/explain", "/events"];
-      return this.#http(this.#ports.control, this.#address([[random.pick(reads), { host: "n1", events: "10" }]]), head);
+      const readPaths = [
+        "/livez",
+        "/readyz",
+        "/metrics",
+        "/status",
+        "/jobs",
+        "/scheduler",
+        "/idle",
+        "/explain",
+        "/events",
+      ];
+      return this.#formatHttpRequest(
+        this.#ports.control,
+        this.#pickAddress([[random.pick(readPaths), { host: "n1", events: "10" }]]),
+        headers,
+      );
     }
     const [path, body] = random.pick(ACTIONS);
-    const text = JSON.stringify(this.#spoilt(body));
+    const text = JSON.stringify(this.#corruptBody(body));
     const type = `content-type: application/json\r\ncontent-length: ${Buffer.byteLength(text)}\r\n`;
-    return this.#http(this.#ports.control, path, head + type, "POST") + text;
+    return this.#formatHttpRequest(this.#ports.control, path, headers + type, "POST") + text;
   }
 
   promQl(): string {
     const random = this.#random;
-    if (random.chance(0.03)) return random.pick(EXPENSIVE);
+    if (random.chance(0.03)) return random.pick(EXPENSIVE_QUERIES);
     const text = this.#queries.query(this.#count++);
-    return random.chance(0.2) ? Buffer.from(random.mutated(Buffer.from(text), PALETTE)).toString("latin1") : text;
+    return random.chance(0.2)
+      ? Buffer.from(random.mutate(Buffer.from(text), MUTATION_ALPHABET)).toString("latin1")
+      : text;
   }
 
-  /** With some bytes changed, or without the end. */
-  broken(request: string): Uint8Array {
+  /** Returns the request truncated or with some bytes changed. */
+  corrupt(request: string): Uint8Array {
     const bytes = Buffer.from(request);
     return this.#random.chance(0.5)
       ? bytes.subarray(0, this.#random.below(bytes.length))
-      : this.#random.mutated(bytes.subarray(0, 4_000), PALETTE);
+      : this.#random.mutate(bytes.subarray(0, 4_000), MUTATION_ALPHABET);
   }
 
-  #steps(): Record<string, string> {
+  #pickRangeParameters(): Record<string, string> {
     return this.#random.chance(0.5) ? {} : { start: this.#random.pick(["-1h", "-1d", "-10000d"]), step: "15s" };
   }
 
-  #spoilt(body: Readonly<Record<string, unknown>>): unknown {
+  #corruptBody(body: Readonly<Record<string, unknown>>): unknown {
     const random = this.#random;
     const key = random.pick(Object.keys(body));
-    // A "*" would silence everything, and rightly so.
-    const text = random.pick(HOSTILE).replace("*", "?");
+    // Avoid "*", which would legitimately silence every alert.
+    const text = random.pick(HOSTILE_STRINGS).replace("*", "?");
     const value = random.pick<unknown>([text, [text], Number(text), null, { [text]: text }, undefined]);
     return random.chance(0.6) ? { ...body, [key]: key === "hosts" && value === undefined ? [] : value } : body;
   }
 
-  #address(templates: readonly Template[]): string {
+  #pickAddress(templates: readonly Template[]): string {
     const [path, named] = this.#random.pick(templates);
-    const parameters = this.#parameters(named);
-    return this.#named(path) + (parameters === "" ? "" : `?${parameters}`);
+    const parameters = this.#formatParameters(named);
+    return this.#fillName(path) + (parameters === "" ? "" : `?${parameters}`);
   }
 
-  #named(path: string): string {
-    const name = this.#random.chance(0.6) ? this.#random.pick(CALM_HOSTS) : this.#random.pick(HOSTILE);
+  #fillName(path: string): string {
+    const name = this.#random.chance(0.6) ? this.#random.pick(CALM_HOSTS) : this.#random.pick(HOSTILE_STRINGS);
     return path.replace("%", () => encodeURIComponent(name));
   }
 
-  /** In half of the cases, one parameter is hostile, missing or repeated. */
-  #parameters(named: Readonly<Record<string, string>>): string {
+  /** Formats query parameters. Half of the time, one parameter is hostile, missing or repeated. */
+  #formatParameters(named: Readonly<Record<string, string>>): string {
     const random = this.#random;
     const all = Object.entries(named);
     if (all.length > 0 && random.chance(0.5)) {
       const at = random.below(all.length);
       const [key] = all[at] as [string, string];
-      const hostile: [string, string] = [random.chance(0.9) ? key : random.pick(HOSTILE), random.pick(HOSTILE)];
+      const hostile: [string, string] = [
+        random.chance(0.9) ? key : random.pick(HOSTILE_STRINGS),
+        random.pick(HOSTILE_STRINGS),
+      ];
       all.splice(at, random.below(2), ...(random.chance(0.9) ? [hostile] : []));
     }
     return all.map(([key, value]) => `${encodeURIComponent(key)}=${encodeURIComponent(value)}`).join("&");
   }
 
-  #http(port: number, address: string, head = "", method = "GET"): string {
-    return `${method} ${address} HTTP/1.1\r\nhost: 127.0.0.1:${port}\r\nconnection: close\r\n${head}\r\n`;
+  #formatHttpRequest(port: number, address: string, headers = "", method = "GET"): string {
+    return `${method} ${address} HTTP/1.1\r\nhost: 127.0.0.1:${port}\r\nconnection: close\r\n${headers}\r\n`;
   }
 }

@@ -1,4 +1,7 @@
-/** The target of the attack: a collector and a viewer as installed, a well-behaved cluster, and a receiver of its alerts. */
+/**
+ * The target of the attack: a collector and a viewer configured as in production, a well-behaved cluster and an alert
+ * receiver.
+ */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type Server as HttpServer } from "node:http";
 import { type AddressInfo, createServer as createTcpServer, type Server } from "node:net";
@@ -7,19 +10,19 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import { cluster, document, host, metric } from "../../support/ganglia-documents.js";
-import { freePort } from "../../support/loopback.js";
+import { findFreePort } from "../../support/loopback.js";
 import { eventually } from "../../support/rig/eventually.js";
 import { startGrate, writeConfig } from "../../support/rig/grate.js";
-import type { Running } from "../../support/rig/process.js";
+import type { RunningProcess } from "../../support/rig/process.js";
 
 export const CALM_HOSTS = Array.from({ length: 20 }, (_, i) => `n${i + 1}`);
-/** An alert that took longer than this was lost, however busy the machine is. */
+/** The alert timeout. An alert that takes longer is considered lost, no matter how busy the machine is. */
 const ALERT_MS_MAX = 300_000;
 
-/** As set by the units, with the heap that Node would choose within their MemoryMax. */
-const MALLOC = { MALLOC_ARENA_MAX: "2", MALLOC_MMAP_THRESHOLD_: "131072" };
+/** The allocator settings from the systemd units, plus the heap size that Node would choose under their MemoryMax. */
+const MALLOC_ENV = { MALLOC_ARENA_MAX: "2", MALLOC_MMAP_THRESHOLD_: "131072" };
 const PRELOAD = `--import=${join(import.meta.dirname, "collect-on-signal.mjs")}`;
-const COLLECTOR_ENV = { ...MALLOC, NODE_OPTIONS: `--max-old-space-size=512 ${PRELOAD}` };
+const COLLECTOR_ENV = { ...MALLOC_ENV, NODE_OPTIONS: `--max-old-space-size=512 ${PRELOAD}` };
 const VIEWER_ENV = { NODE_OPTIONS: `--max-old-space-size=256 ${PRELOAD}` };
 
 export interface SitePorts {
@@ -32,32 +35,35 @@ export interface SitePorts {
 
 export interface AlertDelay {
   readonly wholeMs: number;
-  /** Without the time in which the collector was waiting for a core. */
+  /** The delay, excluding the time that the collector spent waiting for a CPU. */
   readonly ownMs: number;
 }
 
 export interface Site {
   readonly ports: SitePorts;
-  readonly collector: Running;
-  readonly viewer: Running;
+  readonly collector: RunningProcess;
+  readonly viewer: RunningProcess;
   readonly token: string;
   readonly rrdDirectory: string;
-  /** Changes the calm cluster, and waits until the receiver is notified. */
+  /** Triggers an alert in the well-behaved cluster and waits until the receiver is notified. */
   alert(): Promise<AlertDelay>;
   stop(): Promise<void>;
 }
 
-/** @param sources additional ones, as lines of YAML */
+/**
+ * Starts the collector, the viewer, the well-behaved cluster's gmond and the receiver.
+ * @param sources additional sources, as lines of YAML
+ */
 export async function startSite(sources: readonly string[]): Promise<Site> {
   const folder = mkdtempSync(join(tmpdir(), "grate-hostile-"));
   const state = join(folder, "state");
-  let turn = 0;
-  const awaited = new Map<string, () => void>();
-  const gmond = createTcpServer((socket) => socket.on("error", () => {}).end(calmDocument(turn)));
+  let round = 0;
+  const pendingAlerts = new Map<string, () => void>();
+  const gmond = createTcpServer((socket) => socket.on("error", () => {}).end(createCalmDocument(round)));
   const receiver = createHttpServer((text) => {
-    for (const [beat, notified] of awaited) if (text.includes(`"${beat}"`)) notified();
+    for (const [beat, notified] of pendingAlerts) if (text.includes(`"${beat}"`)) notified();
   });
-  const [dump, query, control, viewerPort, channel] = await Promise.all(Array.from({ length: 5 }, freePort));
+  const [dump, query, control, viewerPort, channel] = await Promise.all(Array.from({ length: 5 }, findFreePort));
   const ports = { dump, query, control, viewer: viewerPort, channel } as SitePorts;
   const file = writeConfig(
     folder,
@@ -84,7 +90,7 @@ triggers:
   const collector = startGrate(["collector", "-c", file, "--state", state], { env: COLLECTOR_ENV });
   const viewer = startGrate(["viewer", "-c", file, "--state", state], { env: VIEWER_ENV });
   const stop = async () => {
-    await Promise.all([collector.end(), viewer.end()]);
+    await Promise.all([collector.stop(), viewer.stop()]);
     gmond.close();
     receiver.close();
     receiver.closeAllConnections();
@@ -106,28 +112,28 @@ triggers:
     token: readFileSync(join(state, "control.token"), "utf8").trim(),
     rrdDirectory: join(state, "rrds"),
     async alert() {
-      const beat = `beat-${++turn}`;
-      const [startMs, idleMs] = [systemClock.monotonicMs(), withoutCoreMs(collector)];
+      const beat = `beat-${++round}`;
+      const [startMs, idleMs] = [systemClock.monotonicMs(), readCpuWaitMs(collector)];
       try {
         await new Promise<void>((resolve, reject) => {
-          const lost = setTimeout(() => reject(new Error(`nobody was notified of ${beat}`)), ALERT_MS_MAX);
-          awaited.set(beat, () => {
-            clearTimeout(lost);
+          const timer = setTimeout(() => reject(new Error(`nobody was notified of ${beat}`)), ALERT_MS_MAX);
+          pendingAlerts.set(beat, () => {
+            clearTimeout(timer);
             resolve();
           });
         });
       } finally {
-        awaited.delete(beat);
+        pendingAlerts.delete(beat);
       }
       const wholeMs = systemClock.monotonicMs() - startMs;
-      return { wholeMs, ownMs: wholeMs - (withoutCoreMs(collector) - idleMs) };
+      return { wholeMs, ownMs: wholeMs - (readCpuWaitMs(collector) - idleMs) };
     },
     stop,
   };
 }
 
-/** How long its main thread has waited for a core since the start. */
-function withoutCoreMs({ child }: Running): number {
+/** Returns the total time that the process's main thread has spent waiting for a CPU. */
+function readCpuWaitMs({ child }: RunningProcess): number {
   return Number(readFileSync(`/proc/${child.pid}/schedstat`, "utf8").split(" ")[1]) / 1e6;
 }
 
@@ -146,12 +152,15 @@ function listen(server: Server | HttpServer): Promise<number> {
   });
 }
 
-/** Its text changes with each turn, which raises another alert. */
-function calmDocument(turn: number): string {
+/**
+ * Creates the well-behaved cluster's document. The value of its string metric changes in each round, and each new value
+ * raises an alert.
+ */
+function createCalmDocument(round: number): string {
   const nowS = Math.floor(systemClock.nowMs() / 1_000);
   const hosts = CALM_HOSTS.map((name, i) => {
     const numbers = ["load", "temp", "power"].map((each, j) => metric(each, 10 * j + i + (nowS % 7), { TN: 0 }));
-    const beat = i === 0 ? metric("beat", `beat-${turn}`, { TYPE: "string", TN: 0 }) : "";
+    const beat = i === 0 ? metric("beat", `beat-${round}`, { TYPE: "string", TN: 0 }) : "";
     return host(name, numbers.join("") + beat, { REPORTED: nowS, TN: 0 });
   });
   return document(cluster("calm", hosts.join(""), { LOCALTIME: nowS }));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { argumentFault, fillArgv, isSafeValue } from "../../../triggers/actions/config.js";
+import { fillArgv, findArgumentProblem, isSafeValue } from "../../../triggers/actions/config.js";
 
 const names = { host: "node1", node: "cn1", cluster: "khab" };
 const values = { ...names, trigger: "cpu-too-hot", severity: "critical", incident: "1f-9a3b" };
@@ -22,19 +22,19 @@ test.each<[string[], string[]]>([
     ["x", "$HOME `id` ; | & > {x}"],
     ["x", "$HOME `id` ; | & > {x}"],
   ],
-])("%j", (template, argv) => {
-  for (const argument of template) expect(argumentFault(argument)).toBeUndefined();
+])("substitutes the placeholders in %j", (template, argv) => {
+  for (const argument of template) expect(findArgumentProblem(argument)).toBeUndefined();
   expect(fillArgv(template, values)).toEqual({ argv });
 });
 
-test("placeholders in values are not filled in", () => {
+test("does not expand placeholders inside substituted values", () => {
   const tricky = { ...values, host: "a", cluster: "{{host}}" };
   expect(fillArgv(["{{host}}"], tricky)).toEqual({ argv: ["a"] });
   expect(fillArgv(["{{cluster}}"], tricky)).toHaveProperty("rejection");
 });
 
-describe("values", () => {
-  test.each(["node1", "NODE-1.example_x", "0", "a..b", "node1-"])("%j is allowed in an argument", (value) => {
+describe("placeholder values", () => {
+  test.each(["node1", "NODE-1.example_x", "0", "a..b", "node1-"])("allows %j in an argument", (value) => {
     expect(isSafeValue(value)).toBe(true);
   });
 
@@ -58,10 +58,10 @@ describe("values", () => {
     "ä",
     "a\0",
     "{{host}}",
-  ])("%j is not", (value) => {
+  ])("rejects %j in an argument", (value) => {
     expect(isSafeValue(value)).toBe(false);
     expect(fillArgv(["x{{host}}"], { ...values, host: value })).toEqual({ rejection: expect.stringContaining("host") });
-    // It does no harm if no placeholder uses it.
+    // An unsafe value is harmless if no placeholder refers to it.
     expect(fillArgv(["x{{trigger}}"], { ...values, host: value })).toEqual({ argv: ["xcpu-too-hot"] });
   });
 });

@@ -1,4 +1,3 @@
-/** A scheduler that drains and resumes nodes. */
 import type { ProcessJob, ProcessResult } from "../../../core/process/process-runner.js";
 import { TestPrograms } from "../support/harness.js";
 
@@ -8,25 +7,25 @@ export const DRAIN = {
   "only-if": ["/bin/is-ours", "{{host}}"],
 };
 
-/** Who has drained each node, as recorded by the scheduler. */
+/** A fake scheduler that drains and resumes nodes, and records who drained each node. */
 export class Scheduler extends TestPrograms {
   readonly drained = new Map<string, "grate" | "eva">();
-  /** Programs that fail. */
-  readonly broken = new Set<string>();
+  /** The programs that should fail when run. */
+  readonly failingPrograms = new Set<string>();
 
-  override answer = ({ argv: [program = "", host = ""] }: ProcessJob): Partial<ProcessResult> => {
-    if (this.broken.has(program)) return { exitCode: 1 };
+  override respond = ({ argv: [program = "", host = ""] }: ProcessJob): Partial<ProcessResult> => {
+    if (this.failingPrograms.has(program)) return { exitCode: 1 };
     if (program === "/bin/is-ours") {
-      const isEvas = this.drained.get(host) === "eva";
-      return isEvas ? { exitCode: 1, stdout: `${host} is drained by eva\n` } : { exitCode: 0 };
+      const isDrainedByEva = this.drained.get(host) === "eva";
+      return isDrainedByEva ? { exitCode: 1, stdout: `${host} is drained by eva\n` } : { exitCode: 0 };
     }
     if (program === "/bin/drain") this.drained.set(host, "grate");
     if (program === "/bin/resume") this.drained.delete(host);
     return {};
   };
 
-  /** Without calls of only-if. */
-  get done(): string[] {
+  /** The command lines that were run, excluding only-if calls. */
+  get executedCommands(): string[] {
     return this.started.map(({ argv }) => argv.join(" ")).filter((line) => !line.startsWith("/bin/is-ours"));
   }
 }

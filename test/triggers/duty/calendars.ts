@@ -1,17 +1,19 @@
-/** iCalendar texts for tests. */
-
-/** "eva 20261221T180000Z 20261222T080000Z RRULE:FREQ=DAILY": title, start, end, and further lines. */
-export function calendarOf(...events: readonly string[]): string {
+/**
+ * Builds an iCalendar document. Each event consists of a title, a start, an end and optional additional lines, such as
+ * "eva 20261221T180000Z 20261222T080000Z RRULE:FREQ=DAILY".
+ */
+export function buildCalendar(...events: readonly string[]): string {
   const lines = events.flatMap((event, i) => {
     const [title, begin = "", end = "", ...more] = event.split(" ");
-    const property = (name: string, time: string) => (time.startsWith(";") ? `${name}${time}` : `${name}:${time}`);
+    const formatProperty = (name: string, time: string) =>
+      time.startsWith(";") ? `${name}${time}` : `${name}:${time}`;
     const uid = more.some((line) => line.startsWith("UID")) ? [] : [`UID:${i}`];
     return [
       "BEGIN:VEVENT",
       ...uid,
       `SUMMARY:${title}`,
-      property("DTSTART", begin),
-      property("DTEND", end),
+      formatProperty("DTSTART", begin),
+      formatProperty("DTEND", end),
       ...more,
       "END:VEVENT",
     ];

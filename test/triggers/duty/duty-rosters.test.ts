@@ -1,35 +1,37 @@
-/** Notifications for the person on duty, in a complete engine with a virtual clock. */
+/** Tests notifications for the person on duty, in a complete engine with a virtual clock. */
 
 import { describe, expect, test, vi } from "vitest";
 import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { receiversSchema } from "../../../triggers/config.js";
 import { policySchema } from "../../../triggers/policy/config.js";
 import { Harness, type HarnessOptions, START_MS, TestReceiver } from "../support/harness.js";
-import { calendarOf } from "./calendars.js";
+import { buildCalendar } from "./calendars.js";
 
 const HOT = { name: "hot", when: "x > 70", severity: "critical", notify: ["night"] };
-const FILE = "/etc/grate/oncall.ics";
-const NAMES = ["eva", "tom", "ops"];
+const CALENDAR_PATH = "/etc/grate/oncall.ics";
+const RECEIVER_NAMES = ["eva", "tom", "ops"];
 
-/** "eva 0-60": title and minutes since the start. */
-function calendar(...shifts: readonly string[]): string {
-  const timeAt = (minute = "") =>
+/** Builds a calendar from shifts such as "eva 0-60": a title, then a range in minutes since the start of the test. */
+function createCalendar(...shifts: readonly string[]): string {
+  const formatCalendarTime = (minute = "") =>
     new Date(START_MS + Number(minute) * MINUTE_MS).toISOString().replaceAll(/[-:]|\.\d+/g, "");
-  return calendarOf(
-    ...shifts.map((shift) => shift.replace(/(-?\d+)-(\d+)$/, (_, from, until) => `${timeAt(from)} ${timeAt(until)}`)),
+  return buildCalendar(
+    ...shifts.map((shift) =>
+      shift.replace(/(-?\d+)-(\d+)$/, (_, from, to) => `${formatCalendarTime(from)} ${formatCalendarTime(to)}`),
+    ),
   );
 }
 
-async function begun(
+async function setUp(
   text: string | (() => string),
-  options: Partial<HarnessOptions> & { readonly roster?: object; readonly isAnswering?: boolean } = {},
+  options: Partial<HarnessOptions> & { readonly roster?: object; readonly isResponding?: boolean } = {},
 ) {
-  const receivers = new Map(NAMES.map((name) => [name, new TestReceiver([name])]));
+  const receivers = new Map(RECEIVER_NAMES.map((name) => [name, new TestReceiver([name])]));
   const configured = Object.fromEntries(
-    NAMES.map((name) => [name, { type: "sendmail", from: "grate@khab", to: [`${name}@khab`] }]),
+    RECEIVER_NAMES.map((name) => [name, { type: "sendmail", from: "grate@khab", to: [`${name}@khab`] }]),
   );
-  const { roster = { fallback: "ops" }, config, isAnswering = true, ...others } = options;
-  const duty = { type: "duty", calendar: FILE, ...roster };
+  const { roster = { fallback: "ops" }, config, isResponding = true, ...others } = options;
+  const duty = { type: "duty", calendar: CALENDAR_PATH, ...roster };
   const h = await Harness.started({
     triggers: [HOT],
     notifications: {},
@@ -39,14 +41,14 @@ async function begun(
     ...others,
   });
   // The parser is loaded on first use.
-  if (isAnswering) await vi.waitFor(() => expect(h.alerting.duty.isKnown).toBe(true), 30_000);
+  if (isResponding) await vi.waitFor(() => expect(h.alerting.duty.isKnown).toBe(true), 30_000);
   return { h, receivers };
 }
 
-type World = Awaited<ReturnType<typeof begun>>;
+type Fixture = Awaited<ReturnType<typeof setUp>>;
 
-/** Runs minute by minute. @returns "0 eva firing" for each notification */
-async function until(minute: number, { h, receivers }: World, value = 90): Promise<string[]> {
+/** Runs minute by minute, and returns a line such as "0 eva firing" for each notification. */
+async function runUntil(minute: number, { h, receivers }: Fixture, value = 90): Promise<string[]> {
   for (let at = Math.ceil(h.nowS / 60); at <= minute; at++) await h.frame(at * 60, { node1: value });
   const all = [...receivers].flatMap(([name, { attempts }]) =>
     attempts.flatMap(({ createdMs, reports }) => reports.map(({ kind }) => ({ createdMs, text: `${name} ${kind}` }))),
@@ -56,20 +58,28 @@ async function until(minute: number, { h, receivers }: World, value = 90): Promi
 }
 
 test.each<[string, string, string[]]>([
-  ["the person on duty is notified, and nobody else", calendar("eva -60-600"), ["0 eva firing"]],
-  ["everybody on duty is notified", calendar("eva -60-600", "tom -60-600"), ["0 eva firing", "0 tom firing"]],
-  ["the next person takes over open alerts", calendar("eva -60-20", "tom 20-600"), ["0 eva firing", "20 tom firing"]],
-  ["while nobody is on duty, the fallback is notified", calendar("eva 60-600"), ["0 ops firing"]],
-  ["the fallback is notified if a title is not a receiver", calendar("Otto -60-600"), ["0 ops firing"]],
-  ["the fallback is notified if the file is not a calendar", "<html>", ["0 ops firing"]],
-])("%s", async (_what, text, told) => {
-  expect(await until(50, await begun(text))).toEqual(told);
+  ["notifies only the person on duty", createCalendar("eva -60-600"), ["0 eva firing"]],
+  ["notifies everyone who is on duty", createCalendar("eva -60-600", "tom -60-600"), ["0 eva firing", "0 tom firing"]],
+  [
+    "hands open alerts over to the next person on duty",
+    createCalendar("eva -60-20", "tom 20-600"),
+    ["0 eva firing", "20 tom firing"],
+  ],
+  ["notifies the fallback while nobody is on duty", createCalendar("eva 60-600"), ["0 ops firing"]],
+  [
+    "notifies the fallback if a shift's title does not match a receiver",
+    createCalendar("Otto -60-600"),
+    ["0 ops firing"],
+  ],
+  ["notifies the fallback if the file is not a calendar", "<html>", ["0 ops firing"]],
+])("%s", async (_what, text, expected) => {
+  expect(await runUntil(50, await setUp(text))).toEqual(expected);
 });
 
-test("people who were on duty are notified of the end, and get no reminders", async () => {
-  const world = await begun(calendar("eva -60-20", "tom 20-4000"));
-  await until(1_470, world);
-  expect(await until(1_480, world, 20)).toEqual([
+test("people whose shift has ended get the resolution notice but no reminders", async () => {
+  const fixture = await setUp(createCalendar("eva -60-20", "tom 20-4000"));
+  await runUntil(1_470, fixture);
+  expect(await runUntil(1_480, fixture, 20)).toEqual([
     "0 eva firing",
     "20 tom firing",
     "1460 tom reminder",
@@ -78,58 +88,60 @@ test("people who were on duty are notified of the end, and get no reminders", as
   ]);
 });
 
-test("without a fallback, everybody is notified rather than nobody", async () => {
-  expect(await until(1, await begun(calendar(), { roster: {} }))).toEqual(NAMES.map((name) => `0 ${name} firing`));
+test("notifies everyone rather than no one when there is no fallback", async () => {
+  expect(await runUntil(1, await setUp(createCalendar(), { roster: {} }))).toEqual(
+    RECEIVER_NAMES.map((name) => `0 ${name} firing`),
+  );
 });
 
-test("the next person learns who was notified before", async () => {
-  const world = await begun(calendar("eva -60-20", "tom 20-600"));
-  await until(21, world);
-  const [report] = world.receivers.get("tom")?.attempts[0]?.reports ?? [];
+test("tells the next person on duty who was already notified", async () => {
+  const fixture = await setUp(createCalendar("eva -60-20", "tom 20-600"));
+  await runUntil(21, fixture);
+  const [report] = fixture.receivers.get("tom")?.attempts[0]?.reports ?? [];
   expect(report?.before).toEqual([{ receiver: "eva", agoMs: expect.any(Number), isReached: true }]);
 });
 
-test("a roster can escalate to another one", async () => {
+test("a roster can escalate to another roster", async () => {
   const { routes } = policySchema.parse({
     routes: [{ notify: ["night"], escalate: [{ after: "15m", notify: ["ops"] }] }],
   });
   const { notify: _, ...hot } = HOT;
-  const world = await begun(calendar("eva -60-600"), { triggers: [hot], config: { routes } });
-  expect(await until(20, world)).toEqual(["0 eva firing", "15 ops escalated", "15 eva escalated"]);
+  const fixture = await setUp(createCalendar("eva -60-600"), { triggers: [hot], config: { routes } });
+  expect(await runUntil(20, fixture)).toEqual(["0 eva firing", "15 ops escalated", "15 eva escalated"]);
 });
 
-describe("a calendar that cannot be read", () => {
-  const broken = () => {
+describe("an unreadable calendar", () => {
+  const throwStaleHandle = () => {
     throw new Error("ESTALE");
   };
 
-  test("leaves the last copy in use, even after a restart", async () => {
-    let kept = "";
+  test("falls back to the last saved copy, even after a restart", async () => {
+    let saved = "";
     const save = (text: string) => {
-      kept = text;
+      saved = text;
     };
-    const dutyShifts = { load: () => kept, save };
-    const first = await begun(calendar("eva -60-600"), { dutyShifts });
+    const dutyShifts = { load: () => saved, save };
+    const first = await setUp(createCalendar("eva -60-600"), { dutyShifts });
     await first.h.alerting.stop();
-    const second = await begun(broken, { dutyShifts });
-    expect(await until(1, second)).toEqual(["0 eva firing"]);
+    const second = await setUp(throwStaleHandle, { dutyShifts });
+    expect(await runUntil(1, second)).toEqual(["0 eva firing"]);
     expect(second.h.alerting.health().notes).toContain(
-      "duty roster night: its calendar cannot be read: ESTALE; its last copy is used",
+      "duty roster night: its calendar cannot be read: ESTALE; using the last saved copy",
     );
-    expect(kept).not.toContain(FILE);
+    expect(saved).not.toContain(CALENDAR_PATH);
   });
 
-  test("is reported, together with who is notified instead", async () => {
-    const { h } = await begun(broken);
+  test("reports the read error and who will be notified instead", async () => {
+    const { h } = await setUp(throwStaleHandle);
     await h.clock.advance(0);
     expect(h.alerting.health().notes).toEqual([
       "duty roster night: its calendar cannot be read: ESTALE",
-      expect.stringMatching(/^duty roster night: nobody is on duty from .*; then Grate notifies ops$/),
+      expect.stringMatching(/^duty roster night: nobody is on duty from .*; Grate will notify ops$/),
     ]);
   });
 
-  test("delays notifications by a few seconds at most if it never answers", async () => {
-    const world = await begun("", { isAnswering: false, readText: () => new Promise(() => {}) });
-    expect(await until(2, world)).toEqual(["0 ops firing"]);
+  test("delays notifications by at most a few seconds if its server never responds", async () => {
+    const fixture = await setUp("", { isResponding: false, readText: () => new Promise(() => {}) });
+    expect(await runUntil(2, fixture)).toEqual(["0 ops firing"]);
   });
 });

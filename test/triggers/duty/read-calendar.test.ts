@@ -1,4 +1,4 @@
-/** Reads calendars from servers in the test. */
+/** Tests reading calendars from test servers. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { systemClock } from "../../../core/base/clock.js";
 import { readTextFile } from "../../../core/base/read-text-file.js";
 import { dutySchema } from "../../../triggers/duty/config.js";
 import { CALENDAR_BYTES_MAX, readCalendar } from "../../../triggers/duty/read-calendar.js";
-import { answering, httpServer } from "../../support/http-server.js";
+import { respondWith, startHttpServer } from "../../support/http-server.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-calendar-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,16 +19,16 @@ const read = (config: object) =>
     new AbortController().signal,
   );
 
-function secretFile(name: string, text: string) {
+function writeSecret(name: string, text: string) {
   const file = join(folder, name);
   writeFileSync(file, text);
   return { file };
 }
 
-test("a URL with a password; the URL may be a secret too", async () => {
-  const server = await httpServer(answering(200, "BEGIN:VCALENDAR"));
-  const calendar = secretFile("url", `${server.url}/secret-7f/oncall.ics\n`);
-  const password = secretFile("password", "hunter2");
+test("fetches a calendar with basic auth when both the URL and the password are secrets", async () => {
+  const server = await startHttpServer(respondWith(200, "BEGIN:VCALENDAR"));
+  const calendar = writeSecret("url", `${server.url}/secret-7f/oncall.ics\n`);
+  const password = writeSecret("password", "hunter2");
   expect(await read({ calendar, "basic-auth": { user: "grate", password } })).toBe("BEGIN:VCALENDAR");
   expect(server.received).toMatchObject([
     { method: "GET", path: "/secret-7f/oncall.ics", headers: { authorization: "Basic Z3JhdGU6aHVudGVyMg==" } },
@@ -36,20 +36,23 @@ test("a URL with a password; the URL may be a secret too", async () => {
 });
 
 test.each<[string, number, string, Record<string, string>, string]>([
-  ["is missing", 404, "", {}, "answered 404, expected a calendar"],
-  ["has moved", 302, "", { location: "http://127.0.0.1:9/" }, "answered 302, expected a calendar"],
-  ["is too large", 200, "x".repeat(CALENDAR_BYTES_MAX + 1), {}, "sent more than 1048576 bytes"],
-])("a URL that %s: one sentence without the address", async (_what, status, text, headers, reason) => {
-  const server = await httpServer(answering(status, text, headers));
-  await expect(read({ calendar: `${server.url}/secret-7f` })).rejects.toThrow(`${server.host} ${reason}`);
-});
+  ["is missing", 404, "", {}, "returned HTTP 404, expected a calendar"],
+  ["has moved", 302, "", { location: "http://127.0.0.1:9/" }, "returned HTTP 302, expected a calendar"],
+  ["is too large", 200, "x".repeat(CALENDAR_BYTES_MAX + 1), {}, "exceeds 1048576 bytes"],
+])(
+  "returns a one-sentence error that omits the address when the URL %s",
+  async (_what, status, text, headers, reason) => {
+    const server = await startHttpServer(respondWith(status, text, headers));
+    await expect(read({ calendar: `${server.url}/secret-7f` })).rejects.toThrow(`${server.host} ${reason}`);
+  },
+);
 
-test("a missing file", async () => {
+test("reports a missing file", async () => {
   await expect(read({ calendar: join(folder, "no.ics") })).rejects.toThrow("ENOENT");
 });
 
 test.each([{ calendar: "oncall.ics" }, { calendar: "ftp://khab/oncall.ics" }, { calendar: "https://a:b@khab/" }, {}])(
-  "%j is a configuration error",
+  "rejects the configuration %j",
   (config) => {
     expect(dutySchema.safeParse({ type: "duty", ...config }).success).toBe(false);
   },

@@ -1,12 +1,12 @@
-/** Calendars from other programs, and malicious ones. */
+/** Tests third-party and malicious calendars. */
 import { describe, expect, test } from "vitest";
 import { readShifts } from "../../../triggers/duty/shifts.js";
-import { calendarOf } from "./calendars.js";
+import { buildCalendar } from "./calendars.js";
 
-const at = (text: string) => Date.parse(text);
-const SPAN = { fromMs: at("2026-12-21T00:00Z"), untilMs: at("2027-01-04T00:00Z") };
+const parseTime = (text: string) => Date.parse(text);
+const SPAN = { fromMs: parseTime("2026-12-21T00:00Z"), untilMs: parseTime("2027-01-04T00:00Z") };
 
-async function shiftsOf(text: string): Promise<string[]> {
+async function readShiftLines(text: string): Promise<string[]> {
   const shifts = await readShifts(text, SPAN, "Europe/Berlin");
   return shifts.map(({ title, fromMs, untilMs }) =>
     [title, ...[fromMs, untilMs].map((timeMs) => new Date(timeMs).toISOString().slice(5, 16))].join(" "),
@@ -33,32 +33,32 @@ const WINDOWS_ZONE = [
 ].join("\r\n");
 
 test.each<[string, string, string[]]>([
-  ["in UTC", calendarOf("eva 20261221T180000Z 20261222T080000Z"), ["eva 12-21T18:00 12-22T08:00"]],
+  ["in UTC", buildCalendar("eva 20261221T180000Z 20261222T080000Z"), ["eva 12-21T18:00 12-22T08:00"]],
   [
-    "whole days, in the site's time zone",
-    calendarOf("eva ;VALUE=DATE:20261222 ;VALUE=DATE:20261224"),
+    "that last whole days, in the site's time zone",
+    buildCalendar("eva ;VALUE=DATE:20261222 ;VALUE=DATE:20261224"),
     ["eva 12-21T23:00 12-23T23:00"],
   ],
   [
-    "without a time zone, in the site's",
-    calendarOf("eva 20261222T180000 20261223T080000"),
+    "that have no time zone, using the site's zone",
+    buildCalendar("eva 20261222T180000 20261223T080000"),
     ["eva 12-22T17:00 12-23T07:00"],
   ],
   [
     "in a zone that the file does not define",
-    calendarOf("eva ;TZID=America/New_York:20261222T180000 ;TZID=America/New_York:20261223T080000"),
+    buildCalendar("eva ;TZID=America/New_York:20261222T180000 ;TZID=America/New_York:20261223T080000"),
     ["eva 12-22T23:00 12-23T13:00"],
   ],
   [
     "in a zone that only the file defines",
-    calendarOf("eva ;TZID=W._Europe_Standard_Time:20261222T180000 ;TZID=W._Europe_Standard_Time:20261223T080000")
+    buildCalendar("eva ;TZID=W._Europe_Standard_Time:20261222T180000 ;TZID=W._Europe_Standard_Time:20261223T080000")
       .replaceAll("W._Europe_Standard_Time", "W. Europe Standard Time")
       .replace("BEGIN:VEVENT", WINDOWS_ZONE),
     ["eva 12-22T17:00 12-23T07:00"],
   ],
   [
-    "every other week for years, once swapped, once canceled",
-    calendarOf(
+    "that recur every other week for years, with one swap and one cancellation",
+    buildCalendar(
       "eva ;VALUE=DATE:20161226 ;VALUE=DATE:20170102 UID:a RRULE:FREQ=WEEKLY;INTERVAL=2",
       "tom ;VALUE=DATE:20161219 ;VALUE=DATE:20161226 UID:b RRULE:FREQ=WEEKLY;INTERVAL=2 EXDATE;VALUE=DATE:20270104",
       "ann ;VALUE=DATE:20261221 ;VALUE=DATE:20261228 UID:b RECURRENCE-ID;VALUE=DATE:20261221",
@@ -66,50 +66,50 @@ test.each<[string, string, string[]]>([
     ["eva 12-27T23:00 01-03T23:00", "ann 12-20T23:00 12-27T23:00"],
   ],
   [
-    "until the time of the last shift, in UTC",
-    calendarOf(
+    "that recur until the time of the last shift, in UTC",
+    buildCalendar(
       "eva ;TZID=Europe/Berlin:20261221T180000 ;TZID=Europe/Berlin:20261221T230000 RRULE:FREQ=DAILY;UNTIL=20261222T170000Z",
     ),
     ["eva 12-21T17:00 12-21T22:00", "eva 12-22T17:00 12-22T22:00"],
   ],
-  ["cancelled", calendarOf("eva 20261221T180000Z 20261222T080000Z STATUS:CANCELLED"), []],
+  ["that were cancelled", buildCalendar("eva 20261221T180000Z 20261222T080000Z STATUS:CANCELLED"), []],
   [
-    "before and after the requested time",
-    calendarOf("eva 20261201T000000Z 20261202T000000Z", "eva 20270301T000000Z 20270302T000000Z"),
+    "that lie outside the requested range",
+    buildCalendar("eva 20261201T000000Z 20261202T000000Z", "eva 20270301T000000Z 20270302T000000Z"),
     [],
   ],
-  ["none", calendarOf(), []],
-])("shifts %s", async (_what, text, shifts) => {
-  expect(await shiftsOf(text)).toEqual(shifts);
+  ["none", buildCalendar(), []],
+])("reads shifts %s", async (_what, text, shifts) => {
+  expect(await readShiftLines(text)).toEqual(shifts);
 });
 
-describe("a calendar is rejected in one sentence", () => {
+describe("an invalid calendar", () => {
   test.each<[string, string, RegExp]>([
-    ["that is a login page", "<html>Sign in</html>", /^expected an iCalendar file, with BEGIN:VCALENDAR$/],
-    ["that is empty", "", /^expected an iCalendar file/],
-    ["that is cut off", calendarOf("eva 20261221T180000Z 20261222T080000Z").slice(0, -20), /did not end/],
+    ["that is a login page", "<html>Sign in</html>", /^not an iCalendar file: BEGIN:VCALENDAR is missing$/],
+    ["that is empty", "", /^not an iCalendar file/],
+    ["that is truncated", buildCalendar("eva 20261221T180000Z 20261222T080000Z").slice(0, -20), /did not end/],
     [
       "with a rule that never matches",
-      calendarOf("eva 20261221T180000Z 20261222T080000Z RRULE:FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30"),
+      buildCalendar("eva 20261221T180000Z 20261222T080000Z RRULE:FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30"),
       /timed out/,
     ],
     [
       "with a shift every second",
-      calendarOf("eva 20261221T180000Z 20261222T080000Z RRULE:FREQ=SECONDLY"),
+      buildCalendar("eva 20261221T180000Z 20261222T080000Z RRULE:FREQ=SECONDLY"),
       /more than 2000 shifts/,
     ],
-  ])("%s", async (_what, text, reason) => {
-    await expect(shiftsOf(text)).rejects.toThrow(reason);
+  ])("rejects a calendar %s with a one-sentence error", async (_what, text, reason) => {
+    await expect(readShiftLines(text)).rejects.toThrow(reason);
   });
 
-  test("wherever it is cut off", async () => {
-    const text = calendarOf(
+  test("rejects a calendar that is truncated at any position", async () => {
+    const text = buildCalendar(
       "eva ;TZID=Europe/Berlin:20261221T180000 ;TZID=Europe/Berlin:20261222T080000 RRULE:FREQ=DAILY",
     );
-    const whole = await shiftsOf(text);
+    const whole = await readShiftLines(text);
     for (let length = 0; length < text.length - 2; length += 3) {
-      const found = await shiftsOf(text.slice(0, length)).catch((error: Error) => error.message);
-      // The last line contains no data, so it may be missing.
+      const found = await readShiftLines(text.slice(0, length)).catch((error: Error) => error.message);
+      // The last line contains no data, so a calendar that lacks only that line may be accepted.
       if (typeof found !== "string") expect([length > text.length - 16, found]).toEqual([true, whole]);
     }
   });

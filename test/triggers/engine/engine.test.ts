@@ -6,7 +6,7 @@ import { TestTable } from "../support/table.js";
 const hot = { name: "hot", when: "x > 70", notify: ["ops"] };
 
 describe("from frame to alert", () => {
-  test("an alert says what, where, why and since when", async () => {
+  test("an alert reports its trigger, location, evidence and start time", async () => {
     const h = await Harness.started({
       triggers: [{ ...hot, for: "30s", severity: "critical", recover: "x < 65" }],
     });
@@ -25,7 +25,7 @@ describe("from frame to alert", () => {
         activeAtMs: START_MS + 15_000,
         firedAtMs: 0,
         incident: "",
-        // It fires after 30 s, and then the notification waits for further alerts.
+        // The alert fires after 30 s, and the notification then waits for additional alerts.
         audience: { notices: [{ receiver: "ops", state: "due", atMs: START_MS + 45_000 }] },
       },
     ]);
@@ -84,7 +84,7 @@ describe("from frame to alert", () => {
     expect(h.event("resolved").message).toBe("hot on node1 (khab) cleared after 30s: x = 60 Celsius");
   });
 
-  test("all hosts of one frame share a notification for each trigger and receiver", async () => {
+  test("hosts that fire in the same frame share one notification per trigger and receiver", async () => {
     const night = new TestReceiver();
     const receivers = new Map([
       ["ops", new TestReceiver()],
@@ -124,8 +124,8 @@ describe("from frame to alert", () => {
     expect(h.alerts).toEqual(["firing hot node1", "firing hot gpu1"]);
   });
 
-  test("a rule can keep an alert firing for a while, and again after each relapse", async () => {
-    const h = await Harness.started({ triggers: [hot], ruled: { keepFiringMs: 60_000 } });
+  test("keep_firing_for keeps an alert firing, and its timer restarts whenever the condition holds again", async () => {
+    const h = await Harness.started({ triggers: [hot], ruleFields: { keepFiringMs: 60_000 } });
     for (const [atS, x] of Object.entries({ 0: 90, 15: 60, 60: 60, 70: 90, 80: 60, 139: 60 })) {
       await h.frame(Number(atS), { node1: x });
       expect(h.alerts).toEqual(["firing hot node1"]);
@@ -135,9 +135,9 @@ describe("from frame to alert", () => {
     expect(h.ops.notified).toEqual(["firing hot node1", "ended hot node1"]);
   });
 
-  test("a rule's description follows the values", async () => {
+  test("a rule's description template is expanded with the current value", async () => {
     const description = parseTemplate("{{ $labels.host }}:\n  {{ $value | humanize }}");
-    const h = await Harness.started({ triggers: [hot], ruled: { description } });
+    const h = await Harness.started({ triggers: [hot], ruleFields: { description } });
     await h.frame(0, { node1: 9_000 });
     expect(h.event("fired").message).toBe("hot fired on node1 (khab): x = 9000: node1: 9k");
   });
@@ -157,11 +157,11 @@ describe("from frame to alert", () => {
     ]);
   });
 
-  test("missing data preserves the state, in both directions", async () => {
+  test("missing data neither fires nor resolves an alert", async () => {
     const h = await Harness.started({ triggers: [hot, { ...hot, name: "calm", when: "x < 80" }] });
     await h.frame(0, { node1: 90 });
     expect(h.alerts).toEqual(["firing hot node1"]);
-    // Overdue after 240 s (TMAX 60); the host is silent after 80 s.
+    // The value is overdue after 240 s (TMAX 60), and the host is silent after 80 s.
     for (const atS of [100, 300, 10_000]) await h.frame(atS, {});
     expect(h.alerts).toEqual(["unknown hot node1"]);
     expect(h.ops.notified).toEqual(["firing hot node1"]);
@@ -169,7 +169,7 @@ describe("from frame to alert", () => {
     expect(h.alerts).toEqual(["firing calm node1"]);
   });
 
-  test("evaluations at the same time make no progress", async () => {
+  test("repeated evaluations at the same timestamp do not advance the `for` timer", async () => {
     const h = await Harness.started({ triggers: [{ ...hot, for: "10s" }] });
     await h.frame(100, { node1: 90 });
     await h.frame(100, { node1: 91 });
@@ -180,10 +180,10 @@ describe("from frame to alert", () => {
     expect(h.alerts).toEqual(["firing hot node1"]);
   });
 
-  test("frames that arrive close together are evaluated together, and silence is noticed by the clock", async () => {
+  test("evaluates a burst of frames together, and evaluates periodically when no frames arrive", async () => {
     const h = await Harness.started({ triggers: [hot] });
     const before = h.alerting.health().evaluations;
-    for (let i = 0; i < 5; i++) h.alerting.engine.frame("khab");
+    for (let i = 0; i < 5; i++) h.alerting.engine.onFrame("khab");
     expect(h.alerting.health().evaluations).toBe(before + 1);
     await h.clock.advance(1_000);
     expect(h.alerting.health().evaluations).toBe(before + 2);
@@ -191,7 +191,7 @@ describe("from frame to alert", () => {
     expect(h.alerting.health().evaluations).toBe(before + 3);
   });
 
-  test("setting the clock back neither blinds the engine nor fires alerts early", async () => {
+  test("setting the clock back neither suppresses alerts nor fires them early", async () => {
     const h = await Harness.started({ triggers: [{ ...hot, for: "30s" }] });
     await h.frame(10_000, { node1: 90 });
     await h.frame(10_020, { node1: 90 });
@@ -204,7 +204,7 @@ describe("from frame to alert", () => {
     expect(h.alerts).toEqual(["firing hot node1"]);
   });
 
-  test("setting the clock ahead fires nothing early: `for` counts the time that has passed", async () => {
+  test("setting the clock forward does not fire alerts early, because `for` measures elapsed time", async () => {
     const h = await Harness.started({
       triggers: [{ ...hot, for: "10m", run: ["drain"] }],
       commands: { drain: { run: ["/bin/drain", "{{host}}"] } },
@@ -220,7 +220,7 @@ describe("from frame to alert", () => {
     expect(h.alerts).toEqual(["firing hot node1"]);
   });
 
-  test("`up` is known for silent hosts too, and a dead host does not keep firing with its last value", async () => {
+  test("`up` has a value for silent hosts, and a dead host's last value does not keep an alert firing", async () => {
     const down = { name: "down", when: "up == 0", for: "5m", notify: ["ops"] };
     const h = await Harness.started({ triggers: [{ ...hot, notify: [] }, down] });
     await h.frame(0, { node1: 40, node2: 90 });
@@ -230,7 +230,7 @@ describe("from frame to alert", () => {
     await h.frame(390, { node1: 40 });
     expect(h.ops.notified).toEqual(["firing down node2"]);
     expect(h.alerting.alerts()).toMatchObject([
-      { state: "unknown", evidence: "host silent for 6m 30s; before: x = 90" },
+      { state: "unknown", evidence: "host silent for 6m 30s; previously: x = 90" },
       { state: "firing", evidence: "up = 0, silent for 6m 30s" },
     ]);
     await h.frame(405, { node1: 40, node2: 41 });
@@ -238,7 +238,7 @@ describe("from frame to alert", () => {
     expect(h.ops.notified[1]).toBe("ended down node2");
   });
 
-  test("a cluster can grow with each frame", async () => {
+  test("handles a cluster that grows with each frame", async () => {
     const h = await Harness.started({ triggers: [hot], table: new TestTable("khab", 512) });
     const hosts: Record<string, number> = {};
     for (let i = 0; i < 300; i += 7) {
@@ -249,7 +249,7 @@ describe("from frame to alert", () => {
     expect(h.ops.notified.length).toBe(43);
   });
 
-  test("a condition that cannot be evaluated keeps its state, is counted, and does not affect others", async () => {
+  test("a trigger whose evaluation fails keeps its state, counts the error, and does not affect other triggers", async () => {
     const h = await Harness.started({
       triggers: [
         { ...hot, when: "y > 70" },
@@ -270,7 +270,7 @@ describe("from frame to alert", () => {
     expect(h.alerts).toEqual(["firing fine node1"]);
   });
 
-  test("after an error in the middle of a frame, no alert is left without a notification", async () => {
+  test("every alert still gets its notification after an error in the middle of a frame", async () => {
     const h = await Harness.started({ triggers: [hot] });
     await h.frame(0, { node1: 10, node2: 10 });
     const { index } = h.table;
@@ -287,16 +287,16 @@ describe("from frame to alert", () => {
 });
 
 describe("hosts that disappear", () => {
-  test("an incident ends as expired, in one notification for all hosts that disappear together", async () => {
+  test("expires the incident and sends one notification for all hosts that disappear together", async () => {
     const h = await Harness.started({ triggers: [hot, { ...hot, name: "slow", for: "1h" }] });
     await h.frame(0, { node1: 90, node2: 90, node3: 90 });
-    h.alerting.engine.hostExpired("khab", "node1");
-    h.alerting.engine.hostExpired("khab", "node2");
-    h.alerting.engine.hostExpired("khab", "nobody");
-    h.alerting.engine.hostExpired("elsewhere", "node3");
+    h.alerting.engine.onHostExpired("khab", "node1");
+    h.alerting.engine.onHostExpired("khab", "node2");
+    h.alerting.engine.onHostExpired("khab", "nobody");
+    h.alerting.engine.onHostExpired("elsewhere", "node3");
     await h.clock.advance(0);
     expect(h.alerts).toEqual(["firing hot node3", "pending slow node3"]);
-    h.alerting.engine.hostExpired("khab", "node3");
+    h.alerting.engine.onHostExpired("khab", "node3");
     h.table.reportedMs.fill(0);
     h.evaluate();
     await h.clock.advance(0);
@@ -309,18 +309,18 @@ describe("hosts that disappear", () => {
     expect(h.event("expired").message).toBe("hot on node3 (khab) ended after 0ms: it is no longer monitored");
   });
 
-  test("readers see it at once", async () => {
+  test("removes an expired host's alerts from the alert list immediately", async () => {
     const h = await Harness.started({ triggers: [hot] });
     await h.frame(0, { node1: 90 });
-    h.alerting.engine.hostExpired("khab", "node1");
+    h.alerting.engine.onHostExpired("khab", "node1");
     expect(h.alerting.alerts()).toEqual([]);
     expect(h.alerting.store.states.events.newest(1)).toMatchObject([{ kind: "expired" }]);
   });
 
-  test("an alert does not fire again from old data in the table, only when the host is seen again", async () => {
+  test("fires again only when the host reappears, not because of stale data in the table", async () => {
     const h = await Harness.started({ triggers: [hot] });
     await h.frame(0, { node1: 90 });
-    h.alerting.engine.hostExpired("khab", "node1");
+    h.alerting.engine.onHostExpired("khab", "node1");
     h.table.reportedMs[0] = 0;
     await h.frame(5, {});
     expect(h.alerts).toEqual([]);
@@ -329,7 +329,7 @@ describe("hosts that disappear", () => {
     expect(h.ops.notified).toEqual(["firing hot node1", "ended hot node1", "firing hot node1"]);
   });
 
-  test("a row that is reused for another host does not keep its state", async () => {
+  test("does not pass an expired host's state on to a host that reuses its row", async () => {
     const h = await Harness.started({
       triggers: [
         { ...hot, for: "10s" },
@@ -337,8 +337,8 @@ describe("hosts that disappear", () => {
       ],
     });
     await h.frame(0, { node1: 90 });
-    h.table.free("node1");
-    h.alerting.engine.hostExpired("khab", "node1");
+    h.table.removeHost("node1");
+    h.alerting.engine.onHostExpired("khab", "node1");
     await h.frame(10, { node2: 90 });
     expect(h.table.index.findRow("node2")).toBe(0);
     expect(h.alerts).toEqual(["firing now node2", "pending hot node2"].sort((a, b) => b.localeCompare(a)));
@@ -346,12 +346,12 @@ describe("hosts that disappear", () => {
     expect(h.ops.notified).toEqual(["firing now node1", "ended now node1", "firing now node2"]);
   });
 
-  test("a host that moves to another row keeps its state", async () => {
+  test("keeps a host's state when the host moves to another row", async () => {
     const h = await Harness.started({ triggers: [hot, { ...hot, name: "slow", for: "10s" }] });
     await h.frame(0, { node1: 90, node2: 10 });
-    h.table.free("node1");
-    h.table.free("node2");
-    // node1 had row 0 and gets row 1.
+    h.table.removeHost("node1");
+    h.table.removeHost("node2");
+    // node1 moves from row 0 to row 1.
     h.table.index.row("node1");
     await h.frame(10, { node1: 90 });
     expect(h.table.index.findRow("node1")).toBe(1);

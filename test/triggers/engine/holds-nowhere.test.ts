@@ -2,13 +2,16 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { HostLabels } from "../../../core/promql/host-labels.js";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
-import { evaluateNow, holdsNowhere } from "../../../triggers/engine/condition.js";
+import { evaluateNow, matchesNoSeries } from "../../../triggers/engine/condition.js";
 import { CurrentSeries, EVERYTHING } from "../../../triggers/series/current-series.js";
 import { START_MS } from "../support/harness.js";
 import { TestOwnSeries } from "../support/own-series.js";
 import { TestTable } from "../support/table.js";
 
-/** Frames arrive every 100 s: a host that sends nothing is silent at the next one, and a metric is overdue at the third. */
+/**
+ * The interval between frames. At 100 s, a host that sends nothing is silent by the next frame, and a metric is overdue
+ * by the third.
+ */
 const FRAME_MS = 100_000;
 
 const value = fc.integer({ min: -2, max: 2 });
@@ -42,39 +45,42 @@ const condition = fc.letrec<{ any: string }>((tie) => ({
   ),
 })).any;
 
-/** The series that triggers see after these frames. */
-function seriesAfter(frames: readonly Readonly<Record<string, number>>[], expression: ReturnType<typeof parseQuery>) {
+/** Returns the series that triggers see after these frames. */
+function getSeriesAfter(
+  frames: readonly Readonly<Record<string, number>>[],
+  expression: ReturnType<typeof parseQuery>,
+) {
   const [table, own, series] = [new TestTable(), new TestOwnSeries(), new CurrentSeries(new HostLabels())];
-  series.follow(expression);
+  series.track(expression);
   frames.forEach((values, i) => {
     const nowMs = START_MS + i * FRAME_MS;
     for (const [key, number] of Object.entries(values)) {
       const [host = "", metric = ""] = key.split(" ");
       table.set(host, metric, metric === "text" ? String(number) : number, nowMs);
     }
-    own.look([table], nowMs);
+    own.update([table], nowMs);
     series.begin([table, own.table], nowMs);
   });
   return series;
 }
 
-test("if holdsNowhere returns true, the condition holds nowhere, with and without overdue values", () => {
-  const said = { nowhere: 0, else: 0 };
+test("matchesNoSeries returns true only if the condition matches no series, with or without overdue values", () => {
+  const counts = { nowhere: 0, else: 0 };
   fc.assert(
     fc.property(fc.array(frame, { minLength: 1, maxLength: 5 }), condition, (frames, text) => {
       const expression = parseQuery(text);
-      const series = seriesAfter(frames, expression);
-      if (!holdsNowhere(expression, series)) {
-        said.else++;
+      const series = getSeriesAfter(frames, expression);
+      if (!matchesNoSeries(expression, series)) {
+        counts.else++;
         return;
       }
-      said.nowhere++;
+      counts.nowhere++;
       for (const mode of ["held", "fresh"] as const) {
         expect([...evaluateNow(expression, series, EVERYTHING, mode, series.nowMs).present]).not.toContain(1);
       }
     }),
     { numRuns: 2_000 },
   );
-  // Both results must be common for the function, and this test, to be useful.
-  expect(Math.min(said.nowhere, said.else)).toBeGreaterThan(200);
+  // Both outcomes must be common, or this test would prove little.
+  expect(Math.min(counts.nowhere, counts.else)).toBeGreaterThan(200);
 });

@@ -1,9 +1,10 @@
-/** A scheduler and half an hour of measurements, for tests. */
+/** Test fixtures for a scheduler and half an hour of measurements. */
 import type { SeriesData } from "../../../core/promql/data.js";
 import type { HostAllocation, RunningJob } from "../../../triggers/jobs/idle-explainer.js";
-import { seriesUntil } from "../../support/memory-query-port.js";
+import { createSeriesUntil } from "../../support/memory-query-port.js";
 
-export function jobOf(changes: Partial<RunningJob> = {}): RunningJob {
+/** Creates a running job owned by eva on node1, with the given overrides. */
+export function createJob(overrides: Partial<RunningJob> = {}): RunningJob {
   return {
     id: "48213",
     name: "relax.py",
@@ -21,38 +22,38 @@ export function jobOf(changes: Partial<RunningJob> = {}): RunningJob {
     startMs: 1,
     endMs: 0,
     limitMs: 0,
-    ...changes,
+    ...overrides,
   };
 }
 
-/** Each host has 32 cores, held by its jobs. */
-export function allocationOf(jobs: () => readonly RunningJob[]): HostAllocation {
-  const jobsOf = (cluster: string, host: string) =>
+/** Creates an allocation in which each host has 32 cores, all assigned to its jobs. */
+export function createAllocation(jobs: () => readonly RunningJob[]): HostAllocation {
+  const findJobsOnHost = (cluster: string, host: string) =>
     jobs().filter((job) => job.cluster === cluster && job.hosts.includes(host));
   return {
-    jobsOf,
-    nodeOf: (cluster, host) => ({
+    getJobs: findJobsOnHost,
+    findNode: (cluster, host) => ({
       name: host,
       state: "available",
       reason: "",
       reasonSinceMs: 0,
       cores: 32,
-      allocatedCores: jobsOf(cluster, host).length > 0 ? 32 : 0,
+      allocatedCores: findJobsOnHost(cluster, host).length > 0 ? 32 : 0,
       partitions: [],
       features: [],
     }),
   };
 }
 
-/** @returns one value per minute up to that time, for each metric and each host of khab */
-export function measured(
+/** Creates a series for each metric and host in the khab cluster, with one value per minute up to `endMs`. */
+export function createMeasurements(
   endMs: number,
   hosts: Readonly<Record<string, Readonly<Record<string, number>>>>,
   minutes = 60,
 ): SeriesData[] {
   return Object.entries(hosts).flatMap(([host, metrics]) =>
     Object.entries(metrics).map(([metric, value]) =>
-      seriesUntil(endMs, metric, { cluster: "khab", host, rack: "r1" }, Array<number>(minutes).fill(value)),
+      createSeriesUntil(endMs, metric, { cluster: "khab", host, rack: "r1" }, Array<number>(minutes).fill(value)),
     ),
   );
 }

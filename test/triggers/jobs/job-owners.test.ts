@@ -1,40 +1,40 @@
-/** Emails to the owners of idle jobs: how often, to whom, and what prevents them. */
+/** Tests emails to the owners of idle jobs: how often they are sent, to whom, and what prevents them. */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { receiversSchema } from "../../../triggers/config.js";
 import type { RunningJob } from "../../../triggers/jobs/idle-explainer.js";
 import { jobOwnersSchema } from "../../../triggers/jobs/job-owners/config.js";
 import { notificationsSchema } from "../../../triggers/policy/config.js";
 import type { Notification } from "../../../triggers/state/incident.js";
-import { until } from "../../support/loopback.js";
-import { MailServer, plain, stopMailServers } from "../notify/mail-server.js";
-import { deferred, Harness, type HarnessOptions, START_MS, TestReceiver } from "../support/harness.js";
-import { allocationOf, jobOf } from "./cluster.js";
+import { waitUntil } from "../../support/loopback.js";
+import { decodeQuotedPrintable, MailServer, stopMailServers } from "../notify/mail-server.js";
+import { deferAll, Harness, type HarnessOptions, START_MS, TestReceiver } from "../support/harness.js";
+import { createAllocation, createJob } from "./cluster.js";
 import { ScheduledHosts } from "./nodes.js";
 
 const HOUR = 60;
 const DAY = 24 * HOUR;
-const JOB = jobOf({ startMs: START_MS, hosts: ["node1", "node2"] });
-const COPY = "root@example.org";
+const JOB = createJob({ startMs: START_MS, hosts: ["node1", "node2"] });
+const COPY_ADDRESS = "root@example.org";
 
-/** The saved file, which survives crashes. */
-let written: string;
+/** Contents of the state file, which survives crashes. */
+let savedFile: string;
 let isDiskFull: boolean;
 let jobs: readonly RunningJob[];
-/** "eva@example.org: subject" for each email and recipient. */
-let mails: string[];
+/** One entry per email and recipient, in the form "eva@example.org: subject". */
+let emails: string[];
 let lastBody: string | undefined;
-let answer: TestReceiver["answer"];
+let respond: TestReceiver["respond"];
 beforeEach(() => {
-  written = "";
+  savedFile = "";
   isDiskFull = false;
   jobs = [JOB];
-  mails = [];
-  answer = new TestReceiver().answer;
+  emails = [];
+  respond = new TestReceiver().respond;
 });
 
 afterEach(stopMailServers);
 
-const allocation = allocationOf(() => jobs);
+const allocation = createAllocation(() => jobs);
 
 const OPTIONS: Omit<HarnessOptions, "triggers"> = {
   idle: {
@@ -42,9 +42,9 @@ const OPTIONS: Omit<HarnessOptions, "triggers"> = {
     explainer: {
       explain: async (hosts) =>
         hosts.map(({ cluster, host, sinceMs }) => ({
-          jobs: allocation.jobsOf(cluster, host),
+          jobs: allocation.getJobs(cluster, host),
           use: [],
-          isLittleUsed: true,
+          isUnderused: true,
           finding: {
             cluster,
             host,
@@ -57,83 +57,83 @@ const OPTIONS: Omit<HarnessOptions, "triggers"> = {
         })),
     },
     mailed: {
-      load: () => written,
+      load: () => savedFile,
       save(text) {
         if (isDiskFull) throw new Error("no space left on device");
-        written = text;
+        savedFile = text;
       },
     },
     mailTo: (addresses) => {
       const receiver = new TestReceiver(addresses);
-      receiver.answer = (notification: Notification, recipients, signal) => {
-        for (const recipient of recipients) mails.push(`${recipient}: ${notification.letter?.subject}`);
+      receiver.respond = (notification: Notification, recipients, signal) => {
+        for (const recipient of recipients) emails.push(`${recipient}: ${notification.letter?.subject}`);
         lastBody = notification.letter?.body;
-        return answer(notification, recipients, signal);
+        return respond(notification, recipients, signal);
       };
       return receiver;
     },
   },
   config: {
     receivers: receiversSchema.parse({
-      ops: { type: "email", smtp: "smtp://localhost", from: "grate@example.org", to: [COPY] },
+      ops: { type: "email", smtp: "smtp://localhost", from: "grate@example.org", to: [COPY_ADDRESS] },
     }),
     "job-owners": jobOwnersSchema.parse({ mail: "{{ user }}@example.org", copy: "ops" }),
   },
 };
 
-async function started(changes: Partial<HarnessOptions> = {}): Promise<{ h: Harness; hosts: ScheduledHosts }> {
-  return followed(await Harness.started({ triggers: [{ name: "allocated-but-idle" }], ...OPTIONS, ...changes }));
+async function setUp(changes: Partial<HarnessOptions> = {}): Promise<{ h: Harness; hosts: ScheduledHosts }> {
+  return attachScheduler(await Harness.started({ triggers: [{ name: "allocated-but-idle" }], ...OPTIONS, ...changes }));
 }
 
-function followed(h: Harness): { h: Harness; hosts: ScheduledHosts } {
+function attachScheduler(h: Harness): { h: Harness; hosts: ScheduledHosts } {
   const hosts = new ScheduledHosts(h);
   hosts.nodes = { node1: { allocated: 32 }, node2: { allocated: 32 } };
   return { h, hosts };
 }
 
 const IDLE = { "node1:cpu_user": 0, "node1:cpu_nice": 0, "node2:cpu_user": 0, "node2:cpu_nice": 0 };
-const SUBJECT = "[grate] Your job 48213 (relax.py) hardly uses its hosts";
-const ONE_MAIL = [`eva@example.org: ${SUBJECT}`, `${COPY}: ${SUBJECT}`];
+const SUBJECT = "[grate] Your job 48213 (relax.py) barely uses its hosts";
+const ONE_EMAIL = [`eva@example.org: ${SUBJECT}`, `${COPY_ADDRESS}: ${SUBJECT}`];
 
-test("one email per job and day, with a copy", async () => {
-  const { hosts } = await started();
-  await hosts.minutes(70, IDLE);
-  expect(mails).toEqual([]);
-  await hosts.minutes(5, IDLE);
-  expect(mails).toEqual(ONE_MAIL);
-  await hosts.minutes(DAY - 10, IDLE);
-  expect(mails).toEqual(ONE_MAIL);
-  await hosts.minutes(15, IDLE);
-  expect(mails).toEqual([...ONE_MAIL, ...ONE_MAIL]);
+test("sends one email per job per day, with a copy to the administrator", async () => {
+  const { hosts } = await setUp();
+  await hosts.runMinutes(70, IDLE);
+  expect(emails).toEqual([]);
+  await hosts.runMinutes(5, IDLE);
+  expect(emails).toEqual(ONE_EMAIL);
+  await hosts.runMinutes(DAY - 10, IDLE);
+  expect(emails).toEqual(ONE_EMAIL);
+  await hosts.runMinutes(15, IDLE);
+  expect(emails).toEqual([...ONE_EMAIL, ...ONE_EMAIL]);
 });
 
-test("through the receiver's server, with the cause and advice", async () => {
+test("sends an email containing the cause and advice through the receiver's mail server", async () => {
   const server = await new MailServer().start();
-  const ops = { type: "email", smtp: `smtp://127.0.0.1:${server.port}`, from: "grate@example.org", to: [COPY] };
+  const ops = { type: "email", smtp: `smtp://127.0.0.1:${server.port}`, from: "grate@example.org", to: [COPY_ADDRESS] };
   const { mailTo: _, ...idle } = OPTIONS.idle as NonNullable<HarnessOptions["idle"]>;
-  const { hosts } = await started({ idle, config: { ...OPTIONS.config, receivers: receiversSchema.parse({ ops }) } });
-  await hosts.minutes(73, IDLE);
-  await until(() => server.mails.length > 0);
-  expect(server.mails).toMatchObject([{ from: "grate@example.org", to: ["eva@example.org", COPY] }]);
-  const text = plain(server.mails[0]?.text ?? "").replaceAll("\r\n", "\n");
+  const { hosts } = await setUp({ idle, config: { ...OPTIONS.config, receivers: receiversSchema.parse({ ops }) } });
+  await hosts.runMinutes(73, IDLE);
+  await waitUntil(() => server.mails.length > 0);
+  expect(server.mails).toMatchObject([{ from: "grate@example.org", to: ["eva@example.org", COPY_ADDRESS] }]);
+  const text = decodeQuotedPrintable(server.mails[0]?.text ?? "").replaceAll("\r\n", "\n");
   expect(text).toContain("To: eva@example.org, root@example.org\n");
   expect(text).toContain(`Subject: ${SUBJECT}\n`);
   expect(text).toContain(
-    "node[1-2]: has done nothing since the job began.\n  CPU: not measured\nIf this is an unused session",
+    "node[1-2]: has been idle since the job started.\n  CPU: not measured\nIf this is an unused session",
   );
 });
 
-test("no email about hosts that several people share", async () => {
-  jobs = [JOB, jobOf({ id: "48214", user: "tom", startMs: START_MS, hosts: ["node1", "node2"] })];
-  const { hosts } = await started();
-  await hosts.minutes(80, IDLE);
-  expect(mails).toEqual([]);
+test("does not email about hosts shared by several users", async () => {
+  jobs = [JOB, createJob({ id: "48214", user: "tom", startMs: START_MS, hosts: ["node1", "node2"] })];
+  const { hosts } = await setUp();
+  await hosts.runMinutes(80, IDLE);
+  expect(emails).toEqual([]);
 });
 
-test("no email unless it is configured", async () => {
-  const { hosts } = await started({ config: {} });
-  await hosts.minutes(80, IDLE);
-  expect(mails).toEqual([]);
+test("does not send emails unless configured to", async () => {
+  const { hosts } = await setUp({ config: {} });
+  await hosts.runMinutes(80, IDLE);
+  expect(emails).toEqual([]);
 });
 
 test.each<[string, (h: Harness) => void]>([
@@ -149,103 +149,103 @@ test.each<[string, (h: Harness) => void]>([
         "tom",
       ),
   ],
-])("%s prevents the email", async (_what, act) => {
-  const { h, hosts } = await started();
-  await hosts.minutes(65, IDLE);
+])("%s suppresses the email", async (_what, act) => {
+  const { h, hosts } = await setUp();
+  await hosts.runMinutes(65, IDLE);
   act(h);
-  await hosts.minutes(55, IDLE);
-  expect(mails).toEqual([]);
-  await hosts.minutes(10, IDLE);
-  expect(mails).toEqual(ONE_MAIL);
+  await hosts.runMinutes(55, IDLE);
+  expect(emails).toEqual([]);
+  await hosts.runMinutes(10, IDLE);
+  expect(emails).toEqual(ONE_EMAIL);
 });
 
 test("the email links to the job's page", async () => {
   const notifications = notificationsSchema.parse({ link: "https://monitor/grate/" });
-  const { hosts } = await started({ config: { ...OPTIONS.config, notifications } });
-  await hosts.minutes(80, IDLE);
+  const { hosts } = await setUp({ config: { ...OPTIONS.config, notifications } });
+  await hosts.runMinutes(80, IDLE);
   expect(lastBody).toContain(": https://monitor/grate/job/khab/48213\n");
 });
 
-test("no email if somebody has acknowledged the incident", async () => {
-  const { h, hosts } = await started();
-  await hosts.minutes(65, IDLE);
+test("does not email if someone has acknowledged the incident", async () => {
+  const { h, hosts } = await setUp();
+  await hosts.runMinutes(65, IDLE);
   const { id = "", version } = h.alerting.reporting.incidents()[0] ?? {};
   h.alerting.reporting.operations.acknowledge({ incident: id, version }, "tom");
-  await hosts.minutes(60, IDLE);
-  expect(mails).toEqual([]);
+  await hosts.runMinutes(60, IDLE);
+  expect(emails).toEqual([]);
 });
 
-test("no email about short idle times", async () => {
-  const { hosts } = await started();
-  await hosts.minutes(65, IDLE);
-  await hosts.minutes(60, { ...IDLE, "node1:cpu_user": 90, "node2:cpu_user": 90 });
-  expect(mails).toEqual([]);
+test("does not email about short idle periods", async () => {
+  const { hosts } = await setUp();
+  await hosts.runMinutes(65, IDLE);
+  await hosts.runMinutes(60, { ...IDLE, "node1:cpu_user": 90, "node2:cpu_user": 90 });
+  expect(emails).toEqual([]);
 });
 
-test("a job that has just started is not blamed for the previous one", async () => {
+test("does not blame a newly started job for the previous job's idle time", async () => {
   jobs = [{ ...JOB, startMs: START_MS + 50 * 60_000 }];
-  const { hosts } = await started();
-  await hosts.minutes(100, IDLE);
-  expect(mails).toEqual([]);
-  await hosts.minutes(15, IDLE);
-  expect(mails).toEqual(ONE_MAIL);
+  const { hosts } = await setUp();
+  await hosts.runMinutes(100, IDLE);
+  expect(emails).toEqual([]);
+  await hosts.runMinutes(15, IDLE);
+  expect(emails).toEqual(ONE_EMAIL);
 });
 
-test("tasks of an array are one job, and jobs of one user share an email", async () => {
-  const part = (id: string, host: string) => ({ ...JOB, id, hosts: [host] });
-  jobs = [part("48213_1", "node1"), part("48213_2", "node2")];
-  const { hosts } = await started();
-  await hosts.minutes(75, IDLE);
-  expect(mails).toHaveLength(2);
-  jobs = [part("1", "node1"), part("2", "node2")];
-  await hosts.minutes(HOUR, IDLE);
-  expect(mails.slice(2)).toEqual([
-    "eva@example.org: [grate] 2 of your jobs hardly use their hosts",
-    `${COPY}: [grate] 2 of your jobs hardly use their hosts`,
+test("treats array tasks as one job, and combines a user's jobs into one email", async () => {
+  const createSingleHostJob = (id: string, host: string) => ({ ...JOB, id, hosts: [host] });
+  jobs = [createSingleHostJob("48213_1", "node1"), createSingleHostJob("48213_2", "node2")];
+  const { hosts } = await setUp();
+  await hosts.runMinutes(75, IDLE);
+  expect(emails).toHaveLength(2);
+  jobs = [createSingleHostJob("1", "node1"), createSingleHostJob("2", "node2")];
+  await hosts.runMinutes(HOUR, IDLE);
+  expect(emails.slice(2)).toEqual([
+    "eva@example.org: [grate] 2 of your jobs barely use their hosts",
+    `${COPY_ADDRESS}: [grate] 2 of your jobs barely use their hosts`,
   ]);
 });
 
 test.each(["-oQ/tmp", "a@b", "eva,tom", "eva\nBcc: x", "", "{{ user }}", "a b", "<eva>", "é"])(
-  "no email to a user called %j",
+  "does not email a user named %j",
   async (user) => {
     jobs = [{ ...JOB, user }];
-    const { hosts } = await started();
-    await hosts.minutes(80, IDLE);
-    expect(mails).toEqual([]);
+    const { hosts } = await setUp();
+    await hosts.runMinutes(80, IDLE);
+    expect(emails).toEqual([]);
   },
 );
 
-test("kill -9 while the mail server has the email, or has deferred it: no second one", async () => {
-  answer = deferred;
-  const { h, hosts } = await started();
-  await hosts.minutes(72, IDLE);
-  const before = mails.length;
+test("does not resend an in-flight or deferred email after a kill -9", async () => {
+  respond = deferAll;
+  const { h, hosts } = await setUp();
+  await hosts.runMinutes(72, IDLE);
+  const before = emails.length;
   expect(before).toBeGreaterThan(0);
-  expect(written).not.toContain("eva");
-  answer = new TestReceiver().answer;
-  const next = followed(await h.killed());
-  await next.hosts.minutes(5 * HOUR, IDLE);
-  expect(mails).toHaveLength(before);
+  expect(savedFile).not.toContain("eva");
+  respond = new TestReceiver().respond;
+  const next = attachScheduler(await h.crashAndRestart());
+  await next.hosts.runMinutes(5 * HOUR, IDLE);
+  expect(emails).toHaveLength(before);
 });
 
-test("after an outage of the mail server, the email is sent later", async () => {
-  answer = deferred;
-  const { hosts } = await started();
-  await hosts.minutes(72, IDLE);
-  answer = new TestReceiver().answer;
-  mails = [];
-  await hosts.minutes(10, IDLE);
-  expect(mails).toEqual(ONE_MAIL);
+test("sends the email once the mail server recovers from an outage", async () => {
+  respond = deferAll;
+  const { hosts } = await setUp();
+  await hosts.runMinutes(72, IDLE);
+  respond = new TestReceiver().respond;
+  emails = [];
+  await hosts.runMinutes(10, IDLE);
+  expect(emails).toEqual(ONE_EMAIL);
 });
 
-test("nothing is sent unless it can be recorded first", async () => {
+test("does not send an email if the attempt cannot be saved to the state file first", async () => {
   isDiskFull = true;
-  const { hosts } = await started();
-  await hosts.minutes(90, IDLE);
-  expect(mails).toEqual([]);
+  const { hosts } = await setUp();
+  await hosts.runMinutes(90, IDLE);
+  expect(emails).toEqual([]);
   isDiskFull = false;
-  await hosts.minutes(10, IDLE);
-  expect(mails).toEqual(ONE_MAIL);
+  await hosts.runMinutes(10, IDLE);
+  expect(emails).toEqual(ONE_EMAIL);
 });
 
 test.each<[object, boolean]>([
@@ -256,6 +256,6 @@ test.each<[object, boolean]>([
   [{ mail: "{{ user }}@{{ user }}.org", copy: "ops" }, false],
   [{ mail: "{{ user }}@example.org, x@example.org", copy: "ops" }, false],
   [{ mail: "{{ user }}@example.org" }, false],
-])("configuration %j is valid: %s", (config, isValid) => {
+])("validates the configuration %j (valid: %s)", (config, isValid) => {
   expect(jobOwnersSchema.safeParse(config).success).toBe(isValid);
 });

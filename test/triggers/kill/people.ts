@@ -1,41 +1,46 @@
-/** People who silence, acknowledge, write notes and run commands while the collector is killed, and remember its answers. */
-
 import { randomUUID } from "node:crypto";
 import type { IncidentStatus, SilenceStatus } from "../../../core/model/alerts/incident.js";
 import { isOpen, type Note } from "../../../core/model/alerts/note.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { SeededRandom } from "../../support/seeded-random.js";
 
-/** Another program may be using the port by now. */
-const ANSWER_LIMIT_MS = 10_000;
+/** How long to wait for a response. After a kill, another process may have taken over the port. */
+const RESPONSE_TIMEOUT_MS = 10_000;
 
-/** undefined: there was no answer, so the change may or may not have happened. */
-type Known = boolean | undefined;
+/**
+ * Whether an item is expected to exist. The value is undefined if a request got no response, because the change may or
+ * may not have been applied.
+ */
+type ExpectedState = boolean | undefined;
 
 interface Change {
   readonly path: string;
   readonly body: object;
-  /** Items of this kind, by unique name. */
-  readonly all: Map<string, Known>;
+  /** The expected states of all items of this kind, keyed by unique name. */
+  readonly all: Map<string, ExpectedState>;
   readonly key: string;
   readonly wanted: boolean;
   readonly requestId: string;
 }
 
-export class People {
-  /** By reason: whether the silence is in force. */
-  readonly silences = new Map<string, Known>();
-  /** By text: whether the note is open. */
-  readonly notes = new Map<string, Known>();
-  /** By incident: whether it is acknowledged. */
-  readonly acknowledged = new Map<string, Known>();
-  /** By reason: commands that they have requested. */
-  readonly runs = new Map<string, Known>();
-  /** Number of answers so far. */
-  answers = 0;
+/**
+ * Simulates users who create silences, acknowledge incidents, write notes and run commands while the collector is being
+ * killed. Records the collector's responses.
+ */
+export class SimulatedUsers {
+  /** Whether each silence is active, keyed by reason. */
+  readonly silences = new Map<string, ExpectedState>();
+  /** Whether each note is open, keyed by text. */
+  readonly notes = new Map<string, ExpectedState>();
+  /** Whether each incident is acknowledged. */
+  readonly acknowledged = new Map<string, ExpectedState>();
+  /** The requested commands, keyed by reason. */
+  readonly runs = new Map<string, ExpectedState>();
+  /** Number of responses so far. */
+  responseCount = 0;
   readonly #random: SeededRandom;
-  #made = 0;
-  /** A change without an answer, which is requested again. */
+  #changeCount = 0;
+  /** A change that got no response and will be retried. */
   #pending: Change | undefined;
 
   constructor(random: SeededRandom) {
@@ -43,34 +48,34 @@ export class People {
   }
 
   /**
-   * Makes one change after another, until the collector no longer answers.
-   * @param look returns what the collector currently shows
+   * Makes one change after another, until the collector no longer responds.
+   * @param fetchState returns what the collector currently shows
    */
-  async work(port: number, token: string, look: () => Promise<Shown>): Promise<void> {
+  async makeChanges(port: number, token: string, fetchState: () => Promise<CollectorState>): Promise<void> {
     const headers = { authorization: `Bearer ${token}`, "x-grate-user": "eva", "content-type": "application/json" };
     try {
       for (;;) {
-        this.#pending ??= { ...this.#next(await look()), requestId: randomUUID() };
+        this.#pending ??= { ...this.#pickNextChange(await fetchState()), requestId: randomUUID() };
         const { path, body, all, key, wanted, requestId } = this.#pending;
         const before = all.get(key);
         all.set(key, undefined);
         const { ok } = await fetch(`http://127.0.0.1:${port}${path}`, {
           method: "POST",
           body: JSON.stringify(body),
-          signal: AbortSignal.timeout(ANSWER_LIMIT_MS),
+          signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
           headers: { ...headers, "x-grate-request": requestId },
         });
         all.set(key, ok ? wanted : before);
         this.#pending = undefined;
-        if (ok) this.answers++;
+        if (ok) this.responseCount++;
       }
     } catch {
       // The collector was killed.
     }
   }
 
-  #next({ silences, notes, incidents }: Shown): Omit<Change, "requestId"> {
-    // Nobody would be notified of incidents that are acknowledged before that.
+  #pickNextChange({ silences, notes, incidents }: CollectorState): Omit<Change, "requestId"> {
+    // Skip incidents whose notification has not been sent yet, because acknowledging them would suppress it.
     const incident = this.#random.pick(incidents.filter(({ notified }) => notified.length > 0));
     if (incident !== undefined && this.#random.chance(0.3)) {
       const { id, version, acknowledgement } = incident;
@@ -88,25 +93,28 @@ export class People {
       return { all: this.silences, key: silence.why, path: "/silence/end", body: { id: silence.id }, wanted: false };
     }
     if (this.#random.chance(0.3)) {
-      const why = `visit-${++this.#made}`;
+      const why = `visit-${++this.#changeCount}`;
       return { all: this.runs, key: why, path: "/run", body: { command: "visit", hosts: ["n*"], why }, wanted: true };
     }
-    const key = `reason ${++this.#made}`;
+    const key = `reason ${++this.#changeCount}`;
     if (this.#random.chance(0.5)) return { all: this.notes, key, path: "/note", body: { text: key }, wanted: true };
     const body = { hosts: ["spare"], forMs: DAY_MS, why: key, isConfirmed: true };
     return { all: this.silences, key, path: "/silence", body, wanted: true };
   }
 
-  /** Call this after a start. @returns what contradicts earlier answers */
-  compare({ silences, notes, incidents }: Shown): string[] {
+  /**
+   * Compares the collector's state with its earlier responses, and returns any inconsistencies. Call this after each
+   * restart.
+   */
+  findInconsistencies({ silences, notes, incidents }: CollectorState): string[] {
     const texts = notes.filter(isOpen).map(({ text }) => text);
     return [
-      ...compared(
+      ...reconcile(
         this.silences,
         silences.map(({ why }) => why),
       ),
-      ...compared(this.notes, texts),
-      ...compared(
+      ...reconcile(this.notes, texts),
+      ...reconcile(
         this.acknowledged,
         incidents.flatMap(({ id, acknowledgement }) => (acknowledgement === undefined ? [] : [id])),
       ),
@@ -114,21 +122,24 @@ export class People {
   }
 }
 
-/** Adopts the current state. @returns what contradicts earlier answers, and duplicates */
-function compared(known: Map<string, Known>, there: readonly string[]): string[] {
-  const faults = [...new Set(there)]
-    .filter((key) => there.indexOf(key) !== there.lastIndexOf(key))
+/**
+ * Updates the expected states to match the actual ones. Returns any duplicate items, and any items whose state
+ * contradicts an earlier response.
+ */
+function reconcile(knownStates: Map<string, ExpectedState>, actual: readonly string[]): string[] {
+  const problems = [...new Set(actual)]
+    .filter((key) => actual.indexOf(key) !== actual.lastIndexOf(key))
     .map((key) => `${key} is there twice`);
-  for (const [key, expected] of known) {
-    if (expected !== undefined && there.includes(key) !== expected) faults.push(`${key}: expected ${expected}`);
-    known.set(key, there.includes(key));
+  for (const [key, expected] of knownStates) {
+    if (expected !== undefined && actual.includes(key) !== expected) problems.push(`${key}: expected ${expected}`);
+    knownStates.set(key, actual.includes(key));
   }
-  return faults;
+  return problems;
 }
 
-export interface Shown {
+export interface CollectorState {
   readonly silences: readonly SilenceStatus[];
   readonly notes: readonly Note[];
-  /** Only incidents that never clear. */
+  /** The permanently firing incidents. Other incidents are excluded. */
   readonly incidents: readonly IncidentStatus[];
 }

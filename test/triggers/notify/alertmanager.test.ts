@@ -1,18 +1,21 @@
 import { expect, test } from "vitest";
-import { alertsOf } from "../../../triggers/notify/alertmanager/receiver.js";
-import { notificationFields } from "../../../triggers/notify/json.js";
+import { toPostedAlerts } from "../../../triggers/notify/alertmanager/receiver.js";
+import { getNotificationFields } from "../../../triggers/notify/json.js";
 import { NOTHING_SENT } from "../../../triggers/notify/receiver.js";
 import { routesSchema } from "../../../triggers/policy/config.js";
 import { ruleGroupsSchema } from "../../../triggers/rules/rule-group.js";
 import type { Notification } from "../../../triggers/state/incident.js";
-import { answering, httpServer } from "../../support/http-server.js";
+import { respondWith, startHttpServer } from "../../support/http-server.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { Harness, TestReceiver } from "../support/harness.js";
-import { AT, deliver, notificationOf, receiverOf, report, SITE } from "./notifications.js";
+import { AT, createNotification, createTestReceiver, deliver, report, SITE } from "./notifications.js";
 
-test("alerts are sent as by Prometheus", async () => {
-  const server = await httpServer();
-  const am = receiverOf({ type: "alertmanager", url: `${server.url}/am/` }, { clock: new VirtualClock(AT + 120_000) });
+test("sends alerts in the same format as Prometheus", async () => {
+  const server = await startHttpServer();
+  const am = createTestReceiver(
+    { type: "alertmanager", url: `${server.url}/am/` },
+    { clock: new VirtualClock(AT + 120_000) },
+  );
   expect(await deliver(am)).toMatchObject({ delivered: [`${server.host}/am`] });
   const [request] = server.received;
   expect(request?.path).toBe("/am/api/v2/alerts");
@@ -27,7 +30,7 @@ test("alerts are sent as by Prometheus", async () => {
   ]);
 });
 
-test("labels of a rule are filled in, decide about the route, and reach Alertmanager and programs", async () => {
+test("a rule's labels are expanded, used for routing, and passed to Alertmanager and programs", async () => {
   const labels = { severity: "page", team: "hpc", where: '{{ $labels.host }} {{ query "y" | first | value }}', x: "" };
   const groups = ruleGroupsSchema.parse([{ name: "g", rules: [{ alert: "too hot", expr: "x > 80", labels }] }]);
   const routes = ["hpc", "web"].map((team) => ({ match: { labels: { team } }, notify: [team] }));
@@ -42,13 +45,13 @@ test("labels of a rule are filled in, decide about the route, and reach Alertman
   expect(sent.map(({ length }) => length)).toEqual([1, 0]);
   const notification = sent[0]?.[0] as Notification;
   const filled = { cluster: "khab", host: "node1", team: "hpc", where: "node1 7", alertname: "too hot" };
-  const [posted] = alertsOf(notification, SITE, h.clock.nowMs());
+  const [posted] = toPostedAlerts(notification, SITE, h.clock.nowMs());
   expect(posted?.labels).toEqual({ ...filled, severity: "critical" });
-  expect(notificationFields(notification, SITE).incidents[0]?.alerts[0]?.labels).toEqual(filled);
+  expect(getNotificationFields(notification, SITE).incidents[0]?.alerts[0]?.labels).toEqual(filled);
   expect(h.alerting.alerts()[0]?.added).toMatchObject({ team: "hpc" });
 });
 
-test("if a route distinguishes alerts by such a label, each receiver is notified only of its own", async () => {
+test("each receiver gets only its own alerts when a route matches on a rule's label", async () => {
   const labels = { severity: "page", team: "{{ $labels.host }}" };
   const groups = ruleGroupsSchema.parse([{ name: "g", rules: [{ alert: "hot", expr: "x > 80", labels }] }]);
   const names = ["node1", "node2"];
@@ -57,26 +60,26 @@ test("if a route distinguishes alerts by such a label, each receiver is notified
   const config = { routes: routesSchema.parse(routes) };
   const h = await Harness.started({ triggers: [], builtIn: { groups }, receivers, config });
   await h.frame(0, { node1: 90, node2: 90 });
-  const hostsOf = (notification: Notification) =>
-    alertsOf(notification, SITE, h.clock.nowMs()).map(({ labels }) => labels["host"]);
-  const sent = names.map((name) => receivers.get(name)?.attempts.flatMap(hostsOf));
+  const getHosts = (notification: Notification) =>
+    toPostedAlerts(notification, SITE, h.clock.nowMs()).map(({ labels }) => labels["host"]);
+  const sent = names.map((name) => receivers.get(name)?.attempts.flatMap(getHosts));
   expect(sent).toEqual([["node1"], ["node2"]]);
 });
 
-test("every member of a cluster gets them, whatever the others answer", async () => {
-  const [one, two] = [await httpServer(), await httpServer(answering(503))];
-  const delivery = await deliver(receiverOf({ type: "alertmanager", url: [one.url, two.url] }));
+test("sends alerts to every Alertmanager in a cluster, even if some of them fail", async () => {
+  const [one, two] = [await startHttpServer(), await startHttpServer(respondWith(503))];
+  const delivery = await deliver(createTestReceiver({ type: "alertmanager", url: [one.url, two.url] }));
   expect([delivery.delivered, delivery.deferred.map(({ recipient }) => recipient)]).toEqual([[one.host], [two.host]]);
 });
 
-test("repeats contain current values, and the runbook", async () => {
+test("repeated alerts include current values and the runbook", async () => {
   let firing = [report];
-  const server = await httpServer((response) => {
+  const server = await startHttpServer((response) => {
     firing = [];
     response.end();
   });
-  const runbookOf = (trigger: string) => `https://wiki/${trigger}`;
-  const am = receiverOf({ type: "alertmanager", url: server.url }, { runbookOf });
+  const getRunbook = (trigger: string) => `https://wiki/${trigger}`;
+  const am = createTestReceiver({ type: "alertmanager", url: server.url }, { getRunbook });
   const { signal } = new AbortController();
   await Promise.all([am.repeat?.(() => firing, signal), am.repeat?.(() => firing, signal)]);
   const [first, second] = server.received.map(({ body }) => JSON.parse(body));
@@ -84,18 +87,18 @@ test("repeats contain current values, and the runbook", async () => {
   expect(second).toEqual([]);
 });
 
-test("the weekly report is not an alert, so nobody is notified of it", async () => {
-  const server = await httpServer();
+test("does not send the weekly report, because it is not an alert", async () => {
+  const server = await startHttpServer();
   const letter = { subject: "The week", body: "Nothing happened.", isWeekly: true } as const;
-  const receiver = receiverOf({ type: "alertmanager", url: server.url });
-  expect(await deliver(receiver, { ...notificationOf(), letter })).toBe(NOTHING_SENT);
+  const receiver = createTestReceiver({ type: "alertmanager", url: server.url });
+  expect(await deliver(receiver, { ...createNotification(), letter })).toBe(NOTHING_SENT);
   expect(server.received).toEqual([]);
 });
 
 test.each([
   [[], "too_small"],
-  ["http://u:p@am", "without user and password"],
-  [["http://am", "http://am/"], "expected each address once"],
-])("%j is rejected", (url, message) => {
-  expect(() => receiverOf({ type: "alertmanager", url })).toThrow(message);
+  ["http://u:p@am", "without a user name or password"],
+  [["http://am", "http://am/"], "addresses must be unique"],
+])("rejects the configuration %j", (url, message) => {
+  expect(() => createTestReceiver({ type: "alertmanager", url })).toThrow(message);
 });

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
-import { mailHtml } from "../../../triggers/notify/email/mail.js";
+import { renderMailHtml } from "../../../triggers/notify/email/mail.js";
 import type { IncidentReport } from "../../../triggers/state/incident.js";
-import { ended, fired, HOSTILE, item, notificationOf, SITE } from "./notifications.js";
+import { createNotification, ended, fired, HOSTILE, item, SITE } from "./notifications.js";
 
-const htmlOf = (...reports: Partial<IncidentReport>[]) => mailHtml(notificationOf(...reports), SITE, new Map());
+const renderHtml = (...reports: Partial<IncidentReport>[]) =>
+  renderMailHtml(createNotification(...reports), SITE, new Map());
 
 test.each<[string, Partial<IncidentReport>, string]>([
   ["its severity", {}, "FIRING critical</p>"],
@@ -11,14 +12,14 @@ test.each<[string, Partial<IncidentReport>, string]>([
   ["a runbook", { runbook: "https://wiki/a?b&c" }, '<a href="https://wiki/a?b&amp;c"'],
   ["the condition", {}, ">cpu_temp over 70 °C for 1m</td>"],
   ["PromQL if nothing else describes the problem", { condition: "a > b" }, ">a &gt; b for 1m</code>"],
-  ["the page at that time", {}, '<a href="https://monitor.example/host/khab/node3?from='],
+  ["a link to the page at the time of the alert", {}, '<a href="https://monitor.example/host/khab/node3?from='],
   ["the trigger's description", { items: [{ ...item, description: "the fan" }] }, ">the fan</p>"],
-  ["how to silence it", {}, ">grate silence node3 --trigger cpu-too-hot --for 2h --why &quot;...&quot;</code>"],
+  ["how to silence the alert", {}, ">grate silence node3 --trigger cpu-too-hot --for 2h --why &quot;...&quot;</code>"],
 ])("shows %s", (_what, changes, expected) => {
-  expect(htmlOf(changes)).toContain(expected);
+  expect(renderHtml(changes)).toContain(expected);
 });
 
-test("names from the network are escaped", () => {
+test("escapes untrusted names", () => {
   const labels = { cluster: HOSTILE, host: '"><script>' };
   const hostile = {
     cluster: HOSTILE,
@@ -26,17 +27,17 @@ test("names from the network are escaped", () => {
     runbook: 'https://x/"><script>',
     items: [{ ...item, labels }],
   };
-  expect(htmlOf(hostile, hostile)).not.toMatch(/<script|<b>/);
+  expect(renderHtml(hostile, hostile)).not.toMatch(/<script|<b>/);
 });
 
-test("several incidents have a headline, and hundreds are cut off", () => {
-  const html = htmlOf(...Array(100).fill({}));
+test("adds a headline for multiple incidents, and truncates a list of hundreds", () => {
+  const html = renderHtml(...Array(100).fill({}));
   expect(html).toContain(">FIRING critical: cpu-too-hot on node3 (khab), and 99 more</h1>");
   expect(html.match(/<h2/g)?.length).toBe(30);
   expect(html).toContain("70 more incidents are not shown here.");
 });
 
-test("a letter", () => {
+test("renders a preformatted message", () => {
   const letter = { subject: "The week", body: "Nothing <happened>.\n" };
-  expect(mailHtml({ ...fired, reports: [], letter }, SITE, new Map())).toContain("Nothing &lt;happened&gt;.");
+  expect(renderMailHtml({ ...fired, reports: [], letter }, SITE, new Map())).toContain("Nothing &lt;happened&gt;.");
 });

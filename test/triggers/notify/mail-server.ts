@@ -1,4 +1,3 @@
-/** An SMTP server for tests on a loopback port, which keeps the emails that it gets. */
 import type { AddressInfo } from "node:net";
 import { SMTPServer, type SMTPServerOptions } from "smtp-server";
 
@@ -10,6 +9,7 @@ export interface Mail {
   readonly user: string;
 }
 
+/** An SMTP server on a loopback port that records the emails it receives. */
 export class MailServer {
   readonly mails: Mail[] = [];
   readonly #server: SMTPServer;
@@ -55,9 +55,10 @@ export class MailServer {
 
 const servers: MailServer[] = [];
 
+/** Stops all mail servers that tests have started. */
 export async function stopMailServers(): Promise<void> {
   for (const server of servers.splice(0)) await server.stop();
 }
 
-/** Removes the quoted-printable encoding. */
-export const plain = (text: string) => text.replace(/=\r?\n/g, "").replaceAll("=3D", "=");
+/** Decodes quoted-printable text. */
+export const decodeQuotedPrintable = (text: string) => text.replace(/=\r?\n/g, "").replaceAll("=3D", "=");

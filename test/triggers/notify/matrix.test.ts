@@ -1,14 +1,14 @@
 import { expect, test, vi } from "vitest";
-import { matrixMessage } from "../../../triggers/notify/matrix/receiver.js";
-import { answering, httpServer } from "../../support/http-server.js";
-import { deliver, fired, HOSTILE, item, notificationOf, receiverOf, SITE } from "./notifications.js";
+import { buildMatrixMessage } from "../../../triggers/notify/matrix/receiver.js";
+import { respondWith, startHttpServer } from "../../support/http-server.js";
+import { createNotification, createTestReceiver, deliver, fired, HOSTILE, item, SITE } from "./notifications.js";
 
 const ROOM = "!ops:khab.example";
 
-test("a message has an id that the server recognizes", async () => {
-  const server = await httpServer();
+test("sends each message with an ID that the server can use to detect duplicates", async () => {
+  const server = await startHttpServer();
   vi.stubEnv("MATRIX_TOKEN", "abc");
-  const receiver = receiverOf({ type: "matrix", url: server.url, room: ROOM, token: { env: "MATRIX_TOKEN" } });
+  const receiver = createTestReceiver({ type: "matrix", url: server.url, room: ROOM, token: { env: "MATRIX_TOKEN" } });
   expect(await deliver(receiver)).toMatchObject({ delivered: [ROOM] });
   vi.unstubAllEnvs();
   expect(server.received[0]).toMatchObject({
@@ -25,27 +25,27 @@ test("a message has an id that the server recognizes", async () => {
   });
 });
 
-test("names from the network are escaped", () => {
+test("escapes untrusted names", () => {
   const labels = { cluster: HOSTILE, host: HOSTILE };
-  const message = matrixMessage(notificationOf({ place: HOSTILE, items: [{ ...item, labels }] }), SITE);
+  const message = buildMatrixMessage(createNotification({ place: HOSTILE, items: [{ ...item, labels }] }), SITE);
   expect(JSON.stringify(message)).toContain("&lt;b&gt;&amp;");
   expect((message as { formatted_body: string }).formatted_body).not.toContain("<b>");
 });
 
-test("a message that is too long for HTML is sent as text", () => {
-  const message = matrixMessage(notificationOf(...Array(40).fill({})), SITE);
+test("falls back to plain text when a message is too long for HTML", () => {
+  const message = buildMatrixMessage(createNotification(...Array(40).fill({})), SITE);
   expect(message).toEqual({ msgtype: "m.text", body: expect.any(String), "m.mentions": {} });
   expect((message as { body: string }).body.length).toBe(7_000);
 });
 
-test("if the user has not joined the room yet, the error is temporary", async () => {
-  const server = await httpServer(answering(403, '{"errcode":"M_FORBIDDEN","error":"not in room"}'));
+test("returns a temporary error if the user has not joined the room yet", async () => {
+  const server = await startHttpServer(respondWith(403, '{"errcode":"M_FORBIDDEN","error":"not in room"}'));
   const token = { file: "/proc/sys/kernel/ostype" };
-  const { deferred } = await deliver(receiverOf({ type: "matrix", url: server.url, room: ROOM, token }));
+  const { deferred } = await deliver(createTestReceiver({ type: "matrix", url: server.url, room: ROOM, token }));
   expect(deferred[0]?.reason).toContain("not in room");
 });
 
-test("a room's address is not accepted as its ID", () => {
+test("rejects a room alias in place of a room ID", () => {
   const config = { type: "matrix", url: "https://m.example", room: "#ops:m.example", token: { file: "/t" } };
-  expect(() => receiverOf(config)).toThrow("expected the internal ID of a room");
+  expect(() => createTestReceiver(config)).toThrow("expected an internal room ID");
 });

@@ -1,7 +1,7 @@
-/** Notifications as created by the policy, for tests of delivery. */
+/** Notification fixtures for delivery tests, in the form that the policy creates them. */
 import { silentLogger } from "../../../core/base/log.js";
 import { receiversSchema } from "../../../triggers/config.js";
-import { makeReceiver } from "../../../triggers/notify/list.js";
+import { createReceiver } from "../../../triggers/notify/list.js";
 import type { Delivery, Receiver, ReceiverContext } from "../../../triggers/notify/receiver.js";
 import type { IncidentReport, Notification, NotificationItem } from "../../../triggers/state/incident.js";
 
@@ -43,8 +43,11 @@ export const ended: IncidentReport = {
   items: [{ ...item, evidence: "cpu_temp = 60 Celsius", endedAtMs: AT + 400_000, ending: "resolved" }],
 };
 
-/** @param reports differences from the report above, for each incident */
-export function notificationOf(...reports: readonly Partial<IncidentReport>[]): Notification {
+/**
+ * Creates a notification with one report per argument.
+ * @param reports overrides of the default report, one per incident
+ */
+export function createNotification(...reports: readonly Partial<IncidentReport>[]): Notification {
   return {
     id: "1f-9a3b-firing-ops",
     thread: "1f-9a3b-firing-ops",
@@ -55,18 +58,22 @@ export function notificationOf(...reports: readonly Partial<IncidentReport>[]): 
   };
 }
 
-export const fired = notificationOf({});
+export const fired = createNotification({});
 
-/** A possible name of a hostile host. */
+/** A name that a malicious host might send. */
 export const HOSTILE = "a\r\nBcc: x@y\u202e<b>&[c](http://d) @channel `*_";
 
-/** @param config as in the YAML */
-export function receiverOf(config: object, context: Partial<ReceiverContext> = {}): Receiver {
+/**
+ * Creates a receiver named "ops".
+ * @param config the receiver's settings, as written in the YAML file
+ */
+export function createTestReceiver(config: object, context: Partial<ReceiverContext> = {}): Receiver {
   const parsed = receiversSchema.parse({ ops: config })["ops"];
   if (parsed === undefined || parsed.type === "duty") throw new Error("no receiver");
-  return makeReceiver(parsed, { logger: silentLogger, site: SITE, ...context });
+  return createReceiver(parsed, { logger: silentLogger, site: SITE, ...context });
 }
 
+/** Delivers a notification to all recipients of a receiver. */
 export function deliver(to: Receiver, notification = fired): Promise<Delivery> {
   return to.deliver(notification, to.recipients, new AbortController().signal);
 }

@@ -1,45 +1,49 @@
-/** Runs real programs. The shell is only the program under test, and never used to start others. */
+/** Runs real programs. The shell is only the program under test, and is never used to start others. */
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../support/rig/eventually.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { deliver, fired, receiverOf } from "./notifications.js";
+import { createTestReceiver, deliver, fired } from "./notifications.js";
 
-const sh = (script: string, more: object = {}) => ({ type: "program", run: ["/bin/sh", "-c", script], ...more });
+const createShellConfig = (script: string, overrides: object = {}) => ({
+  type: "program",
+  run: ["/bin/sh", "-c", script],
+  ...overrides,
+});
 
-test("gets the notification on standard input", async () => {
+test("passes the notification to the program on standard input", async () => {
   const steps: string[] = [];
-  const receiver = receiverOf(sh("cat; echo; env"), { onStep: (step) => steps.push(step) });
+  const receiver = createTestReceiver(createShellConfig("cat; echo; env"), { onStep: (step) => steps.push(step) });
   expect(await deliver(receiver)).toEqual({ delivered: ["/bin/sh"], rejected: [], deferred: [] });
   expect(steps[0]).toMatch(/^\/bin\/sh exited with code 0 after /);
   expect(JSON.parse(steps[1] ?? "")).toMatchObject({ version: 1, id: fired.id });
   expect(steps.slice(2).map((line) => line.split("=")[0])).not.toContain("HOME");
 });
 
-describe("a temporary error that does not delay the next notification", () => {
+describe("reports a temporary error without delaying the next notification", () => {
   test.each([
-    ["an exit code", "echo busy >&2; exit 3", /^\/bin\/sh exited with code 3 after [^:]*$/],
+    ["a non-zero exit code", "echo busy >&2; exit 3", /^\/bin\/sh exited with code 3 after [^:]*$/],
     ["a signal", "kill -SEGV $$", /was killed by SIGSEGV/],
-  ])("%s", async (_what, script, reason) => {
-    const delivery = await deliver(receiverOf(sh(script)));
+  ])("for %s", async (_what, script, reason) => {
+    const delivery = await deliver(createTestReceiver(createShellConfig(script)));
     expect(delivery).toMatchObject({ delivered: [], rejected: [], isNotificationRejected: true });
     expect(delivery.deferred[0]?.reason).toMatch(reason);
   });
 
-  test("a missing program", async () => {
-    const { deferred } = await deliver(receiverOf({ type: "program", run: ["/nowhere/sms"] }));
+  test("for a missing program", async () => {
+    const { deferred } = await deliver(createTestReceiver({ type: "program", run: ["/nowhere/sms"] }));
     expect(deferred[0]?.reason).toContain("failed to start: spawn /nowhere/sms ENOENT");
   });
 
-  test("a program that takes too long", async () => {
+  test("for a program that times out", async () => {
     const clock = new VirtualClock();
-    const delivery = deliver(receiverOf(sh("exec sleep 1000", { timeout: "5s" }), { clock }));
+    const delivery = deliver(createTestReceiver(createShellConfig("exec sleep 1000", { timeout: "5s" }), { clock }));
     await clock.advance(5_000);
     expect((await delivery).deferred[0]?.reason).toContain("timed out after 5s");
   });
 
-  test("a program that is running when Grate stops", async () => {
+  test("for a program that is still running at shutdown", async () => {
     const steps: string[] = [];
-    const receiver = receiverOf(sh("exec sleep 1000"), { onStep: (step) => steps.push(step) });
+    const receiver = createTestReceiver(createShellConfig("exec sleep 1000"), { onStep: (step) => steps.push(step) });
     const abort = new AbortController();
     const delivery = receiver.deliver(fired, receiver.recipients, abort.signal);
     abort.abort();
@@ -50,8 +54,8 @@ describe("a temporary error that does not delay the next notification", () => {
 
 test.each([
   [{ run: [] }, "expected a program and its arguments"],
-  [{ run: ["bin/sms"] }, "expected a full path, or a name to be found in PATH"],
+  [{ run: ["bin/sms"] }, "expected a full path, or a name to look up in PATH"],
   [{ run: "sms" }, "expected"],
-])("%j is rejected", (config, message) => {
-  expect(() => receiverOf({ type: "program", ...config })).toThrow(message);
+])("rejects the configuration %j", (config, message) => {
+  expect(() => createTestReceiver({ type: "program", ...config })).toThrow(message);
 });

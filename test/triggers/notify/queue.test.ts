@@ -5,12 +5,12 @@ import { TestReceiver } from "../support/harness.js";
 import { fired } from "./notifications.js";
 
 test.each([
-  ["longer than the usual one", 600_000, 600_000],
-  ["shorter", 10, 1_000],
-])("a pause requested by the other side: %s", async (_what, retryAfterMs, expectedMs) => {
+  ["longer than the default", 600_000, 600_000],
+  ["shorter than the default", 10, 1_000],
+])("handles a retry delay requested by the server: %s", async (_what, retryAfterMs, expectedMs) => {
   const clock = new VirtualClock(fired.createdMs);
   const receiver = new TestReceiver();
-  receiver.answer = (_notification, recipients) => ({
+  receiver.respond = (_notification, recipients) => ({
     delivered: [],
     rejected: [],
     deferred: recipients.map((recipient) => ({ recipient, reason: "429", retryAfterMs })),
@@ -20,7 +20,7 @@ test.each([
     receiver,
     clock,
     lookUp: () => fired,
-    settled: () => {},
+    onSettled: () => {},
     deferred: () => {},
   });
   queue.push(fired);

@@ -3,7 +3,7 @@ import type { Receiver } from "../../../triggers/notify/receiver.js";
 import { Harness, TestReceiver } from "../support/harness.js";
 
 class RepeatingReceiver extends TestReceiver {
-  /** "hot node1,node2" for each repeat. */
+  /** One entry per repeated notification, such as "hot node1,node2". */
   repeats: string[] = [];
 
   readonly repeat: NonNullable<Receiver["repeat"]> = async (firing) => {
@@ -13,12 +13,12 @@ class RepeatingReceiver extends TestReceiver {
     );
   };
 
-  taken(): string[] {
+  takeRepeats(): string[] {
     return this.repeats.splice(0);
   }
 }
 
-test("reported alerts are repeated each minute until their end is reported, even after a crash", async () => {
+test("resends firing alerts every minute until they are reported as resolved, even after a crash", async () => {
   const ops = new RepeatingReceiver();
   const notifications = { "group-wait": "0s", "cleared-for": "1m" };
   const triggers = [{ name: "hot", when: "x > 70", notify: ["ops"] }];
@@ -26,13 +26,13 @@ test("reported alerts are repeated each minute until their end is reported, even
   await h.frame(0, { node1: 90 });
   await h.frame(15, { node2: 90 });
   await h.frame(61, { node1: 90, node2: 90 });
-  expect(ops.taken()).toEqual(["", "hot node1"]);
+  expect(ops.takeRepeats()).toEqual(["", "hot node1"]);
 
-  const after = await h.killed();
-  expect(ops.taken()).toEqual(["hot node1"]);
+  const after = await h.crashAndRestart();
+  expect(ops.takeRepeats()).toEqual(["hot node1"]);
   await after.frame(0, { node1: 20, node2: 20 });
   await after.clock.advance(180_000);
-  expect(ops.taken().at(-1)).toEqual("");
+  expect(ops.takeRepeats().at(-1)).toEqual("");
   await after.alerting.stop();
   expect(after.clock.pendingTimers).toBe(0);
 });

@@ -2,10 +2,20 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { slackMessage } from "../../../triggers/notify/slack/receiver.js";
+import { buildSlackMessage } from "../../../triggers/notify/slack/receiver.js";
 import type { Notification } from "../../../triggers/state/incident.js";
-import { httpServer } from "../../support/http-server.js";
-import { AT, deliver, ended, fired, HOSTILE, item, notificationOf, receiverOf, SITE } from "./notifications.js";
+import { startHttpServer } from "../../support/http-server.js";
+import {
+  AT,
+  createNotification,
+  createTestReceiver,
+  deliver,
+  ended,
+  fired,
+  HOSTILE,
+  item,
+  SITE,
+} from "./notifications.js";
 
 interface Attachment {
   readonly color: string;
@@ -14,12 +24,12 @@ interface Attachment {
   readonly fields: readonly { readonly title: string; readonly value: string }[];
 }
 
-const messageOf = (notification: Notification) =>
-  slackMessage(notification, SITE) as { text?: string; attachments: [Attachment, ...Attachment[]] };
+const renderMessage = (notification: Notification) =>
+  buildSlackMessage(notification, SITE) as { text?: string; attachments: [Attachment, ...Attachment[]] };
 
-test("a problem on one host", async () => {
-  const server = await httpServer();
-  expect(await deliver(receiverOf({ type: "slack", url: `${server.url}/services/T/B/x` }))).toMatchObject({
+test("formats a problem on one host", async () => {
+  const server = await startHttpServer();
+  expect(await deliver(createTestReceiver({ type: "slack", url: `${server.url}/services/T/B/x` }))).toMatchObject({
     delivered: ["channel"],
   });
   expect(JSON.parse(server.received[0]?.body ?? "")).toEqual({
@@ -45,47 +55,47 @@ test("a problem on one host", async () => {
   });
 });
 
-test("its end is green", () => {
-  expect(messageOf(notificationOf(ended)).attachments[0]).toMatchObject({
+test("shows a recovery in green", () => {
+  expect(renderMessage(createNotification(ended)).attachments[0]).toMatchObject({
     color: "#1f7a46",
     text: "cpu-too-hot has cleared on node3 in cluster khab.",
   });
 });
 
-test("many incidents, and many alerts in one", () => {
+test("formats many incidents, and many alerts in one incident", () => {
   const items = Array.from({ length: 30 }, (_, i) => ({ ...item, labels: { host: `n${i}` } }));
-  const { text, attachments } = messageOf(notificationOf({ count: 30, items }, ...Array(24).fill({})));
+  const { text, attachments } = renderMessage(createNotification({ count: 30, items }, ...Array(24).fill({})));
   expect(text).toBe("FIRING critical: cpu-too-hot on node3 (khab), and 24 more\n5 more incidents are not shown here.");
   expect(attachments.length).toBe(20);
   expect(attachments[0].text).toContain("85 °C on n[0-29], first at 21:00.\n");
 });
 
-test("names from the network create neither links nor mentions", () => {
+test("untrusted names cannot create links or mentions", () => {
   const labels = { cluster: HOSTILE, host: HOSTILE };
   const text = JSON.stringify(
-    messageOf(notificationOf({ cluster: HOSTILE, place: "x", items: [{ ...item, labels }] })),
+    renderMessage(createNotification({ cluster: HOSTILE, place: "x", items: [{ ...item, labels }] })),
   );
   expect(text).not.toMatch(/@\w|\]\(|<b>/);
 });
 
-test("a letter", () => {
+test("formats a preformatted message without attachments", () => {
   const letter = { subject: "The week", body: "Nothing <b>happened.\n" };
-  expect(slackMessage({ ...fired, letter }, SITE)).toEqual({
+  expect(buildSlackMessage({ ...fired, letter }, SITE)).toEqual({
     text: "*The week*\nNothing &lt;b&gt;happened.\n",
     attachments: [],
   });
 });
 
-test("the URL can be a secret, in a file or in the environment", async () => {
-  const server = await httpServer();
+test("reads a secret URL from a file or an environment variable", async () => {
+  const server = await startHttpServer();
   const folder = mkdtempSync(join(tmpdir(), "grate-slack-"));
   const file = join(folder, "url");
   writeFileSync(file, `${server.url}/a\n`);
   vi.stubEnv("SLACK_URL", `${server.url}/b`);
-  for (const url of [{ file }, { env: "SLACK_URL" }]) await deliver(receiverOf({ type: "slack", url }));
+  for (const url of [{ file }, { env: "SLACK_URL" }]) await deliver(createTestReceiver({ type: "slack", url }));
   vi.unstubAllEnvs();
   rmSync(folder, { recursive: true });
   expect(server.received.map(({ path }) => path)).toEqual(["/a", "/b"]);
-  const { deferred } = await deliver(receiverOf({ type: "slack", url: { env: "SLACK_URL" } }));
-  expect(deferred[0]?.reason).toBe("cannot read the URL of the webhook: the environment has no variable SLACK_URL");
+  const { deferred } = await deliver(createTestReceiver({ type: "slack", url: { env: "SLACK_URL" } }));
+  expect(deferred[0]?.reason).toBe("cannot read the webhook URL: the environment variable SLACK_URL is not set");
 });

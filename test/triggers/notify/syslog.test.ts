@@ -2,36 +2,39 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { deliver, fired, receiverOf } from "./notifications.js";
+import { createTestReceiver, deliver, fired } from "./notifications.js";
 
 test.each([
   ["tcp://127.0.0.1:1", "connect ECONNREFUSED"],
   ["/nowhere/log", "logger exited with code 1"],
-])("%s is a temporary error", async (server, reason) => {
-  const { deferred } = await deliver(receiverOf({ type: "syslog", server }));
+])("treats %s as a temporary error", async (server, reason) => {
+  const { deferred } = await deliver(createTestReceiver({ type: "syslog", server }));
   expect(deferred[0]?.reason).toContain(reason);
 });
 
-test("a server that does not read is a temporary error after 15 s", async () => {
+test("times out after 15 s with a temporary error if the server does not read", async () => {
   const server = createServer({ allowHalfOpen: true }).listen(0, "127.0.0.1");
   await once(server, "listening");
   const clock = new VirtualClock();
   const { port } = server.address() as AddressInfo;
-  const delivery = deliver(receiverOf({ type: "syslog", server: `tcp://127.0.0.1:${port}` }, { clock }));
+  const delivery = deliver(createTestReceiver({ type: "syslog", server: `tcp://127.0.0.1:${port}` }, { clock }));
   const [socket] = await once(server, "connection");
   await clock.advance(15_000);
-  expect((await delivery).deferred[0]?.reason).toContain("did not accept it within 15 s");
+  expect((await delivery).deferred[0]?.reason).toContain("did not accept the message within 15 s");
   socket.destroy();
   server.close();
 });
 
-test.each(["loghost", "udp://", "http://x", "udp://x:0"])("%s is rejected", (server) => {
-  expect(() => receiverOf({ type: "syslog", server })).toThrow("udp://loghost:514");
+test.each(["loghost", "udp://", "http://x", "udp://x:0"])("rejects %s", (server) => {
+  expect(() => createTestReceiver({ type: "syslog", server })).toThrow("udp://loghost:514");
 });
 
-test("letters get a line too", async () => {
+test("logs a line for a preformatted message", async () => {
   const steps: string[] = [];
-  const receiver = receiverOf({ type: "syslog", server: "udp://127.0.0.1:9" }, { onStep: (step) => steps.push(step) });
+  const receiver = createTestReceiver(
+    { type: "syslog", server: "udp://127.0.0.1:9" },
+    { onStep: (step) => steps.push(step) },
+  );
   await deliver(receiver, { ...fired, letter: { subject: "The week", body: "..." } });
-  expect(steps).toEqual(["sent; UDP does not say whether it arrived"]);
+  expect(steps).toEqual(["sent; UDP does not confirm delivery"]);
 });

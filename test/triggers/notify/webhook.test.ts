@@ -3,24 +3,24 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { notificationJson } from "../../../triggers/notify/json.js";
-import { answering, httpServer } from "../../support/http-server.js";
-import { until } from "../../support/loopback.js";
+import { serializeNotification } from "../../../triggers/notify/json.js";
+import { respondWith, startHttpServer } from "../../support/http-server.js";
+import { waitUntil } from "../../support/loopback.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { AT, deliver, ended, fired, notificationOf, receiverOf, SITE } from "./notifications.js";
+import { AT, createNotification, createTestReceiver, deliver, ended, fired, SITE } from "./notifications.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-webhook-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function secretFile(name: string, text: string): { file: string } {
+function writeSecret(name: string, text: string): { file: string } {
   const file = join(folder, name);
   writeFileSync(file, text);
   return { file };
 }
 
-test("all documented fields are sent", async () => {
-  const server = await httpServer();
-  const hook = receiverOf({ type: "webhook", url: `${server.url}/in?team=ops` });
+test("sends all documented fields", async () => {
+  const server = await startHttpServer();
+  const hook = createTestReceiver({ type: "webhook", url: `${server.url}/in?team=ops` });
   expect(await deliver(hook)).toEqual({ delivered: [server.host], rejected: [], deferred: [] });
   const [request] = server.received;
   expect(request).toMatchObject({
@@ -71,20 +71,20 @@ test("all documented fields are sent", async () => {
   });
 });
 
-test("an ended alert includes how it ended", () => {
-  const [incident] = JSON.parse(notificationJson(notificationOf(ended), SITE)).incidents;
+test("includes how an alert ended", () => {
+  const [incident] = JSON.parse(serializeNotification(createNotification(ended), SITE)).incidents;
   expect(incident.alerts[0]).toMatchObject({ ended: "2026-11-21T20:06:40.000Z", ending: "resolved" });
 });
 
-test("a signature can be verified, and headers can come from files", async () => {
-  const server = await httpServer();
+test("sends a verifiable signature, and reads header values from files", async () => {
+  const server = await startHttpServer();
   const key = Buffer.alloc(32, 7);
-  const hook = receiverOf(
+  const hook = createTestReceiver(
     {
       type: "webhook",
       url: server.url,
-      secret: secretFile("key", `${key.toString("base64")}\n`),
-      headers: { Authorization: secretFile("token", "Bearer abc\n"), "X-Team": "ops" },
+      secret: writeSecret("key", `${key.toString("base64")}\n`),
+      headers: { Authorization: writeSecret("token", "Bearer abc\n"), "X-Team": "ops" },
     },
     { clock: new VirtualClock(AT) },
   );
@@ -97,7 +97,7 @@ test("a signature can be verified, and headers can come from files", async () =>
   expect(headers["webhook-signature"]).toBe(`v1,${signed}`);
 });
 
-describe("possible answers of a server", () => {
+describe("server responses", () => {
   test.each([
     [204, "delivered"],
     [400, "rejected"],
@@ -107,19 +107,19 @@ describe("possible answers of a server", () => {
     [429, "deferred"],
     [500, "deferred"],
     [503, "deferred"],
-  ] as const)("%i: %s", async (status, list) => {
-    const server = await httpServer(answering(status, status === 204 ? "" : "says\n the test"));
-    const delivery = await deliver(receiverOf({ type: "webhook", url: server.url }));
-    const reason = `it answered ${status}: says the test`;
+  ] as const)("treats status %i as %s", async (status, list) => {
+    const server = await startHttpServer(respondWith(status, status === 204 ? "" : "says\n the test"));
+    const delivery = await deliver(createTestReceiver({ type: "webhook", url: server.url }));
+    const reason = `server returned HTTP ${status}: says the test`;
     expect(delivery[list]).toEqual([list === "delivered" ? server.host : { recipient: server.host, reason }]);
   });
 
   test.each([
     [500, true],
     [503, undefined],
-  ])("%i delays only this notification: %s", async (status, isNotificationRejected) => {
-    const server = await httpServer(answering(status));
-    const delivery = await deliver(receiverOf({ type: "webhook", url: server.url }));
+  ])("retries after status %i (delays only this notification: %s)", async (status, isNotificationRejected) => {
+    const server = await startHttpServer(respondWith(status));
+    const delivery = await deliver(createTestReceiver({ type: "webhook", url: server.url }));
     expect(delivery.isNotificationRejected).toBe(isNotificationRejected);
   });
 
@@ -127,40 +127,40 @@ describe("possible answers of a server", () => {
     ["30", 30_000],
     ["999999", 3_600_000],
     ["soon", undefined],
-  ])("Retry-After: %s", async (after, retryAfterMs) => {
-    const server = await httpServer(answering(429, "", { "retry-after": after }));
-    const { deferred } = await deliver(receiverOf({ type: "webhook", url: server.url }));
+  ])("interprets Retry-After: %s", async (after, retryAfterMs) => {
+    const server = await startHttpServer(respondWith(429, "", { "retry-after": after }));
+    const { deferred } = await deliver(createTestReceiver({ type: "webhook", url: server.url }));
     expect(deferred[0]?.retryAfterMs).toBe(retryAfterMs);
   });
 
-  test("a redirect is not followed, because the headers are meant for one address", async () => {
-    const other = await httpServer();
-    const server = await httpServer(answering(302, "", { location: other.url }));
-    const { deferred } = await deliver(receiverOf({ type: "webhook", url: server.url }));
-    expect(deferred[0]?.reason).toBe(`it answered 302: it has moved to ${other.url}`);
+  test("does not follow redirects, so that headers are never sent to another URL", async () => {
+    const other = await startHttpServer();
+    const server = await startHttpServer(respondWith(302, "", { location: other.url }));
+    const { deferred } = await deliver(createTestReceiver({ type: "webhook", url: server.url }));
+    expect(deferred[0]?.reason).toBe(`server returned HTTP 302: redirected to ${other.url}`);
     expect(other.received).toEqual([]);
   });
 
-  test("no answer within 15 s is a temporary error", async () => {
-    const server = await httpServer(() => {});
+  test("times out after 15 s with a temporary error if there is no response", async () => {
+    const server = await startHttpServer(() => {});
     const clock = new VirtualClock();
-    const delivery = deliver(receiverOf({ type: "webhook", url: server.url }, { clock }));
-    await until(() => server.received.length === 1);
+    const delivery = deliver(createTestReceiver({ type: "webhook", url: server.url }, { clock }));
+    await waitUntil(() => server.received.length === 1);
     await clock.advance(15_000);
-    expect((await delivery).deferred[0]?.reason).toBe(`${server.host}: no answer within 15 s`);
+    expect((await delivery).deferred[0]?.reason).toBe(`${server.host}: no response within 15 s`);
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test("an endless answer, or half of one", async () => {
-    const endless = await httpServer((response) => {
-      const more = () => response.destroyed || response.write("x".repeat(65_536), more);
-      more();
+  test("handles an endless or truncated response", async () => {
+    const endless = await startHttpServer((response) => {
+      const writeMore = () => response.destroyed || response.write("x".repeat(65_536), writeMore);
+      writeMore();
     });
-    const half = await httpServer((response) => {
+    const half = await startHttpServer((response) => {
       response.writeHead(200, { "content-length": "100" }).write("x", () => response.destroy());
     });
     for (const { url, host } of [endless, half]) {
-      expect((await deliver(receiverOf({ type: "webhook", url }))).delivered).toEqual([host]);
+      expect((await deliver(createTestReceiver({ type: "webhook", url }))).delivered).toEqual([host]);
     }
   });
 });
@@ -172,17 +172,21 @@ test.each<[string, object, string]>([
     { headers: { Authorization: { file: "/nowhere" } } },
     "cannot read the header Authorization: ENOENT",
   ],
-  ["an invalid key", { secret: { file: "/proc/sys/kernel/ostype" } }, "cannot sign: expected a secret as"],
-])("%s is a temporary error", async (_what, more, reason) => {
-  const { deferred } = await deliver(receiverOf({ type: "webhook", url: "http://127.0.0.1:1", ...more }));
+  [
+    "an invalid key",
+    { secret: { file: "/proc/sys/kernel/ostype" } },
+    "cannot sign the request: the secret must have the format",
+  ],
+])("treats %s as a temporary error", async (_what, more, reason) => {
+  const { deferred } = await deliver(createTestReceiver({ type: "webhook", url: "http://127.0.0.1:1", ...more }));
   expect(deferred[0]?.reason).toContain(reason);
 });
 
 test.each<[object, string]>([
   [{ url: "ftp://x" }, 'expected a URL such as "https://example.org/hook"'],
-  [{ url: "http://user:pw@x" }, 'without user and password ("headers" is for them)'],
+  [{ url: "http://user:pw@x" }, 'without a user name or password (use "headers" for those)'],
   [{ url: "http://x", headers: { Host: "y" } }, "this header is set by Grate"],
   [{ url: "http://x", secret: "plain" }, 'expected a secret as { file: "/path" } or { env: "NAME" }'],
-])("%j is rejected", (config, message) => {
-  expect(() => receiverOf({ type: "webhook", ...config })).toThrow(message.replaceAll('"', '\\"'));
+])("rejects the configuration %j", (config, message) => {
+  expect(() => createTestReceiver({ type: "webhook", ...config })).toThrow(message.replaceAll('"', '\\"'));
 });

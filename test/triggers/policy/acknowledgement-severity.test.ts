@@ -1,4 +1,7 @@
-/** Which alerts cancel an acknowledgement: only more severe ones that fire later, on a host that it covers. */
+/**
+ * Tests which alerts cancel an acknowledgement. An alert cancels it only by being more severe and firing later on an
+ * acknowledged host.
+ */
 import { describe, expect, test } from "vitest";
 import type { Severity } from "../../../core/model/alerts/alert.js";
 import { Harness, START_MS } from "../support/harness.js";
@@ -6,7 +9,7 @@ import { TestTable } from "../support/table.js";
 
 type Conditions = readonly [first: string, second: string];
 
-/** Starts alerting with the triggers "first", which the tests acknowledge, and "second". */
+/** Starts alerting with two triggers, "first" and "second". The tests acknowledge "first". */
 function startAlerting(first: Severity, second: Severity, when: Conditions = ["x > 70", "y > 70"]): Promise<Harness> {
   return Harness.started({
     triggers: [
@@ -39,14 +42,14 @@ test.each<[Severity, Severity, boolean]>([
   ["warning", "critical", false],
   ["critical", "critical", true],
 ])(
-  "severity %s is acknowledged, then %s fires on the same host: still acknowledged is %s",
-  async (first, second, stays) => {
+  "acknowledging severity %s before %s fires on the same host (stays acknowledged: %s)",
+  async (first, second, staysAcknowledged) => {
     const harness = await startAlerting(first, second);
     await harness.frame(0, { node1: 90 });
     acknowledge(harness);
     await harness.frame(15, { node1: 90, "node1:y": 90 });
     expect(harness.alerts).toContain("firing second node1");
-    expect(isAcknowledged(harness)).toBe(stays);
+    expect(isAcknowledged(harness)).toBe(staysAcknowledged);
   },
 );
 
@@ -66,7 +69,7 @@ describe("an acknowledged warning", () => {
     expect(isAcknowledged(harness)).toBe(true);
   });
 
-  test("is no longer acknowledged when a critical alert fires that was only pending", async () => {
+  test("is no longer acknowledged when a previously pending critical alert fires", async () => {
     const harness = await Harness.started({
       triggers: [
         { name: "first", when: "x > 70", severity: "warning", notify: ["ops"] },
@@ -115,7 +118,7 @@ describe("an acknowledged warning", () => {
     expect(isAcknowledged(harness)).toBe(true);
   });
 
-  test("stays acknowledged if neither it nor the critical alert is about a host", async () => {
+  test("stays acknowledged if neither the warning nor the critical alert has a host", async () => {
     const harness = await startAlerting("warning", "critical", [
       "sum by (cluster) (x) > 70",
       "sum by (cluster) (y) > 70",

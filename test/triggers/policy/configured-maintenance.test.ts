@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { Calendar } from "../../../triggers/policy/calendar.js";
 import { Suppression } from "../../../triggers/policy/suppression.js";
 
-const at = (text: string) => Date.parse(`2026-12-${text}:00Z`);
+const parseTime = (text: string) => Date.parse(`2026-12-${text}:00Z`);
 const calendar = new Calendar({ at: "0 8 * * 4", durationMs: 4 * 3_600_000, timezone: "UTC" });
 const suppression = new Suppression({
   inhibitions: [],
@@ -13,19 +13,19 @@ const suppression = new Suppression({
 });
 
 test.each([
-  ["the next time", "16T12:00", "17T08:00", "17T12:00"],
-  ["the current time, while it lasts", "17T11:59", "17T08:00", "17T12:00"],
-  ["the next time, once it is over", "17T12:00", "24T08:00", "24T12:00"],
+  ["its next occurrence", "16T12:00", "17T08:00", "17T12:00"],
+  ["its current occurrence while in progress", "17T11:59", "17T08:00", "17T12:00"],
+  ["its next occurrence once the current one has ended", "17T12:00", "24T08:00", "24T12:00"],
 ])("configured maintenance is listed with %s", (_what, now, from, until) => {
-  expect(suppression.configured(at(now))).toEqual([
+  expect(suppression.listConfigured(parseTime(now))).toEqual([
     {
       id: "configured-1",
       kind: "maintenance",
       by: "configuration",
       filter: { clusters: ["khab"] },
       why: "weekly update",
-      fromMs: at(from),
-      untilMs: at(until),
+      fromMs: parseTime(from),
+      untilMs: parseTime(until),
     },
   ]);
 });

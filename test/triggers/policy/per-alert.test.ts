@@ -1,4 +1,7 @@
-/** Each alert is considered separately: who is notified, whether they know about it, and how urgent it is. */
+/**
+ * Tests that the policy decides three things separately for each alert: who is notified, whether those receivers were
+ * already notified, and how urgent the alert is.
+ */
 import { describe, expect, test } from "vitest";
 import { Harness, type HarnessOptions, START_MS, TestReceiver } from "../support/harness.js";
 import { TestTable } from "../support/table.js";
@@ -8,10 +11,10 @@ const FRAME_S = 15;
 const HOT = { name: "hot", when: "x > 70", severity: "critical" };
 const RACKS = { r1: ["n[01-20]"], r2: ["n[21-40]"], r3: ["n[41-60]"], r4: ["n[61-80]"] };
 
-const names = (from: number, to: number) =>
+const createHostNames = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, i) => `n${String(from + i).padStart(2, "0")}`);
 
-class Story {
+class Scenario {
   readonly h: Harness;
   readonly values: Record<string, number> = {};
   #atS = 0;
@@ -20,18 +23,18 @@ class Story {
     this.h = h;
   }
 
-  static async begun(options: Partial<HarnessOptions> = {}): Promise<Story> {
+  static async start(options: Partial<HarnessOptions> = {}): Promise<Scenario> {
     const h = await Harness.started({
       triggers: [HOT],
       notifications: {},
       table: new TestTable("khab", 100),
       ...options,
     });
-    return new Story(h);
+    return new Scenario(h);
   }
 
-  /** Frames until then, with the current values. */
-  async until(minute: number): Promise<void> {
+  /** Sends frames with the current values until the given minute. */
+  async runUntil(minute: number): Promise<void> {
     for (; this.#atS <= minute * MINUTE; this.#atS += FRAME_S) await this.h.frame(this.#atS, this.values);
   }
 
@@ -43,8 +46,8 @@ class Story {
     for (const host of hosts) delete this.values[host];
   }
 
-  /** "5.5 growing 3 hosts: n[01-03]", with the minute. */
-  told({ attempts }: TestReceiver = this.h.ops): string[] {
+  /** Returns a line such as "5.5 growing 3 hosts: n[01-03]" for each notification, starting with the minute. */
+  listNotifications({ attempts }: TestReceiver = this.h.ops): string[] {
     return attempts.flatMap(({ createdMs, reports }) =>
       reports.map(({ kind, place, joined }) => `${(createdMs - START_MS) / 60_000} ${kind} ${joined?.place ?? place}`),
     );
@@ -52,18 +55,18 @@ class Story {
 }
 
 describe("a growing incident", () => {
-  test("is reported after 5 minutes if it grew by half, else after 30, and after three of these every 2 hours", async () => {
-    const story = await Story.begun();
-    story.set(names(1, 10), 90);
-    await story.until(1);
-    story.set(names(11, 15), 90);
-    await story.until(10);
+  test("is reported again after 5 minutes if it grew by half and after 30 minutes otherwise, slowing to every 2 hours after three updates", async () => {
+    const scenario = await Scenario.start();
+    scenario.set(createHostNames(1, 10), 90);
+    await scenario.runUntil(1);
+    scenario.set(createHostNames(11, 15), 90);
+    await scenario.runUntil(10);
     for (let host = 16; host <= 19; host++) {
-      story.set(names(host, host), 90);
-      await story.until(10 + 29 * (host - 15));
+      scenario.set(createHostNames(host, host), 90);
+      await scenario.runUntil(10 + 29 * (host - 15));
     }
-    await story.until(300);
-    expect(story.told()).toEqual([
+    await scenario.runUntil(300);
+    expect(scenario.listNotifications()).toEqual([
       "0.5 firing 10 hosts: n[01-10]",
       "5.5 growing 5 hosts: n[11-15]",
       "35.5 growing n16",
@@ -74,19 +77,19 @@ describe("a growing incident", () => {
   });
 
   test("is reported when it reaches a second or third rack", async () => {
-    const story = await Story.begun({ labels: { rack: RACKS } });
-    story.set(names(1, 20), 90);
-    await story.until(10);
+    const scenario = await Scenario.start({ labels: { rack: RACKS } });
+    scenario.set(createHostNames(1, 20), 90);
+    await scenario.runUntil(10);
     for (const host of ["n21", "n41", "n61"]) {
-      story.set([host], 90);
-      await story.until(story.h.nowS / MINUTE + 10);
+      scenario.set([host], 90);
+      await scenario.runUntil(scenario.h.nowS / MINUTE + 10);
     }
-    expect(story.told().slice(1)).toEqual(["10.75 growing n21", "20.75 growing n41"]);
+    expect(scenario.listNotifications().slice(1)).toEqual(["10.75 growing n21", "20.75 growing n41"]);
   });
 });
 
 describe("routes", () => {
-  test("apply to each host separately; one with `continue` adds its receivers, and nobody is notified twice", async () => {
+  test("are matched per host, and `continue` adds receivers without notifying anyone twice", async () => {
     const receivers = new Map(["ops", "gpu", "boss"].map((name) => [name, new TestReceiver()]));
     const h = await Harness.started({
       triggers: [HOT],
@@ -100,13 +103,15 @@ describe("routes", () => {
         ],
       } as never,
     });
-    const story = new Story(h);
-    story.set(["cn1"], 90);
-    await story.until(0);
-    story.set(["gpu1"], 90);
-    await story.until(2);
-    const told = Object.fromEntries([...receivers].map(([name, receiver]) => [name, story.told(receiver)]));
-    expect(told).toEqual({
+    const scenario = new Scenario(h);
+    scenario.set(["cn1"], 90);
+    await scenario.runUntil(0);
+    scenario.set(["gpu1"], 90);
+    await scenario.runUntil(2);
+    const notified = Object.fromEntries(
+      [...receivers].map(([name, receiver]) => [name, scenario.listNotifications(receiver)]),
+    );
+    expect(notified).toEqual({
       ops: ["0.5 firing cn1"],
       gpu: ["0.75 firing gpu1"],
       boss: ["0.5 firing 2 hosts: cn1,gpu1"],
@@ -114,38 +119,38 @@ describe("routes", () => {
   });
 });
 
-test("four flapping hosts do not hide a fifth one that stays hot", async () => {
-  const story = await Story.begun();
+test("four flapping hosts do not mask a fifth host that stays hot", async () => {
+  const scenario = await Scenario.start();
   for (let minute = 0; minute < 60; minute += 2) {
-    story.set(names(1, 4), minute % 4 === 0 ? 90 : 20);
-    await story.until(minute);
+    scenario.set(createHostNames(1, 4), minute % 4 === 0 ? 90 : 20);
+    await scenario.runUntil(minute);
   }
-  const before = story.told().length;
-  story.set(names(1, 4), 20);
-  story.set(["n09"], 90);
-  await story.until(62);
-  expect(story.told().slice(before)).toEqual([expect.stringMatching(/^58.75 firing n09$/)]);
+  const before = scenario.listNotifications().length;
+  scenario.set(createHostNames(1, 4), 20);
+  scenario.set(["n09"], 90);
+  await scenario.runUntil(62);
+  expect(scenario.listNotifications().slice(before)).toEqual([expect.stringMatching(/^58.75 firing n09$/)]);
 });
 
 describe("a dead host", () => {
   const DOWN = { name: "host-down", when: "up == 0", severity: "warning", notify: ["ops"] };
 
-  test("hides alerts known only through it, but not measurements of its BMC", async () => {
-    const story = await Story.begun({ triggers: [DOWN, { ...HOT, when: "x > 70 or bmc_temp > 80" }] });
-    story.set(["n01", "n02"], 90);
-    await story.until(0);
-    story.silence(["n01", "n02"]);
-    const { table } = story.h;
-    const bmc = (value: number) => {
+  test("suppresses alerts based on its own metrics, but not alerts from its BMC", async () => {
+    const scenario = await Scenario.start({ triggers: [DOWN, { ...HOT, when: "x > 70 or bmc_temp > 80" }] });
+    scenario.set(["n01", "n02"], 90);
+    await scenario.runUntil(0);
+    scenario.silence(["n01", "n02"]);
+    const { table } = scenario.h;
+    const sendBmcValues = (value: number) => {
       const seenMs = table.reportedMs[table.index.row("n02")] as number;
-      table.set("n02", "bmc_temp", value, story.h.clock.nowMs());
+      table.set("n02", "bmc_temp", value, scenario.h.clock.nowMs());
       table.reportedMs[table.index.row("n02")] = seenMs;
     };
     for (let minute = 1; minute <= 20; minute++) {
-      bmc(95);
-      await story.until(minute);
+      sendBmcValues(95);
+      await scenario.runUntil(minute);
     }
-    const hot = story.h.alerting.alerts().filter(({ trigger }) => trigger === "hot");
+    const hot = scenario.h.alerting.alerts().filter(({ trigger }) => trigger === "hot");
     expect(hot.map(({ labels, audience }) => [labels["host"], audience?.held])).toContainEqual([
       "n01",
       "caused by host-down",
@@ -154,24 +159,27 @@ describe("a dead host", () => {
   });
 });
 
-describe("a cause", () => {
+describe("a root-cause alert", () => {
   const WEEKLY_DOWN = { name: "host-down", when: "up == 0", severity: "warning" };
 
-  test("is as urgent as the worst alert that it hides", async () => {
-    const story = await Story.begun({ triggers: [WEEKLY_DOWN, HOT], config: { routes: [] } as never });
-    story.set(["n01", "n02"], 20);
-    await story.until(1);
-    story.set(["n01"], 90);
-    await story.until(1.25);
-    story.silence(["n01", "n02"]);
-    await story.until(20);
-    // n02 was fine before, so its death waits for the weekly report.
-    expect(story.told()).toEqual([expect.stringMatching(/firing n01$/), expect.stringMatching(/firing n01$/)]);
+  test("is as urgent as the most severe alert that it suppresses", async () => {
+    const scenario = await Scenario.start({ triggers: [WEEKLY_DOWN, HOT], config: { routes: [] } as never });
+    scenario.set(["n01", "n02"], 20);
+    await scenario.runUntil(1);
+    scenario.set(["n01"], 90);
+    await scenario.runUntil(1.25);
+    scenario.silence(["n01", "n02"]);
+    await scenario.runUntil(20);
+    // n02 had no alerts before, so its failure is deferred to the weekly report.
+    expect(scenario.listNotifications()).toEqual([
+      expect.stringMatching(/firing n01$/),
+      expect.stringMatching(/firing n01$/),
+    ]);
   });
 
-  test("is routed as if it had fired on each lost host, and hides nothing on hosts that are lost later", async () => {
+  test("is sent only to the receivers responsible for the lost hosts", async () => {
     const receivers = new Map(["ops", "gpu"].map((name) => [name, new TestReceiver()]));
-    const story = await Story.begun({
+    const scenario = await Scenario.start({
       triggers: [],
       builtIn: {},
       labels: { rack: { ...RACKS, g1: ["gpu[1-9]"] } },
@@ -184,94 +192,98 @@ describe("a cause", () => {
       } as never,
     });
     const gpus = Array.from({ length: 9 }, (_, i) => `gpu${i + 1}`);
-    story.set([...names(1, 80), ...gpus], 1);
-    await story.until(5);
-    story.silence(gpus);
-    await story.until(9);
-    expect(story.told(receivers.get("gpu"))).toEqual([expect.stringMatching(/^7\.\d+ firing 9 hosts in rack g1/)]);
-    expect(story.told(receivers.get("ops"))).toEqual([]);
+    scenario.set([...createHostNames(1, 80), ...gpus], 1);
+    await scenario.runUntil(5);
+    scenario.silence(gpus);
+    await scenario.runUntil(9);
+    expect(scenario.listNotifications(receivers.get("gpu"))).toEqual([
+      expect.stringMatching(/^7\.\d+ firing 9 hosts in rack g1/),
+    ]);
+    expect(scenario.listNotifications(receivers.get("ops"))).toEqual([]);
   });
 });
 
-test("outcomes of a command take one line, whatever the number of hosts", async () => {
-  const story = await Story.begun({
+test("summarizes a command's outcomes on one line, regardless of the number of hosts", async () => {
+  const scenario = await Scenario.start({
     triggers: [{ ...HOT, run: ["drain"] }],
     commands: { drain: { run: ["/bin/drain", "{{host}}"] } },
     resources: { drain: "5%" },
   });
-  story.set(names(1, 80), 20);
-  await story.until(1);
-  story.set(names(8, 30), 90);
-  await story.until(3);
-  const commands = story.h.ops.attempts.flatMap(({ reports }) => reports.flatMap((report) => report.commands ?? []));
+  scenario.set(createHostNames(1, 80), 20);
+  await scenario.runUntil(1);
+  scenario.set(createHostNames(8, 30), 90);
+  await scenario.runUntil(3);
+  const commands = scenario.h.ops.attempts.flatMap(({ reports }) => reports.flatMap((report) => report.commands ?? []));
   expect(commands[0]).toBe("drain: done on n[08-11], refused for n[12-30] (limit of 5 % of the hosts reached)");
 });
 
 describe("a silent rack", () => {
-  const played = async (options: Partial<HarnessOptions>, dead: readonly string[], together = true) => {
-    const story = await Story.begun({ triggers: [], builtIn: {}, ...options });
-    story.set(names(1, 80), 1);
-    await story.until(5);
+  const play = async (options: Partial<HarnessOptions>, dead: readonly string[], together = true) => {
+    const scenario = await Scenario.start({ triggers: [], builtIn: {}, ...options });
+    scenario.set(createHostNames(1, 80), 1);
+    await scenario.runUntil(5);
     for (const host of dead) {
-      story.silence([host]);
-      if (!together) await story.until(story.h.nowS / MINUTE + 1);
+      scenario.silence([host]);
+      if (!together) await scenario.runUntil(scenario.h.nowS / MINUTE + 1);
     }
-    await story.until(9);
-    return story;
+    await scenario.runUntil(9);
+    return scenario;
   };
-  const silentIn = ({ h }: Story) =>
+  const listSilentHosts = ({ h }: Scenario) =>
     h.ops.attempts.flatMap(({ createdMs, reports }) =>
       reports.map(({ silent, count }) => [silent, count, createdMs - START_MS < 8.25 * 60_000]),
     );
 
   test.each<[string, object, string[], unknown[]]>([
-    ["is reported within three minutes", RACKS, names(1, 20), [["rack r1", 20, true]]],
-    ["is reported if 80 % are silent", RACKS, names(1, 16), [["rack r1", 16, true]]],
-    ["is not reported below that", RACKS, names(1, 15), []],
-    ["can have as few as four hosts", { ...RACKS, r1: ["n[01-04]"] }, names(1, 4), [["rack r1", 4, true]]],
-    ["cannot have fewer", { ...RACKS, r1: ["n[01-03]"] }, names(1, 3), []],
-    ["is reported together with its neighbor", RACKS, names(1, 40), [["cluster khab", 40, true]]],
+    ["is reported within three minutes", RACKS, createHostNames(1, 20), [["rack r1", 20, true]]],
+    ["is reported if 80 % are silent", RACKS, createHostNames(1, 16), [["rack r1", 16, true]]],
+    ["is not reported if too few of its hosts are silent", RACKS, createHostNames(1, 15), []],
+    ["can have as few as four hosts", { ...RACKS, r1: ["n[01-04]"] }, createHostNames(1, 4), [["rack r1", 4, true]]],
+    ["cannot have fewer than four hosts", { ...RACKS, r1: ["n[01-03]"] }, createHostNames(1, 3), []],
+    ["is reported together with its neighbor", RACKS, createHostNames(1, 40), [["cluster khab", 40, true]]],
   ])("%s", async (_what, rack, dead, expected) => {
-    expect(silentIn(await played({ labels: { rack } } as never, dead))).toEqual(expected);
+    expect(listSilentHosts(await play({ labels: { rack } } as never, dead))).toEqual(expected);
   });
 
-  test("without labels needs ten hosts", async () => {
-    expect(silentIn(await played({}, names(1, 10)))).toEqual([["cluster khab", 10, true]]);
-    expect(silentIn(await played({}, names(1, 9)))).toEqual([]);
+  test("needs ten silent hosts if there are no rack labels", async () => {
+    expect(listSilentHosts(await play({}, createHostNames(1, 10)))).toEqual([["cluster khab", 10, true]]);
+    expect(listSilentHosts(await play({}, createHostNames(1, 9)))).toEqual([]);
   });
 
   test("is not reported if its hosts die one by one", async () => {
-    expect(silentIn(await played({ labels: { rack: { r1: ["n[01-05]"] } } }, names(1, 5), false))).toEqual([]);
+    expect(
+      listSilentHosts(await play({ labels: { rack: { r1: ["n[01-05]"] } } }, createHostNames(1, 5), false)),
+    ).toEqual([]);
   });
 
   test("is not reported if somebody has silenced its hosts", async () => {
-    const story = await Story.begun({ triggers: [], builtIn: {}, labels: { rack: RACKS } });
-    story.set(names(1, 80), 1);
-    await story.until(5);
-    story.h.alerting.reporting.operations.silence({ hosts: ["n[01-20]"], forMs: 3_600_000, why: "new PDU" }, "eva");
-    story.silence(names(1, 20));
-    await story.until(9);
-    expect(silentIn(story)).toEqual([]);
+    const scenario = await Scenario.start({ triggers: [], builtIn: {}, labels: { rack: RACKS } });
+    scenario.set(createHostNames(1, 80), 1);
+    await scenario.runUntil(5);
+    scenario.h.alerting.reporting.operations.silence({ hosts: ["n[01-20]"], forMs: 3_600_000, why: "new PDU" }, "eva");
+    scenario.silence(createHostNames(1, 20));
+    await scenario.runUntil(9);
+    expect(listSilentHosts(scenario)).toEqual([]);
   });
 });
 
-test("an acknowledgement ends when something worse fires on a covered host", async () => {
-  const story = await Story.begun({
+test("an acknowledgement ends when a more severe alert fires on a covered host", async () => {
+  const scenario = await Scenario.start({
     triggers: [
       { ...HOT, name: "warm", severity: "warning", notify: ["ops"] },
       { ...HOT, name: "hot", when: "x > 90" },
     ],
   });
-  story.set(["n01"], 80);
-  await story.until(2);
-  const [warm] = story.h.alerting.reporting.incidents();
+  scenario.set(["n01"], 80);
+  await scenario.runUntil(2);
+  const [warm] = scenario.h.alerting.reporting.incidents();
   if (warm === undefined) throw new Error("nothing fires");
-  story.h.alerting.reporting.operations.acknowledge({ incident: warm.id, version: warm.version }, "eva");
-  await story.until(4);
-  expect(story.h.alerting.reporting.incidents()[0]?.acknowledgement?.by).toBe("eva");
-  story.set(["n01"], 95);
-  await story.until(5);
+  scenario.h.alerting.reporting.operations.acknowledge({ incident: warm.id, version: warm.version }, "eva");
+  await scenario.runUntil(4);
+  expect(scenario.h.alerting.reporting.incidents()[0]?.acknowledgement?.by).toBe("eva");
+  scenario.set(["n01"], 95);
+  await scenario.runUntil(5);
   expect(
-    story.h.alerting.reporting.incidents().find(({ trigger }) => trigger === "warm")?.acknowledgement,
+    scenario.h.alerting.reporting.incidents().find(({ trigger }) => trigger === "warm")?.acknowledgement,
   ).toBeUndefined();
 });

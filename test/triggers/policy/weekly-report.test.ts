@@ -1,41 +1,50 @@
-/** The weekly report: its text, and when it is sent. */
+/** Tests the text of the weekly report, and when it is sent. */
 
 import { expect, test } from "vitest";
 import type { AlertEvent, Severity } from "../../../core/model/alerts/alert.js";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
-import { weeklyReport } from "../../../triggers/policy/weekly-report.js";
-import type { Letter } from "../../../triggers/state/incident.js";
+import { buildWeeklyReport } from "../../../triggers/policy/weekly-report.js";
+import type { PlainMessage } from "../../../triggers/state/incident.js";
 import { makeEvent, makeIncident } from "../../support/alerts.js";
 import { Harness } from "../support/harness.js";
 
 const MONDAY_MS = Date.parse("2026-12-14T08:00+01:00");
 const week = { fromMs: MONDAY_MS, toMs: MONDAY_MS + 7 * DAY_MS, events: [], open: [], timezone: "Europe/Berlin" };
 
-/** Incidents one after another, each with one alert of the same length. */
-function fired(trigger: string, host: string, count: number, lastedMs: number, severity: Severity = "warning") {
+/**
+ * Creates the events for a series of consecutive incidents. Each incident has one alert, and all alerts have the same
+ * duration.
+ */
+function createIncidents(
+  trigger: string,
+  host: string,
+  count: number,
+  durationMs: number,
+  severity: Severity = "warning",
+) {
   return Array.from({ length: count }, (_, i) => {
     const timeMs = MONDAY_MS + (i + 1) * 4 * HOUR_MS;
-    return alert(
+    return createAlertEvents(
       { trigger, severity, labels: { cluster: "khab", host }, incident: `${trigger} ${host} ${i}`, timeMs },
-      lastedMs,
+      durationMs,
     );
   }).flat();
 }
 
-function alert(event: Partial<AlertEvent> & { readonly timeMs: number }, lastedMs: number): AlertEvent[] {
-  return [makeEvent(event), makeEvent({ ...event, kind: "resolved", timeMs: event.timeMs + lastedMs })];
+function createAlertEvents(event: Partial<AlertEvent> & { readonly timeMs: number }, durationMs: number): AlertEvent[] {
+  return [makeEvent(event), makeEvent({ ...event, kind: "resolved", timeMs: event.timeMs + durationMs })];
 }
 
-test("a quiet week sends nothing", () => {
-  expect(weeklyReport(week)).toBeUndefined();
+test("is not sent after a quiet week", () => {
+  expect(buildWeeklyReport(week)).toBeUndefined();
 });
 
-test("lists what is open, what fired, and which triggers could be quieter", () => {
+test("lists open incidents, past alerts, and noisy triggers that could be tuned", () => {
   const events = [
-    ...fired("thrashing", "node03", 9, 4 * MINUTE_MS),
-    ...fired("thrashing", "node04", 1, 2 * HOUR_MS),
-    ...fired("node-disk-full", "node07", 1, 6 * HOUR_MS),
-    ...fired("runaway-load", "node08", 6, 5 * HOUR_MS),
+    ...createIncidents("thrashing", "node03", 9, 4 * MINUTE_MS),
+    ...createIncidents("thrashing", "node04", 1, 2 * HOUR_MS),
+    ...createIncidents("node-disk-full", "node07", 1, 6 * HOUR_MS),
+    ...createIncidents("runaway-load", "node08", 6, 5 * HOUR_MS),
   ];
   const openedMs = week.toMs - 2 * DAY_MS;
   const acknowledgement = { by: "eva", note: "", atMs: 1, untilMs: 0, covered: 1 };
@@ -43,7 +52,7 @@ test("lists what is open, what fired, and which triggers could be quieter", () =
     makeIncident({ id: "1", trigger: "host-down", place: "node17", openedMs }),
     makeIncident({ id: "2", trigger: "cluster-down", place: "cluster khab", openedMs, acknowledgement }),
   ];
-  expect(weeklyReport({ ...week, events, open })).toEqual({
+  expect(buildWeeklyReport({ ...week, events, open })).toEqual({
     subject: "[grate] Weekly report: 19 incidents, 2 still open",
     body: `From 14 Dec 2026, 08:00 to 21 Dec 2026, 08:00 (Europe/Berlin).
 
@@ -61,21 +70,21 @@ Suggestions:
 
 Test changes with "grate replay" first.
 
-This report is sent once a week; notifications.weekly in the configuration changes that.
+This report is sent once a week; set notifications.weekly in the configuration to change the schedule.
 `,
     isWeekly: true,
   });
 });
 
-test("forty alerts of one incident count as one, and are no reason for a longer `for`", () => {
+test("counts an incident with forty alerts once, and does not recommend a longer `for`", () => {
   const events = Array.from({ length: 40 }, (_, i) => {
     const labels = { cluster: "khab", host: `node${10 + i}` };
-    return alert(
+    return createAlertEvents(
       { trigger: "hot", severity: "warning", labels, incident: "fan", timeMs: MONDAY_MS + i * MINUTE_MS },
       MINUTE_MS,
     );
   }).flat();
-  const { subject, body } = weeklyReport({ ...week, events }) as Letter;
+  const { subject, body } = buildWeeklyReport({ ...week, events }) as PlainMessage;
   expect(subject).toBe("[grate] Weekly report: 1 incident, none still open");
   expect(body).toContain("hot: 1 incident on 40 hosts: node[10-49] (khab), for 40m\n");
   expect(body).not.toContain("Suggestions");
@@ -84,34 +93,34 @@ test("forty alerts of one incident count as one, and are no reason for a longer 
 test.each<[Severity, boolean]>([
   ["warning", true],
   ["critical", false],
-])("short alerts of a %s trigger: recommends a longer `for`: %s", (severity, isRecommended) => {
-  const events = fired("fan-failed", "node03", 9, 4 * MINUTE_MS, severity);
-  expect(weeklyReport({ ...week, events })?.body.includes('increase its "for" by 5m')).toBe(isRecommended);
+])("decides whether to recommend a longer `for` for short alerts from a %s trigger (%s)", (severity, isRecommended) => {
+  const events = createIncidents("fan-failed", "node03", 9, 4 * MINUTE_MS, severity);
+  expect(buildWeeklyReport({ ...week, events })?.body.includes('increase its "for" by 5m')).toBe(isRecommended);
 });
 
-test("is sent at its time, or after the next start, according to the routes", async () => {
+test("is routed and sent at the scheduled time, or after the next startup if that time was missed", async () => {
   const triggers = [
     { name: "full", when: "x > 70", severity: "warning" },
     { name: "busy", when: "x > 50", severity: "info" },
   ];
   const notifications = { timezone: "Europe/Berlin", weekly: "0 8 * * 1" };
-  const letters = ({ ops }: Harness) =>
+  const listSubjects = ({ ops }: Harness) =>
     ops.attempts.flatMap(({ letter, reports }) => letter?.subject ?? reports.length);
-  const world = await Harness.started({ triggers, notifications, startMs: MONDAY_MS + HOUR_MS });
-  const frame = async (next: Harness, atMs: number, x: number) => {
+  const harness = await Harness.started({ triggers, notifications, startMs: MONDAY_MS + HOUR_MS });
+  const sendFrame = async (next: Harness, atMs: number, x: number) => {
     await next.clock.advance(atMs - next.clock.nowMs());
     next.table.set("node1", "x", x, next.clock.nowMs());
     next.evaluate();
     await next.clock.advance(MINUTE_MS);
   };
-  await frame(world, MONDAY_MS + 2 * HOUR_MS, 90);
-  // Simulating every second of a week would take ten real seconds.
-  const sunday = await world.killed({ startMs: MONDAY_MS + 7 * DAY_MS - 10 * HOUR_MS });
-  await frame(sunday, MONDAY_MS + 7 * DAY_MS - HOUR_MS, 90);
-  expect(letters(sunday)).toEqual([]);
-  await frame(sunday, MONDAY_MS + 7 * DAY_MS, 90);
-  expect(letters(sunday)).toEqual(["[grate] Weekly report: 1 incident, 1 still open"]);
-  const next = await sunday.killed({ startMs: MONDAY_MS + 15 * DAY_MS });
-  await frame(next, MONDAY_MS + 15 * DAY_MS + HOUR_MS, 90);
-  expect(letters(next)).toHaveLength(2);
+  await sendFrame(harness, MONDAY_MS + 2 * HOUR_MS, 90);
+  // Skip ahead by restarting, because simulating every second of a week would take ten real seconds.
+  const sunday = await harness.crashAndRestart({ startMs: MONDAY_MS + 7 * DAY_MS - 10 * HOUR_MS });
+  await sendFrame(sunday, MONDAY_MS + 7 * DAY_MS - HOUR_MS, 90);
+  expect(listSubjects(sunday)).toEqual([]);
+  await sendFrame(sunday, MONDAY_MS + 7 * DAY_MS, 90);
+  expect(listSubjects(sunday)).toEqual(["[grate] Weekly report: 1 incident, 1 still open"]);
+  const next = await sunday.crashAndRestart({ startMs: MONDAY_MS + 15 * DAY_MS });
+  await sendFrame(next, MONDAY_MS + 15 * DAY_MS + HOUR_MS, 90);
+  expect(listSubjects(next)).toHaveLength(2);
 });

@@ -3,12 +3,12 @@ import { isReservedForRule } from "../../../triggers/rules/recorder.js";
 import { ruleGroupsSchema } from "../../../triggers/rules/rule-group.js";
 import { Harness } from "../support/harness.js";
 
-const group = (...rules: readonly object[]) => [{ name: "g", interval: "15s", rules }];
-const watch = (when: string) => ({ name: "seen", when });
+const createGroups = (...rules: readonly object[]) => [{ name: "g", interval: "15s", rules }];
+const createTrigger = (when: string) => ({ name: "seen", when });
 
-test("others see a rule's result under its name, and its end", async () => {
-  const groups = group({ record: "cluster:x:sum", expr: "sum by (cluster) (x > 5)", labels: { kind: "hot" } });
-  const h = await Harness.started({ groups, triggers: [watch('cluster:x:sum{kind="hot"} > 12')] });
+test("other rules can query a recording rule's result by name for as long as the result exists", async () => {
+  const groups = createGroups({ record: "cluster:x:sum", expr: "sum by (cluster) (x > 5)", labels: { kind: "hot" } });
+  const h = await Harness.started({ groups, triggers: [createTrigger('cluster:x:sum{kind="hot"} > 12')] });
   const seen: string[] = [];
   for (const [node1, node2] of [
     [6, 7],
@@ -20,7 +20,7 @@ test("others see a rule's result under its name, and its end", async () => {
     [9, 9],
     [9, 9],
   ]) {
-    // biome-ignore format: pairs
+    // biome-ignore format: keep the pairs on one line
     await h.frame(h.nowS + 15, { node1: node1 as number, node2: node2 as number });
     seen.push(
       h.alerting
@@ -29,18 +29,18 @@ test("others see a rule's result under its name, and its end", async () => {
         .join(),
     );
   }
-  const holds = (sum: number) => `cluster:x:sum{kind="hot"} = ${sum}`;
-  // Each value is seen in the evaluation after the rule's.
-  expect(seen).toEqual(["", holds(13), holds(13), "", "", "", "", holds(18)]);
+  const formatEvidence = (sum: number) => `cluster:x:sum{kind="hot"} = ${sum}`;
+  // Each value becomes visible one evaluation after the rule records it.
+  expect(seen).toEqual(["", formatEvidence(13), formatEvidence(13), "", "", "", "", formatEvidence(18)]);
 });
 
-test("a result for a part of a host is a series next to the host's own", async () => {
-  const groups = group(
+test("records a result for a host component as a separate series alongside the host's own series", async () => {
+  const groups = createGroups(
     { record: "part", expr: "x", labels: { disk: "a" } },
     { record: "part", expr: "x * 2", labels: { disk: "b" } },
     { record: "whole", expr: "x * 3" },
   );
-  const h = await Harness.started({ groups, triggers: [watch("part > 0 and on (host) whole == 15")] });
+  const h = await Harness.started({ groups, triggers: [createTrigger("part > 0 and on (host) whole == 15")] });
   await h.frame(15, { node1: 5 });
   await h.frame(30, { node1: 5 });
   expect(h.alerting.alerts().map(({ labels, evidence }) => `${labels["disk"]} ${evidence}`)).toEqual([
@@ -49,7 +49,7 @@ test("a result for a part of a host is a series next to the host's own", async (
   ]);
 });
 
-test("a rule is evaluated at the interval of its group, and a faulty one does not affect others", async () => {
+test("evaluates each rule at its group's interval, and a failing rule does not affect the others", async () => {
   const rules = [
     { record: "many", expr: "x * on (cluster) x" },
     { record: "slow", expr: "x" },
@@ -59,49 +59,50 @@ test("a rule is evaluated at the interval of its group, and a faulty one does no
   for (const x of [1, 2, 3, 4, 5, 6]) {
     await h.frame(x * 15, { node1: x, node2: 0 });
     seen.push(
-      ...[...h.alerting.recorded()].filter(({ labels }) => labels["host"] === "node1").map(({ value }) => value),
+      ...[...h.alerting.recordedSamples()].filter(({ labels }) => labels["host"] === "node1").map(({ value }) => value),
     );
   }
   expect(seen).toEqual([1, 1, 1, 1, 5, 5]);
 });
 
-test("a rule does not change a metric that hosts send, and reports the conflict", async () => {
-  const groups = group({ record: "x", expr: "x * 100" }, { record: "y", expr: "x * 100" });
-  const h = await Harness.started({ groups, triggers: [watch("x > 50 or y > 50")] });
+test("a rule does not overwrite a metric that hosts send, and reports the conflict", async () => {
+  const groups = createGroups({ record: "x", expr: "x * 100" }, { record: "y", expr: "x * 100" });
+  const h = await Harness.started({ groups, triggers: [createTrigger("x > 50 or y > 50")] });
   await h.frame(15, { node1: 5 });
   await h.frame(30, { node1: 5 });
   expect(h.alerting.alerts().map(({ evidence }) => evidence)).toEqual(["y = 500"]);
-  expect(h.alerting.health().notes).toEqual([expect.stringContaining("recording rule x records nothing")]);
-  // Its series ends when hosts begin to send the metric.
+  expect(h.alerting.health().notes).toEqual([expect.stringContaining("recording rule x is not being recorded")]);
+  // The rule's series ends when hosts start sending the metric.
   await h.frame(45, { "node1:y": 1 });
-  expect([...h.alerting.recorded()].find(({ metric }) => metric === "y")?.value).toBe(Number.NaN);
+  expect([...h.alerting.recordedSamples()].find(({ metric }) => metric === "y")?.value).toBe(Number.NaN);
 });
 
 test.each([
   ["room:power:sum", true],
   ["cpu_temp", false],
   ["other:power:sum", false],
-])("whether %s is reserved for rules: %s", (metric, isReserved) => {
+])("checks whether %s is reserved for rules: %s", (metric, isReserved) => {
   const groups = ruleGroupsSchema.parse(
-    group(...["room:power:sum", "cpu_temp"].map((record) => ({ record, expr: "x" }))),
+    createGroups(...["room:power:sum", "cpu_temp"].map((record) => ({ record, expr: "x" }))),
   );
   expect(isReservedForRule(metric, groups)).toBe(isReserved);
 });
 
-test("a rule that exceeds its limit of series records none, and an alert says so", async () => {
-  const groups = [{ ...group({ record: "y", expr: "x > 0" })[0], limit: 2 }];
+test("a rule that exceeds its series limit records no results and raises an alert", async () => {
+  const groups = [{ ...createGroups({ record: "y", expr: "x > 0" })[0], limit: 2 }];
   const h = await Harness.started({
     groups,
     triggers: [],
     builtIn: {},
   });
-  const recorded = () => [...h.alerting.recorded()].filter(({ metric }) => metric === "y").map(({ value }) => value);
+  const readRecordedValues = () =>
+    [...h.alerting.recordedSamples()].filter(({ metric }) => metric === "y").map(({ value }) => value);
   await h.frame(15, { node1: 1, node2: 1, node3: 0 });
-  expect(recorded()).toEqual([1, 1]);
+  expect(readRecordedValues()).toEqual([1, 1]);
   for (let s = 30; s <= 60; s += 15) await h.frame(s, { node1: 1, node2: 1, node3: 1 });
-  expect(recorded()).toEqual([Number.NaN, Number.NaN]);
+  expect(readRecordedValues()).toEqual([Number.NaN, Number.NaN]);
   expect(h.alerting.health().notes).toContainEqual(
-    expect.stringContaining("it yields 3 series, and the limit of its group is 2"),
+    expect.stringContaining("it returns 3 series, but its group's limit is 2"),
   );
   expect(h.alerting.alerts().map(({ trigger, labels }) => [trigger, labels])).toEqual([
     ["series-discarded", { rule: "y" }],

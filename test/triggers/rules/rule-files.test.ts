@@ -3,7 +3,7 @@ import { loadConfiguration } from "../../../app/config/configuration.js";
 import { findChangedKeys } from "../../../app/config/reload-table.js";
 import { ConfigError } from "../../../core/base/errors.js";
 import type { ConfigFiles } from "../../../core/config/config-files.js";
-import { triggersInForce } from "../../../triggers/config.js";
+import { listEnabledTriggers } from "../../../triggers/config.js";
 
 const MAIN = `
 receivers: { ops: { type: email, smtp: "smtp://mail", from: a@b, to: [c@d] } }
@@ -41,7 +41,7 @@ function load(texts: Readonly<Record<string, string>>) {
   return loadConfiguration("/etc/grate.yaml", { files }).config;
 }
 
-function faultsOf(rules: string, main = MAIN): string {
+function getErrors(rules: string, main = MAIN): string {
   try {
     load({ "/etc/grate.yaml": main, "/etc/rules/a.yml": rules });
     return "good";
@@ -51,15 +51,15 @@ function faultsOf(rules: string, main = MAIN): string {
   }
 }
 
-const rule = (text: string) => `groups:\n  - name: g\n    rules:\n      - ${text}`;
+const createRuleFile = (text: string) => `groups:\n  - name: g\n    rules:\n      - ${text}`;
 
-describe("rule files of Prometheus", () => {
-  test("alerting rules become triggers, next to those from Grate's own files", () => {
+describe("Prometheus rule files", () => {
+  test("alerting rules become triggers, alongside those from Grate's own files", () => {
     const own = "- { name: mine, when: x > 1 }\n- { name: DiskFull, when: y > 1, notify: [] }";
     const { triggers, groups } = load({ "/etc/grate.yaml": MAIN, "/etc/rules/a.yml": RULES, "/etc/own.yaml": own });
-    const builtIn = new Set(triggersInForce({ triggers: [] }).map(({ name }) => name));
-    const inForce = triggersInForce({ triggers, groups }).filter(({ name }) => !builtIn.has(name));
-    const listed = inForce.map(({ name, severity, forMs, notify }) => [name, severity, forMs, notify?.join()]);
+    const builtIn = new Set(listEnabledTriggers({ triggers: [] }).map(({ name }) => name));
+    const active = listEnabledTriggers({ triggers, groups }).filter(({ name }) => !builtIn.has(name));
+    const listed = active.map(({ name, severity, forMs, notify }) => [name, severity, forMs, notify?.join()]);
     expect(listed).toEqual([
       ["mine", "warning", 0, undefined],
       ["DiskFull", "warning", 0, ""],
@@ -69,8 +69,8 @@ describe("rule files of Prometheus", () => {
       ["Watchdog", "info", 0, "ops"],
       ["Plain", "critical", 0, "ops"],
     ]);
-    expect(inForce[2]).toMatchObject({ keepFiringMs: 600_000, runbook: "https://wiki.example.org/hot" });
-    expect(inForce[2]?.description?.fill({ labels: { host: "n1" }, value: 95.5 })).toBe("n1 has 95.5 degrees");
+    expect(active[2]).toMatchObject({ keepFiringMs: 600_000, runbook: "https://wiki.example.org/hot" });
+    expect(active[2]?.description?.fill({ labels: { host: "n1" }, value: 95.5 })).toBe("n1 has 95.5 degrees");
   });
 
   test("receivers can also be set for a file in Grate's own format", () => {
@@ -80,10 +80,10 @@ describe("rule files of Prometheus", () => {
 
   test.each([
     ["{ alert: A, expr: x > }", "/etc/rules/a.yml:4:30: found the end"],
-    ["{ alert: A, expr: x, for: 5 minutes }", '/etc/rules/a.yml:4:35: "5 minutes" is not a duration'],
+    ["{ alert: A, expr: x, for: 5 minutes }", '/etc/rules/a.yml:4:35: "5 minutes" is not a valid duration'],
     ["{ alert: A, expr: x, fro: 5m }", '/etc/rules/a.yml:4:30: unknown key "fro", did you mean "for"?'],
     ["{ alert: A }", '/etc/rules/a.yml:4:9: "expr" is missing'],
-    ["{ record: a-b, expr: x }", "/etc/rules/a.yml:4:19: expected the name of a metric"],
+    ["{ record: a-b, expr: x }", "/etc/rules/a.yml:4:19: expected a metric name"],
     ["{ record: a, expr: x, for: 5m }", '/etc/rules/a.yml:4:31: unknown key "for"'],
     [
       "{ alert: A, expr: x, annotations: { a: '{{ $value | huge }}' } }",
@@ -94,8 +94,8 @@ describe("rule files of Prometheus", () => {
       "/etc/rules/a.yml:4:51: bad template: {{if}} has no",
     ],
     ["{ expr: x }", "/etc/rules/a.yml:4:9: "],
-  ])("fault: %s", (text, expected) => {
-    expect(faultsOf(rule(text))).toContain(expected);
+  ])("reports an error: %s", (text, expected) => {
+    expect(getErrors(createRuleFile(text))).toContain(expected);
   });
 
   test.each([
@@ -104,16 +104,16 @@ describe("rule files of Prometheus", () => {
     ["degrees", "C"],
     ["avg by", "max by"],
     ["notify: [ops]", "notify: []"],
-  ])("a reload notices a change of %s", (before, after) => {
-    const groupsOf = (change: (text: string) => string) =>
+  ])("a reload detects a change to %s", (before, after) => {
+    const getGroups = (change: (text: string) => string) =>
       load({ "/etc/grate.yaml": change(MAIN), "/etc/rules/a.yml": change(RULES) });
-    const changed = groupsOf((text) => text.replace(before, after));
-    const keys = findChangedKeys(groupsOf(String), changed, "collector", "alerting");
+    const changed = getGroups((text) => text.replace(before, after));
+    const keys = findChangedKeys(getGroups(String), changed, "collector", "alerting");
     expect(keys.filter((key) => key !== "trigger-files")).toEqual(["groups"]);
   });
 
-  test("an unknown receiver is reported where it is named", () => {
+  test("reports an unknown receiver at the location that references it", () => {
     const main = 'trigger-files: [ { path: "rules/*.yml", notify: [ops] } ]';
-    expect(faultsOf(RULES, main)).toMatch(/^\/etc\/grate.yaml:1:50: there is no receiver called ops/);
+    expect(getErrors(RULES, main)).toMatch(/^\/etc\/grate.yaml:1:50: there is no receiver called ops/);
   });
 });

@@ -5,22 +5,22 @@ import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { AlertStates, ENDED_MAX } from "../../../triggers/state/alert-states.js";
 import type { CommandJob } from "../../../triggers/state/command-states.js";
 import {
+  createIncidentRecord,
   type FiredAlert,
   type IncidentReport,
   type Notification,
-  newIncident,
 } from "../../../triggers/state/incident.js";
 import { JOURNAL_VERSION, type JournalRecord } from "../../../triggers/state/journal-records.js";
-import { makeFired } from "../../support/alerts.js";
+import { makeFiredAlert } from "../../support/alerts.js";
 
 const on = (host: string, cluster = "khab") => ({ cluster, host });
 
-const alert = (host: string, incident: string, sequence = 1): FiredAlert =>
-  makeFired({ id: `${incident}-${host}`, incident, sequence, joined: sequence, labels: on(host) });
+const createFiredAlert = (host: string, incident: string, sequence = 1): FiredAlert =>
+  makeFiredAlert({ id: `${incident}-${host}`, incident, sequence, joined: sequence, labels: on(host) });
 
-const opened = (id: string): JournalRecord => ({
+const createOpenedRecord = (id: string): JournalRecord => ({
   k: "incident",
-  incident: newIncident({
+  incident: createIncidentRecord({
     id,
     trigger: "hot",
     severity: "critical",
@@ -31,7 +31,7 @@ const opened = (id: string): JournalRecord => ({
   }),
 });
 
-const ended = (host: string, endedAtMs = 9_000): JournalRecord => ({
+const createEndedRecord = (host: string, endedAtMs = 9_000): JournalRecord => ({
   k: "ended",
   trigger: "hot",
   labels: on(host),
@@ -41,7 +41,7 @@ const ended = (host: string, endedAtMs = 9_000): JournalRecord => ({
   reason: "",
 });
 
-const report = (kind: ReportKind, incident: string): IncidentReport => ({
+const createReport = (kind: ReportKind, incident: string): IncidentReport => ({
   kind,
   incident,
   version: 1,
@@ -60,7 +60,12 @@ const report = (kind: ReportKind, incident: string): IncidentReport => ({
   suppressed: [],
 });
 
-const notify = (id: string, reports: readonly IncidentReport[], receiver = "ops", createdMs = 3_000): JournalRecord => {
+const createNotificationRecord = (
+  id: string,
+  reports: readonly IncidentReport[],
+  receiver = "ops",
+  createdMs = 3_000,
+): JournalRecord => {
   const notification: Notification = { id, thread: id, receiver, createdMs, reports, unrecorded: false };
   return { k: "notification", notification };
 };
@@ -76,17 +81,17 @@ const job: CommandJob = {
   evidence: "x = 85",
 };
 
-function statesOf(entries: Iterable<JournalRecord>): AlertStates {
+function buildStates(entries: Iterable<JournalRecord>): AlertStates {
   const states = new AlertStates();
   for (const entry of entries) states.apply(entry);
   return states;
 }
 
-test("if hosts keep joining under new names, an incident keeps only the latest ended alerts", () => {
-  const states = statesOf([opened("i1")]);
+test("an incident keeps only its most recently ended alerts when hosts keep joining under new names", () => {
+  const states = buildStates([createOpenedRecord("i1")]);
   for (let i = 0; i < ENDED_MAX + 3; i++) {
-    states.apply({ k: "fired", alert: alert(`h${i}`, "i1", i + 1) });
-    states.apply(ended(`h${i}`));
+    states.apply({ k: "fired", alert: createFiredAlert(`h${i}`, "i1", i + 1) });
+    states.apply(createEndedRecord(`h${i}`));
   }
   const incident = states.incidents.get("i1");
   const hosts = [...(incident?.ended.values() ?? [])].map(({ alert }) => alert.labels["host"]);
@@ -117,20 +122,20 @@ const ALL: readonly JournalRecord[] = [
   },
   { k: "cleared", trigger: "hot", series: [on("r"), on("nobody")] },
   { k: "cleared", trigger: "nothing", series: [on("r")] },
-  ended("nobody"),
-  opened("i1"),
-  { k: "fired", alert: alert("a", "i1") },
-  { k: "fired", alert: alert("b", "i1", 2) },
-  opened("i2"),
-  { k: "fired", alert: { ...alert("a", "i2"), labels: on("a", "other") } },
-  ended("b"),
-  notify("n1", [report("firing", "i1")]),
+  createEndedRecord("nobody"),
+  createOpenedRecord("i1"),
+  { k: "fired", alert: createFiredAlert("a", "i1") },
+  { k: "fired", alert: createFiredAlert("b", "i1", 2) },
+  createOpenedRecord("i2"),
+  { k: "fired", alert: { ...createFiredAlert("a", "i2"), labels: on("a", "other") } },
+  createEndedRecord("b"),
+  createNotificationRecord("n1", [createReport("firing", "i1")]),
   {
     k: "command-problem",
     incident: "i1",
     problem: { command: "drain", labels: on("a"), reason: "it failed", alert: "i1-a", atMs: 3_000, sequence: 4 },
   },
-  notify("n2", [report("firing", "i1")], "night"),
+  createNotificationRecord("n2", [createReport("firing", "i1")], "night"),
   {
     k: "acknowledged",
     id: "i1",
@@ -160,13 +165,13 @@ const ALL: readonly JournalRecord[] = [
   { k: "resource", resource: "drain@khab", usedUpMs: 6_000 },
   {
     k: "event",
-    event: { ...alert("a", "i1"), sequence: 5, timeMs: 5_000, kind: "fired", message: "m", details: {} },
+    event: { ...createFiredAlert("a", "i1"), sequence: 5, timeMs: 5_000, kind: "fired", message: "m", details: {} },
   },
 ];
 
 test("a snapshot restores the same state", () => {
-  const states = statesOf(ALL);
-  const copy = statesOf(JSON.parse(JSON.stringify([...states.snapshot()])));
+  const states = buildStates(ALL);
+  const copy = buildStates(JSON.parse(JSON.stringify([...states.snapshot()])));
   expect(copy).toEqual(states);
   expect([...copy.allActive()]).toEqual([...states.allActive()]);
   expect([...copy.allActive()].length).toBe(4);
@@ -174,7 +179,7 @@ test("a snapshot restores the same state", () => {
   expect(copy.sequence).toBe(5);
   expect(copy.commands.runs.get("i1-a/drain")).toMatchObject({ phase: "worked", endedMs: 6_000, hasHelped: false });
   expect(copy.commands.unhelpful.get("drain")?.runs).toBe(2);
-  expect(copy.commands.usedUp.get("drain@khab")).toBe(6_000);
+  expect(copy.commands.exhaustedResources.get("drain@khab")).toBe(6_000);
   expect(copy.silences.get("s1")?.why).toBe("BIOS");
   expect([[...copy.openNotes.keys()], [...copy.closedNotes.keys()]]).toEqual([["n1"], ["n2"]]);
   expect(copy.requests.get("note request-1")?.result).toBe("n1");
@@ -192,56 +197,60 @@ test("a snapshot restores the same state", () => {
   });
 });
 
-test("a snapshot replaces everything before it", () => {
-  const states = statesOf(ALL);
+test("a snapshot replaces all earlier state", () => {
+  const states = buildStates(ALL);
   states.apply({ k: "reset", version: JOURNAL_VERSION, sequence: 9 });
-  expect(states).toEqual(statesOf([{ k: "reset", version: JOURNAL_VERSION, sequence: 9 }]));
+  expect(states).toEqual(buildStates([{ k: "reset", version: JOURNAL_VERSION, sequence: 9 }]));
 });
 
-test("an incident has cleared when its last alert ends, and counts its returns", () => {
-  const states = statesOf(ALL);
+test("an incident clears when its last alert ends, and counts how often it fires again", () => {
+  const states = buildStates(ALL);
   states.apply({ k: "cleared", trigger: "hot", series: [on("p"), on("q")] });
-  states.apply(ended("a"));
+  states.apply(createEndedRecord("a"));
   const incident = states.incidents.get("i1");
   expect([...states.allActive()].map(({ labels }) => labels)).toEqual([on("a", "other")]);
   expect(incident).toMatchObject({ clearedMs: 9_000, returns: 0, total: 2, firing: new Map() });
-  states.apply({ k: "fired", alert: alert("a", "i1", 7) });
+  states.apply({ k: "fired", alert: createFiredAlert("a", "i1", 7) });
   expect(incident).toMatchObject({ clearedMs: 0, returns: 1, total: 2 });
-  states.apply({ k: "fired", alert: alert("c", "i1", 8) });
+  states.apply({ k: "fired", alert: createFiredAlert("c", "i1", 8) });
   expect(incident).toMatchObject({ returns: 1, total: 3 });
   states.apply({ k: "incident-closed", id: "i1" });
   expect([...states.incidents.keys()]).toEqual(["i2"]);
 });
 
-test("notifications of the last hour are counted for each receiver, without repeated attempts", () => {
-  const states = statesOf(ALL);
-  states.apply(notify("n1", [report("firing", "i1")]));
-  states.apply(notify("n3", [], "ops", 3_000 + HOUR_MS - 1));
+test("counts each receiver's notifications in the last hour, excluding retries", () => {
+  const states = buildStates(ALL);
+  states.apply(createNotificationRecord("n1", [createReport("firing", "i1")]));
+  states.apply(createNotificationRecord("n3", [], "ops", 3_000 + HOUR_MS - 1));
   expect(states.recent).toEqual(
     new Map([
       ["ops", [3_000, 3_000 + HOUR_MS - 1]],
       ["night", [3_000]],
     ]),
   );
-  states.apply(notify("n4", [], "ops", 3_000 + HOUR_MS));
+  states.apply(createNotificationRecord("n4", [], "ops", 3_000 + HOUR_MS));
   expect(states.recent.get("ops")).toEqual([3_000 + HOUR_MS - 1, 3_000 + HOUR_MS]);
 });
 
-describe("a problem that was not delivered", () => {
-  const firstOf = (states: AlertStates, receiver: string) => states.incidents.get("i1")?.notified.get(receiver);
+describe("an undelivered problem notification", () => {
+  const getFirst = (states: AlertStates, receiver: string) => states.incidents.get("i1")?.notified.get(receiver);
 
-  test("does not cause a notification of its end", () => {
-    const states = statesOf(ALL);
+  test("suppresses the corresponding recovery notification", () => {
+    const states = buildStates(ALL);
     states.apply({ k: "notification-done", id: "n1", delivered: false });
-    expect(firstOf(states, "ops")?.isUndelivered).toBe(true);
-    expect(firstOf(states, "night")?.isUndelivered).toBeUndefined();
+    expect(getFirst(states, "ops")?.isUndelivered).toBe(true);
+    expect(getFirst(states, "night")?.isUndelivered).toBeUndefined();
   });
 
-  test("is removed from waiting notifications once it has cleared, but others are not", () => {
-    const states = statesOf([...ALL, ended("a")]);
-    const end = report("ended", "i1");
-    const other = report("ended", "i2");
-    for (const waiting of [notify("n3", [end]), notify("n4", [end, other]), notify("n5", [end], "night")]) {
+  test("removes only the matching recovery from the queued notifications once the incident has cleared", () => {
+    const states = buildStates([...ALL, createEndedRecord("a")]);
+    const end = createReport("ended", "i1");
+    const other = createReport("ended", "i2");
+    for (const waiting of [
+      createNotificationRecord("n3", [end]),
+      createNotificationRecord("n4", [end, other]),
+      createNotificationRecord("n5", [end], "night"),
+    ]) {
       states.apply(waiting);
     }
     states.apply({ k: "notification-done", id: "n1", delivered: false });
@@ -253,11 +262,11 @@ describe("a problem that was not delivered", () => {
     expect(states.notifications.get("n4")?.reports).toEqual([other]);
   });
 
-  test("but one that was delivered changes nothing", () => {
-    const states = statesOf(ALL);
+  test("is distinguished from a delivered notification, which leaves the incident unchanged", () => {
+    const states = buildStates(ALL);
     states.apply({ k: "notification-done", id: "n1", delivered: true });
     states.apply({ k: "notification-done", id: "unknown", delivered: false });
-    expect(firstOf(states, "ops")?.isUndelivered).toBeUndefined();
+    expect(getFirst(states, "ops")?.isUndelivered).toBeUndefined();
     expect([...states.notifications.keys()]).toEqual(["n2"]);
   });
 });

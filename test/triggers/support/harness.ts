@@ -1,17 +1,17 @@
-/** Alerting on a virtual clock, with scripted receivers, programs and a scripted disk. */
+/** Runs alerting on a virtual clock, with scripted receivers, programs and disk. */
 import { type Logger, silentLogger } from "../../../core/base/log.js";
 import type { TextStore } from "../../../core/base/text-store.js";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
-import { subjectOf } from "../../../core/model/alerts/alert-place.js";
+import { formatAlertSubject } from "../../../core/model/alerts/alert-location.js";
 import type { ProcessJob, ProcessResult, RunProcess } from "../../../core/process/process-runner.js";
 import { type ConfiguredLabels, HostLabels } from "../../../core/promql/host-labels.js";
 import { commandsSchema, resourcesSchema } from "../../../triggers/actions/config.js";
 import { Alerting, type AlertingOptions } from "../../../triggers/alerting.js";
 import {
+  listEnabledTriggers,
   type TriggerConfig,
+  type TriggerSources,
   type TriggersConfig,
-  type TriggersInForce,
-  triggersInForce,
   triggersSchema,
 } from "../../../triggers/config.js";
 import type { Delivery, Receiver } from "../../../triggers/notify/receiver.js";
@@ -20,7 +20,7 @@ import type { AbsenceOptions } from "../../../triggers/policy/planned-absence.js
 import { ruleGroupsSchema } from "../../../triggers/rules/rule-group.js";
 import type { EventSink } from "../../../triggers/state/event-feed.js";
 import type { Notification } from "../../../triggers/state/incident.js";
-import { recordLogJournal } from "../../../triggers/state/journal.js";
+import { createRecordLogJournal } from "../../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { TestOwnSeries } from "./own-series.js";
@@ -28,11 +28,12 @@ import { TestTable } from "./table.js";
 
 export const START_MS = 1_700_000_000_000;
 
+/** A receiver that records each attempt, and responds as the test specifies. By default it accepts everything. */
 export class TestReceiver implements Receiver {
   readonly recipients: readonly string[];
-  /** All attempts. */
+  /** All delivery attempts. */
   readonly attempts: Notification[] = [];
-  answer: (
+  respond: (
     notification: Notification,
     recipients: readonly string[],
     signal: AbortSignal,
@@ -48,32 +49,34 @@ export class TestReceiver implements Receiver {
 
   async deliver(notification: Notification, recipients: readonly string[], signal: AbortSignal): Promise<Delivery> {
     this.attempts.push(notification);
-    return this.answer(notification, recipients, signal);
+    return this.respond(notification, recipients, signal);
   }
 
-  /** "firing hot node1,node2" for each attempt. */
+  /** One string per delivery attempt, such as "firing hot node1,node2". */
   get notified(): string[] {
     return this.attempts.flatMap(({ reports }) =>
       reports.map(
-        ({ kind, trigger, items }) => `${kind} ${trigger} ${items.map(({ labels }) => subjectOf(labels)).join(",")}`,
+        ({ kind, trigger, items }) =>
+          `${kind} ${trigger} ${items.map(({ labels }) => formatAlertSubject(labels)).join(",")}`,
       ),
     );
   }
 }
 
-/** An answer for a receiver: try again later. */
-export const deferred = (_notification: Notification, recipients: readonly string[]): Delivery => ({
+/** A receiver response that defers all recipients, so that they are retried later. */
+export const deferAll = (_notification: Notification, recipients: readonly string[]): Delivery => ({
   delivered: [],
   rejected: [],
   deferred: recipients.map((recipient) => ({ recipient, reason: "451 later" })),
 });
-export const rejected = (_notification: Notification, recipients: readonly string[]): Delivery => ({
+/** A receiver response that permanently rejects all recipients. */
+export const rejectAll = (_notification: Notification, recipients: readonly string[]): Delivery => ({
   delivered: [],
   rejected: recipients.map((recipient) => ({ recipient, reason: "550 no" })),
   deferred: [],
 });
 
-export const ENDED_WELL: ProcessResult = {
+export const SUCCESSFUL_EXIT: ProcessResult = {
   exitCode: 0,
   signal: undefined,
   error: "",
@@ -85,52 +88,56 @@ export const ENDED_WELL: ProcessResult = {
   stderr: "",
 };
 
+/** A fake process runner that records the programs started, and lets the test control their results. */
 export class TestPrograms {
   readonly started: ProcessJob[] = [];
-  /** Grace periods of terminated programs, ms. */
+  /** Grace periods of terminated programs, in ms. */
   readonly terminated: number[] = [];
-  /** Whether programs end at once; if not, they wait for `end`. */
-  endAtOnce = true;
-  /** Results of programs that end at once. */
-  answer: (job: ProcessJob) => Partial<ProcessResult> = () => ({});
+  /** Whether programs exit immediately. If false, they run until `end` is called. */
+  exitsImmediately = true;
+  /** Returns the result of a program that exits immediately. */
+  respond: (job: ProcessJob) => Partial<ProcessResult> = () => ({});
   readonly #waiting: ((result: ProcessResult) => void)[] = [];
 
   readonly run: RunProcess = (job) => {
     this.started.push(job);
     return {
-      result: this.endAtOnce
-        ? Promise.resolve({ ...ENDED_WELL, ...this.answer(job) })
+      result: this.exitsImmediately
+        ? Promise.resolve({ ...SUCCESSFUL_EXIT, ...this.respond(job) })
         : new Promise((resolve) => this.#waiting.push(resolve)),
       terminate: (graceMs) => {
         this.terminated.push(graceMs);
-        this.end({ ...ENDED_WELL, exitCode: undefined, signal: "SIGTERM", stopped: true });
+        this.end({ ...SUCCESSFUL_EXIT, exitCode: undefined, signal: "SIGTERM", stopped: true });
       },
     };
   };
 
-  /** Ends the oldest running program. */
-  end(result: ProcessResult = ENDED_WELL): void {
+  /** Makes the oldest running program exit. */
+  end(result: ProcessResult = SUCCESSFUL_EXIT): void {
     this.#waiting.shift()?.(result);
   }
 }
 
-/** Nothing waits, and alerts of one evaluation are one incident: for tests of what follows from an alert. */
-export const AT_ONCE = { "group-wait": "0s", "cleared-for": "0s", "calm-for": "0s", "per-hour": 10_000 };
+/**
+ * Notification settings without delays, for testing what happens after an alert fires. The alerts from one evaluation
+ * form one incident.
+ */
+export const NO_DELAYS = { "group-wait": "0s", "cleared-for": "0s", "calm-for": "0s", "per-hour": 10_000 };
 
 export interface HarnessOptions {
   readonly triggers: readonly object[];
-  /** Adds triggers that are on by default, or by these keys. */
-  readonly builtIn?: Omit<TriggersInForce, "triggers">;
-  /** Fields of triggers that only rule files can set. */
-  readonly ruled?: Partial<TriggerConfig>;
-  /** As in a rule file. */
+  /** If set, adds the built-in triggers: those enabled by default, plus those that these settings enable. */
+  readonly builtIn?: Omit<TriggerSources, "triggers">;
+  /** Trigger fields that only rule files can set. */
+  readonly ruleFields?: Partial<TriggerConfig>;
+  /** Rule groups, as in a rule file. */
   readonly groups?: readonly object[];
   readonly commands?: Readonly<Record<string, object>>;
   readonly resources?: object;
   readonly receivers?: ReadonlyMap<string, Receiver>;
   readonly files?: MemoryLogFiles;
   readonly programs?: TestPrograms;
-  /** Without this, everything is reported at once. */
+  /** Notification settings. By default, everything is reported immediately. */
   readonly notifications?: object;
   readonly plannedAbsence?: readonly object[];
   readonly readText?: AbsenceOptions["readText"];
@@ -140,14 +147,17 @@ export interface HarnessOptions {
   readonly labels?: ConfiguredLabels;
   readonly startMs?: number;
   readonly eventSink?: EventSink;
-  /** The jobs that hold hosts. */
+  /** The source of the jobs that are allocated to hosts. */
   readonly idle?: NonNullable<AlertingOptions["idle"]>;
-  /** Further parts of the configuration. */
+  /** Additional configuration. */
   readonly config?: Partial<TriggersConfig>;
   readonly run?: string;
   readonly logger?: Logger;
 }
 
+/**
+ * A complete alerting engine with a virtual clock, an in-memory cluster and journal, and fake receivers and programs.
+ */
 export class Harness {
   readonly clock: VirtualClock;
   readonly table: TestTable;
@@ -156,7 +166,7 @@ export class Harness {
   readonly programs: TestPrograms;
   readonly alerting: Alerting;
   readonly own: TestOwnSeries;
-  /** Further clusters. */
+  /** Additional clusters. */
   readonly others: TestTable[] = [];
   readonly #options: HarnessOptions;
 
@@ -169,17 +179,17 @@ export class Harness {
     this.programs = options.programs ?? new TestPrograms();
     const receivers = options.receivers ?? new Map([["ops", new TestReceiver()]]);
     this.ops = receivers.get("ops") as TestReceiver;
-    const triggers = triggersSchema.parse(options.triggers).map((trigger) => ({ ...trigger, ...options.ruled }));
+    const triggers = triggersSchema.parse(options.triggers).map((trigger) => ({ ...trigger, ...options.ruleFields }));
     const config: TriggersConfig = {
       ...policySchema.parse({
-        notifications: options.notifications ?? AT_ONCE,
+        notifications: options.notifications ?? NO_DELAYS,
         "planned-absence": options.plannedAbsence,
       }),
       receivers: {},
       commands: commandsSchema.parse(options.commands ?? {}),
       resources: resourcesSchema.parse(options.resources ?? {}),
       groups: ruleGroupsSchema.parse(options.groups),
-      triggers: options.builtIn ? triggersInForce({ triggers, ...options.builtIn }) : triggers,
+      triggers: options.builtIn ? listEnabledTriggers({ triggers, ...options.builtIn }) : triggers,
       ...options.config,
     };
     this.alerting = new Alerting({
@@ -188,8 +198,8 @@ export class Harness {
       logger: options.logger ?? silentLogger,
       views: () => [this.table, ...this.others, this.own.table],
       labels: new HostLabels(options.labels),
-      openJournal: recordLogJournal(this.files),
-      // Receivers in `config` are the real ones.
+      openJournal: createRecordLogJournal(this.files),
+      // If `config` defines receivers, use real receivers instead of fakes.
       ...(options.config?.receivers && !options.receivers ? {} : { receivers }),
       runProcess: this.programs.run,
       run: options.run ?? "run1",
@@ -199,7 +209,7 @@ export class Harness {
       ...(options.eventSink === undefined ? {} : { eventSink: options.eventSink }),
       ...(options.idle === undefined ? {} : { idle: options.idle }),
     });
-    this.own.others = () => this.alerting.recorded();
+    this.own.others = () => this.alerting.recordedSamples();
   }
 
   static async started(options: HarnessOptions): Promise<Harness> {
@@ -214,8 +224,8 @@ export class Harness {
   }
 
   /**
-   * Advances the time to the given second, and then sends a frame.
-   * @param values of metric x by host, or of others as "host:metric"
+   * Advances the clock to the given second and sends a frame.
+   * @param values keyed by host for metric x, or by "host:metric" for other metrics
    */
   async frame(atS: number, values: Readonly<Record<string, number | string>>): Promise<void> {
     if (atS > this.nowS) await this.clock.advance((atS - this.nowS) * 1_000);
@@ -228,20 +238,20 @@ export class Harness {
     await this.clock.advance(0);
   }
 
-  /** Like frame, but after a long quiet time: only its last hour is simulated. */
-  async later(atS: number, values: Readonly<Record<string, number | string>>): Promise<void> {
+  /** Like `frame`, but skips a long quiet period first. Only the last hour of that period is simulated. */
+  async frameAfterPause(atS: number, values: Readonly<Record<string, number | string>>): Promise<void> {
     this.clock.skip((atS - this.nowS - 3_600) * 1_000);
     await this.frame(atS, values);
   }
 
-  /** As after a frame from every cluster. */
+  /** Evaluates the triggers, as after a frame from every cluster. */
   evaluate(): void {
-    this.own.look([this.table, ...this.others], this.clock.nowMs());
+    this.own.update([this.table, ...this.others], this.clock.nowMs());
     this.alerting.engine.evaluate([this.table, ...this.others].map(({ index }) => index.name));
   }
 
-  /** A crash: the next instance finds what was written, and the same outside world. */
-  async killed(changes: Partial<HarnessOptions> = {}): Promise<Harness> {
+  /** Simulates a crash and returns a new instance, which sees the data written so far and the same external state. */
+  async crashAndRestart(changes: Partial<HarnessOptions> = {}): Promise<Harness> {
     return Harness.started({
       ...this.#options,
       files: this.files.afterKill(),
@@ -257,21 +267,23 @@ export class Harness {
     });
   }
 
-  /** "firing hot node1" */
+  /** One string per alert, such as "firing hot node1". */
   get alerts(): string[] {
-    return this.alerting.alerts().map(({ state, trigger, labels }) => `${state} ${trigger} ${subjectOf(labels)}`);
+    return this.alerting
+      .alerts()
+      .map(({ state, trigger, labels }) => `${state} ${trigger} ${formatAlertSubject(labels)}`);
   }
 
-  /** Oldest first: "fired hot node1" */
+  /** One string per event, such as "fired hot node1", oldest first. */
   get events(): string[] {
-    return this.allEvents.map(({ kind, trigger, labels }) => `${kind} ${trigger} ${subjectOf(labels)}`);
+    return this.allEvents.map(({ kind, trigger, labels }) => `${kind} ${trigger} ${formatAlertSubject(labels)}`);
   }
 
   get allEvents(): AlertEvent[] {
     return this.alerting.store.states.events.newest(100_000).reverse();
   }
 
-  /** The latest event of a kind. */
+  /** Returns the latest event of the given kind. */
   event(kind: AlertEvent["kind"]): AlertEvent {
     const found = this.alerting.store.states.events.newest(100_000).find((event) => event.kind === kind);
     if (found === undefined) throw new Error(`no ${kind} among ${this.events.join(", ")}`);

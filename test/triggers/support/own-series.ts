@@ -1,4 +1,3 @@
-/** The collector's own series about the tables of a test: whether each host is up. */
 import { type OwnSample, OwnSeries } from "../../../collector/ingest/own-series.js";
 import { ClusterTable } from "../../../collector/state/cluster-table.js";
 import type { Clock } from "../../../core/base/clock.js";
@@ -9,6 +8,7 @@ import type { Frame } from "../../../core/model/hosts/frame.js";
 
 const EXPIRE_EVERY_MS = 5 * 60_000;
 
+/** The collector's own series for a test's tables. They indicate whether each host is up. */
 export class TestOwnSeries {
   /** Rows of hosts that are running, even if they are silent. */
   runningRows: ReadonlySet<number> = new Set();
@@ -32,7 +32,7 @@ export class TestOwnSeries {
         accept: (frame: Frame) => void this.table.apply(frame, ++this.#frames, this.#nowMs),
       },
       views: () => [...this.#views, this.table],
-      answerOf: () => ({ runningRows: this.runningRows }),
+      getReachability: () => ({ runningRows: this.runningRows }),
       others: () => this.others(),
       end: (names) => {
         const rows = names.map((name) => this.table.index.findRow(name));
@@ -43,7 +43,7 @@ export class TestOwnSeries {
     void this.#series.start();
   }
 
-  look(views: readonly ClusterView[], nowMs: number): void {
+  update(views: readonly ClusterView[], nowMs: number): void {
     this.#views = views;
     this.#nowMs = nowMs;
     this.#series.update();

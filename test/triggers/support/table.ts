@@ -1,9 +1,8 @@
-/** A cluster in memory, filled cell by cell, as the collector's table would show it. */
 import { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import type { ClusterView, Column } from "../../../core/model/hosts/columns.js";
-import { newHostFacts } from "../../../core/model/hosts/host.js";
+import { createHostFacts } from "../../../core/model/hosts/host.js";
 import type { MetricMeta } from "../../../core/model/hosts/metric.js";
-import { decimalsOf } from "../../../core/model/hosts/number-text.js";
+import { countDecimals } from "../../../core/model/hosts/number-text.js";
 
 type MutableColumn = {
   column: number;
@@ -13,6 +12,7 @@ type MutableColumn = {
   newestFrame: number;
 } & ({ kind: "number"; values: Float64Array; decimals: Uint8Array } | { kind: "text"; texts: (string | undefined)[] });
 
+/** An in-memory cluster table that tests fill cell by cell. It exposes the same view as the collector's table. */
 export class TestTable implements ClusterView {
   readonly index: ClusterIndex;
   reportedMs: Float64Array;
@@ -40,19 +40,19 @@ export class TestTable implements ClusterView {
   }
 
   /** Records that the host was seen. */
-  seen(host: string, timeMs: number, facts: { tmaxS?: number } = {}): number {
+  markSeen(host: string, timeMs: number, facts: { tmaxS?: number } = {}): number {
     const row = this.index.row(host);
-    this.index.describeHost(row, { ...newHostFacts(host), ...facts });
+    this.index.setHostFacts(row, { ...createHostFacts(host), ...facts });
     this.reportedMs[row] = timeMs;
     return row;
   }
 
-  /** Text creates a text metric, and a number a numeric one. */
+  /** Sets a cell. A string creates a text metric, and a number a numeric one. */
   set(host: string, metric: string, value: number | string, timeMs: number, meta: Partial<MetricMeta> = {}): void {
-    const row = this.seen(host, timeMs);
+    const row = this.markSeen(host, timeMs);
     const kind = typeof value === "number" ? "number" : "text";
     const column = this.index.column(metric, kind);
-    this.index.describeMetric(row, column, {
+    this.index.setMetricMeta(row, column, {
       name: metric,
       type: kind === "number" ? "double" : "string",
       units: "",
@@ -81,11 +81,11 @@ export class TestTable implements ClusterView {
     if (cells.kind === "text") cells.texts[row] = String(value);
     else {
       cells.values[row] = Number(value);
-      cells.decimals[row] = decimalsOf(String(value));
+      cells.decimals[row] = countDecimals(String(value));
     }
   }
 
-  free(host: string): void {
+  removeHost(host: string): void {
     const row = this.index.findRow(host);
     this.index.freeRow(row);
     this.reportedMs[row] = 0;

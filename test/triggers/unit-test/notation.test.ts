@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parseNotedValues, parseSeriesName } from "../../../triggers/unit-test/test-file.js";
+import { parseSeriesName, parseSeriesValues } from "../../../triggers/unit-test/test-file.js";
 
 const GAP = undefined;
 
@@ -11,8 +11,8 @@ describe("values", () => {
     ["0x1 .5 1e3 -1.5e-2", [0, 0, 0.5, 1000, -0.015]],
     ["NaN Inf -inf", [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]],
     ["", []],
-  ])("%s", (text, values) => {
-    expect(parseNotedValues(text)).toEqual(values);
+  ])("parses %s", (text, values) => {
+    expect(parseSeriesValues(text)).toEqual(values);
   });
 
   test.each([
@@ -20,8 +20,8 @@ describe("values", () => {
     ["1+2", 0],
     ["1 {{schema:1}}", 2],
     ["1 0+1x99999999", 2],
-  ])("rejected: %s", (text, offset) => {
-    expect(() => parseNotedValues(text)).toThrow(expect.objectContaining({ name: "QueryError", offset }));
+  ])("rejects %s", (text, offset) => {
+    expect(() => parseSeriesValues(text)).toThrow(expect.objectContaining({ name: "QueryError", offset }));
   });
 });
 
@@ -33,12 +33,12 @@ describe("names", () => {
     ['{job="a"}', "", { job: "a" }],
     ["{}", "", {}],
     ["", "", {}],
-  ])("%s", (text, name, labels) => {
+  ])("parses %s", (text, name, labels) => {
     const found = parseSeriesName(text);
     expect([found.name, found.labels.toObject()]).toEqual([name, labels]);
   });
 
-  test.each(['up{job=~"a"}', "up + 1", "sum(up)", "up["])("rejected: %s", (text) => {
+  test.each(['up{job=~"a"}', "up + 1", "sum(up)", "up["])("rejects %s", (text) => {
     expect(() => parseSeriesName(text)).toThrow(expect.objectContaining({ name: "QueryError" }));
   });
 });

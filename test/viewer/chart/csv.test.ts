@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { csvOf } from "../../../viewer/chart/csv.js";
+import { formatCsv } from "../../../viewer/chart/csv.js";
 
-test("cells are separated, quoted if needed, and empty if there is no value", () => {
+test("separates cells, quotes them when needed, and leaves missing values empty", () => {
   expect(
-    csvOf([
+    formatCsv([
       ["time", 'a "b", c'],
       ["2026-12-17T14:00:00.000Z", -1.5],
       ["", null],
@@ -11,6 +11,6 @@ test("cells are separated, quoted if needed, and empty if there is no value", ()
   ).toBe('time,"a ""b"", c"\r\n2026-12-17T14:00:00.000Z,-1.5\r\n,\r\n');
 });
 
-test("names do not become formulas", () => {
-  expect(csvOf([["=HYPERLINK(1)", "@x", "+1", "-1"]])).toBe("'=HYPERLINK(1),'@x,'+1,'-1\r\n");
+test("prevents names from being interpreted as formulas", () => {
+  expect(formatCsv([["=HYPERLINK(1)", "@x", "+1", "-1"]])).toBe("'=HYPERLINK(1),'@x,'+1,'-1\r\n");
 });

@@ -1,26 +1,26 @@
 import { expect, test } from "vitest";
-import { seriesNames } from "../../../viewer/chart/series-names.js";
+import { nameSeries } from "../../../viewer/chart/series-names.js";
 
 type Series = readonly [query: string, labels: Record<string, string>];
 
-const on = (host: string, more: Record<string, string> = {}) => ({
+const createSeries = (host: string, extraLabels: Record<string, string> = {}) => ({
   __name__: "load_one",
   cluster: "khab",
   host,
-  ...more,
+  ...extraLabels,
 });
 
 test.each<[string, readonly Series[], string[]]>([
   [
     "hosts",
     [
-      ["load_one", on("cn1")],
-      ["load_one", on("cn2")],
+      ["load_one", createSeries("cn1")],
+      ["load_one", createSeries("cn2")],
     ],
     ["cn1", "cn2"],
   ],
-  ["one series", [["load_one", on("cn1")]], ["cn1 load_one"]],
-  ["one without labels", [["sum(load_one)", {}]], ["sum(load_one)"]],
+  ["one series", [["load_one", createSeries("cn1")]], ["cn1 load_one"]],
+  ["a single series without labels", [["sum(load_one)", {}]], ["sum(load_one)"]],
   [
     "queries without labels",
     [
@@ -30,10 +30,10 @@ test.each<[string, readonly Series[], string[]]>([
     ["sum(a)", "max(a)"],
   ],
   [
-    "the same series of two queries",
+    "the same series from two queries",
     [
-      ["a", on("cn1")],
-      ["a offset 1d", on("cn1")],
+      ["a", createSeries("cn1")],
+      ["a offset 1d", createSeries("cn1")],
     ],
     ["cn1 load_one: a", "cn1 load_one: a offset 1d"],
   ],
@@ -46,13 +46,13 @@ test.each<[string, readonly Series[], string[]]>([
     ["rack=r1", "rack=r2"],
   ],
   [
-    "metrics of hosts",
+    "host metrics",
     [
-      ["a", on("cn1")],
-      ["a", on("cn2", { __name__: "b" })],
+      ["a", createSeries("cn1")],
+      ["a", createSeries("cn2", { __name__: "b" })],
     ],
     ["cn1 load_one", "cn2 b"],
   ],
-])("%s", (_what, series, names) => {
-  expect(seriesNames(series.map(([query, labels]) => ({ query, labels })))).toEqual(names);
+])("names the series for %s", (_label, series, names) => {
+  expect(nameSeries(series.map(([query, labels]) => ({ query, labels })))).toEqual(names);
 });

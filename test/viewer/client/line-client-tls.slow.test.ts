@@ -1,4 +1,4 @@
-/** Requests to a collector that requires certificates. */
+/** Tests requests to a collector that requires client certificates. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import type { AddressInfo, Server } from "node:net";
 import { tmpdir } from "node:os";
@@ -9,7 +9,7 @@ import { z } from "zod";
 import { systemClock } from "../../../core/base/clock.js";
 import type { TlsPeer } from "../../../core/net/tls-client.js";
 import { ControlClient } from "../../../viewer/client/control-client.js";
-import { askLine } from "../../../viewer/client/line-client.js";
+import { sendLine } from "../../../viewer/client/line-client.js";
 import { findProgram } from "../../setup/peers.mjs";
 import { makeAuthority } from "../../support/certificates.js";
 
@@ -48,65 +48,72 @@ describe.skipIf(!hasOpenssl)(hasOpenssl ? "a query over TLS" : "a query over TLS
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** 0.0.0.0 reaches this machine, but is not a loopback address, for which plain TCP is always used. */
-  const ask = (more: Partial<TlsPeer> = {}, host = "0.0.0.0") =>
-    askLine("grate:2/status", {
+  /**
+   * Sends a request to 0.0.0.0, which reaches this machine but is not a loopback address. Loopback always uses plain
+   * TCP.
+   */
+  const send = (overrides: Partial<TlsPeer> = {}, host = "0.0.0.0") =>
+    sendLine("grate:2/status", {
       address: { host, port },
       clock: systemClock,
       totalLimitMs: 10_000,
       signal: new AbortController().signal,
-      tls: { cert: viewer.cert, key: viewer.key, ca: ours.ca, serverName: NAME, ...more },
+      tls: { cert: viewer.cert, key: viewer.key, ca: ours.ca, serverName: NAME, ...overrides },
     });
 
-  it("presents our certificate and reads the answer", async () => {
-    await expect(ask()).resolves.toBe("answer to grate:2/status");
+  it("presents the client certificate and reads the response", async () => {
+    await expect(send()).resolves.toBe("answer to grate:2/status");
   });
 
-  describe("to the control port", () => {
-    const read = (more: Partial<TlsPeer> = {}) => {
-      const tls = { cert: viewer.cert, key: viewer.key, ca: ours.ca, serverName: NAME, ...more };
+  describe("requests to the control port", () => {
+    const read = (overrides: Partial<TlsPeer> = {}) => {
+      const tls = { cert: viewer.cert, key: viewer.key, ca: ours.ca, serverName: NAME, ...overrides };
       const client = new ControlClient({ host: "0.0.0.0", port }, async () => "t0ken", systemClock, tls);
       return client.read("/jobs", {}, z.object({ n: z.number() }));
     };
 
-    it("is answered", async () => {
+    it("gets a response", async () => {
       expect(await read()).toEqual({ n: 1 });
     });
 
-    it.each<[what: string, more: () => Partial<TlsPeer>, message: string]>([
-      ["another collector's name", () => ({ serverName: "other.test" }), 'its certificate is not for "other.test"'],
-      ["a certificate that it does not accept", () => ({ cert: stranger.cert, key: stranger.key }), stranger.cert],
-      ["a file that does not exist", () => ({ ca: "/nowhere/ca.pem" }), "tls.ca: /nowhere/ca.pem"],
-    ])("names %s", async (_what, more, message) => {
+    it.each<[what: string, overrides: () => Partial<TlsPeer>, message: string]>([
+      [
+        "another collector's name",
+        () => ({ serverName: "other.test" }),
+        'its certificate is not valid for "other.test"',
+      ],
+      ["a rejected certificate", () => ({ cert: stranger.cert, key: stranger.key }), stranger.cert],
+      ["a missing file", () => ({ ca: "/nowhere/ca.pem" }), "tls.ca: /nowhere/ca.pem"],
+    ])("reports the cause of the failure for %s", async (_label, more, message) => {
       await expect(read(more())).rejects.toThrow(message);
     });
   });
 
-  it("without a certificate says what may be missing", async () => {
-    const question = askLine("grate:2/status", {
+  it("suggests what may be missing when there is no certificate", async () => {
+    const pending = sendLine("grate:2/status", {
       address: { host: "0.0.0.0", port },
       clock: systemClock,
       totalLimitMs: 10_000,
       signal: new AbortController().signal,
     });
-    await expect(question).rejects.toThrow(
-      /closed without an answer; is this machine in its serve\.allow, .*viewer\.tls/,
+    await expect(pending).rejects.toThrow(
+      /closed without a response; is this machine in the collector's serve\.allow, .*viewer\.tls/,
     );
   });
 
-  it("rejects a collector with another name", async () => {
-    await expect(ask({ serverName: "other.test" })).rejects.toThrow('its certificate is not for "other.test"');
+  it("rejects a collector with a different name", async () => {
+    await expect(send({ serverName: "other.test" })).rejects.toThrow('its certificate is not valid for "other.test"');
   });
 
-  it("says which certificate the collector does not accept", async () => {
-    await expect(ask({ cert: stranger.cert, key: stranger.key })).rejects.toThrow(stranger.cert);
+  it("reports which certificate the collector does not accept", async () => {
+    await expect(send({ cert: stranger.cert, key: stranger.key })).rejects.toThrow(stranger.cert);
   });
 
-  it("names a missing file", async () => {
-    await expect(ask({ key: "/nowhere/viewer.key" })).rejects.toThrow("tls.key: /nowhere/viewer.key");
+  it("reports the name of a missing file", async () => {
+    await expect(send({ key: "/nowhere/viewer.key" })).rejects.toThrow("tls.key: /nowhere/viewer.key");
   });
 
-  it("uses plain TCP on its own machine, where no certificate is required", async () => {
-    await expect(ask({}, "127.0.0.1")).rejects.toThrow(/closed|reset/);
+  it("uses plain TCP on the same machine, where no certificate is required", async () => {
+    await expect(send({}, "127.0.0.1")).rejects.toThrow(/closed|reset/);
   });
 });

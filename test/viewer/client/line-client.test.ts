@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import type { Address } from "../../../core/net/address.js";
 import { CollectorUnreachable } from "../../../viewer/client/client.js";
-import { askLine } from "../../../viewer/client/line-client.js";
+import { sendLine } from "../../../viewer/client/line-client.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const servers: Server[] = [];
@@ -29,10 +29,10 @@ async function serve(onConnection: (socket: Socket) => void): Promise<Address> {
   return { host: "127.0.0.1", port: address.port };
 }
 
-const alive = new AbortController().signal;
+const liveSignal = new AbortController().signal;
 
-describe("an answer", () => {
-  test("is everything until the other side closes, even if it is split within a character", async () => {
+describe("a response", () => {
+  test("is read until the peer closes, even if a character is split across chunks", async () => {
     const text = "<a>ü€😀</a>\n";
     const bytes = Buffer.from(text);
     let line = "";
@@ -45,85 +45,85 @@ describe("an answer", () => {
       });
     });
     await expect(
-      askLine("grate:2/status", { address, clock: systemClock, totalLimitMs: 5_000, signal: alive }),
+      sendLine("grate:2/status", { address, clock: systemClock, totalLimitMs: 5_000, signal: liveSignal }),
     ).resolves.toBe(text);
     expect(line).toBe("grate:2/status\n");
   });
 });
 
-describe("no answer", () => {
-  const ask = (address: Address, more: object = {}) =>
-    askLine("x", { address, clock: systemClock, totalLimitMs: 5_000, signal: alive, ...more });
+describe("a request fails", () => {
+  const send = (address: Address, overrides: object = {}) =>
+    sendLine("x", { address, clock: systemClock, totalLimitMs: 5_000, signal: liveSignal, ...overrides });
 
-  test("nobody listens", async () => {
+  test("when nothing is listening", async () => {
     const address = await serve(() => {});
     servers[0]?.close();
-    await expect(ask(address)).rejects.toThrow(CollectorUnreachable);
-    await expect(ask(address)).rejects.toThrow(/ECONNREFUSED/);
+    await expect(send(address)).rejects.toThrow(CollectorUnreachable);
+    await expect(send(address)).rejects.toThrow(/ECONNREFUSED/);
   });
 
-  test("the connection is closed without any data", async () => {
+  test("when the connection is closed without any data", async () => {
     const address = await serve((socket) => socket.end());
-    await expect(ask(address)).rejects.toThrow(CollectorUnreachable);
-    await expect(ask(address)).rejects.toThrow(/closed without an answer; is this a collector's query port/);
+    await expect(send(address)).rejects.toThrow(CollectorUnreachable);
+    await expect(send(address)).rejects.toThrow(/closed without a response; is this a collector's query port/);
   });
 
-  test("bytes that are not UTF-8", async () => {
+  test("when the response is not valid UTF-8", async () => {
     const address = await serve((socket) => socket.end(Buffer.of(0x3c, 0xff, 0x3e)));
-    await expect(ask(address)).rejects.toThrow(/not UTF-8/);
+    await expect(send(address)).rejects.toThrow(/not UTF-8/);
   });
 
-  test("more than the limit, so the connection is closed at once", async () => {
-    let closed: () => void = () => {};
+  test("when the response exceeds the limit, closing the connection immediately", async () => {
+    let onClosed: () => void = () => {};
     const wasClosed = new Promise<void>((resolve) => {
-      closed = resolve;
+      onClosed = resolve;
     });
     const address = await serve((socket) => {
-      socket.on("close", closed).resume();
+      socket.on("close", onClosed).resume();
       socket.write(Buffer.alloc(2_000, 0x20));
     });
-    await expect(ask(address, { bytesMax: 1_000 })).rejects.toThrow(/more than 1000 bytes/);
+    await expect(send(address, { bytesMax: 1_000 })).rejects.toThrow(/response exceeds 1000 bytes/);
     await wasClosed;
   });
 
-  test("the connection breaks in the middle", async () => {
+  test("when the connection breaks mid-response", async () => {
     const address = await serve((socket) => {
       socket.write("<a>");
       socket.on("data", () => socket.resetAndDestroy());
     });
-    await expect(ask(address)).rejects.toThrow(CollectorUnreachable);
+    await expect(send(address)).rejects.toThrow(CollectorUnreachable);
   });
 
-  test("it takes longer than the limit", async () => {
+  test("when it times out", async () => {
     const clock = new VirtualClock();
-    let reached: () => void = () => {};
+    let onRequestReceived: () => void = () => {};
     const connected = new Promise<void>((resolve) => {
-      reached = resolve;
+      onRequestReceived = resolve;
     });
     const address = await serve((socket) => {
-      socket.on("data", reached);
+      socket.on("data", onRequestReceived);
       socket.write("<a>");
     });
-    const asked = ask(address, { clock, totalLimitMs: 20_000 });
-    const outcome = expect(asked).rejects.toThrow(/no whole answer within 20000 ms/);
+    const pending = send(address, { clock, totalLimitMs: 20_000 });
+    const outcome = expect(pending).rejects.toThrow(/no complete response within 20000 ms/);
     await connected;
     await clock.advance(20_000);
     await outcome;
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test("the viewer stops", async () => {
-    const stopping = new AbortController();
-    let reached: () => void = () => {};
+  test("when the viewer stops", async () => {
+    const controller = new AbortController();
+    let onRequestReceived: () => void = () => {};
     const connected = new Promise<void>((resolve) => {
-      reached = resolve;
+      onRequestReceived = resolve;
     });
-    const address = await serve((socket) => void socket.on("data", reached));
-    const asked = ask(address, { signal: stopping.signal });
-    const outcome = expect(asked).rejects.toThrow(/stopped/);
+    const address = await serve((socket) => void socket.on("data", onRequestReceived));
+    const pending = send(address, { signal: controller.signal });
+    const outcome = expect(pending).rejects.toThrow(/stopped/);
     await connected;
-    stopping.abort();
+    controller.abort();
     await outcome;
-    await expect(ask(address, { signal: stopping.signal })).rejects.toThrow(/stopped/);
+    await expect(send(address, { signal: controller.signal })).rejects.toThrow(/stopped/);
   });
 });

@@ -1,69 +1,69 @@
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../../../core/base/log.js";
-import type { Since } from "../../../core/wire/query-port/request.js";
-import { type CollectorClient, CollectorUnreachable, MalformedAnswer } from "../../../viewer/client/client.js";
+import type { ReaderPosition } from "../../../core/wire/query-port/request.js";
+import { type CollectorClient, CollectorUnreachable, MalformedResponse } from "../../../viewer/client/client.js";
 import { CurrentState } from "../../../viewer/client/current-state.js";
 import {
-  ALERTS_EVERY_MS,
-  backoffMs,
+  ALERTS_INTERVAL_MS,
   CHANGES_PAUSE_MS,
   CHANGES_WAIT_MS,
+  computeBackoffMs,
   EMPTY_WAIT_MS,
   Puller,
   type PullerParts,
 } from "../../../viewer/client/puller.js";
 import { makeAlert } from "../../support/alerts.js";
-import { EmulatedCollector, hostNames } from "../../support/emulated-collector.js";
-import { madeSummaries } from "../../support/fake-summaries.js";
+import { EmulatedCollector, generateHostNames } from "../../support/emulated-collector.js";
+import { createFakeSummaries } from "../../support/fake-summaries.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
-interface Rig {
+interface Fixture {
   readonly clock: VirtualClock;
   readonly collector: EmulatedCollector;
   readonly current: CurrentState;
   readonly puller: Puller;
-  readonly asked: { changes: (Since | undefined)[]; alerts: number; status: number };
+  readonly requests: { changes: (ReaderPosition | undefined)[]; alerts: number; status: number };
 }
 
-function makeRig(override: (collector: EmulatedCollector) => Partial<CollectorClient> = () => ({})): Rig {
+function makeRig(override: (collector: EmulatedCollector) => Partial<CollectorClient> = () => ({})): Fixture {
   const clock = new VirtualClock();
-  const collector = new EmulatedCollector(clock, [{ name: "khab", hosts: hostNames(2) }]);
+  const collector = new EmulatedCollector(clock, [{ name: "khab", hosts: generateHostNames(2) }]);
   const current = new CurrentState(clock, "127.0.0.1:8662");
-  const asked: Rig["asked"] = { changes: [], alerts: 0, status: 0 };
-  const own = override(collector);
+  const requests: Fixture["requests"] = { changes: [], alerts: 0, status: 0 };
+  const overrides = override(collector);
   const client: PullerParts["client"] = {
     changes: (since, waitMs, signal) => {
-      asked.changes.push(since);
-      return (own.changes ?? collector.changes.bind(collector))(since, waitMs, signal);
+      requests.changes.push(since);
+      return (overrides.changes ?? collector.changes.bind(collector))(since, waitMs, signal);
     },
     alerts: (events, before, signal) => {
-      asked.alerts++;
-      return (own.alerts ?? collector.alerts.bind(collector))(events, before, signal);
+      requests.alerts++;
+      return (overrides.alerts ?? collector.alerts.bind(collector))(events, before, signal);
     },
     triggers: () => collector.triggers(),
     status: (signal) => {
-      asked.status++;
-      return (own.status ?? collector.status.bind(collector))(signal);
+      requests.status++;
+      return (overrides.status ?? collector.status.bind(collector))(signal);
     },
   };
-  return { clock, collector, current, puller: new Puller({ client, current, clock, logger: silentLogger }), asked };
+  return { clock, collector, current, puller: new Puller({ client, current, clock, logger: silentLogger }), requests };
 }
 
-describe("while the collector answers", () => {
-  test("the first request is for everything, the next for changes", async () => {
-    const { clock, collector, current, puller, asked } = makeRig();
+describe("while the collector is responding", () => {
+  test("requests the full state first, then only changes", async () => {
+    const { clock, collector, current, puller, requests } = makeRig();
     await puller.start();
     await clock.advance(CHANGES_PAUSE_MS);
     expect(current.link.connected).toBe(true);
-    expect(asked.changes).toEqual([undefined, { instance: "emul1", frame: 1 }]);
+    expect(requests.changes).toEqual([undefined, { instance: "emul1", frame: 1 }]);
     collector.frame();
     await clock.advance(CHANGES_PAUSE_MS);
-    expect(asked.changes.at(-1)).toEqual({ instance: "emul1", frame: 2 });
+    expect(requests.changes.at(-1)).toEqual({ instance: "emul1", frame: 2 });
     expect(current.store.version).toBe("emul1-2");
     await puller.stop();
   });
 
-  test("without new frames it still gets the time, so that silent hosts are noticed", async () => {
+  test("keeps receiving the collector's time when there are no new frames, so that silent hosts are detected", async () => {
     const { clock, current, puller } = makeRig();
     await puller.start();
     const changes: number[] = [];
@@ -73,7 +73,7 @@ describe("while the collector answers", () => {
     await puller.stop();
   });
 
-  test("a restarted collector sends everything again", async () => {
+  test("refetches the full state from a restarted collector", async () => {
     const { clock, collector, current, puller } = makeRig();
     await puller.start();
     await clock.advance(CHANGES_PAUSE_MS);
@@ -85,43 +85,43 @@ describe("while the collector answers", () => {
     await puller.stop();
   });
 
-  test("a firing alert is read at once, not with the next regular request", async () => {
-    const { clock, collector, current, puller, asked } = makeRig();
+  test("fetches a firing alert immediately, without waiting for the next regular request", async () => {
+    const { clock, collector, current, puller, requests } = makeRig();
     await puller.start();
     await clock.advance(1_500);
-    const before = asked.alerts;
+    const before = requests.alerts;
     collector.alertList = [makeAlert()];
     collector.frame();
     await clock.advance(0);
-    expect(asked.alerts).toBe(before + 1);
+    expect(requests.alerts).toBe(before + 1);
     expect(current.alerts.counts.firing).toBe(1);
-    expect(ALERTS_EVERY_MS).toBeGreaterThan(1_500);
+    expect(ALERTS_INTERVAL_MS).toBeGreaterThan(1_500);
     await puller.stop();
   });
 
-  test("after a change by people the alerts are read again, even if an older answer is on its way", async () => {
-    const { clock, puller, asked } = makeRig();
+  test("fetches the alerts again after a user's change, even if an older response is in flight", async () => {
+    const { clock, puller, requests } = makeRig();
     await puller.start();
     await clock.advance(CHANGES_PAUSE_MS);
-    const before = asked.alerts;
+    const before = requests.alerts;
     puller.readAlerts();
     await clock.advance(0);
-    expect(asked.alerts).toBe(before + 1);
-    await clock.advance(ALERTS_EVERY_MS);
-    expect(asked.alerts).toBe(before + 2);
+    expect(requests.alerts).toBe(before + 1);
+    await clock.advance(ALERTS_INTERVAL_MS);
+    expect(requests.alerts).toBe(before + 2);
     puller.readAlerts();
     puller.readAlerts();
     await clock.advance(0);
-    expect(asked.alerts).toBeGreaterThan(before + 2);
+    expect(requests.alerts).toBeGreaterThan(before + 2);
     await puller.stop();
   });
 
-  test("one that starts with the viewer is asked until it answers, and no failures are counted", async () => {
-    let questions = 0;
-    const { clock, current, puller } = makeRig((own) => ({
+  test("keeps polling a collector that is starting up along with the viewer, without counting failures", async () => {
+    let requestCount = 0;
+    const { clock, current, puller } = makeRig((overrides) => ({
       changes: async (since, waitMs, signal) => {
-        if (++questions < 10) throw new Error("connection refused");
-        return own.changes(since, waitMs, signal);
+        if (++requestCount < 10) throw new Error("connection refused");
+        return overrides.changes(since, waitMs, signal);
       },
     }));
     await puller.start();
@@ -131,60 +131,60 @@ describe("while the collector answers", () => {
     await puller.stop();
   });
 
-  test("waits are short while there is nothing to show, because summaries do not end them", async () => {
+  test("uses short long-poll timeouts while there is no data, because summaries do not interrupt a long poll", async () => {
     const waits: number[] = [];
-    const { clock, collector, puller } = makeRig((own) => ({
+    const { clock, collector, puller } = makeRig((overrides) => ({
       changes: async (since, waitMs, signal) => {
         waits.push(waitMs);
-        return { ...(await own.changes(since, waitMs, signal)), clusters: [] };
+        return { ...(await overrides.changes(since, waitMs, signal)), clusters: [] };
       },
     }));
     await puller.start();
     await clock.advance(2 * (EMPTY_WAIT_MS + CHANGES_PAUSE_MS));
-    collector.summaries = [madeSummaries("grid", "far")];
+    collector.summaries = [createFakeSummaries("grid", "far")];
     await clock.advance(2 * (EMPTY_WAIT_MS + CHANGES_PAUSE_MS));
     expect([...waits.slice(0, 3), waits.at(-1)]).toEqual([0, EMPTY_WAIT_MS, EMPTY_WAIT_MS, CHANGES_WAIT_MS]);
     await puller.stop();
   });
 
-  test("stop leaves no timers or requests behind", async () => {
-    const { clock, puller, asked } = makeRig();
+  test("leaves no timers or requests behind when stopped", async () => {
+    const { clock, puller, requests } = makeRig();
     await puller.start();
     await clock.advance(5_000);
     await puller.stop();
     await puller.stop();
-    const { length } = asked.changes;
+    const { length } = requests.changes;
     expect(clock.pendingTimers).toBe(0);
     await clock.advance(60_000);
-    expect(asked.changes.length).toBe(length);
+    expect(requests.changes.length).toBe(length);
   });
 });
 
-describe("while it does not", () => {
-  test("the viewer reports it, keeps its data, and reconnects automatically", async () => {
+describe("while the collector is not responding", () => {
+  test("the viewer reports the outage, keeps its data, and reconnects automatically", async () => {
     const { clock, collector, current, puller } = makeRig();
     await puller.start();
     await clock.advance(CHANGES_PAUSE_MS);
     const links: boolean[] = [];
     current.listen({ linkChanged: () => links.push(current.link.connected) });
-    collector.broken = "connect ECONNREFUSED";
+    collector.failureMessage = "connect ECONNREFUSED";
     collector.release();
     await clock.advance(60_000);
     expect(current.link).toMatchObject({ connected: false, error: "connect ECONNREFUSED" });
     expect(current.store.clusters.get("khab")?.findRow("node001")).toBe(0);
-    collector.broken = "";
-    await clock.advance(backoffMs(99));
+    collector.failureMessage = "";
+    await clock.advance(computeBackoffMs(99));
     expect(current.link).toMatchObject({ connected: true, error: "" });
     expect(links).toEqual([false, true]);
     await puller.stop();
   });
 
-  test("hosts do not go down just because time passes", async () => {
+  test("hosts are not marked down based on elapsed time alone", async () => {
     const { clock, collector, current, puller } = makeRig();
     await puller.start();
     await clock.advance(CHANGES_PAUSE_MS);
     const evaluatedAtMs = current.evaluatedAtMs();
-    collector.broken = "gone";
+    collector.failureMessage = "gone";
     collector.release();
     await clock.advance(3_600_000);
     expect(current.evaluatedAtMs()).toBeLessThanOrEqual(evaluatedAtMs + 1_000);
@@ -192,15 +192,15 @@ describe("while it does not", () => {
     await puller.stop();
   });
 
-  test("it retries less and less often, up to a limit", () => {
-    expect([1, 2, 3, 4, 5, 6, 50].map(backoffMs)).toEqual([500, 1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
+  test("backs off between retries, up to a limit", () => {
+    expect([1, 2, 3, 4, 5, 6, 50].map(computeBackoffMs)).toEqual([500, 1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
   });
 
-  test("a malformed answer is counted, and everything is requested again", async () => {
+  test("counts a malformed response and requests the full state again", async () => {
     let broken = false;
-    const { clock, collector, current, puller, asked } = makeRig((collector) => ({
+    const { clock, collector, current, puller, requests } = makeRig((collector) => ({
       changes: (since, waitMs, signal) =>
-        broken ? Promise.reject(new MalformedAnswer("cut")) : collector.changes(since, waitMs, signal),
+        broken ? Promise.reject(new MalformedResponse("cut")) : collector.changes(since, waitMs, signal),
     }));
     await puller.start();
     await clock.advance(CHANGES_PAUSE_MS);
@@ -208,17 +208,17 @@ describe("while it does not", () => {
     collector.frame();
     await clock.advance(CHANGES_PAUSE_MS);
     broken = false;
-    await clock.advance(backoffMs(1));
+    await clock.advance(computeBackoffMs(1));
     expect(current.counters.malformed).toBe(1);
-    expect(asked.changes.at(-1)).toBeUndefined();
+    expect(requests.changes.at(-1)).toBeUndefined();
     expect(current.link.connected).toBe(true);
     await puller.stop();
   });
 
-  test("failed requests for alerts and status are counted, but do not mean that it is unreachable", async () => {
+  test("counts failed alert and status requests, but does not treat the collector as unreachable", async () => {
     const { clock, current, puller } = makeRig(() => ({
       alerts: () => Promise.reject(new CollectorUnreachable("no")),
-      status: () => Promise.reject(new MalformedAnswer("no")),
+      status: () => Promise.reject(new MalformedResponse("no")),
     }));
     await puller.start();
     await clock.advance(1_000);

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { newHostFacts } from "../../../core/model/hosts/host.js";
+import { createHostFacts } from "../../../core/model/hosts/host.js";
 import type { MetricMeta } from "../../../core/model/hosts/metric.js";
 import type { ChangesDocument, ClusterDelta } from "../../../core/wire/query-port/changes.js";
-import { MalformedAnswer } from "../../../viewer/client/client.js";
+import { MalformedResponse } from "../../../viewer/client/client.js";
 import { Store } from "../../../viewer/client/store.js";
 
-const NONE = new Uint32Array(0);
+const NO_ROWS = new Uint32Array(0);
 const META: MetricMeta = {
   name: "load_one",
   type: "float",
@@ -17,7 +17,7 @@ const META: MetricMeta = {
 };
 const OS: MetricMeta = { ...META, name: "os_name", type: "string", extra: [] };
 
-function delta(fields: Partial<ClusterDelta> = {}): ClusterDelta {
+function createDelta(fields: Partial<ClusterDelta> = {}): ClusterDelta {
   return {
     name: "khab",
     full: false,
@@ -28,7 +28,7 @@ function delta(fields: Partial<ClusterDelta> = {}): ClusterDelta {
     columnCount: 10,
     firing: 0,
     hosts: [],
-    seenRows: NONE,
+    seenRows: NO_ROWS,
     seenMs: new Float64Array(0),
     metrics: [],
     numbers: [],
@@ -37,11 +37,11 @@ function delta(fields: Partial<ClusterDelta> = {}): ClusterDelta {
   };
 }
 
-function document(fields: Partial<ChangesDocument> = {}): ChangesDocument {
-  return { instance: "i1", frame: 1, nowMs: 5_000, full: false, clusters: [delta()], ...fields };
+function createDocument(fields: Partial<ChangesDocument> = {}): ChangesDocument {
+  return { instance: "i1", frame: 1, nowMs: 5_000, full: false, clusters: [createDelta()], ...fields };
 }
 
-function numbers(column: number, cells: readonly (readonly [row: number, value: number])[], timeMs = 900) {
+function createNumbers(column: number, cells: readonly (readonly [row: number, value: number])[], timeMs = 900) {
   return {
     column,
     rows: Uint32Array.from(cells, ([row]) => row),
@@ -51,18 +51,18 @@ function numbers(column: number, cells: readonly (readonly [row: number, value: 
   };
 }
 
-/** Two hosts in rows 0 and 2, a number in column 0, a text in column 3. */
-function filled(): Store {
+/** Creates a store with two hosts in rows 0 and 2, a number in column 0 and a string in column 3. */
+function createFilledStore(): Store {
   const store = new Store();
   store.apply(
-    document({
+    createDocument({
       full: true,
       clusters: [
-        delta({
+        createDelta({
           full: true,
           hosts: [
-            { row: 0, facts: newHostFacts("a") },
-            { row: 2, facts: newHostFacts("b") },
+            { row: 0, facts: createHostFacts("a") },
+            { row: 2, facts: createHostFacts("b") },
           ],
           seenRows: Uint32Array.of(0, 2),
           seenMs: Float64Array.of(800, 801),
@@ -71,7 +71,7 @@ function filled(): Store {
             { column: 3, name: "os_name", kind: "text", meta: OS, own: [] },
           ],
           numbers: [
-            numbers(0, [
+            createNumbers(0, [
               [0, 0.5],
               [2, 1.5],
             ]),
@@ -84,8 +84,8 @@ function filled(): Store {
   return store;
 }
 
-/** Everything in the store, to check whether anything changed. */
-function snapshot(store: Store): string {
+/** Serializes the whole store, to check whether anything changed. */
+function serializeStore(store: Store): string {
   const clusters = [...store.clusters.values()].map((cluster) => ({
     ...cluster,
     rows: cluster.hosts.map((host) => host && cluster.findRow(host.facts.name)),
@@ -95,9 +95,9 @@ function snapshot(store: Store): string {
   );
 }
 
-describe("a full answer", () => {
-  test("fills the columns by the collector's own numbers", () => {
-    const store = filled();
+describe("a full response", () => {
+  test("fills the columns using the collector's numbering", () => {
+    const store = createFilledStore();
     const khab = store.clusters.get("khab");
     expect(khab?.findRow("b")).toBe(2);
     expect(khab?.hosts[2]?.reportedMs).toBe(801);
@@ -107,34 +107,34 @@ describe("a full answer", () => {
     expect(store.version).toBe("i1-1");
   });
 
-  test("replaces everything and invalidates earlier positions", () => {
-    const store = filled();
+  test("replaces all data and invalidates earlier host positions", () => {
+    const store = createFilledStore();
     const layout = store.clusters.get("khab")?.layout ?? 0;
-    store.apply(document({ instance: "i2", full: true, clusters: [delta({ full: true })] }));
+    store.apply(createDocument({ instance: "i2", full: true, clusters: [createDelta({ full: true })] }));
     expect(store.clusters.get("khab")?.findRow("a")).toBe(-1);
     expect(store.clusters.get("khab")?.layout).toBeGreaterThan(layout);
     expect(store.since).toEqual({ instance: "i2", frame: 1 });
   });
 
-  test("a cluster that disappears and returns never gets an earlier layout", () => {
-    const store = filled();
+  test("assigns a new layout version to a cluster that disappears and returns", () => {
+    const store = createFilledStore();
     const layout = store.clusters.get("khab")?.layout ?? 0;
-    store.apply(document({ frame: 2, clusters: [] }));
+    store.apply(createDocument({ frame: 2, clusters: [] }));
     expect(store.clusters.size).toBe(0);
-    store.apply(document({ frame: 3, clusters: [delta({ full: true })] }));
+    store.apply(createDocument({ frame: 3, clusters: [createDelta({ full: true })] }));
     expect(store.clusters.get("khab")?.layout).toBeGreaterThan(layout);
   });
 });
 
-describe("changes", () => {
-  test("leave everything else unchanged", () => {
-    const store = filled();
+describe("incremental changes", () => {
+  test("leave all other data unchanged", () => {
+    const store = createFilledStore();
     const layout = store.clusters.get("khab")?.layout;
     store.apply(
-      document({
+      createDocument({
         frame: 2,
         nowMs: 6_000,
-        clusters: [delta({ frameTimeMs: 2_000, numbers: [numbers(0, [[2, 7]], 1_900)] })],
+        clusters: [createDelta({ frameTimeMs: 2_000, numbers: [createNumbers(0, [[2, 7]], 1_900)] })],
       }),
     );
     const khab = store.clusters.get("khab");
@@ -146,10 +146,12 @@ describe("changes", () => {
   });
 
   test("a new metric can replace another one, and hosts keep their positions", () => {
-    const store = filled();
+    const store = createFilledStore();
     const { layout = 0 } = store.clusters.get("khab") ?? {};
     const metrics = [{ column: 0, name: 'bytes{device="veth1"}', kind: "number" as const, meta: undefined, own: [] }];
-    store.apply(document({ frame: 2, clusters: [delta({ metrics, numbers: [numbers(0, [[2, 7]])] })] }));
+    store.apply(
+      createDocument({ frame: 2, clusters: [createDelta({ metrics, numbers: [createNumbers(0, [[2, 7]])] })] }),
+    );
     const khab = store.clusters.get("khab");
     expect(khab?.findColumn("load_one", "number")).toBeUndefined();
     const column = khab?.findColumn('bytes{device="veth1"}', "number");
@@ -158,50 +160,58 @@ describe("changes", () => {
     expect(khab?.metricsLayout).toBeGreaterThan(layout);
   });
 
-  test("a host's own metadata take precedence over common ones", () => {
+  test("a host's own metadata takes precedence over the shared metadata", () => {
     const store = new Store();
-    const hosts = ["a", "b"].map((name, row) => ({ row, facts: newHostFacts(name) }));
+    const hosts = ["a", "b"].map((name, row) => ({ row, facts: createHostFacts(name) }));
     const own = [{ rows: Uint32Array.of(1), meta: { ...META, units: "loads" } }];
     const metrics = [{ column: 0, name: "load_one", kind: "number", meta: META, own } as const];
-    store.apply(document({ full: true, clusters: [delta({ full: true, hosts, metrics })] }));
+    store.apply(createDocument({ full: true, clusters: [createDelta({ full: true, hosts, metrics })] }));
     const khab = store.clusters.get("khab");
     const column = khab?.findColumn("load_one", "number");
-    expect(column && khab?.metaOf(column, 0)?.units).toBe(" ");
-    expect(column && khab?.metaOf(column, 1)?.units).toBe("loads");
+    expect(column && khab?.getMeta(column, 0)?.units).toBe(" ");
+    expect(column && khab?.getMeta(column, 1)?.units).toBe("loads");
   });
 });
 
-describe("rejected without changing anything", () => {
+describe("invalid changes", () => {
   test.each<[string, ChangesDocument, RegExp]>([
-    ["changes of another run", document({ instance: "i2", frame: 2 }), /instance/],
-    ["a value in a row without a host", document({ clusters: [delta({ numbers: [numbers(0, [[1, 1]])] })] }), /row 1/],
+    ["changes from another run", createDocument({ instance: "i2", frame: 2 }), /instance/],
+    [
+      "a value in a row without a host",
+      createDocument({ clusters: [createDelta({ numbers: [createNumbers(0, [[1, 1]])] })] }),
+      /row 1/,
+    ],
     [
       "a value in a column that was never announced",
-      document({ clusters: [delta({ numbers: [numbers(5, [[0, 1]])] })] }),
+      createDocument({ clusters: [createDelta({ numbers: [createNumbers(5, [[0, 1]])] })] }),
       /column 5/,
     ],
-    ["numbers in a text column", document({ clusters: [delta({ numbers: [numbers(3, [[0, 1]])] })] }), /column 3/],
+    [
+      "numbers in a text column",
+      createDocument({ clusters: [createDelta({ numbers: [createNumbers(3, [[0, 1]])] })] }),
+      /column 3/,
+    ],
     [
       "a time for a row without a host",
-      document({ clusters: [delta({ seenRows: Uint32Array.of(7), seenMs: Float64Array.of(1) })] }),
+      createDocument({ clusters: [createDelta({ seenRows: Uint32Array.of(7), seenMs: Float64Array.of(1) })] }),
       /row 7/,
     ],
-    ["one cluster twice", document({ clusters: [delta(), delta()] }), /twice/],
+    ["a duplicate cluster", createDocument({ clusters: [createDelta(), createDelta()] }), /twice/],
     [
-      "a good cluster before a bad one",
-      document({
+      "a valid cluster followed by an invalid one",
+      createDocument({
         clusters: [
-          delta({ numbers: [numbers(0, [[0, 9]])] }),
-          delta({ name: "other", full: true, numbers: [numbers(0, [[0, 9]])] }),
+          createDelta({ numbers: [createNumbers(0, [[0, 9]])] }),
+          createDelta({ name: "other", full: true, numbers: [createNumbers(0, [[0, 9]])] }),
         ],
       }),
       /other/,
     ],
-  ])("%s", (_what, changes, message) => {
-    const store = filled();
-    const before = snapshot(store);
-    expect(() => store.apply(changes)).toThrow(MalformedAnswer);
+  ])("rejects %s without modifying the store", (_label, changes, message) => {
+    const store = createFilledStore();
+    const before = serializeStore(store);
+    expect(() => store.apply(changes)).toThrow(MalformedResponse);
     expect(() => store.apply(changes)).toThrow(message);
-    expect(snapshot(store)).toBe(before);
+    expect(serializeStore(store)).toBe(before);
   });
 });

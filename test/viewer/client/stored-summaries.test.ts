@@ -1,118 +1,125 @@
-/** How the viewer updates its summaries with each answer. */
+/** Tests how the viewer updates its summaries with each response. */
 import { describe, expect, test } from "vitest";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
 import type { ChangesDocument } from "../../../core/wire/query-port/changes.js";
 import type { SummariesDelta } from "../../../core/wire/query-port/summaries.js";
-import { MalformedAnswer } from "../../../viewer/client/client.js";
+import { MalformedResponse } from "../../../viewer/client/client.js";
 import { Store } from "../../../viewer/client/store.js";
-import { totalOf } from "../../../viewer/client/stored-summaries.js";
-import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
+import { getTotal } from "../../../viewer/client/stored-summaries.js";
+import { createFakeSummaries, createMetricSum } from "../../support/fake-summaries.js";
 
-function delta(full: boolean, { summary, ...rest }: ReportedSummary): SummariesDelta {
+function toDelta(full: boolean, { summary, ...rest }: ReportedSummary): SummariesDelta {
   return { ...rest, ...summary, full };
 }
 
-/** Summaries of a grid "far", with these sums by metric. */
-function far(
+/** Creates summaries for the grid "far", with the given sum for each metric. */
+function createFarGrid(
   full: boolean,
   summaries: Readonly<Record<string, number>>,
-  more: Partial<ReportedSummary> = {},
+  overrides: Partial<ReportedSummary> = {},
 ): SummariesDelta {
-  const metrics = Object.entries(summaries).map(([name, sum]) => madeSum(name, sum, 2));
-  return delta(full, madeSummaries("grid", "far", { summary: { hostsUp: 2, hostsDown: 1, metrics }, ...more }));
+  const metrics = Object.entries(summaries).map(([name, sum]) => createMetricSum(name, sum, 2));
+  return toDelta(
+    full,
+    createFakeSummaries("grid", "far", { summary: { hostsUp: 2, hostsDown: 1, metrics }, ...overrides }),
+  );
 }
 
-function document(
+function createDocument(
   summaries: readonly SummariesDelta[] | undefined,
-  more: Partial<ChangesDocument> = {},
+  overrides: Partial<ChangesDocument> = {},
 ): ChangesDocument {
-  return { instance: "i1", frame: 1, nowMs: 5_000, full: false, clusters: [], summaries, ...more };
+  return { instance: "i1", frame: 1, nowMs: 5_000, full: false, clusters: [], summaries, ...overrides };
 }
 
-function storeWith(...summaries: readonly SummariesDelta[]): Store {
+function createStore(...summaries: readonly SummariesDelta[]): Store {
   const store = new Store();
-  store.apply(document(summaries, { full: true }));
+  store.apply(createDocument(summaries, { full: true }));
   return store;
 }
 
-const plain = (store: Store) =>
+const toPlain = (store: Store) =>
   [...store.summaries.values()].map(({ kind, name, timeMs, summary }) => [
     kind,
     name,
     timeMs,
     Object.fromEntries(summary.metrics.map(({ meta, sum }) => [meta.name, sum])),
   ]);
-const layoutOf = (store: Store) => store.summaries.get("grid far")?.layout ?? -1;
+const getLayout = (store: Store) => store.summaries.get("grid far")?.layout ?? -1;
 
-describe("an answer", () => {
+describe("a response", () => {
   test("replaces the metrics that it contains and keeps the others", () => {
-    const store = storeWith(far(true, { load: 1, cpus: 8 }));
-    store.apply(document([far(false, { load: 2 }, { timeMs: 2_000_000 })]));
-    expect(plain(store)).toEqual([["grid", "far", 2_000_000, { load: 2, cpus: 8 }]]);
+    const store = createStore(createFarGrid(true, { load: 1, cpus: 8 }));
+    store.apply(createDocument([createFarGrid(false, { load: 2 }, { timeMs: 2_000_000 })]));
+    expect(toPlain(store)).toEqual([["grid", "far", 2_000_000, { load: 2, cpus: 8 }]]);
   });
 
-  test("that is full for a grid replaces all its metrics", () => {
-    const store = storeWith(far(true, { load: 1, cpus: 8 }));
-    store.apply(document([far(true, { load: 2 })]));
-    expect(plain(store)).toEqual([["grid", "far", 1_000_000, { load: 2 }]]);
+  test("replaces all of a grid's metrics if it is a full update", () => {
+    const store = createStore(createFarGrid(true, { load: 1, cpus: 8 }));
+    store.apply(createDocument([createFarGrid(true, { load: 2 })]));
+    expect(toPlain(store)).toEqual([["grid", "far", 1_000_000, { load: 2 }]]);
   });
 
   test.each<[string, readonly SummariesDelta[] | undefined]>([
     ["no list", undefined],
     ["an empty list", []],
-  ])("with %s removes all summaries", (_what, summaries) => {
-    const store = storeWith(far(true, { load: 1 }));
-    store.apply(document(summaries));
-    expect(plain(store)).toEqual([]);
+  ])("removes all summaries if it has %s", (_label, summaries) => {
+    const store = createStore(createFarGrid(true, { load: 1 }));
+    store.apply(createDocument(summaries));
+    expect(toPlain(store)).toEqual([]);
   });
 
-  test("keeps a grid and a cluster with the same name apart, in the collector's order", () => {
-    const store = storeWith(far(true, {}), far(true, {}, { kind: "cluster" }));
+  test("distinguishes a grid and a cluster with the same name, and preserves the collector's order", () => {
+    const store = createStore(createFarGrid(true, {}), createFarGrid(true, {}, { kind: "cluster" }));
     expect([...store.summaries.keys()]).toEqual(["grid far", "cluster far"]);
   });
 });
 
-describe("the layout", () => {
+describe("the layout version", () => {
   test.each<[string, SummariesDelta, boolean]>([
-    ["another value", far(false, { load: 2 }), true],
-    ["the same metrics again", far(true, { cpus: 1, load: 2 }), true],
-    ["a metric more", far(false, { disk: 1 }), false],
-    ["a metric less", far(true, { load: 1 }), false],
-    ["another metric instead", far(true, { load: 1, disk: 1 }), false],
-  ])("after %s", (_what, next, same) => {
-    const store = storeWith(far(true, { load: 1, cpus: 8 }));
-    const before = layoutOf(store);
-    store.apply(document([next]));
-    expect(layoutOf(store) === before).toBe(same);
-    expect(layoutOf(store)).toBeGreaterThanOrEqual(before);
+    ["changing a value", createFarGrid(false, { load: 2 }), true],
+    ["resending the same metrics", createFarGrid(true, { cpus: 1, load: 2 }), true],
+    ["adding a metric", createFarGrid(false, { disk: 1 }), false],
+    ["removing a metric", createFarGrid(true, { load: 1 }), false],
+    ["replacing a metric", createFarGrid(true, { load: 1, disk: 1 }), false],
+  ])("changes only if the set of metrics differs after %s", (_label, next, isSame) => {
+    const store = createStore(createFarGrid(true, { load: 1, cpus: 8 }));
+    const before = getLayout(store);
+    store.apply(createDocument([next]));
+    expect(getLayout(store) === before).toBe(isSame);
+    expect(getLayout(store)).toBeGreaterThanOrEqual(before);
   });
 
-  test("of summaries that return is a new one", () => {
-    const store = storeWith(far(true, { load: 1 }));
-    const before = layoutOf(store);
-    store.apply(document([]));
-    store.apply(document([far(true, { load: 1 })]));
-    expect(layoutOf(store)).toBeGreaterThan(before);
+  test("changes for summaries that disappear and return", () => {
+    const store = createStore(createFarGrid(true, { load: 1 }));
+    const before = getLayout(store);
+    store.apply(createDocument([]));
+    store.apply(createDocument([createFarGrid(true, { load: 1 })]));
+    expect(getLayout(store)).toBeGreaterThan(before);
   });
 });
 
-describe("rejected without changing anything", () => {
-  const many = Array.from({ length: 1_025 }, (_, i) => far(true, {}, { name: `g${i}` }));
+describe("invalid summaries", () => {
+  const many = Array.from({ length: 1_025 }, (_, i) => createFarGrid(true, {}, { name: `g${i}` }));
   const names = Object.fromEntries(Array.from({ length: 2 ** 16 }, (_, i) => [`m${i}`, i]));
   test.each<[string, readonly SummariesDelta[], RegExp]>([
-    ["the same twice", [far(false, {}), far(false, {})], /grid "far": they were received twice/],
-    ["a part of unknown summaries", [far(false, {}, { name: "near" })], /grid "near": changes were received/],
-    ["more than a collector has", many, /summaries of 1025 were received, at most 1024/],
-    ["an empty name", [far(true, {}, { name: "" })], /it is empty/],
-    ["a name that is too long", [far(true, {}, { name: "x".repeat(513) })], /at most 512/],
-    ["a metric that breaks lines", [far(true, { "a\nb": 1 })], /a control character/],
-    ["too many metrics", [far(false, names)], /more than 65536 metrics/],
-  ])("%s", (_what, summaries, message) => {
-    const store = storeWith(far(true, { load: 1 }));
-    const before = plain(store);
-    expect(() => store.apply(document(summaries, { frame: 2 }))).toThrow(MalformedAnswer);
-    expect(() => store.apply(document(summaries, { frame: 2 }))).toThrow(message);
-    expect(plain(store)).toEqual(before);
+    ["a duplicate", [createFarGrid(false, {}), createFarGrid(false, {})], /grid "far": received twice/],
+    [
+      "a partial update of unknown summaries",
+      [createFarGrid(false, {}, { name: "near" })],
+      /grid "near": received changes without a full summary/,
+    ],
+    ["more summaries than a collector can have", many, /received 1025 summaries, but the limit is 1024/],
+    ["an empty name", [createFarGrid(true, {}, { name: "" })], /it is empty/],
+    ["a name that is too long", [createFarGrid(true, {}, { name: "x".repeat(513) })], /at most 512/],
+    ["a metric with a line break", [createFarGrid(true, { "a\nb": 1 })], /a control character/],
+    ["too many metrics", [createFarGrid(false, names)], /more than 65536 metrics/],
+  ])("rejects %s without modifying the store", (_label, summaries, message) => {
+    const store = createStore(createFarGrid(true, { load: 1 }));
+    const before = toPlain(store);
+    expect(() => store.apply(createDocument(summaries, { frame: 2 }))).toThrow(MalformedResponse);
+    expect(() => store.apply(createDocument(summaries, { frame: 2 }))).toThrow(message);
+    expect(toPlain(store)).toEqual(before);
     expect(store.version).toBe("i1-1");
   });
 });
@@ -121,7 +128,7 @@ test.each([
   ["a sum", 1.5, 1.5],
   ["zero", 0, 0],
   ["infinity", Number.POSITIVE_INFINITY, null],
-])("the total of %s", (_what, sum, expected) => {
-  expect(totalOf({ hostsUp: 1, hostsDown: 0, metrics: [madeSum("x", sum, 1)] }, "x")).toBe(expected);
-  expect(totalOf({ hostsUp: 1, hostsDown: 0, metrics: [] }, "x")).toBeNull();
+])("returns the total for %s", (_label, sum, expected) => {
+  expect(getTotal({ hostsUp: 1, hostsDown: 0, metrics: [createMetricSum("x", sum, 1)] }, "x")).toBe(expected);
+  expect(getTotal({ hostsUp: 1, hostsDown: 0, metrics: [] }, "x")).toBeNull();
 });

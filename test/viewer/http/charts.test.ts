@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { stepFor } from "../../../core/chart/step-for.js";
+import { chooseStep } from "../../../core/chart/choose-step.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
-import { instantMs, NOW } from "../../../core/wire/query-port/request.js";
-import type { ChartAnswer, HostHistoryAnswer } from "../../../viewer/api/chart.js";
+import { NOW, resolveTimeMs } from "../../../core/wire/query-port/request.js";
+import type { ChartResponse, HostHistoryResponse } from "../../../viewer/api/chart.js";
 import { CollectorUnreachable } from "../../../viewer/client/client.js";
-import { pastEveryMs } from "../../../viewer/web/pages/cluster/carpet/layout.js";
-import { hostNames } from "../../support/emulated-collector.js";
+import { getHistoryIntervalMs } from "../../../viewer/web/pages/cluster/carpet/layout.js";
+import { generateHostNames } from "../../support/emulated-collector.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
 let viewer: ViewerApp;
@@ -17,20 +17,23 @@ afterAll(() => viewer.close());
 
 function get(path: string, values: Record<string, string | readonly string[]>) {
   const query = new URLSearchParams(
-    Object.entries(values).flatMap(([name, all]) => [all].flat().map((one) => [name, one])),
+    Object.entries(values).flatMap(([name, all]) => [all].flat().map((entry) => [name, entry])),
   );
   return viewer.app.inject({ method: "GET", url: `/api/v1${path}?${query}`, headers: { host: "localhost" } });
 }
 
-async function chart(query: string | readonly string[], more: Record<string, string> = {}): Promise<ChartAnswer> {
-  const response = await get("/chart", { query, from: "-1h", step: "5m", ...more });
+async function getChart(
+  query: string | readonly string[],
+  overrides: Record<string, string> = {},
+): Promise<ChartResponse> {
+  const response = await get("/chart", { query, from: "-1h", step: "5m", ...overrides });
   expect(response.statusCode, response.body).toBe(200);
-  return response.json() as ChartAnswer;
+  return response.json() as ChartResponse;
 }
 
 describe("charts", () => {
-  test("values are at whole steps, and current values are separate", async () => {
-    const { startMs, stepMs, count, results } = await chart('load_one{host="node001"}');
+  test("aligns values to whole steps, and returns current values separately", async () => {
+    const { startMs, stepMs, count, results } = await getChart('load_one{host="node001"}');
     expect([startMs % stepMs, stepMs, count]).toEqual([0, 300_000, 12]);
     const [series] = results[0]?.series ?? [];
     expect(series?.labels).toEqual({ __name__: "load_one", cluster: "khab", host: "node001" });
@@ -39,36 +42,36 @@ describe("charts", () => {
     expect(typeof series?.now).toBe("number");
   });
 
-  test("the end of the range is now, both for values over time and for current values", async () => {
-    const { results } = await chart('load_one{host="node001"} @ end()', { step: "7m" });
+  test("uses the current time as the end of the range for both history and current values", async () => {
+    const { results } = await getChart('load_one{host="node001"} @ end()', { step: "7m" });
     const [series] = results[0]?.series ?? [];
     expect(series?.values.at(-1)).toBe(series?.now);
   });
 
   test("a range in the past has no current values", async () => {
     const nowS = viewer.clock.nowMs() / 1_000;
-    const { results } = await chart("load_one", { from: String(nowS - 7_200), to: String(nowS - 3_600) });
+    const { results } = await getChart("load_one", { from: String(nowS - 7_200), to: String(nowS - 3_600) });
     expect(results[0]?.series).toHaveLength(3);
     expect(results[0]?.series[0]).not.toHaveProperty("now");
   });
 
-  test("a faulty query does not affect the others", async () => {
-    const { results } = await chart(["avg(load_one)", "avg(load_one", "load_one[5m]", "1 + 1"]);
+  test("an invalid query does not affect the other queries", async () => {
+    const { results } = await getChart(["avg(load_one)", "avg(load_one", "load_one[5m]", "1 + 1"]);
     expect(results.map(({ series }) => series.length)).toEqual([1, 0, 0, 1]);
     expect(results[1]?.error).toContain("expected");
-    expect(results[2]?.error).toContain("a range has no value at each time");
+    expect(results[2]?.error).toContain("a range has no single value per step");
     expect(results[3]?.series[0]).toMatchObject({ labels: {}, now: 2 });
   });
 
-  describe("of very many hosts", () => {
+  describe("with very many hosts", () => {
     let large: ViewerApp;
     beforeAll(async () => {
       large = await makeViewerApp(undefined, {
         query: async ({ expression, start = NOW, end, stepMs = 1 }) => {
-          const [startMs, endMs] = [instantMs(start, large.clock.nowMs()), instantMs(end, large.clock.nowMs())];
+          const [startMs, endMs] = [resolveTimeMs(start, large.clock.nowMs()), resolveTimeMs(end, large.clock.nowMs())];
           const count = Math.floor((endMs - startMs) / stepMs) + 1;
           const column = { values: new Float64Array(count).fill(31.25), present: new Uint8Array(count).fill(1) };
-          const series = hostNames(Number(expression)).map((host) => {
+          const series = generateHostNames(Number(expression)).map((host) => {
             return { name: "", labels: new Map([["host", host]]), ...column };
           });
           return { startMs, stepMs, count, value: { kind: "vector", series } };
@@ -76,24 +79,29 @@ describe("charts", () => {
       });
     });
     afterAll(() => large.close());
-    const ask = async (hosts: number, stepMs: number) => {
+    const requestChart = async (hosts: number, stepMs: number) => {
       const url = `/api/v1/chart?query=${hosts}&from=-1d&to=-1s&step=${stepMs}ms`;
       const response = await large.app.inject({ method: "GET", url, headers: { host: "localhost" } });
-      return (response.json() as ChartAnswer).results[0];
+      return (response.json() as ChartResponse).results[0];
     };
 
-    test.each([6_000, 20_000])("the carpet gets the history of %i", async (hosts) => {
-      const result = await ask(hosts, stepFor(DAY_MS, pastEveryMs(hosts, DAY_MS)));
+    test.each([6_000, 20_000])("the carpet gets the history of %i hosts", async (hosts) => {
+      const result = await requestChart(hosts, chooseStep(DAY_MS, getHistoryIntervalMs(hosts, DAY_MS)));
       expect([result?.error, result?.series.length]).toEqual([undefined, hosts]);
     });
 
-    test("the size of an answer is limited", async () => {
-      expect((await ask(20_000, 300_000))?.error).toMatch(/20000 series at 288 times, .* ask for a larger step/);
+    test("limits the size of a response", async () => {
+      expect((await requestChart(20_000, 300_000))?.error).toMatch(/20000 series at 288 steps, .* use a larger step/);
     });
   });
 
-  test("five digits are enough for a screen", async () => {
-    const { results } = await chart(["vector(1234567.891)", "vector(0.000123456789)", "vector(1 / 3)", "vector(-2)"]);
+  test("rounds values to five significant digits, which is enough for display", async () => {
+    const { results } = await getChart([
+      "vector(1234567.891)",
+      "vector(0.000123456789)",
+      "vector(1 / 3)",
+      "vector(-2)",
+    ]);
     expect(results.map(({ series }) => series[0]?.now)).toEqual([1_234_600, 0.00012346, 0.33333, -2]);
   });
 
@@ -104,7 +112,7 @@ describe("charts", () => {
     [{ from: "-1h", step: "1m" }, 400],
     [{ query: "up", from: "-1h", to: "-2h", step: "1m" }, 400],
     [{ query: Array(17).fill("up"), from: "-1h", step: "1m" }, 400],
-  ])("%j: %s", async (values, status) => {
+  ])("responds to %j with status %s", async (values, status) => {
     expect((await get("/chart", values)).statusCode).toBe(status);
   });
 });
@@ -112,9 +120,9 @@ describe("charts", () => {
 describe("all metrics of a host", () => {
   const path = "/hosts/khab/node001/history";
 
-  test("with minimum and maximum if they differ", async () => {
+  test("includes the minimum and maximum if they differ", async () => {
     const response = await get(path, { from: "-1h", step: "5m" });
-    const { metrics, startMs, stepMs, count } = response.json() as HostHistoryAnswer;
+    const { metrics, startMs, stepMs, count } = response.json() as HostHistoryResponse;
     expect([startMs % stepMs, stepMs]).toEqual([0, 300_000]);
     const load = metrics.find(({ name }) => name === "load_one");
     expect([load?.avg.length, load?.min?.length, load?.max?.length]).toEqual([count, count, count]);
@@ -122,13 +130,13 @@ describe("all metrics of a host", () => {
     expect(metrics.find(({ name }) => name === "os_name")).toBeUndefined();
   });
 
-  test("an unavailable collector is reported", async () => {
-    const away = await makeViewerApp(undefined, {
+  test("reports an unavailable collector", async () => {
+    const unavailable = await makeViewerApp(undefined, {
       history: () => Promise.reject(new CollectorUnreachable("nobody there")),
     });
     const url = `/api/v1${path}?step=5m`;
-    const response = await away.app.inject({ method: "GET", url, headers: { host: "localhost" } });
+    const response = await unavailable.app.inject({ method: "GET", url, headers: { host: "localhost" } });
     expect([response.statusCode, response.json().detail]).toEqual([504, "nobody there"]);
-    await away.close();
+    await unavailable.close();
   });
 });

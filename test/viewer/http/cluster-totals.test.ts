@@ -1,17 +1,20 @@
 import { afterEach, expect, test } from "vitest";
-import type { ChartAnswer } from "../../../viewer/api/chart.js";
+import type { ChartResponse } from "../../../viewer/api/chart.js";
 import type { ExpressionQuery } from "../../../viewer/client/client.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
 let viewer: ViewerApp;
 afterEach(() => viewer.close());
 
-/** @param recordedSteps how many of the twelve steps the collector has recorded its totals for */
-async function totals(recordedSteps: number): Promise<{ answer: ChartAnswer; asked: string[] }> {
-  const asked: string[] = [];
+/**
+ * Requests the cluster's totals.
+ * @param recordedSteps how many of the twelve steps have totals recorded by the collector
+ */
+async function requestTotals(recordedSteps: number): Promise<{ body: ChartResponse; queries: string[] }> {
+  const queries: string[] = [];
   viewer = await makeViewerApp(undefined, {
     query: async ({ expression, start, end, stepMs = 1 }: ExpressionQuery) => {
-      asked.push(expression);
+      queries.push(expression);
       const isRecorded = expression.startsWith("{");
       const [startMs, endMs] = [start, end].map((point) => (point && "atMs" in point ? point.atMs : 0)) as [
         number,
@@ -34,7 +37,10 @@ async function totals(recordedSteps: number): Promise<{ answer: ChartAnswer; ask
   const url = "/api/v1/clusters/khab/totals?from=-1h&step=5m";
   const response = await viewer.app.inject({ method: "GET", url, headers: { host: "localhost" } });
   expect(response.statusCode, response.body).toBe(200);
-  return { answer: response.json() as ChartAnswer, asked: asked.filter((expression) => !expression.startsWith("{")) };
+  return {
+    body: response.json() as ChartResponse,
+    queries: queries.filter((expression) => !expression.startsWith("{")),
+  };
 }
 
 test.each([
@@ -42,13 +48,16 @@ test.each([
   [11, "222222222222".replace("2", "-"), 2],
   [4, "111111112222", 2],
   [0, "111111111111", 1],
-])("with %s of 12 steps recorded the values are %s, and now %s", async (recordedSteps, values, now) => {
-  const { answer, asked } = await totals(recordedSteps);
-  const [series, ...others] = answer.results[0]?.series ?? [];
-  expect(others).toEqual([]);
-  expect(series?.labels).toEqual({ __name__: "cpu_user" });
-  expect(series?.values.map((value) => value ?? "-").join("")).toBe(values);
-  expect(series?.now).toBe(now);
-  // Totals are computed from hosts only if some were not recorded.
-  expect(asked.length > 0).toBe(recordedSteps < 11);
-});
+])(
+  "with %s of 12 steps recorded, the values are %s and the current value is %s",
+  async (recordedSteps, values, now) => {
+    const { body, queries } = await requestTotals(recordedSteps);
+    const [series, ...others] = body.results[0]?.series ?? [];
+    expect(others).toEqual([]);
+    expect(series?.labels).toEqual({ __name__: "cpu_user" });
+    expect(series?.values.map((value) => value ?? "-").join("")).toBe(values);
+    expect(series?.now).toBe(now);
+    // Totals are computed from the hosts only if some steps were not recorded.
+    expect(queries.length > 0).toBe(recordedSteps < 11);
+  },
+);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { NodeState } from "../../../core/model/jobs/scheduler.js";
-import type { DisagreementsAnswer } from "../../../viewer/api/responses.js";
+import type { DisagreementsResponse } from "../../../viewer/api/responses.js";
 import { makeNode } from "../support/fake-control.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
@@ -11,24 +11,24 @@ beforeEach(async () => {
 });
 afterEach(() => viewer.close());
 
-async function found(): Promise<DisagreementsAnswer["disagreements"]> {
+async function getDisagreements(): Promise<DisagreementsResponse["disagreements"]> {
   const request = { method: "GET", url: "/api/v1/disagreements", headers: { host: "localhost" } } as const;
   const response = await viewer.app.inject(request);
   expect(response.statusCode, response.body).toBe(200);
-  return (response.json() as DisagreementsAnswer).disagreements;
+  return (response.json() as DisagreementsResponse).disagreements;
 }
 
 test.each<[state: NodeState, expected: string[]]>([
   ["available", []],
   ["down", ["down-but-up node002"]],
-])("a host that is up, and %s according to the scheduler", async (state, expected) => {
+])("checks for a disagreement when a host is up and the scheduler reports it as %s", async (state, expected) => {
   viewer.control.nodes = ["node001", "node002", "node003"].map((host) => makeNode(host));
   viewer.control.nodes[1] = makeNode("node002", { state });
-  expect((await found()).map(({ kind, hosts }) => `${kind} ${hosts.join()}`)).toEqual(expected);
+  expect((await getDisagreements()).map(({ kind, hosts }) => `${kind} ${hosts.join()}`)).toEqual(expected);
 });
 
-test("without a token there are none", async () => {
+test("returns no disagreements without a token", async () => {
   viewer.control.nodes = [makeNode("node002", { state: "down" })];
   viewer.control.isOpen = false;
-  expect(await found()).toEqual([]);
+  expect(await getDisagreements()).toEqual([]);
 });

@@ -24,13 +24,13 @@ class FakeSink implements EventSink {
     this.dropped = true;
   }
 
-  /** Names and data of all events so far; comments are left out. */
+  /** Returns the name and data of every event so far, omitting comments. */
   events(): { event: string; data: unknown }[] {
     return parseEvents(this.texts.join(""));
   }
 
   last<T>(event: string): T | undefined {
-    return this.events().findLast((one) => one.event === event)?.data as T | undefined;
+    return this.events().findLast((entry) => entry.event === event)?.data as T | undefined;
   }
 }
 
@@ -42,33 +42,33 @@ function parseEvents(text: string): { event: string; data: unknown }[] {
     .map(({ event, data }) => ({ event, data: JSON.parse(data) }));
 }
 
-function listen(interest: { metric?: string | null; version?: string } = {}): FakeSink {
+function listen(subscription: { metric?: string | null; version?: string } = {}): FakeSink {
   const sink = new FakeSink();
-  const { metric = "load_one", version = viewer.current.store.version } = interest;
+  const { metric = "load_one", version = viewer.current.store.version } = subscription;
   viewer.hub.add(sink, { metric, version });
   return sink;
 }
 
-async function nextFrame(): Promise<void> {
+async function advanceFrame(): Promise<void> {
   await viewer.clock.advance(15_000);
   viewer.collector.frame();
   await viewer.pull();
 }
 
 describe("ticks", () => {
-  test("a page that is up to date only gets the state of the connection to the collector", () => {
+  test("an up-to-date page receives only the collector's connection status", () => {
     expect(listen().events()).toEqual([{ event: "link", data: expect.objectContaining({ connected: true }) }]);
   });
 
-  test("one that missed something has to load everything again", () => {
+  test("a page that missed an update must reload everything", () => {
     const sink = listen({ version: "emul1-0" });
     expect(sink.last("resync")).toEqual({ version: "emul1-1" });
   });
 
-  test("a frame: changed values of the chosen metric, and the states of all hosts", async () => {
+  test("a frame sends the changed values of the selected metric and the states of all hosts", async () => {
     const sink = listen();
     viewer.collector.silence("node002");
-    await nextFrame();
+    await advanceFrame();
     const tick = sink.last<TickEvent>("tick");
     expect(tick?.version).toBe("emul1-2");
     const [khab] = tick?.clusters ?? [];
@@ -80,11 +80,11 @@ describe("ticks", () => {
     expect(sink.texts.at(-1)).toMatch(/^id: emul1-2\n/);
   });
 
-  test("each page gets values of its own metric, and none if it has not chosen any", async () => {
+  test("each page receives values only for its selected metric, if any", async () => {
     const idle = listen({ metric: "cpu_idle" });
     const constant = listen({ metric: "cpu_num" });
     const none = listen({ metric: null });
-    await nextFrame();
+    await advanceFrame();
     expect(idle.last<TickEvent>("tick")?.clusters[0]?.at).toEqual([0, 1, 2]);
     expect(constant.last<TickEvent>("tick")?.clusters[0]?.at).toEqual([]);
     expect(none.last<TickEvent>("tick")?.clusters[0]).toMatchObject({ at: [], states: "nnn" });
@@ -98,11 +98,11 @@ describe("ticks", () => {
     expect(sink.last<TickEvent>("tick")?.clusters[0]?.alerts).toBe("c--");
   });
 
-  test("the collector disappears and returns", async () => {
+  test("pages are notified when the collector disappears and returns", async () => {
     const sink = listen();
-    viewer.current.disconnected("connect ECONNREFUSED");
-    viewer.current.disconnected("connect ECONNREFUSED");
-    expect(sink.events().filter((one) => one.event === "link").length).toBe(2);
+    viewer.current.markDisconnected("connect ECONNREFUSED");
+    viewer.current.markDisconnected("connect ECONNREFUSED");
+    expect(sink.events().filter((entry) => entry.event === "link").length).toBe(2);
     expect(sink.last("link")).toMatchObject({ connected: false, error: "connect ECONNREFUSED" });
     await viewer.pull();
     expect(sink.last("link")).toMatchObject({ connected: true });
@@ -110,24 +110,24 @@ describe("ticks", () => {
 });
 
 describe("limits", () => {
-  test("a page that reads too slowly is dropped, others are not affected", async () => {
+  test("disconnects a page that reads too slowly, without affecting other pages", async () => {
     const slow = listen();
     const quick = listen();
     slow.pendingBytes = PENDING_BYTES_MAX + 1;
-    await nextFrame();
+    await advanceFrame();
     expect(slow.dropped).toBe(true);
     expect(viewer.hub.size).toBe(1);
     expect(quick.last("tick")).toBeDefined();
     expect(viewer.hub.dropped).toBe(1);
   });
 
-  test("beyond the limit, the oldest page of the client with the most pages is dropped", () => {
+  test("when the connection limit is exceeded, disconnects the oldest page of the client that has the most pages open", () => {
     const sinks = Array.from({ length: LISTENERS_MAX + 1 }, () => listen());
     expect(sinks.filter(({ dropped }) => dropped)).toEqual([sinks[0]]);
     expect(viewer.hub.size).toBe(LISTENERS_MAX);
   });
 
-  test("heartbeats are sent while nothing happens, until the hub stops", async () => {
+  test("sends heartbeats while idle, until the hub stops", async () => {
     const sink = listen();
     const before = sink.texts.length;
     await viewer.clock.advance(2 * HEARTBEAT_MS);
@@ -139,29 +139,29 @@ describe("limits", () => {
 });
 
 describe("over HTTP", () => {
-  test("a stream continues after the browser's last event", async () => {
+  test("a stream resumes after the browser's last event", async () => {
     const base = await viewer.app.listen({ host: "127.0.0.1", port: 0 });
-    const stopping = new AbortController();
+    const controller = new AbortController();
     const response = await fetch(`${base}/api/v1/events?since=old&metric=load_one`, {
       headers: { accept: "text/event-stream", "last-event-id": "emul1-1" },
-      signal: stopping.signal,
+      signal: controller.signal,
     });
     expect(response.status).toBe(200);
     expect(response.headers.get("content-type")).toBe("text/event-stream");
     expect(response.headers.get("content-security-policy")).toContain("default-src 'self'");
     const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
     let text = (await reader?.read())?.value ?? "";
-    // Up to date: no resync.
-    expect(parseEvents(text).map((one) => one.event)).toEqual(["link"]);
-    await nextFrame();
+    // The page is up to date, so there is no resync.
+    expect(parseEvents(text).map((entry) => entry.event)).toEqual(["link"]);
+    await advanceFrame();
     while (!text.includes("event: tick")) text += (await reader?.read())?.value ?? "";
     expect(viewer.hub.size).toBe(1);
-    stopping.abort();
+    controller.abort();
     while (viewer.hub.size > 0) await new Promise((resolve) => setImmediate(resolve));
     expect(viewer.hub.size).toBe(0);
   });
 
-  test.each(["?host=a", "?metric=", "?nonsense=1"])("rejected: %s", async (query) => {
+  test.each(["?host=a", "?metric=", "?nonsense=1"])("rejects %s", async (query) => {
     const response = await viewer.app.inject({ url: `/api/v1/events${query}`, headers: { host: "localhost" } });
     expect(response.statusCode).toBe(400);
   });

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { forScreen } from "../../../viewer/http/json.js";
+import { roundForDisplay } from "../../../viewer/http/json.js";
 
-test("numbers for a screen have five digits, and gaps are null", () => {
+test("rounds numbers to five significant digits, and encodes gaps as null", () => {
   const values = [
     31.414159,
     0.0123456,
@@ -14,7 +14,7 @@ test("numbers for a screen have five digits, and gaps are null", () => {
     Number.NaN,
     Number.NEGATIVE_INFINITY,
   ];
-  expect(forScreen(Float64Array.from(values))).toEqual([
+  expect(roundForDisplay(Float64Array.from(values))).toEqual([
     31.414,
     0.012346,
     0.00012346,
@@ -27,7 +27,7 @@ test("numbers for a screen have five digits, and gaps are null", () => {
   ]);
   fc.assert(
     fc.property(fc.double({ noNaN: true, min: -1e300, max: 1e300 }), (value) => {
-      const [shown = null] = forScreen(Float64Array.of(value));
+      const [shown = null] = roundForDisplay(Float64Array.of(value));
       expect(Math.abs((shown ?? Number.NaN) - value)).toBeLessThanOrEqual(Math.abs(value) * 5.1e-5);
     }),
   );

@@ -16,13 +16,13 @@ const inject = (
 ) => viewer.app.inject({ method, url, headers: { host: "localhost:8660", ...headers } });
 
 describe("pages", () => {
-  // Relative to the address that the browser shows, because a proxy may serve the viewer below any path.
+  // The path is relative to the browser's URL, because a proxy may serve the viewer under any path.
   test.each([
     ["/", "./assets"],
     ["/alerts", "./assets"],
     ["/host/khab/node001", "../../assets"],
     ["/host/a%2Fb/%3Cx%3E?range=6h/7/8", "../../assets"],
-  ])("%s is the page, with its script in %s", async (url, assets) => {
+  ])("%s serves the page, with its script in %s", async (url, assets) => {
     const response = await inject(url, { accept: "text/html" });
     expect(response.statusCode).toBe(200);
     expect(response.body).toBe(FAKE_PAGE.replace("./assets", assets));
@@ -30,7 +30,7 @@ describe("pages", () => {
     expect(response.headers["cache-control"]).toBe("no-cache");
   });
 
-  test("any other path gives a 404, with the same page for people and JSON for programs", async () => {
+  test("returns a 404 for unknown paths, with HTML for browsers and JSON for other clients", async () => {
     const page = await inject("/nothing/here", { accept: "text/html,*/*" });
     expect(page.statusCode).toBe(404);
     expect(page.body).toBe(FAKE_PAGE.replace("./assets", "../assets"));
@@ -40,11 +40,11 @@ describe("pages", () => {
   });
 
   test("assets can be cached forever and are sent compressed", async () => {
-    const packed = await inject("/assets/index-abc.js", { "accept-encoding": "gzip" });
-    expect(packed.statusCode).toBe(200);
-    expect(packed.headers["content-encoding"]).toBe("gzip");
-    expect(packed.headers["cache-control"]).toBe("public, max-age=31536000, immutable");
-    expect(packed.rawPayload.length).toBeLessThan(FAKE_SCRIPT.length / 4);
+    const compressed = await inject("/assets/index-abc.js", { "accept-encoding": "gzip" });
+    expect(compressed.statusCode).toBe(200);
+    expect(compressed.headers["content-encoding"]).toBe("gzip");
+    expect(compressed.headers["cache-control"]).toBe("public, max-age=31536000, immutable");
+    expect(compressed.rawPayload.length).toBeLessThan(FAKE_SCRIPT.length / 4);
     expect((await inject("/assets/index-abc.js")).body).toBe(FAKE_SCRIPT);
   });
 
@@ -56,7 +56,7 @@ describe("pages", () => {
     "/assets/",
     "/assets//etc/passwd",
     "/assets/index-abc.js%00",
-  ])("no path leads out of the assets: %s", async (url) => {
+  ])("blocks path traversal out of the assets directory: %s", async (url) => {
     const response = await inject(url);
     expect(response.statusCode).toBeGreaterThanOrEqual(400);
     expect(response.statusCode).toBeLessThan(500);
@@ -64,31 +64,34 @@ describe("pages", () => {
   });
 });
 
-describe("every answer", () => {
-  test.each(["/", "/assets/index-abc.js", "/api/v1/overview", "/api/v1/nothing", "/nothing"])("%s", async (url) => {
-    const { headers } = await inject(url);
-    const policy = String(headers["content-security-policy"]);
-    for (const rule of ["default-src 'self'", "script-src 'self'", "frame-ancestors 'none'", "object-src 'none'"]) {
-      expect(policy).toContain(rule);
-    }
-    expect(policy).not.toContain("unsafe");
-    // Over plain HTTP it would make the page load nothing.
-    expect(policy).not.toContain("upgrade-insecure-requests");
-    expect(headers["strict-transport-security"]).toBeUndefined();
-    expect(headers["x-content-type-options"]).toBe("nosniff");
-    expect(headers["x-frame-options"]).toBe("DENY");
-    expect(headers["referrer-policy"]).toBe("same-origin");
-  });
+describe("every response", () => {
+  test.each(["/", "/assets/index-abc.js", "/api/v1/overview", "/api/v1/nothing", "/nothing"])(
+    "has the security headers: %s",
+    async (url) => {
+      const { headers } = await inject(url);
+      const policy = String(headers["content-security-policy"]);
+      for (const rule of ["default-src 'self'", "script-src 'self'", "frame-ancestors 'none'", "object-src 'none'"]) {
+        expect(policy).toContain(rule);
+      }
+      expect(policy).not.toContain("unsafe");
+      // Over plain HTTP, this directive would stop the page from loading anything.
+      expect(policy).not.toContain("upgrade-insecure-requests");
+      expect(headers["strict-transport-security"]).toBeUndefined();
+      expect(headers["x-content-type-options"]).toBe("nosniff");
+      expect(headers["x-frame-options"]).toBe("DENY");
+      expect(headers["referrer-policy"]).toBe("same-origin");
+    },
+  );
 });
 
 describe("rejected requests", () => {
-  test.each(["POST", "DELETE"] as const)("%s", async (method) => {
+  test.each(["POST", "DELETE"] as const)("rejects the %s method", async (method) => {
     const response = await inject("/api/v1/overview", {}, method);
     expect(response.statusCode).toBe(405);
     expect(response.headers["allow"]).toBe("GET, HEAD");
   });
 
-  test("a host name that is not ours (DNS rebinding)", async () => {
+  test("rejects an unrecognized host name to prevent DNS rebinding", async () => {
     const response = await inject("/api/v1/overview", { host: "evil.example" });
     expect(response.statusCode).toBe(421);
     expect(response.json()).toMatchObject({ detail: expect.stringContaining("viewer.names") });
@@ -104,7 +107,7 @@ describe("rejected requests", () => {
     ["/api/v1/chart.svg?query=1", "image", 200],
     ["/api/v1/chart.svg?query=1", "script", 403],
     ["/graph.php?c=khab&g=load_report", "image", 200],
-  ])("a page of another site that requests %s as %s gets %i", async (path, destination, status) => {
+  ])("a cross-site request for %s as %s gets %i", async (path, destination, status) => {
     for (const site of ["cross-site", "same-site"]) {
       const headers = { "sec-fetch-site": site, "sec-fetch-dest": destination };
       expect((await inject(path, headers)).statusCode).toBe(status);
@@ -112,7 +115,7 @@ describe("rejected requests", () => {
     expect((await inject(path, { "sec-fetch-site": "same-origin" })).statusCode).not.toBe(403);
   });
 
-  test("HEAD is answered, but opens no stream", async () => {
+  test("responds to HEAD without opening a stream", async () => {
     expect((await inject("/api/v1/overview", {}, "HEAD")).statusCode).toBe(200);
     expect((await inject("/api/v1/events", {}, "HEAD")).statusCode).toBe(404);
   });
@@ -136,8 +139,8 @@ describe("the Host header", () => {
     ["mon.example.org, evil", false],
     ["user@mon.example.org", false],
     ["2130706433", false],
-  ])("%s: %s", (header, allowed) => {
-    expect(isAllowedHost(header, names)).toBe(allowed);
+  ])("checks %s (allowed: %s)", (header, isAllowed) => {
+    expect(isAllowedHost(header, names)).toBe(isAllowed);
   });
 });
 
@@ -147,7 +150,7 @@ test.each([
   ["/api/v1/chart.svg?query=up", 200],
   ["/graph.php?c=khab&g=load_report", 200],
   ["/", 200],
-])("a page of another site requests %s: %i", async (url, status) => {
+])("a cross-site request for %s gets %i", async (url, status) => {
   const headers = { "sec-fetch-site": "cross-site", "sec-fetch-dest": "image" };
   const response = await viewer.app.inject({ url, headers });
   expect(response.statusCode === 403 ? 403 : 200).toBe(status);

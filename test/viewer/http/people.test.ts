@@ -1,12 +1,15 @@
-/** Signing in, changes and who may read, with a control port of the test. The viewer passes on, and decides nothing. */
+/**
+ * Tests sign-in, changes and read access with a fake control port. The viewer only forwards requests and does not make
+ * access decisions.
+ */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Me } from "../../../core/control-port/people-response.js";
-import { permissionsOf } from "../../../core/model/people/people.js";
-import { CollectorRejected, CollectorUnconnected, CollectorUnreachable } from "../../../viewer/client/client.js";
-import { CHANGE_BYTES_MAX, CHANGES_AT_ONCE, SIGN_IN_BYTES_MAX } from "../../../viewer/http/routes/people.js";
-import { FRESH_MS, KEPT_MS } from "../../../viewer/http/visitors.js";
+import { getRolePermissions } from "../../../core/model/people/people.js";
+import { CollectorNotConnected, CollectorRejected, CollectorUnreachable } from "../../../viewer/client/client.js";
+import { CHANGE_BYTES_MAX, CONCURRENT_CHANGES_MAX, SIGN_IN_BYTES_MAX } from "../../../viewer/http/routes/people.js";
+import { CACHE_TTL_MS, OUTAGE_GRACE_MS } from "../../../viewer/http/visitors.js";
 import { FakeControl, READER } from "../support/fake-control.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
@@ -14,7 +17,7 @@ const OPERATOR: Me = {
   name: "op1",
   role: "operator",
   via: "session",
-  permissions: permissionsOf("operator"),
+  permissions: getRolePermissions("operator"),
   jobs: "all",
   signInMethods: ["link"],
 };
@@ -25,15 +28,15 @@ const POST = { host: HOST, "content-type": "application/json", "x-grate-request"
 
 let viewer: ViewerApp;
 /** Requests forwarded to the control port. */
-let passed: { path: string; body?: string | undefined; headers: Readonly<Record<string, string>> }[];
+let forwarded: { path: string; body?: string | undefined; headers: Readonly<Record<string, string>> }[];
 
 beforeEach(async () => {
   viewer = await makeViewerApp(undefined, {}, { proxy: { user: "X-Remote-User", groups: "X-Remote-Groups" } });
   await viewer.pull();
-  passed = [];
-  viewer.control.who = (headers) => (headers["x-grate-session"] === SECRET ? OPERATOR : READER);
-  viewer.control.answer = (request, headers) => {
-    passed.push({ ...request, headers });
+  forwarded = [];
+  viewer.control.identify = (headers) => (headers["x-grate-session"] === SECRET ? OPERATOR : READER);
+  viewer.control.respond = (request, headers) => {
+    forwarded.push({ ...request, headers });
     return { status: 200, text: '{"id":"s1"}' };
   };
 });
@@ -42,21 +45,21 @@ afterEach(() => viewer.close());
 const get = (url: string, headers: Readonly<Record<string, string>> = {}) =>
   viewer.app.inject({ url: `/api/v1${url}`, headers: { host: HOST, ...headers } });
 const post = (url: string, headers: Readonly<Record<string, string | undefined>> = {}, body = '{"a":1}') => {
-  const given = Object.entries({ ...POST, ...headers }).filter((entry): entry is [string, string] => !!entry[1]);
+  const supplied = Object.entries({ ...POST, ...headers }).filter((entry): entry is [string, string] => !!entry[1]);
   return viewer.app.inject({
     method: "POST",
     url: `/api/v1${url}`,
     payload: body,
-    headers: Object.fromEntries(given),
+    headers: Object.fromEntries(supplied),
   });
 };
-const questions = () => viewer.control.asked.filter((question) => question.startsWith("/me")).length;
+const countLookups = () => viewer.control.requests.filter((request) => request.startsWith("/me")).length;
 
 describe("a change", () => {
   test("reaches the collector unchanged, with headers that identify the sender", async () => {
     const response = await post("/do/silence/end", { ...COOKIE, origin: `https://${HOST}` }, '{"id": "s1"}');
     expect([response.statusCode, response.json()]).toEqual([200, { id: "s1" }]);
-    expect(passed).toEqual([
+    expect(forwarded).toEqual([
       {
         path: "/silence/end",
         body: '{"id": "s1"}',
@@ -73,61 +76,61 @@ describe("a change", () => {
   test.each([
     [400, "hosts: expected at least one", ""],
     [401, "sign in to do this", ""],
-    [403, "this needs the role operator; eva has the role user", ""],
+    [403, "this action requires the role operator; eva has the role user", ""],
     [409, "acknowledged by op1 at 14:02: fan ordered", ""],
     [422, "this covers 40 hosts", ""],
-    [429, "too many failures; try again in 3 min", "180"],
+    [429, "too many failed attempts; try again in 3 min", "180"],
     [503, "nothing was changed: the audit log cannot be written", ""],
-  ])("%i is returned with the collector's text", async (status, words, retryAfter) => {
-    viewer.control.answer = () => ({ status, text: `${words}\n`, retryAfter });
+  ])("returns status %i with the collector's message", async (status, messageText, retryAfter) => {
+    viewer.control.respond = () => ({ status, text: `${messageText}\n`, retryAfter });
     const response = await post("/do/acknowledge", COOKIE);
     expect([response.statusCode, response.headers["content-type"], response.headers["retry-after"] ?? ""]).toEqual([
       status,
       "application/problem+json; charset=utf-8",
       retryAfter,
     ]);
-    expect(response.json()).toMatchObject({ status, detail: words });
+    expect(response.json()).toMatchObject({ status, detail: messageText });
   });
 
   test.each([
-    ["nobody listens", new CollectorUnconnected("gone"), 503, "nothing was changed: gone"],
+    ["nothing is listening", new CollectorNotConnected("gone"), 503, "nothing was changed: gone"],
     [
-      "no answer came",
+      "the collector does not respond",
       new CollectorUnreachable("late"),
       504,
-      "the collector has not answered yet; you can safely try again",
+      "the collector has not responded yet; you can safely try again",
     ],
-  ])("%s", async (_what, error, status, detail) => {
-    viewer.control.answer = () => {
+  ])("returns an error when %s", async (_label, error, status, detail) => {
+    viewer.control.respond = () => {
       throw error;
     };
     expect((await post("/do/acknowledge", COOKIE)).json()).toMatchObject({ status, detail });
   });
 
-  test("is impossible without the viewer's token", async () => {
+  test("is refused if the viewer has no token", async () => {
     viewer.control.isOpen = false;
     expect((await post("/do/acknowledge")).statusCode).toBe(503);
   });
 
   test.each([
-    ["a page of another site", { origin: "https://evil.example" }, 403],
-    ["another port of this host", { origin: `https://${HOST}:8443` }, 403],
+    ["a request from another site", { origin: "https://evil.example" }, 403],
+    ["a request from another port on this host", { origin: `https://${HOST}:8443` }, 403],
     ["a page without an origin, such as a sandbox", { origin: "null" }, 403],
     ["a request that the browser marks as cross-site", { "sec-fetch-site": "cross-site" }, 403],
-    ["a request from another host of this domain", { "sec-fetch-site": "same-site" }, 403],
+    ["a request from another host in this domain", { "sec-fetch-site": "same-site" }, 403],
     ["a request without the header that a form cannot send", { "x-grate-request": undefined }, 403],
     ["a form", { "content-type": "application/x-www-form-urlencoded" }, 415],
     ["a form that looks like JSON", { "content-type": "text/plain" }, 415],
     ["another host", { host: "evil.example", origin: "https://evil.example" }, 421],
-  ])("%s is rejected", async (_what, headers, status) => {
+  ])("rejects %s", async (_label, headers, status) => {
     for (const path of ["/do/acknowledge", "/sign-in/link", "/sign-in/password", "/sign-out"]) {
       expect((await post(path, { ...COOKIE, ...headers })).statusCode, path).toBe(status);
     }
-    expect(passed).toEqual([]);
+    expect(forwarded).toEqual([]);
   });
 
   test.each([{ origin: `https://${HOST}:443` }, { origin: `http://${HOST}`, host: `${HOST}:80` }, {}])(
-    "%j is the same site",
+    "treats %j as same-site",
     async (headers) => {
       expect((await post("/do/acknowledge", { ...COOKIE, ...headers })).statusCode).toBe(200);
     },
@@ -143,20 +146,20 @@ describe("a change", () => {
     "Silence",
     "silence%00",
     "x".repeat(10_000),
-  ])("there is no action %s", async (action) => {
+  ])("is rejected for the unknown action %s", async (action) => {
     expect((await post(`/do/${action.replace("?", "%3F")}`, COOKIE)).statusCode).toBeGreaterThanOrEqual(400);
-    expect(passed).toEqual([]);
+    expect(forwarded).toEqual([]);
   });
 
   test.each([
     ["/do/silence", CHANGE_BYTES_MAX],
     ["/sign-in/password", SIGN_IN_BYTES_MAX],
-  ])("%s has a size", async (path, most) => {
-    expect((await post(path, COOKIE, " ".repeat(most + 1))).statusCode).toBe(413);
-    expect(passed).toEqual([]);
+  ])("%s has a body size limit", async (path, bytesMax) => {
+    expect((await post(path, COOKIE, " ".repeat(bytesMax + 1))).statusCode).toBe(413);
+    expect(forwarded).toEqual([]);
   });
 
-  test("strangers who send slowly do not keep others from changes", async () => {
+  test("slow anonymous senders do not block other users' changes", async () => {
     await viewer.app.listen({ port: 0, host: "127.0.0.1" });
     const { port } = viewer.app.server.address() as { port: number };
     const head = Object.entries({ ...POST, "content-length": "100" }).map(([name, value]) => `${name}: ${value}\r\n`);
@@ -164,25 +167,27 @@ describe("a change", () => {
       connect(port, "127.0.0.1", function (this: Socket) {
         this.write(`POST /api/v1${path} HTTP/1.1\r\n${head.join("")}\r\n{`);
       }).on("error", () => {});
-    const slow = Array.from({ length: CHANGES_AT_ONCE }, () => ["/do/note", "/sign-in/password"].map(open)).flat();
+    const slow = Array.from({ length: CONCURRENT_CHANGES_MAX }, () =>
+      ["/do/note", "/sign-in/password"].map(open),
+    ).flat();
     onTestFinished(() => slow.forEach((socket) => void socket.destroy()));
     await Promise.all(slow.map((socket) => once(socket, "connect")));
     expect((await post("/do/acknowledge", COOKIE)).statusCode).toBe(200);
     expect((await post("/do/acknowledge")).json().detail).toBe("sign in to do this");
   });
 
-  test.each(["GET", "HEAD", "PUT", "DELETE"] as const)("%s changes nothing", async (method) => {
+  test.each(["GET", "HEAD", "PUT", "DELETE"] as const)("a %s request cannot make changes", async (method) => {
     for (const path of ["/do/acknowledge", "/sign-in/link", "/sign-out"]) {
       const response = await viewer.app.inject({ method, url: `/api/v1${path}`, headers: { ...POST, ...COOKIE } });
       expect(response.statusCode, path).toBeGreaterThanOrEqual(400);
     }
-    expect(passed).toEqual([]);
+    expect(forwarded).toEqual([]);
   });
 });
 
 describe("signing in", () => {
-  test.each(["link", "password"])("by %s gives the browser a cookie that no script can read", async (method) => {
-    viewer.control.answer = () => ({ status: 200, text: JSON.stringify({ session: SECRET, me: OPERATOR }) });
+  test.each(["link", "password"])("with %s sets an HttpOnly cookie", async (method) => {
+    viewer.control.respond = () => ({ status: 200, text: JSON.stringify({ session: SECRET, me: OPERATOR }) });
     const response = await post(`/sign-in/${method}`, { origin: `https://${HOST}` });
     expect(response.headers["set-cookie"]).toBe(
       `__Host-grate-0=${SECRET}; Path=/; Max-Age=2592000; Secure; HttpOnly; SameSite=Strict`,
@@ -191,17 +196,17 @@ describe("signing in", () => {
     expect(response.body).not.toContain(SECRET);
   });
 
-  test("by munge accepts what munge prints, and gives the terminal a link", async () => {
+  test("with munge accepts munge's output and returns a link for the terminal", async () => {
     const link = { secret: SECRET, name: "eva", role: "user", expiresMs: 1, pages: ["https://grate.example.org/"] };
-    viewer.control.answer = (request, headers) => {
-      passed.push({ ...request, headers });
+    viewer.control.respond = (request, headers) => {
+      forwarded.push({ ...request, headers });
       return { status: 200, text: JSON.stringify(link) };
     };
-    // Another site that got the credential must not be able to pass for the one that it is for.
+    // A site that obtained the credential must not be able to impersonate the intended site.
     const headers = { host: HOST, "content-type": "application/x-www-form-urlencoded", origin: "https://evil.example" };
     const payload = "MUNGE:Aw+/=:\n";
     const response = await viewer.app.inject({ method: "POST", url: "/api/v1/sign-in/munge", headers, payload });
-    expect(passed.at(-1)).toMatchObject({
+    expect(forwarded.at(-1)).toMatchObject({
       path: "/sign-in/munge",
       body: '{"credential":"MUNGE:Aw+/=:"}',
       headers: { "x-grate-origin": encodeURIComponent(`http://${HOST}`) },
@@ -210,8 +215,8 @@ describe("signing in", () => {
     expect(response.headers["set-cookie"]).toBeUndefined();
   });
 
-  test.each([200, 503])("signing out removes the cookie, even if the collector answers %i", async (status) => {
-    viewer.control.answer = () => ({ status, text: "{}" });
+  test.each([200, 503])("signing out removes the cookie, even if the collector responds with %i", async (status) => {
+    viewer.control.respond = () => ({ status, text: "{}" });
     const response = await post("/sign-out", COOKIE);
     expect(response.statusCode).toBe(status);
     expect(response.headers["set-cookie"]).toMatch(/^__Host-grate-0=; Path=\/; Max-Age=0; /);
@@ -219,9 +224,9 @@ describe("signing in", () => {
 });
 
 describe("the sender of a request", () => {
-  const credentials = async (headers: Readonly<Record<string, string>>) => {
+  const getForwardedCredentials = async (headers: Readonly<Record<string, string>>) => {
     await get("/runs", headers);
-    const { "x-grate-client": _, "x-grate-origin": __, ...rest } = passed.at(-1)?.headers ?? {};
+    const { "x-grate-client": _, "x-grate-origin": __, ...rest } = forwarded.at(-1)?.headers ?? {};
     return rest;
   };
 
@@ -229,20 +234,20 @@ describe("the sender of a request", () => {
     ["nobody", {}, {}],
     ["a session", COOKIE, { "x-grate-session": SECRET }],
     ["a session among other cookies", { cookie: `a=1; ${COOKIE.cookie}; b` }, { "x-grate-session": SECRET }],
-    ["two sessions, one of them planted", { cookie: `${COOKIE.cookie}; __Host-grate-0=other` }, {}],
-    ["a session of another port", { cookie: `__Host-grate-8660=${SECRET}` }, {}],
+    ["two sessions, one of them planted by an attacker", { cookie: `${COOKIE.cookie}; __Host-grate-0=other` }, {}],
+    ["a session for another port", { cookie: `__Host-grate-8660=${SECRET}` }, {}],
     ["no session", { cookie: "__Host-grate-0=a b; __proto__=1" }, {}],
     ["a script", { authorization: "Bearer grate_abc-1" }, { "x-grate-token": "grate_abc-1" }],
-    ["a password of the site's proxy", { authorization: "Basic YTpi" }, {}],
-    ["what a client calls itself", { "x-grate-session": "a", "x-grate-user": "root", "x-grate-token": "b" }, {}],
-    ["a proxy's secret without a name", { "x-grate-proxy": "secret" }, {}],
+    ["a password for the site's proxy", { authorization: "Basic YTpi" }, {}],
+    ["a client's self-reported identity", { "x-grate-session": "a", "x-grate-user": "root", "x-grate-token": "b" }, {}],
+    ["a proxy secret without a user name", { "x-grate-proxy": "secret" }, {}],
     [
-      "a name without the proxy's secret, for the collector to log",
+      "a user name without a proxy secret (forwarded only for logging)",
       { "x-remote-user": "root" },
       { "x-grate-proxy": "", "x-grate-proxy-user": "root" },
     ],
     [
-      "a proxy's user",
+      "a proxy-authenticated user",
       { "x-grate-proxy": "a b", "x-remote-user": Buffer.from("Жанна").toString("latin1"), "x-remote-groups": "a, b" },
       {
         "x-grate-proxy": "a%20b",
@@ -250,83 +255,86 @@ describe("the sender of a request", () => {
         "x-grate-proxy-groups": "a%2C%20b",
       },
     ],
-  ])("%s", async (_who, headers, expected) => {
-    expect(await credentials(headers)).toEqual(expected);
+  ])("handles %s", async (_label, headers, expected) => {
+    expect(await getForwardedCredentials(headers)).toEqual(expected);
   });
 
   test.each([{ origin: "http://localhost" }, { "x-forwarded-host": "localhost" }])(
-    "nobody who only reads can claim to be at this machine: %j",
+    "a read-only client cannot claim to be on this machine: %j",
     async (headers) => {
       await get("/runs", headers);
-      expect(passed.at(-1)?.headers["x-grate-origin"]).toBe(encodeURIComponent(`http://${HOST}`));
+      expect(forwarded.at(-1)?.headers["x-grate-origin"]).toBe(encodeURIComponent(`http://${HOST}`));
     },
   );
 
-  test("is asked once in ten seconds, for all together who only read", async () => {
+  test("is looked up once every ten seconds, with one lookup shared by all anonymous readers", async () => {
     for (const path of ["/overview", "/alerts", "/me", "/overview"]) expect((await get(path)).statusCode).toBe(200);
-    expect(questions()).toBe(1);
+    expect(countLookups()).toBe(1);
     await Promise.all([get("/me", COOKIE), get("/overview", COOKIE)]);
-    expect(questions()).toBe(2);
-    await viewer.clock.advance(FRESH_MS);
+    expect(countLookups()).toBe(2);
+    await viewer.clock.advance(CACHE_TTL_MS);
     await get("/overview");
-    expect(questions()).toBe(3);
+    expect(countLookups()).toBe(3);
   });
 
-  test("stays known for ten minutes while the collector does not answer", async () => {
+  test("stays cached for ten minutes while the collector is not responding", async () => {
     expect((await get("/me", COOKIE)).json()).toEqual(OPERATOR);
-    viewer.control.who = () => {
+    viewer.control.identify = () => {
       throw new CollectorUnreachable("gone");
     };
     await get("/me");
-    await viewer.clock.advance(KEPT_MS - 1);
+    await viewer.clock.advance(OUTAGE_GRACE_MS - 1);
     expect((await get("/me", COOKIE)).json()).toEqual(OPERATOR);
-    await viewer.clock.advance(FRESH_MS);
+    await viewer.clock.advance(CACHE_TTL_MS);
     expect((await get("/me", COOKIE)).statusCode).toBe(504);
-    viewer.control.who = () => READER;
+    viewer.control.identify = () => READER;
     expect((await get("/me", COOKIE)).json()).toEqual(READER);
   });
 
-  test("is known within two seconds if the collector hangs, but has answered before", async () => {
+  test("is identified within two seconds if the collector hangs but has responded before", async () => {
     await get("/me", COOKIE);
-    await viewer.clock.advance(FRESH_MS);
+    await viewer.clock.advance(CACHE_TTL_MS);
     vi.spyOn(FakeControl.prototype, "read").mockReturnValue(new Promise(() => {}));
-    const answer = get("/me", COOKIE);
+    const pending = get("/me", COOKIE);
     await expect.poll(() => vi.mocked(FakeControl.prototype.read).mock.calls.length).toBe(1);
     await viewer.clock.advance(2_000);
-    expect((await answer).json()).toEqual(OPERATOR);
+    expect((await pending).json()).toEqual(OPERATOR);
     vi.restoreAllMocks();
   });
 
-  test("a script with a wrong token gets an error, not what everybody may see", async () => {
-    viewer.control.who = () => {
-      throw new CollectorRejected("unknown", "the token is wrong or has expired");
+  test("a script with a wrong token gets an error rather than the public data", async () => {
+    viewer.control.identify = () => {
+      throw new CollectorRejected("unknown", "the token is invalid or has expired");
     };
     const response = await get("/overview", { authorization: "Bearer grate_old" });
     expect([response.statusCode, response.json().detail]).toEqual([401, expect.stringMatching(/has expired$/)]);
   });
 
-  test("with an older collector, or without its control port, everybody can read", async () => {
+  test("allows everyone to read if the collector is an older version or has no control port", async () => {
     viewer.control.isOpen = false;
     expect((await get("/me")).json()).toMatchObject({ name: "", permissions: ["read"], signInMethods: [] });
     expect((await get("/overview")).statusCode).toBe(200);
   });
 });
 
-test.each(["read", "none"] as const)("a viewer without a token uses its own setting: %s", async (anonymous) => {
-  const { app, control, close } = await makeViewerApp(undefined, {}, { access: { anonymous } });
-  control.isOpen = false;
-  const { statusCode } = await app.inject({ url: "/api/v1/alerts", headers: { host: HOST } });
-  expect(statusCode).toBe(anonymous === "read" ? 200 : 401);
-  await close();
-});
+test.each(["read", "none"] as const)(
+  "a viewer without a token uses its own anonymous access setting: %s",
+  async (anonymous) => {
+    const { app, control, close } = await makeViewerApp(undefined, {}, { access: { anonymous } });
+    control.isOpen = false;
+    const { statusCode } = await app.inject({ url: "/api/v1/alerts", headers: { host: HOST } });
+    expect(statusCode).toBe(anonymous === "read" ? 200 : 401);
+    await close();
+  },
+);
 
 describe("anonymous: none", () => {
   beforeEach(() => {
-    viewer.control.who = ({ "x-grate-session": session, "x-grate-token": token }) =>
+    viewer.control.identify = ({ "x-grate-session": session, "x-grate-token": token }) =>
       session === SECRET || token === "grate_grafana" ? OPERATOR : { ...READER, permissions: [] };
   });
 
-  test("only pages without data, and what the collector itself checks, are open", async () => {
+  test("only pages without data and routes that the collector checks itself are accessible", async () => {
     const open: string[] = [];
     for (const [route, methods] of viewer.routes) {
       if (!methods.includes("GET")) continue;
@@ -352,14 +360,14 @@ describe("anonymous: none", () => {
     );
   });
 
-  test("Grafana reads with a token", async () => {
+  test("Grafana can read using a token", async () => {
     const headers = { host: HOST, authorization: "Bearer grate_grafana" };
     const response = await viewer.app.inject({ url: "/prometheus/api/v1/query?query=up", headers });
     expect(response.statusCode).toBe(200);
   });
 });
 
-test("an ended session ends its live stream within ten seconds", async () => {
+test("closes the live stream within ten seconds after its session is revoked", async () => {
   await viewer.app.listen({ port: 0, host: "127.0.0.1" });
   const { port } = viewer.app.server.address() as { port: number };
   const cookie = `__Host-grate-${port}=${SECRET}`;
@@ -370,10 +378,10 @@ test("an ended session ends its live stream within ten seconds", async () => {
     () => "ended",
     () => "ended",
   );
-  await viewer.clock.advance(FRESH_MS);
+  await viewer.clock.advance(CACHE_TTL_MS);
   expect(viewer.hub.size).toBe(2);
-  viewer.control.who = () => READER;
-  await viewer.clock.advance(FRESH_MS);
+  viewer.control.identify = () => READER;
+  await viewer.clock.advance(CACHE_TTL_MS);
   expect(await ended).toBe("ended");
   await others.body?.cancel();
 });

@@ -1,29 +1,33 @@
-/** Grids and clusters known only by summaries, as the pages get them. */
+/** Tests how the pages receive summary-only grids and clusters. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { OverviewAnswer, StatusAnswer, SummariesAnswer, TickEvent } from "../../../viewer/api/responses.js";
-import { hostNames } from "../../support/emulated-collector.js";
-import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
+import type { OverviewResponse, StatusResponse, SummariesResponse, TickEvent } from "../../../viewer/api/responses.js";
+import { generateHostNames } from "../../support/emulated-collector.js";
+import { createFakeSummaries, createMetricSum } from "../../support/fake-summaries.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
 let viewer: ViewerApp;
 afterEach(() => viewer.close());
 
-async function ok<T>(url: string): Promise<T> {
+async function getJson<T>(url: string): Promise<T> {
   const response = await viewer.app.inject({ url, headers: { host: "localhost" } });
   expect(response.statusCode, response.body).toBe(200);
   return response.json() as T;
 }
 
-const overview = (query = "") => ok<OverviewAnswer>(`/api/v1/overview${query}`);
+const getOverview = (query = "") => getJson<OverviewResponse>(`/api/v1/overview${query}`);
 
-/** Reports the summaries again, as of now. */
-function tell(): void {
-  const metrics = [madeSum("cpu_num", 64, 2, 0), madeSum("load_one", 12.5, 2), madeSum("only_there", 30, 1)];
+/** Reports the summaries again with the current time. */
+function reportSummaries(): void {
+  const metrics = [
+    createMetricSum("cpu_num", 64, 2, 0),
+    createMetricSum("load_one", 12.5, 2),
+    createMetricSum("only_there", 30, 1),
+  ];
   const facts = { owner: "o", latlong: "", url: "https://x/" };
   const timeMs = viewer.clock.nowMs();
   viewer.collector.summaries = [
-    madeSummaries("grid", "<i>far</i>", { timeMs, summary: { hostsUp: 2, hostsDown: 1, metrics } }),
-    madeSummaries("cluster", "bare", { timeMs, facts, summary: { hostsUp: 1, hostsDown: 0, metrics: [] } }),
+    createFakeSummaries("grid", "<i>far</i>", { timeMs, summary: { hostsUp: 2, hostsDown: 1, metrics } }),
+    createFakeSummaries("cluster", "bare", { timeMs, facts, summary: { hostsUp: 1, hostsDown: 0, metrics: [] } }),
   ];
 }
 
@@ -34,27 +38,27 @@ function listen(version = viewer.current.store.version): { readonly texts: strin
   return { texts };
 }
 
-function lastTick(texts: readonly string[]): TickEvent | undefined {
+function findLastTick(texts: readonly string[]): TickEvent | undefined {
   const data = /event: tick\ndata: (.*)/.exec(texts.at(-1) ?? "")?.[1];
   return data === undefined ? undefined : JSON.parse(data);
 }
 
-describe("a site with nothing but summaries", () => {
+describe("a summary-only site", () => {
   beforeEach(async () => {
     viewer = await makeViewerApp([]);
-    tell();
+    reportSummaries();
     await viewer.pull();
   });
 
-  test("has no hosts, but numbers, and metrics to choose from", async () => {
-    const answer = await overview();
-    expect(answer).toMatchObject({ clusters: [], metric: "load_one" });
-    expect(answer.metrics.map(({ name, title }) => [name, title])).toEqual([
+  test("has no hosts, but has totals and selectable metrics", async () => {
+    const result = await getOverview();
+    expect(result).toMatchObject({ clusters: [], metric: "load_one" });
+    expect(result.metrics.map(({ name, title }) => [name, title])).toEqual([
       ["cpu_num", "cpu_num"],
       ["load_one", "load_one"],
       ["only_there", "only_there"],
     ]);
-    expect(answer.summaries).toEqual<SummariesAnswer[]>([
+    expect(result.summaries).toEqual<SummariesResponse[]>([
       {
         kind: "grid",
         name: "<i>far</i>",
@@ -88,67 +92,67 @@ describe("a site with nothing but summaries", () => {
     ]);
   });
 
-  test("reports the sum of the chosen metric", async () => {
-    expect((await overview("?metric=only_there")).summaries[0]).toMatchObject({ sum: 30, num: 1 });
-    expect((await overview("?metric=nobody")).summaries[0]).toMatchObject({ sum: null, num: 0 });
+  test("reports the sum of the selected metric", async () => {
+    expect((await getOverview("?metric=only_there")).summaries[0]).toMatchObject({ sum: 30, num: 1 });
+    expect((await getOverview("?metric=nobody")).summaries[0]).toMatchObject({ sum: null, num: 0 });
   });
 
-  test("lists them in the status", async () => {
+  test("lists its summaries in the status", async () => {
     const reported = { source: "above", timeMs: 1_700_000_000_000 };
-    expect((await ok<StatusAnswer>("/api/v1/status")).summaries).toEqual([
+    expect((await getJson<StatusResponse>("/api/v1/status")).summaries).toEqual([
       { kind: "grid", name: "<i>far</i>", live: true, up: 2, down: 1, ...reported },
       { kind: "cluster", name: "bare", live: true, up: 1, down: 0, ...reported },
     ]);
   });
 
-  test("that is not renewed is silent: all its hosts are down and nothing else is known", async () => {
+  test("is marked silent when its summaries are no longer updated, and then shows only that all hosts are down", async () => {
     await viewer.clock.advance(59_999);
     await viewer.pull();
-    expect((await overview()).summaries[0]).toMatchObject({ live: true, up: 2 });
+    expect((await getOverview()).summaries[0]).toMatchObject({ live: true, up: 2 });
     await viewer.clock.advance(1);
     await viewer.pull();
     const silent = { live: false, up: 0, down: 3, cpus: null, load1: null, sum: null, num: 0 };
-    expect((await overview()).summaries[0]).toMatchObject(silent);
+    expect((await getOverview()).summaries[0]).toMatchObject(silent);
   });
 
-  test("is not silent just because time passes: the collector may have newer summaries", async () => {
+  test("is not marked silent based on elapsed time alone, since the collector may have newer summaries", async () => {
     await viewer.clock.advance(120_000);
-    expect((await overview()).summaries[0]).toMatchObject({ live: true, up: 2 });
-    tell();
+    expect((await getOverview()).summaries[0]).toMatchObject({ live: true, up: 2 });
+    reportSummaries();
     await viewer.pull();
-    expect((await overview()).summaries[0]).toMatchObject({ live: true, timeMs: viewer.clock.nowMs() });
+    expect((await getOverview()).summaries[0]).toMatchObject({ live: true, timeMs: viewer.clock.nowMs() });
   });
 
-  test("updates open pages with each answer, even without frames", async () => {
+  test("updates open pages with each response, even without frames", async () => {
     const { texts } = listen();
     await viewer.clock.advance(15_000);
-    tell();
+    reportSummaries();
     await viewer.pull();
-    expect(lastTick(texts)).toMatchObject({
+    expect(findLastTick(texts)).toMatchObject({
       clusters: [],
       summaries: [{ name: "<i>far</i>", timeMs: viewer.clock.nowMs(), sum: 12.5 }, { name: "bare" }],
     });
   });
 });
 
-test("summaries that arrive between a page's first request and its event stream are sent at once", async () => {
+test("summaries that arrive between a page's first request and its event stream are sent immediately", async () => {
   viewer = await makeViewerApp([]);
   await viewer.pull();
-  const { version } = await overview();
-  tell();
+  const { version } = await getOverview();
+  reportSummaries();
   await viewer.pull();
-  expect(lastTick(listen(version).texts)?.summaries).toMatchObject([{ name: "<i>far</i>" }, { name: "bare" }]);
+  expect(findLastTick(listen(version).texts)?.summaries).toMatchObject([{ name: "<i>far</i>" }, { name: "bare" }]);
 });
 
-describe("next to clusters with hosts", () => {
+describe("alongside clusters with hosts", () => {
   beforeEach(async () => {
-    viewer = await makeViewerApp([{ name: "khab", hosts: hostNames(2) }]);
-    tell();
+    viewer = await makeViewerApp([{ name: "khab", hosts: generateHostNames(2) }]);
+    reportSummaries();
     await viewer.pull();
   });
 
-  test("a metric has the title that hosts report, and those that only summaries have can be chosen too", async () => {
-    const { metrics, clusters } = await overview();
+  test("a metric uses the title that hosts report, and summary-only metrics can be selected too", async () => {
+    const { metrics, clusters } = await getOverview();
     expect(metrics.filter(({ name }) => name === "load_one")).toEqual([
       { name: "load_one", title: "One Minute Load Average", units: "", groups: ["load"] },
     ]);
@@ -156,14 +160,14 @@ describe("next to clusters with hosts", () => {
     expect(clusters.map(({ name }) => name)).toEqual(["khab"]);
   });
 
-  test("there are no pages for their hosts", async () => {
+  test("summarized hosts have no pages", async () => {
     const url = "/api/v1/hosts/bare/node001";
     expect((await viewer.app.inject({ url, headers: { host: "localhost" } })).statusCode).toBe(404);
   });
 
-  test("summaries that the collector no longer reports are gone", async () => {
+  test("removes summaries that the collector no longer reports", async () => {
     viewer.collector.summaries = [];
     await viewer.pull();
-    expect((await overview()).summaries).toEqual([]);
+    expect((await getOverview()).summaries).toEqual([]);
   });
 });

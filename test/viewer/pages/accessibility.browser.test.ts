@@ -1,14 +1,17 @@
-/** What must hold on every page: axe finds nothing, and missing answers do not look like empty ones. */
+/**
+ * Checks two things on every page: axe finds no violations, and data that has not loaded is never shown as an empty
+ * state.
+ */
 import type { Route } from "playwright-core";
 import { expect, test } from "vitest";
 import { PERMISSIONS } from "../../../core/model/people/people.js";
 import { PAGES as ROUTES } from "../../../viewer/http/routes/pages.js";
 import { makeAlert, makeEvent } from "../../support/alerts.js";
-import { hostNames } from "../../support/emulated-collector.js";
-import { faultsOf } from "../support/axe.js";
+import { generateHostNames } from "../../support/emulated-collector.js";
+import { findAxeViolations } from "../support/axe.js";
 import { describeInChromium, openPages, PHONE } from "../support/browser-pages.js";
 import { makeJob, READER } from "../support/fake-control.js";
-import { isBusy, recordNones, takeNones } from "../support/page-states.js";
+import { isBusy, recordEmptyStates, takeEmptyStates } from "../support/page-states.js";
 
 const PAGES = [
   ["/", "canvas[data-painted]"],
@@ -24,8 +27,8 @@ const PAGES = [
 
 const ADMIN = { ...READER, name: "root", role: "admin", permissions: PERMISSIONS };
 const EXAMPLES: Readonly<Record<string, string>> = { cluster: "khab", host: "cn002", trigger: "host-down" };
-/** Runbooks are left out: their texts say "no" a lot. */
-const ADDRESSES = [
+/** Runbooks are omitted because their text often contains the word "no". */
+const URLS = [
   ...ROUTES.map((route) => route.replace(/:(\w+)/g, (_, name: string) => EXAMPLES[name] ?? "48213")),
   ...PAGES.map(([path]) => path),
   "/?wall=1",
@@ -34,7 +37,7 @@ const ADDRESSES = [
 
 describeInChromium("every page", () => {
   // With more than 32 hosts, cells show numbers instead of names.
-  const pages = openPages([{ name: "khab", hosts: hostNames(33, "cn") }], (shown) => {
+  const pages = openPages([{ name: "khab", hosts: generateHostNames(33, "cn") }], (shown) => {
     const { collector, control } = shown;
     const nowMs = shown.nowMs();
     control.jobs = [
@@ -49,33 +52,33 @@ describeInChromium("every page", () => {
     collector.inForce = { triggers: [], receivers: 1 };
   });
 
-  test.each(PAGES)("axe finds nothing serious on %s, in light and dark mode", async (path, ready) => {
+  test.each(PAGES)("axe finds no serious violations on %s in light or dark mode", async (path, ready) => {
     const { page } = pages;
     await page.emulateMedia({ colorScheme: "light" });
     await pages.goto(path);
     await page.locator(ready).first().waitFor();
-    expect(await faultsOf(page)).toEqual([]);
-    // Only the colours differ. The cells of hosts get theirs from a script, a moment later.
+    expect(await findAxeViolations(page)).toEqual([]);
+    // Dark mode changes only the colours. A script updates the host cell colours a moment after the switch.
     await page.emulateMedia({ colorScheme: "dark" });
-    await expect.poll(() => faultsOf(page, { runOnly: ["color-contrast"] })).toEqual([]);
+    await expect.poll(() => findAxeViolations(page, { runOnly: ["color-contrast"] })).toEqual([]);
   });
 
-  test("axe finds nothing serious on a phone", async () => {
+  test("axe finds no serious violations on a phone", async () => {
     const page = await pages.newPage({ viewport: PHONE, hasTouch: true, isMobile: true });
     await page.goto(pages.base);
     await page.locator("svg.strip").first().waitFor();
-    expect(await faultsOf(page)).toEqual([]);
+    expect(await findAxeViolations(page)).toEqual([]);
     await page.context().close();
   });
 
   test.each([
-    ["all answers", /./],
-    ["all answers but the overview", /^(?!overview$|me$)/],
+    ["all responses", /./],
+    ["all responses except the overview", /^(?!overview$|me$)/],
     ["charts, events and tables", /chart|totals|history|timeline|places|people|commands|runs|status|difference/],
-  ])("while %s are held back or fail, no page says that there is nothing", async (_, missing) => {
-    pages.expectFaults(/status of 500/);
+  ])("no page shows an empty state while %s are delayed or failing", async (_, missing) => {
+    pages.expectProblems(/status of 500/);
     const page = await pages.newPage();
-    await recordNones(page);
+    await recordEmptyStates(page);
     await page.route("**/me", (route) => route.fulfill({ json: ADMIN }));
     const held: Route[] = [];
     let isFailing = false;
@@ -85,7 +88,7 @@ describeInChromium("every page", () => {
       (route) => (isFailing ? fail(route) : held.push(route)),
     );
     await page.goto(`${pages.base}/runbooks`);
-    for (const address of ADDRESSES) {
+    for (const address of URLS) {
       isFailing = false;
       await page.evaluate((href) => {
         history.pushState(null, "", href);
@@ -94,9 +97,9 @@ describeInChromium("every page", () => {
       await expect.poll(async () => !(await isBusy(page)) || held.length > 0, { interval: 10 }).toBe(true);
       isFailing = true;
       await Promise.all(held.splice(0).map(fail));
-      const stillLoading = async () => [address, await page.locator("[aria-busy], [data-waiting]").count()];
-      await expect.poll(stillLoading, { interval: 10 }).toEqual([address, 0]);
-      expect([address, (await takeNones(page)).before]).toEqual([address, []]);
+      const countLoadingElements = async () => [address, await page.locator("[aria-busy], [data-waiting]").count()];
+      await expect.poll(countLoadingElements, { interval: 10 }).toEqual([address, 0]);
+      expect([address, (await takeEmptyStates(page)).before]).toEqual([address, []]);
     }
     await page.locator("[data-failed]").first().waitFor();
     await page.context().close();

@@ -1,4 +1,4 @@
-/** People sign in and change things in the pages of a real collector: that of `grate demo`. */
+/** Tests signing in and making changes through the pages, against the real collector from `grate demo`. */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,25 +7,25 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { Role } from "../../../core/model/people/people.js";
 import { type RunningGrate, startGrate } from "../../cli/entry-point.js";
 import { grate } from "../../cli/in-process.js";
-import { faultsOf } from "../support/axe.js";
+import { findAxeViolations } from "../support/axe.js";
 import { DESKTOP, describeInChromium, openBrowser, PHONE } from "../support/browser-pages.js";
 
-describeInChromium("people in the pages", () => {
+describeInChromium("making changes through the pages", () => {
   const temporary = mkdtempSync(join(tmpdir(), "grate-changes-"));
   let demo: RunningGrate;
   let browser: Browser;
-  /** Ends with a slash. */
+  /** The base URL, with a trailing slash. */
   let base = "";
-  /** ID of the incident about a hot host. */
+  /** ID of the hot-host incident. */
   let incident = "";
   const opened: Page[] = [];
 
-  const linkFor = async (name: string, role: Role) => {
+  const createSignInLink = async (name: string, role: Role) => {
     const state = join(temporary, readdirSync(temporary)[0] ?? "");
     return (await grate(["sign-in", "--as", name, "--role", role, "--state", state])).stdout.trim();
   };
 
-  /** Uses a new browser context. */
+  /** Opens a page in a new browser context. */
   async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
     const context = await browser.newContext({ viewport: DESKTOP, reducedMotion: "reduce", ...options });
     const page = await context.newPage();
@@ -36,17 +36,17 @@ describeInChromium("people in the pages", () => {
 
   async function openAs(name: string, role: Role, path: string, options?: BrowserContextOptions): Promise<Page> {
     const page = await open("status", options);
-    await page.goto(await linkFor(name, role));
+    await page.goto(await createSignInLink(name, role));
     await page.getByTestId("user").getByText(name).waitFor();
     await page.goto(`${base}${path}`);
     return page;
   }
 
-  const form = (page: Page) => page.getByTestId("acknowledge-form");
-  const done = (page: Page) => page.getByTestId("done");
-  const row = (page: Page) => page.locator(`[data-testid=incident][data-id="${incident}"]`);
+  const getForm = (page: Page) => page.getByTestId("acknowledge-form");
+  const getConfirmation = (page: Page) => page.getByTestId("done");
+  const getRow = (page: Page) => page.locator(`[data-testid=incident][data-id="${incident}"]`);
   const isHandled = (page: Page, state: "firing" | "handled") =>
-    row(page)
+    getRow(page)
       .and(page.locator(`[data-state=${state}]`))
       .waitFor();
 
@@ -54,7 +54,7 @@ describeInChromium("people in the pages", () => {
     demo = startGrate(["demo", "--hosts", "40", "--listen", "127.0.0.1:0"], { TMPDIR: temporary });
     await demo.until(({ stdout }) => stdout().endsWith("\n"));
     browser = await openBrowser();
-    base = new URL("/", await linkFor("op1", "operator")).href;
+    base = new URL("/", await createSignInLink("op1", "operator")).href;
     const page = await open("alerts");
     incident = (await page.locator("[data-trigger=cpu-too-hot]").first().getAttribute("data-id")) ?? "";
   });
@@ -63,34 +63,34 @@ describeInChromium("people in the pages", () => {
   });
   afterAll(async () => {
     await browser?.close();
-    await demo.end();
+    await demo.kill();
     rmSync(temporary, { recursive: true });
   });
 
-  test("somebody who follows an email's link signs in, acknowledges with the text typed before, and undoes it", async () => {
+  test("a user can follow an email link, sign in without losing typed text, acknowledge, and undo", async () => {
     const page = await open(`alerts?id=${incident}&do=ack`);
-    await form(page).getByRole("textbox", { name: "Note" }).fill("fan ordered");
-    await form(page).getByRole("link", { name: "Sign in to do this" }).click();
+    await getForm(page).getByRole("textbox", { name: "Note" }).fill("fan ordered");
+    await getForm(page).getByRole("link", { name: "Sign in to do this" }).click();
     await page.getByText("grate sign-in", { exact: true }).waitFor();
     const other = await page.context().newPage();
-    await other.goto(await linkFor("op1", "operator"));
+    await other.goto(await createSignInLink("op1", "operator"));
     await other.getByTestId("user").getByText("op1").waitFor();
     expect(other.url()).toBe(base);
     await page.bringToFront();
     await page.evaluate(() => dispatchEvent(new Event("focus")));
-    await form(page).getByRole("button", { name: "Acknowledge", exact: true }).waitFor();
-    expect(await form(page).getByRole("textbox", { name: "Note" }).inputValue()).toBe("fan ordered");
+    await getForm(page).getByRole("button", { name: "Acknowledge", exact: true }).waitFor();
+    expect(await getForm(page).getByRole("textbox", { name: "Note" }).inputValue()).toBe("fan ordered");
     await isHandled(page, "firing");
-    await form(page).getByRole("button", { name: "Acknowledge", exact: true }).click();
+    await getForm(page).getByRole("button", { name: "Acknowledge", exact: true }).click();
     await isHandled(page, "handled");
-    expect(await row(page).textContent()).toMatch(/Acknowledged by op1 at .*fan ordered/);
-    await done(page).getByRole("button", { name: "Undo", exact: true }).click();
+    expect(await getRow(page).textContent()).toMatch(/Acknowledged by op1 at .*fan ordered/);
+    await getConfirmation(page).getByRole("button", { name: "Undo", exact: true }).click();
     await isHandled(page, "firing");
   });
 
   test("acknowledging works with the keyboard alone", async () => {
     const page = await openAs("op1", "operator", "alerts");
-    await row(page).locator("h2 a").focus();
+    await getRow(page).locator("h2 a").focus();
     await page.keyboard.press("a");
     await expect.poll(() => page.evaluate(() => document.activeElement?.tagName)).toBe("INPUT");
     await page.keyboard.type("sat us");
@@ -100,17 +100,17 @@ describeInChromium("people in the pages", () => {
     await isHandled(page, "firing");
   });
 
-  test("an acknowledged row stays under the pointer, can be silenced too, and withdrawn", async () => {
+  test("an acknowledged row stays under the pointer, can also be silenced, and can be unacknowledged", async () => {
     const page = await openAs("op1", "operator", `alerts?id=${incident}&do=ack`);
     const first = page.getByTestId("incident").first();
-    await form(page).getByRole("button", { name: "Acknowledge", exact: true }).click();
+    await getForm(page).getByRole("button", { name: "Acknowledge", exact: true }).click();
     await isHandled(page, "handled");
     expect(await first.getAttribute("data-id")).toBe(incident);
     await page.mouse.move(0, 0);
     await expect.poll(() => first.getAttribute("data-id")).not.toBe(incident);
-    await row(page).getByRole("link", { name: "Silence", exact: true }).waitFor();
+    await getRow(page).getByRole("link", { name: "Silence", exact: true }).waitFor();
 
-    await page.goto(`${base}host/khab/${await row(page).locator(".row-name p a").innerText()}`);
+    await page.goto(`${base}host/khab/${await getRow(page).locator(".row-name p a").innerText()}`);
     const alert = page.getByTestId("host-alert").filter({ hasText: "cpu-too-hot" });
     await alert.getByText("acknowledged by op1").waitFor();
     await alert.getByRole("link", { name: "Silence", exact: true }).waitFor();
@@ -119,36 +119,36 @@ describeInChromium("people in the pages", () => {
     await alert.getByRole("link", { name: "Acknowledge", exact: true }).waitFor();
   });
 
-  test("if two people acknowledge, the second sees who was first, and adds a note", async () => {
+  test("when two users acknowledge the same incident, the second user sees who was first and can add a note", async () => {
     const [first, second] = [
       await openAs("op1", "operator", `alerts?id=${incident}&do=ack`),
       await openAs("op2", "operator", `alerts?id=${incident}&do=ack`),
     ];
-    await form(second).getByRole("textbox", { name: "Note" }).fill("I look at it too");
-    await form(first).getByRole("textbox", { name: "Note" }).fill("fan ordered");
-    await form(first).getByRole("button", { name: "Acknowledge", exact: true }).click();
-    await form(second).getByText("Acknowledged by op1").waitFor();
-    expect(await form(second).getByRole("textbox", { name: "Note" }).inputValue()).toBe("I look at it too");
-    expect(await form(second).getByRole("button").allTextContents()).toContain("Replace the note");
-    await form(second).getByRole("button", { name: "Add the note", exact: true }).click();
-    await row(second).getByText("fan ordered; I look at it too").waitFor();
+    await getForm(second).getByRole("textbox", { name: "Note" }).fill("I look at it too");
+    await getForm(first).getByRole("textbox", { name: "Note" }).fill("fan ordered");
+    await getForm(first).getByRole("button", { name: "Acknowledge", exact: true }).click();
+    await getForm(second).getByText("Acknowledged by op1").waitFor();
+    expect(await getForm(second).getByRole("textbox", { name: "Note" }).inputValue()).toBe("I look at it too");
+    expect(await getForm(second).getByRole("button").allTextContents()).toContain("Replace note");
+    await getForm(second).getByRole("button", { name: "Add note", exact: true }).click();
+    await getRow(second).getByText("fan ordered; I look at it too").waitFor();
   });
 
-  test("a silence shows what it matches, ends with a click, and can be restored", async () => {
+  test("a silence shows what it matches, can be cancelled with a click, and can be restored", async () => {
     const page = await openAs("op1", "operator", "alerts?do=new");
     const silence = page.getByTestId("silence-form");
     await silence.getByRole("textbox", { name: "Hosts" }).fill("cn[001-003]");
     await silence.getByRole("textbox", { name: "Reason" }).fill("new cables");
     await silence.getByRole("button", { name: "Silence 3 hosts", exact: true }).click();
-    const made = page.getByTestId("silence").filter({ hasText: "new cables" });
-    await made.waitFor();
-    await made.getByRole("button", { name: "End the silence", exact: true }).click();
-    await made.waitFor({ state: "detached" });
-    await done(page).getByRole("button", { name: "Undo", exact: true }).click();
-    await made.waitFor();
+    const silenceRow = page.getByTestId("silence").filter({ hasText: "new cables" });
+    await silenceRow.waitFor();
+    await silenceRow.getByRole("button", { name: "Cancel silence", exact: true }).click();
+    await silenceRow.waitFor({ state: "detached" });
+    await getConfirmation(page).getByRole("button", { name: "Undo", exact: true }).click();
+    await silenceRow.waitFor();
   });
 
-  test("a note stays on its host until somebody closes it, and one on the cluster is shown to everybody", async () => {
+  test("a note stays on its host until it is closed, and a cluster note is shown to everyone", async () => {
     const page = await openAs("op1", "operator", "host/khab/cn005");
     await page.getByRole("button", { name: "Add a note" }).click();
     await page.getByTestId("note-form").getByRole("textbox", { name: "Note" }).fill("vendor case 4711");
@@ -168,7 +168,7 @@ describeInChromium("people in the pages", () => {
     expect(await reader.getByRole("button", { name: "Close" }).count()).toBe(0);
   });
 
-  test("a command runs on twelve hosts after their number is confirmed, and is undone", async () => {
+  test("a command runs on twelve hosts once the host count is confirmed, and can be undone", async () => {
     const page = await openAs("op1", "operator", "run?hosts=cn[001-012]");
     await page.getByRole("button", { name: "drain" }).click();
     await page.getByLabel("Reason").fill("new firmware");
@@ -183,7 +183,7 @@ describeInChromium("people in the pages", () => {
     await result.locator("[data-state=undone]").getByText("cn[001-012]").waitFor();
   });
 
-  test("one host takes one click, whatever runs there; its page says what happened", async () => {
+  test("a single-host command takes one click even if jobs are running, and the host page shows the result", async () => {
     const page = await openAs("op1", "operator", "host/khab/cn013");
     await page.getByRole("link", { name: "Drain", exact: true }).click();
     await page.getByTestId("run-preview").getByText("Running jobs finish").waitFor();
@@ -202,16 +202,16 @@ describeInChromium("people in the pages", () => {
       .waitFor();
   });
 
-  test("people without the permission see the command alone", async () => {
+  test("users without permission see only the equivalent command", async () => {
     const page = await openAs("user1", "user", `alerts?id=${incident}&do=ack`);
-    await form(page).getByTestId("copyable").waitFor();
-    expect(await form(page).getByRole("button").allTextContents()).toEqual(["Copy"]);
+    await getForm(page).getByTestId("copyable").waitFor();
+    expect(await getForm(page).getByRole("button").allTextContents()).toEqual(["Copy"]);
     expect(await page.getByRole("link", { name: "Run a command" }).count()).toBe(0);
   });
 
-  test("a token is shown once", async () => {
+  test("a token is shown only once", async () => {
     const page = await openAs("op1", "operator", "people");
-    await page.getByLabel("For").fill("backup script");
+    await page.getByLabel("Purpose").fill("backup script");
     await page.getByRole("button", { name: "Create token", exact: true }).click();
     const token = await page.getByTestId("copyable").textContent();
     expect(token).toMatch(/^grate_/);
@@ -227,12 +227,12 @@ describeInChromium("people in the pages", () => {
     ["people", "tbody"],
     ["run?hosts=cn[001-012]&command=drain", "[data-testid=run-preview]"],
     ["alerts?do=new", "[data-testid=silence-form]"],
-  ])("axe finds nothing serious on %s, which also fits on a phone", async (path, ready) => {
+  ])("%s has no serious axe violations and fits on a phone", async (path, ready) => {
     const page = await openAs("root", "admin", path, { viewport: PHONE, hasTouch: true, isMobile: true });
     await page.locator(ready).first().waitFor();
-    expect(await faultsOf(page)).toEqual([]);
+    expect(await findAxeViolations(page)).toEqual([]);
     await page.emulateMedia({ colorScheme: "dark" });
-    expect(await faultsOf(page, { runOnly: ["color-contrast"] })).toEqual([]);
+    expect(await findAxeViolations(page, { runOnly: ["color-contrast"] })).toEqual([]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBeLessThanOrEqual(0);
   });
 });

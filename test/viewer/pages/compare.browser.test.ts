@@ -1,26 +1,26 @@
 import { beforeAll, expect, test } from "vitest";
 import { makeAlert } from "../../support/alerts.js";
-import { hostNames, metric, seedOf } from "../../support/emulated-collector.js";
+import { computeSeed, defineMetric, generateHostNames } from "../../support/emulated-collector.js";
 import { describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
 
-const HOSTS = [...hostNames(20, "cn"), ...HOSTILE_NAMES];
+const HOSTS = [...generateHostNames(20, "cn"), ...HOSTILE_NAMES];
 
 describeInChromium("comparing hosts", () => {
   const clusters = [
     { name: "khab", hosts: HOSTS, rackSize: 3 },
-    { name: "saransk", hosts: hostNames(8, "sn") },
+    { name: "saransk", hosts: generateHostNames(8, "sn") },
   ];
   const pages = openPages(clusters, ({ collector }) => {
-    // The fan of cn016 has stopped.
-    const fan = metric("fan", "", "", "rpm", (seed) => (seed === seedOf(15) ? 0 : 5_000 + 100 * seed));
+    // The fan in cn016 has stopped.
+    const fan = defineMetric("fan", "", "", "rpm", (seed) => (seed === computeSeed(15) ? 0 : 5_000 + 100 * seed));
     collector.metrics = [...collector.metrics, fan];
     const labels = { cluster: "khab", host: "cn003" };
     const details = { condition: "cpu_temp > 40", evidence: "cpu_temp = 50 Celsius" };
     collector.alertList = [makeAlert({ labels, trigger: "cpu-too-hot", incident: "i1", ...details })];
   });
-  const chips = () => pages.page.locator("[data-testid=chip] b").allTextContents();
-  const names = () => pages.page.locator("[data-testid=line-names] .name").allTextContents();
-  const rows = () => pages.page.locator("[data-kind=compared] h2").allTextContents();
+  const readChips = () => pages.page.locator("[data-testid=chip] b").allTextContents();
+  const readLineNames = () => pages.page.locator("[data-testid=line-names] .name").allTextContents();
+  const readRowTitles = () => pages.page.locator("[data-kind=compared] h2").allTextContents();
   const open = async (query: string) => {
     await pages.goto(`/compare?${new URLSearchParams(query)}`);
     await pages.page.locator("[data-kind=common] svg.strip").waitFor();
@@ -29,14 +29,14 @@ describeInChromium("comparing hosts", () => {
   beforeAll(() => open("hosts=cn[001-003]&metric=cpu_temp&range=6h"));
 
   test("each host has a chip, a line and a row, and the last row is the cluster", async () => {
-    expect(await chips()).toEqual(["cn001", "cn002", "cn003"]);
-    await expect.poll(async () => (await names()).sort()).toEqual(["cn001", "cn002", "cn003"]);
-    expect((await rows()).sort()).toEqual(["cn001", "cn002", "cn003", "khab"]);
-    expect((await rows()).at(-1)).toBe("khab");
+    expect(await readChips()).toEqual(["cn001", "cn002", "cn003"]);
+    await expect.poll(async () => (await readLineNames()).sort()).toEqual(["cn001", "cn002", "cn003"]);
+    expect((await readRowTitles()).sort()).toEqual(["cn001", "cn002", "cn003", "khab"]);
+    expect((await readRowTitles()).at(-1)).toBe("khab");
     expect(await pages.page.locator("[data-kind=common] [data-shape=band] .area").count()).toBe(2);
   });
 
-  test("names are sorted by value, and a row shows the change since the day before", async () => {
+  test("sorts names by value, and each row shows the change since the previous day", async () => {
     const values = await pages.page.locator("[data-testid=line-names] b").allTextContents();
     const numbers = values.map(Number.parseFloat);
     expect(numbers).toEqual([...numbers].sort((a, b) => b - a));
@@ -44,28 +44,28 @@ describeInChromium("comparing hosts", () => {
     await expect.poll(() => figures.last().textContent()).toMatch(/^([+−]\d+\.\d|0\.0)$/);
   });
 
-  test("the limit of a firing trigger is drawn, and its host is highlighted", async () => {
+  test("draws the threshold of a firing trigger, and highlights its host", async () => {
     expect(await pages.page.locator("[data-kind=common] .limit-label").textContent()).toMatch(/^cpu-too-hot, limit 40/);
     expect(await pages.page.locator("[data-testid=chip][data-tone=critical] b").textContent()).toBe("cn003");
   });
 
-  test("lists, patterns and racks add hosts, a cross removes one, and an unknown one has a dashed chip", async () => {
+  test("adds hosts by list, pattern or rack, removes them by button, and shows unknown hosts as dashed chips", async () => {
     const field = pages.page.getByTestId("add-hosts");
     await field.fill("cn*9, cn[019-021]");
     await field.press("Enter");
-    await expect.poll(chips).toEqual(["cn001", "cn002", "cn003", "cn009", "cn019", "cn020", "cn021"]);
+    await expect.poll(readChips).toEqual(["cn001", "cn002", "cn003", "cn009", "cn019", "cn020", "cn021"]);
     expect(await pages.page.locator("[data-testid=chip][data-unknown] b").textContent()).toBe("cn021");
     await pages.page.getByRole("link", { name: "Remove cn002" }).click();
-    await expect.poll(chips).not.toContain("cn002");
+    await expect.poll(readChips).not.toContain("cn002");
     expect(new URL(pages.page.url()).searchParams.get("hosts")).toBe("cn[001,003,009,019-021]");
     await pages.page.goBack();
-    await expect.poll(chips).toContain("cn002");
+    await expect.poll(readChips).toContain("cn002");
     await field.fill("rack 2");
     await field.press("Enter");
-    await expect.poll(chips).toEqual(expect.arrayContaining(["cn004", "cn005", "cn006"]));
+    await expect.poll(readChips).toEqual(expect.arrayContaining(["cn004", "cn005", "cn006"]));
   });
 
-  test("a click on a column heading sorts", async () => {
+  test("clicking a column heading sorts the table", async () => {
     await pages.page.getByTestId("sort-highest").click();
     const highest = pages.page.locator("[data-testid=figures] > :nth-child(3)");
     await expect
@@ -76,36 +76,36 @@ describeInChromium("comparing hosts", () => {
       .toBe(true);
   });
 
-  test("of many hosts, the three most different have named lines and come first, and the others are a band", async () => {
+  test("with many hosts, labels the three most unusual hosts, lists them first, and draws the rest as a band", async () => {
     await open("metric=fan&range=15m&hosts=cn*");
-    const first = (await rows()).slice(0, 3);
+    const first = (await readRowTitles()).slice(0, 3);
     expect(first[0]).toBe("cn016");
-    expect((await names()).sort()).toEqual(first.sort());
+    expect((await readLineNames()).sort()).toEqual(first.sort());
     expect(await pages.page.locator(".band-key").last().textContent()).toContain("17 more hosts");
     expect(await pages.page.locator("[data-kind=common] [data-shape=band] .area").count()).toBe(2);
   });
 
-  test("names from the network are shown as text, and the values can be downloaded", async () => {
+  test("untrusted names are shown as text, and the values can be downloaded", async () => {
     await open("metric=load_one&range=1h&hosts=*");
     const [hostile = ""] = HOSTILE_NAMES;
-    expect(await rows()).toContain(hostile);
+    expect(await readRowTitles()).toContain(hostile);
     const download = pages.page.waitForEvent("download");
     await pages.page.getByRole("button", { name: "CSV" }).click();
     expect((await download).suggestedFilename()).toBe("khab-load_one.csv");
     expect(await pages.page.locator("main img").count()).toBe(0);
   });
 
-  test("without a choice there are examples to click", async () => {
+  test("offers clickable examples when no hosts are selected", async () => {
     await open("metric=load_one");
     await pages.page.getByTestId("example").first().click();
-    await expect.poll(async () => (await chips()).length).toBeGreaterThan(2);
+    await expect.poll(async () => (await readChips()).length).toBeGreaterThan(2);
   });
 
-  test("the cluster that was shown before is the one to compare in", async () => {
+  test("compares hosts in the most recently viewed cluster", async () => {
     await pages.goto("/?cluster=saransk");
     await pages.page.getByRole("link", { name: "Compare", exact: true }).click();
     await pages.page.getByTestId("example").first().click();
-    await expect.poll(chips).toEqual(hostNames(6, "sn"));
+    await expect.poll(readChips).toEqual(generateHostNames(6, "sn"));
     await pages.page.getByRole("combobox", { name: "Cluster" }).selectOption("khab");
     await expect.poll(() => pages.page.locator(".compare-band p").first().textContent()).toBe("0 hosts of khab");
   });
@@ -113,6 +113,6 @@ describeInChromium("comparing hosts", () => {
   test("fits on a phone without scrolling sideways", async () => {
     await pages.page.setViewportSize(PHONE);
     await open("hosts=cn[001-003],nobody&metric=cpu_temp");
-    await expect.poll(() => pages.overflowPx()).toBeLessThanOrEqual(0);
+    await expect.poll(() => pages.measureOverflowPx()).toBeLessThanOrEqual(0);
   });
 });

@@ -1,29 +1,32 @@
-/** What all pages have in common: the time range, the cursor, keys, search, and that they work below any path. */
+/** Tests what all pages have in common: the time range, the cursor, shortcuts, search, and base path support. */
 import { createServer, request as httpRequest, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Route } from "playwright-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { makeAlert } from "../../support/alerts.js";
-import { HISTORY_MS, hostNames } from "../../support/emulated-collector.js";
+import { generateHostNames, HISTORY_MS } from "../../support/emulated-collector.js";
 import { describeInChromium, openPages, PHONE } from "../support/browser-pages.js";
 import { isBusy } from "../support/page-states.js";
 
 const HOUR_S = 3_600;
 
 describeInChromium("every page", () => {
-  const pages = openPages([{ name: "khab", hosts: hostNames(9, "cn"), rackSize: 3 }]);
+  const pages = openPages([{ name: "khab", hosts: generateHostNames(9, "cn"), rackSize: 3 }]);
   const query = () => new URL(pages.page.url()).searchParams;
-  const path = () => new URL(pages.page.url()).pathname;
-  const steps = () => pages.page.evaluate(() => history.length);
-  /** With plain spaces. */
-  const textOf = async (selector: string) => (await pages.page.locator(selector).innerText()).replace(/\s+/g, " ");
-  const axisText = () => textOf("[data-testid=axis] .reading");
+  const getPath = () => new URL(pages.page.url()).pathname;
+  const getHistoryLength = () => pages.page.evaluate(() => history.length);
+  /** Returns an element's text with its whitespace normalized. */
+  const readText = async (selector: string) => (await pages.page.locator(selector).innerText()).replace(/\s+/g, " ");
+  const readAxisText = () => readText("[data-testid=axis] .reading");
 
-  /** @param part of the way from the left to the right edge of the first chart */
-  async function pointAt(part: number): Promise<{ x: number; y: number }> {
+  /**
+   * Moves the pointer over the first chart.
+   * @param fraction the horizontal position, from 0 (left edge) to 1 (right edge)
+   */
+  async function pointAt(fraction: number): Promise<{ x: number; y: number }> {
     const box = await pages.page.locator("[data-kind=cpu] svg.strip").boundingBox();
     if (box === null) throw new Error("there is no chart");
-    return { x: box.x + part * box.width, y: box.y + 20 };
+    return { x: box.x + fraction * box.width, y: box.y + 20 };
   }
 
   async function showSixHours(): Promise<void> {
@@ -35,7 +38,7 @@ describeInChromium("every page", () => {
     ["/", "khab · Grate"],
     ["/host/khab/cn001", "cn001 · khab · Grate"],
     ["/alerts", "Alerts · khab · Grate"],
-    ["/status", "Status of Grate"],
+    ["/status", "Grate status"],
   ])("%s has the title %s", async (address, title) => {
     await pages.goto(address);
     await expect.poll(() => pages.page.title()).toBe(title);
@@ -44,27 +47,27 @@ describeInChromium("every page", () => {
   describe("the cursor", () => {
     beforeEach(showSixHours);
 
-    test("shows the values at its time, and current ones when it leaves", async () => {
+    test("shows the values at the cursor's time, and current values when the pointer leaves", async () => {
       const { x, y } = await pointAt(0.5);
-      expect(await axisText()).toContain("Now");
+      expect(await readAxisText()).toContain("Now");
       await pages.page.mouse.move(x, y);
-      expect(await axisText()).toMatch(/^At \d\d:\d\d 3 h ago/);
-      expect(await textOf("[data-kind=cpu] [data-testid=reading]")).toMatch(/^\d+(\.\d+)? %$/);
+      expect(await readAxisText()).toMatch(/^At \d\d:\d\d 3 h ago/);
+      expect(await readText("[data-kind=cpu] [data-testid=reading]")).toMatch(/^\d+(\.\d+)? %$/);
       await pages.page.mouse.move(x, 10);
-      expect(await axisText()).toContain("Now");
+      expect(await readAxisText()).toContain("Now");
     });
 
-    test("a click keeps its time in the address, Escape removes it", async () => {
+    test("a click pins its time in the URL, and Escape removes it", async () => {
       const { x, y } = await pointAt(0.25);
       await pages.page.mouse.click(x, y);
       await pages.page.mouse.move(x, 10);
       expect(Number(query().get("at"))).toBeCloseTo(pages.nowMs() / 1_000 - 4.5 * HOUR_S, -3);
-      expect(await axisText()).toContain("4 h 30 min ago");
+      expect(await readAxisText()).toContain("4 h 30 min ago");
       await pages.page.keyboard.press("Escape");
       expect(query().get("at")).toBeNull();
     });
 
-    test("arrows move it, with Shift by larger steps", async () => {
+    test("moves with the arrow keys, in larger steps with Shift", async () => {
       await pages.page.keyboard.press("ArrowLeft");
       const first = Number(query().get("at"));
       await pages.page.keyboard.press("Shift+ArrowLeft");
@@ -75,33 +78,33 @@ describeInChromium("every page", () => {
   describe("the range", () => {
     beforeEach(showSixHours);
 
-    test("a drag selects a time on all charts, as one step for the back button", async () => {
-      const before = await steps();
+    test("dragging selects a range on all charts and adds a single browser history entry", async () => {
+      const before = await getHistoryLength();
       const [from, to] = [await pointAt(0.25), await pointAt(0.5)];
       await pages.page.mouse.move(from.x, from.y);
       await pages.page.mouse.down();
       await pages.page.mouse.move(to.x, to.y, { steps: 5 });
-      expect(await axisText()).toMatch(/^9\d min/);
+      expect(await readAxisText()).toMatch(/^9\d min/);
       await pages.page.mouse.up();
       expect(Number(query().get("to")) - Number(query().get("from"))).toBeCloseTo(1.5 * HOUR_S, -2);
-      expect(await steps()).toBe(before + 1);
+      expect(await getHistoryLength()).toBe(before + 1);
       await expect.poll(() => isBusy(pages.page)).toBe(false);
-      expect(await textOf("[data-kind=cpu] [data-testid=reading]")).toMatch(/^\d+(\.\d+)? %$/);
+      expect(await readText("[data-kind=cpu] [data-testid=reading]")).toMatch(/^\d+(\.\d+)? %$/);
       await pages.page.goBack();
       expect(pages.page.url()).toBe(`${pages.base}/?range=6h`);
     });
 
-    test("a pin is kept while it is in the range, and released when it is not", async () => {
+    test("keeps a pinned time while it is in the range, and unpins it otherwise", async () => {
       const { x, y } = await pointAt(0.7);
       await pages.page.mouse.click(x, y);
       await pages.page.keyboard.press("+");
-      expect(await axisText()).toMatch(/^At /);
+      expect(await readAxisText()).toMatch(/^At /);
       await pages.page.keyboard.press("+");
       await expect.poll(() => query().get("at")).toBeNull();
-      await expect.poll(axisText).toBe("Now");
+      await expect.poll(readAxisText).toBe("Now");
     });
 
-    test("a double click shows twice the time", async () => {
+    test("double-clicking doubles the range", async () => {
       const { x, y } = await pointAt(0.5);
       await pages.page.mouse.dblclick(x, y);
       await expect.poll(() => query().get("range")).toBe("12h");
@@ -112,12 +115,12 @@ describeInChromium("every page", () => {
       ["+", "3h"],
       ["-", "12h"],
       ["0", "24h"],
-    ])("the key %s changes it to %s", async (key, range) => {
+    ])("pressing %s changes the range to %s", async (key, range) => {
       await pages.page.keyboard.press(key);
       expect(query().get("range")).toBe(range);
     });
 
-    test("keys move it earlier and later", async () => {
+    test("keyboard shortcuts move the range backward and forward", async () => {
       await pages.page.keyboard.press("[");
       expect(Number(query().get("to"))).toBeCloseTo(pages.nowMs() / 1_000 - 3 * HOUR_S, -2);
       await pages.page.keyboard.press("]");
@@ -125,7 +128,7 @@ describeInChromium("every page", () => {
     });
   });
 
-  describe("an address with a range", () => {
+  describe("a URL with a range", () => {
     test.each([
       ["range=30d", "30d"],
       ["range=2h", "2h"],
@@ -135,7 +138,7 @@ describeInChromium("every page", () => {
       expect(await pages.page.locator(".time-bar [aria-current]").innerText()).toBe(label);
     });
 
-    test.each(["/", "/host/khab/cn001"])("is not needed on %s to see the data of a new cluster", async (path) => {
+    test.each(["/", "/host/khab/cn001"])("%s shows a new cluster's data without an explicit range", async (path) => {
       pages.collector.historyMs = 20 * 60_000;
       onTestFinished(() => {
         pages.collector.historyMs = HISTORY_MS;
@@ -166,30 +169,30 @@ describeInChromium("every page", () => {
       ["cn[1-3]", "/compare", "cn[1-3]"],
       ["bytes_in", "/", ""],
       ["runbooks", "/runbooks", ""],
-    ])("%s leads to %s %s", async (text, wantedPath, hosts) => {
+    ])("searching for %s opens %s %s", async (text, wantedPath, hosts) => {
       await pages.page.keyboard.press("/");
       await pages.page.keyboard.type(text);
       await pages.page.keyboard.press("Enter");
-      await expect.poll(path).toBe(wantedPath);
+      await expect.poll(getPath).toBe(wantedPath);
       expect(query().get("hosts") ?? "").toBe(hosts);
       expect(query().get("range")).toBe("6h");
     });
 
-    test("a rack is found from any page", async () => {
+    test("finds a rack from any page", async () => {
       await pages.goto("/alerts");
       await pages.page.locator("[data-testid=search]").fill("rack 2");
       await pages.page.getByTestId("found").first().click();
-      expect([path(), query().get("hosts")]).toEqual(["/compare", "cn[004-006]"]);
+      expect([getPath(), query().get("hosts")]).toEqual(["/compare", "cn[004-006]"]);
     });
 
-    test("an empty search result is reported", async () => {
+    test("reports when nothing is found", async () => {
       await pages.page.locator("[data-testid=search]").fill("<b>nobody</b>");
       await expect.poll(() => pages.page.locator("#search-found").innerText()).toBe("Nothing found");
     });
 
     test("Ctrl-K finds views, triggers and alerts; Enter waits for a match", async () => {
       const { page, collector } = pages;
-      const options = () => page.getByTestId("found").allInnerTexts();
+      const readOptions = () => page.getByTestId("found").allInnerTexts();
       const trigger = { name: "too-hot", severity: "critical", condition: "up", recover: "", forMs: 0 } as const;
       collector.inForce = { triggers: [trigger], receivers: 1 };
       collector.alertList = [
@@ -209,13 +212,13 @@ describeInChromium("every page", () => {
       await held[0]?.continue();
       await expect.poll(() => query().get("id")).toBe("i2");
       await page.getByTestId("search").fill("hot");
-      await expect.poll(options).toEqual(["too-hot cn002, alert", "Hot racks view", "too-hot trigger"]);
+      await expect.poll(readOptions).toEqual(["too-hot cn002, alert", "Hot racks view", "too-hot trigger"]);
       collector.alertList = [];
       pages.nextFrame();
       await page.getByTestId("firing-count").waitFor({ state: "detached" });
     });
 
-    test("? lists the shortcuts, Escape closes the list", async () => {
+    test("? lists the shortcuts, and Escape closes the list", async () => {
       await pages.page.keyboard.press("?");
       await pages.page.getByRole("dialog", { name: "Keyboard shortcuts" }).waitFor();
       await pages.page.keyboard.press("Escape");
@@ -223,8 +226,8 @@ describeInChromium("every page", () => {
     });
   });
 
-  test("a slow answer is not cancelled by newer ticks; a failure is reported until the retry succeeds", async () => {
-    pages.expectFaults(/status of 500/);
+  test("a slow response is not cancelled by newer ticks, and a failure is reported until a retry succeeds", async () => {
+    pages.expectProblems(/status of 500/);
     const page = await pages.newPage();
     const held: Route[] = [];
     await page.route(/\/incidents\?/, (route) => held.push(route));
@@ -246,11 +249,11 @@ describeInChromium("every page", () => {
     pages.nextFrame();
   });
 
-  test("g and a letter open a page", async () => {
+  test("g followed by a letter opens a page", async () => {
     await showSixHours();
     await pages.page.keyboard.press("g");
     await pages.page.keyboard.press("a");
-    expect(path()).toBe("/alerts");
+    expect(getPath()).toBe("/alerts");
   });
 
   test("fits on a phone", async () => {
@@ -267,61 +270,61 @@ describeInChromium("every page", () => {
     await page.context().close();
   });
 
-  test("hosts whose source no longer responds are shown as they were, not as down", async () => {
+  test("hosts whose source has stopped responding keep their last state instead of being shown as down", async () => {
     await showSixHours();
-    const answeredMs = pages.nowMs() - 240_000;
-    pages.collector.answer = { answeredMs, silentSources: ["gmond1"] };
+    const respondedMs = pages.nowMs() - 240_000;
+    pages.collector.reachability = { answeredMs: respondedMs, silentSources: ["gmond1"] };
     pages.collector.frame();
     await pages.page
-      .locator("[data-testid=banner]", { hasText: "No answer from gmond1 for 4 min, hosts as of" })
+      .locator("[data-testid=banner]", { hasText: "No response from gmond1 for 4 min; showing hosts as of" })
       .waitFor();
     const hostsUp = pages.page.locator("[data-testid=hosts-up]");
     expect(await hostsUp.innerText()).toMatch(/^(\d+) of \1 hosts up at \d\d:\d\d$/);
-    expect(await pages.page.getByTestId("freshness").innerText()).toContain("Old values");
-    pages.collector.answer = {};
+    expect(await pages.page.getByTestId("freshness").innerText()).toContain("Stale data");
+    pages.collector.reachability = {};
     pages.collector.frame();
     await pages.page.locator("[data-testid=banner]").waitFor({ state: "detached" });
     expect(await hostsUp.innerText()).toMatch(/^(\d+) of \1 hosts up$/);
     expect(await pages.page.getByTestId("freshness").innerText()).toContain("Live");
   });
 
-  test("without a collector the page reports it, and recovers afterwards", async () => {
+  test("reports a missing collector, and recovers when it returns", async () => {
     await showSixHours();
-    pages.expectFaults(/status of 50\d/);
-    pages.collector.broken = "connection refused";
+    pages.expectProblems(/status of 50\d/);
+    pages.collector.failureMessage = "connection refused";
     pages.collector.release();
-    await pages.page.locator("[data-testid=banner]", { hasText: "No answer from the collector since" }).waitFor();
+    await pages.page.locator("[data-testid=banner]", { hasText: "No response from the collector since" }).waitFor();
     await pages.page.keyboard.press("0");
     await pages.page.locator("[data-kind=cpu] [data-testid=reading]").waitFor();
-    expect(await axisText()).toMatch(/^At \d\d:\d\d$/);
+    expect(await readAxisText()).toMatch(/^At \d\d:\d\d$/);
     expect(await pages.page.locator(".unknown-time").count()).toBe(1);
-    pages.collector.broken = "";
+    pages.collector.failureMessage = "";
     await pages.page.locator("[data-testid=banner]").waitFor({ state: "detached" });
     await pages.page.locator("[data-kind=cpu] svg.strip").waitFor();
   });
 
-  test("an open page survives a restart of the viewer, and reloads itself after an update", async () => {
+  test("an open page survives a viewer restart, and reloads itself after an update", async () => {
     const page = await pages.newPage();
     let loads = 0;
     page.on("load", () => loads++);
     const address = `${pages.base}/?range=6h&metric=cpu_user`;
     const isLive = () => page.locator("[data-testid=freshness][data-live=live]").waitFor();
-    const script = () => page.locator("script[type=module]").getAttribute("src");
+    const getScriptUrl = () => page.locator("script[type=module]").getAttribute("src");
     await page.goto(address);
     await isLive();
-    pages.expectFaults(/net::ERR_/);
+    pages.expectProblems(/net::ERR_/);
     await pages.restart();
     await page.locator("[data-testid=freshness]:not([data-live=live])").waitFor();
     await isLive();
     expect(loads).toBe(1);
     await pages.restart("new");
-    await expect.poll(script).toContain("-new.js");
+    await expect.poll(getScriptUrl).toContain("-new.js");
     await isLive();
     expect([loads, page.url()]).toEqual([2, address]);
     await page.context().close();
   });
 
-  test("does not reload forever if it keeps getting the old page", async () => {
+  test("does not reload in a loop if the server keeps returning the old page", async () => {
     const page = await pages.newPage();
     await page.clock.install();
     let [loads, looks] = [0, 0];
@@ -343,23 +346,23 @@ describeInChromium("every page", () => {
     await page.context().close();
   });
 
-  describe("below a path of a site", () => {
+  describe("under a base path", () => {
     let proxy: Server;
     let site: string;
 
     beforeAll(async () => {
-      // Like `location /grate/ { proxy_pass http://viewer/; }` in nginx.
+      // This works like `location /grate/ { proxy_pass http://viewer/; }` in nginx.
       proxy = createServer((incoming, outgoing) => {
         if (incoming.url?.startsWith("/grate/") !== true) return void outgoing.writeHead(404).end();
         const { headers, method, url } = incoming;
         const options = { headers: { ...headers, host: "localhost" }, method };
-        const asked = httpRequest(pages.base + url.slice("/grate".length), options, (answer) => {
-          outgoing.writeHead(answer.statusCode ?? 500, answer.headers);
-          answer.pipe(outgoing);
+        const upstreamRequest = httpRequest(pages.base + url.slice("/grate".length), options, (upstreamResponse) => {
+          outgoing.writeHead(upstreamResponse.statusCode ?? 500, upstreamResponse.headers);
+          upstreamResponse.pipe(outgoing);
         });
-        asked.on("error", () => outgoing.destroy());
-        outgoing.on("close", () => asked.destroy());
-        asked.end();
+        upstreamRequest.on("error", () => outgoing.destroy());
+        outgoing.on("close", () => upstreamRequest.destroy());
+        upstreamRequest.end();
       });
       await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
       site = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
@@ -383,8 +386,8 @@ describeInChromium("every page", () => {
       await page.locator("[data-kind=cpu] svg.strip").waitFor();
       expect(missing).toEqual([]);
       await page.context().close();
-      // Requests to the proxy are reported, because they do not go to the viewer.
-      expect(pages.faults.splice(0).every((fault) => fault.startsWith(`asks ${site}/grate/`))).toBe(true);
+      // The test harness flags requests to the proxy as problems, because they do not go directly to the viewer.
+      expect(pages.problems.splice(0).every((problem) => problem.startsWith(`request to ${site}/grate/`))).toBe(true);
     });
   });
 });

@@ -1,17 +1,17 @@
-/** From an alert to its runbook, with the host in the commands. */
+/** Tests navigation from an alert to its runbook, whose commands have the host filled in. */
 import { expect, test } from "vitest";
 import { makeAlert, makeIncident } from "../../support/alerts.js";
-import { hostNames } from "../../support/emulated-collector.js";
+import { generateHostNames } from "../../support/emulated-collector.js";
 import { describeInChromium, openPages } from "../support/browser-pages.js";
 
 const WIKI = "https://wiki.example.org/fans";
-const runbookOf = { "cpu-too-hot": "/runbooks/cpu-too-hot", fans: WIKI, load: undefined };
+const runbookByTrigger = { "cpu-too-hot": "/runbooks/cpu-too-hot", fans: WIKI, load: undefined };
 
 describeInChromium("a runbook", () => {
-  const pages = openPages([{ name: "khab", hosts: hostNames(4, "cn") }], (shown) => {
+  const pages = openPages([{ name: "khab", hosts: generateHostNames(4, "cn") }], (shown) => {
     const { collector } = shown;
     const nowMs = shown.nowMs();
-    const triggers = Object.entries(runbookOf);
+    const triggers = Object.entries(runbookByTrigger);
     collector.inForce = {
       triggers: triggers.map(([name, runbook]) => {
         return { name, severity: "critical", condition: "", recover: "", forMs: 0, ...(runbook && { runbook }) };
@@ -24,11 +24,11 @@ describeInChromium("a runbook", () => {
     });
     collector.incidentList = triggers.map(([trigger]) => makeIncident({ id: trigger, trigger }));
   });
-  const link = () => pages.page.locator("main").getByRole("link", { name: "Runbook" });
+  const getRunbookLink = () => pages.page.locator("main").getByRole("link", { name: "Runbook" });
 
-  test("is linked from its incident, and has the host in its commands", async () => {
+  test("is linked from its incident, and has the host name filled into its commands", async () => {
     await pages.goto("/alerts?id=cpu-too-hot");
-    await link().click();
+    await getRunbookLink().click();
     const page = pages.page.getByTestId("runbook");
     await page.waitFor();
     expect(new URL(pages.page.url()).pathname).toBe("/runbooks/cpu-too-hot");
@@ -37,15 +37,15 @@ describeInChromium("a runbook", () => {
     expect(await pages.page.title()).toBe("cpu-too-hot · Grate");
   });
 
-  test("of the site is linked from the host, too; without a runbook there is no link", async () => {
+  test("is linked from the host page if it is site-specific, and no link appears without a runbook", async () => {
     await pages.goto("/host/khab/cn002");
-    const alert = (trigger: string) => pages.page.locator(`[data-testid=host-alert][data-trigger=${trigger}]`);
-    await alert("load").waitFor();
-    expect(await alert("fans").getByRole("link", { name: "Runbook" }).getAttribute("href")).toBe(WIKI);
-    expect(await alert("load").getByRole("link", { name: "Runbook" }).count()).toBe(0);
+    const getAlert = (trigger: string) => pages.page.locator(`[data-testid=host-alert][data-trigger=${trigger}]`);
+    await getAlert("load").waitFor();
+    expect(await getAlert("fans").getByRole("link", { name: "Runbook" }).getAttribute("href")).toBe(WIKI);
+    expect(await getAlert("load").getByRole("link", { name: "Runbook" }).count()).toBe(0);
   });
 
-  test("is in the list of all runbooks, and an unknown one is reported", async () => {
+  test("appears in the runbook index, and an unknown runbook is reported", async () => {
     await pages.goto("/runbooks");
     await pages.page.getByRole("link", { name: "host-down", exact: true }).click();
     await pages.page.getByRole("heading", { name: "host-down" }).waitFor();

@@ -1,50 +1,54 @@
-/** Several clusters, grids that are known only as summaries, and the wall display. */
+/** Tests multiple clusters, summary-only grids, and the wall display. */
 import { expect, test } from "vitest";
 import { makeAlert } from "../../support/alerts.js";
-import { hostNames } from "../../support/emulated-collector.js";
-import { madeSum, madeSummaries } from "../../support/fake-summaries.js";
+import { generateHostNames } from "../../support/emulated-collector.js";
+import { createFakeSummaries, createMetricSum } from "../../support/fake-summaries.js";
 import { describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
-import { textFaultsOf } from "../support/text-problems.js";
+import { findTextProblems } from "../support/text-problems.js";
 
-/** Omitted on the pages. */
+/** The hosts' common domain. The pages omit it from host names. */
 const DOMAIN = ".hpc.example.org";
 
 describeInChromium("several clusters", () => {
   const [hostile = ""] = HOSTILE_NAMES;
   const clusters = [
-    { name: "khab", hosts: hostNames(4).map((name) => name + DOMAIN) },
-    { name: hostile, hosts: hostNames(2, "t") },
+    { name: "khab", hosts: generateHostNames(4).map((name) => name + DOMAIN) },
+    { name: hostile, hosts: generateHostNames(2, "t") },
   ];
   const pages = openPages(clusters, (started) => {
     const { collector } = started;
     const labels = { cluster: "khab", host: `node002${DOMAIN}` };
     collector.alertList = [makeAlert({ labels, firedAtMs: started.nowMs() - 60_000 })];
     const timeMs = started.nowMs() + 3_600_000;
-    const metrics = [madeSum("cpu_num", 64, 2, 0), madeSum("load_one", 16, 2)];
+    const metrics = [createMetricSum("cpu_num", 64, 2, 0), createMetricSum("load_one", 16, 2)];
     collector.summaries = [
-      madeSummaries("grid", "far", { timeMs, summary: { hostsUp: 2, hostsDown: 1, metrics } }),
-      madeSummaries("grid", hostile, { timeMs, source: hostile, authority: "javascript:document.title='hacked'" }),
-      madeSummaries("cluster", "x".repeat(300), { timeMs: 1, source: "s".repeat(300) }),
+      createFakeSummaries("grid", "far", { timeMs, summary: { hostsUp: 2, hostsDown: 1, metrics } }),
+      createFakeSummaries("grid", hostile, {
+        timeMs,
+        source: hostile,
+        authority: "javascript:document.title='hacked'",
+      }),
+      createFakeSummaries("cluster", "x".repeat(300), { timeMs: 1, source: "s".repeat(300) }),
     ];
-    // Summaries do not end the viewer's wait for news, but a frame does.
+    // Summaries do not interrupt the viewer's long poll, but a frame does.
     collector.frame();
   });
-  const lines = () => pages.page.locator("[data-testid=strip]");
-  const summaries = () => pages.page.locator("[data-testid=summary]");
+  const getClusterRows = () => pages.page.locator("[data-testid=strip]");
+  const getSummaries = () => pages.page.locator("[data-testid=summary]");
 
-  test("each has a line with its hosts, usage and alerts", async () => {
+  test("shows a row for each cluster with its hosts, usage and alerts", async () => {
     await pages.goto("/?range=1h");
-    await lines().first().locator("svg.strip").waitFor();
-    expect(await lines().count()).toBe(2);
-    expect(await lines().first().textContent()).toMatch(/^khab4 of 4 hosts up.*%.*node002 cpu-too-hot/);
-    expect(await lines().nth(1).locator("h2").textContent()).toBe(hostile);
-    await lines().first().locator("h2 a").click();
+    await getClusterRows().first().locator("svg.strip").waitFor();
+    expect(await getClusterRows().count()).toBe(2);
+    expect(await getClusterRows().first().textContent()).toMatch(/^khab4 of 4 hosts up.*%.*node002 cpu-too-hot/);
+    expect(await getClusterRows().nth(1).locator("h2").textContent()).toBe(hostile);
+    await getClusterRows().first().locator("h2 a").click();
     await pages.page.waitForURL(/cluster=khab/);
     await pages.page.locator("canvas[data-painted]").waitFor();
     expect(await pages.page.locator("h1").textContent()).toBe("khab");
   });
 
-  test("hosts are found by their short names, and addresses have the full ones", async () => {
+  test("hosts are found by their short names, and URLs use the full names", async () => {
     await pages.goto("/compare?cluster=khab&hosts=node00[1-2]");
     await expect.poll(() => pages.page.locator("[data-testid=chip] b").allInnerTexts()).toEqual(["node001", "node002"]);
     await pages.page.keyboard.press("/");
@@ -54,25 +58,25 @@ describeInChromium("several clusters", () => {
     await expect.poll(() => pages.page.locator("h1").innerText()).toBe("node003");
   });
 
-  test("grids known only as summaries show their current state, and only safe links", async () => {
+  test("summary-only grids show their current state, and unsafe links are omitted", async () => {
     await pages.goto("/?range=1h");
-    await summaries().first().waitFor();
-    expect(await summaries().first().textContent()).toMatch(/^far2 of 3 hosts up.*from above.*25\s%.*of 64 cores$/);
-    expect(await summaries().last().textContent()).toContain("Silent");
+    await getSummaries().first().waitFor();
+    expect(await getSummaries().first().textContent()).toMatch(/^far2 of 3 hosts up.*from above.*25\s%.*of 64 cores$/);
+    expect(await getSummaries().last().textContent()).toContain("Silent");
     expect(
-      await summaries()
+      await getSummaries()
         .locator("a")
         .evaluateAll((all) => all.map(String)),
     ).toEqual(["http://3.example.org/ganglia/"]);
     expect(await pages.page.locator("main img, main script").count()).toBe(0);
-    // A summary that is not renewed counts as silent.
+    // A summary that is no longer updated is marked silent.
     const [far, ...others] = pages.collector.summaries;
     if (far === undefined) expect.fail();
     pages.collector.summaries = [{ ...far, timeMs: pages.nowMs() - 120_000 }, ...others];
     pages.collector.frame();
-    await expect.poll(() => summaries().first().textContent()).toMatch(/^far0 of 3.*Silent/);
+    await expect.poll(() => getSummaries().first().textContent()).toMatch(/^far0 of 3.*Silent/);
     await pages.page.setViewportSize(PHONE);
-    await expect.poll(() => pages.overflowPx()).toBeLessThanOrEqual(0);
+    await expect.poll(() => pages.measureOverflowPx()).toBeLessThanOrEqual(0);
   });
 
   test.each([
@@ -90,35 +94,35 @@ describeInChromium("several clusters", () => {
       return boxes.filter(({ right, bottom }) => right > innerWidth + 1 || bottom > innerHeight + 1).length;
     });
     expect(outside).toBe(0);
-    expect(await textFaultsOf(pages.page)).toEqual([]);
+    expect(await findTextProblems(pages.page)).toEqual([]);
     const [title, clock] = await Promise.all(
       ["h1", "[data-testid=clock]"].map((it) => pages.page.locator(it).boundingBox()),
     );
     expect(clock?.y).toBeLessThan((title?.y ?? 0) + (title?.height ?? 0));
-    await expect.poll(() => pages.overflowPx()).toBeLessThanOrEqual(0);
+    await expect.poll(() => pages.measureOverflowPx()).toBeLessThanOrEqual(0);
     await pages.page.keyboard.press("Tab");
     expect(await pages.page.evaluate(() => document.activeElement?.tagName)).toBe("BODY");
   });
 
-  test("the wall display shows since when there is no data, and recovers", async () => {
+  test("the wall display shows when data stopped arriving, and recovers when it resumes", async () => {
     await pages.goto("/?wall=1");
     const clock = pages.page.locator("[data-testid=clock]");
     await expect.poll(() => clock.textContent()).toMatch(/^\d\d:\d\d$/);
-    pages.expectFaults(/status of 50\d/);
-    pages.collector.broken = "connect ECONNREFUSED 127.0.0.1:8662";
+    pages.expectProblems(/status of 50\d/);
+    pages.collector.failureMessage = "connect ECONNREFUSED 127.0.0.1:8662";
     pages.collector.release();
     await expect.poll(() => clock.textContent()).toMatch(/^no data since .*\d\d:\d\d$/);
-    pages.collector.broken = "";
+    pages.collector.failureMessage = "";
     await expect.poll(() => clock.textContent()).toMatch(/^\d\d:\d\d$/);
   });
 
-  test("the wall display reloads itself after an update of the server", async () => {
+  test("the wall display reloads itself after a server update", async () => {
     const wall = await pages.newPage();
     await wall.clock.install();
     await wall.goto(`${pages.base}/?wall=1`);
     await wall.locator("[data-testid=clock]").waitFor();
     await wall.evaluate(() => Object.assign(window, { isOld: true }));
-    // As if the server had been updated: its script has another name.
+    // Simulate a server update by giving its script a different name.
     await wall.route(`${pages.base}/`, async (route) => {
       const response = await route.fetch();
       await route.fulfill({ response, body: (await response.text()).replace(/index-[\w-]+\.js/, "index-other.js") });

@@ -1,4 +1,4 @@
-/** The status page: whether everything works, and if not, what to do. */
+/** Tests the status page, which shows whether everything is working and what to do if it is not. */
 import { expect, test } from "vitest";
 import { makeEvent } from "../../support/alerts.js";
 import { DESKTOP, describeInChromium, HOSTILE_NAMES, openPages, PHONE } from "../support/browser-pages.js";
@@ -24,7 +24,7 @@ describeInChromium("the status page", () => {
     ];
   });
 
-  test("lists problems, with commands that help", async () => {
+  test("lists problems, with commands that help to fix them", async () => {
     await pages.goto("/status");
     const problems = pages.page.getByTestId("problem");
     await problems.filter({ hasText: "slurm" }).waitFor();
@@ -34,7 +34,7 @@ describeInChromium("the status page", () => {
       expect.stringContaining("grate notify-test ops"),
       expect.stringContaining("no receivers"),
       expect.stringContaining("grate status"),
-      expect.stringContaining("slurm considers a host down that reports to Ganglia: cn2"),
+      expect.stringContaining("slurm lists a host as down, but it reports to Ganglia: cn2"),
     ]);
   });
 
@@ -50,7 +50,7 @@ describeInChromium("the status page", () => {
     await pages.page.setViewportSize(PHONE);
     await pages.goto("/status");
     await pages.page.getByTestId("status-page").waitFor();
-    await expect.poll(() => pages.overflowPx()).toBeLessThanOrEqual(0);
+    await expect.poll(() => pages.measureOverflowPx()).toBeLessThanOrEqual(0);
     await pages.page.setViewportSize(DESKTOP);
   });
 });

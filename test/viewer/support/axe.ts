@@ -2,26 +2,26 @@
 import axe, { type AxeResults, type RunOptions } from "axe-core";
 import type { Page } from "playwright-core";
 
-/** axe leaves this rule of WCAG 2.1 out unless it is asked. */
+/** axe skips this WCAG 2.1 rule unless it is explicitly enabled. */
 const RULES = { "label-content-name-mismatch": { enabled: true } };
-const GRAVE = ["serious", "critical"];
+const SERIOUS_IMPACTS = ["serious", "critical"];
 
-/** @returns a line for each serious fault */
-export async function faultsOf(page: Page, options: RunOptions = {}): Promise<string[]> {
+/** Runs axe on the page and returns one line for each serious violation. */
+export async function findAxeViolations(page: Page, options: RunOptions = {}): Promise<string[]> {
   await page.evaluate(axe.source);
-  const found = await page.evaluate(
-    (asked) => (globalThis as unknown as { axe: typeof axe }).axe.run(document, asked),
+  const results = await page.evaluate(
+    (runOptions) => (globalThis as unknown as { axe: typeof axe }).axe.run(document, runOptions),
     {
       ...(options.runOnly === undefined && { rules: RULES }),
       ...options,
       resultTypes: ["violations"],
     } satisfies RunOptions,
   );
-  return mostSevere(found);
+  return formatSeriousViolations(results);
 }
 
-function mostSevere({ violations }: AxeResults): string[] {
+function formatSeriousViolations({ violations }: AxeResults): string[] {
   return violations
-    .filter(({ impact }) => GRAVE.includes(impact ?? ""))
+    .filter(({ impact }) => SERIOUS_IMPACTS.includes(impact ?? ""))
     .flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary = "" }) => `${id}: ${target} ${failureSummary}`));
 }

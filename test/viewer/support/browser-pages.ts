@@ -1,4 +1,4 @@
-/** The pages in a real Chromium, with an emulated collector, for all browser tests. */
+/** Runs the pages in a real Chromium with an emulated collector. Shared by all browser tests. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
@@ -11,59 +11,68 @@ import type { LinkTemplates } from "../../../core/model/alerts/links.js";
 import { viewerSchema } from "../../../viewer/config.js";
 import { Viewer } from "../../../viewer/viewer.js";
 import { CHROMIUM_FLAGS } from "../../setup/peers.mjs";
-import { zoneWhereItIsAfternoon } from "../../support/afternoon.js";
+import { findAfternoonZone } from "../../support/afternoon.js";
 import { type EmulatedCluster, EmulatedCollector, FRAME_EVERY_MS } from "../../support/emulated-collector.js";
-import { patient } from "../../support/rig/browser.js";
+import { withLongTimeout } from "../../support/rig/browser.js";
 import { FakeControl } from "./fake-control.js";
 
 const CHROMIUM = "/usr/bin/chromium-headless-shell";
 
-/** Use it instead of `describe`: it skips the tests if there is no Chromium. */
+/** A replacement for `describe` that skips the tests if Chromium is not installed. */
 export const describeInChromium: ReturnType<typeof describe.runIf> = describe.runIf(existsSync(CHROMIUM));
 
-/** Names that do harm unless they are treated as text. */
+/** Names that are dangerous unless they are treated as text. */
 export const HOSTILE_NAMES = ['"><img src=x onerror=document.title="hacked">', "a/b?c=%41#d", "<b>bold</b>", "ünï 😀"];
 
 export const DESKTOP = { width: 1_440, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 
-/** `npm run torture -- late-answers` sets it, to find tests that pass only if the collector is faster than they are. */
+/**
+ * Artificial response delay. Set by `npm run torture -- late-answers` to find tests that pass only if the collector
+ * responds quickly.
+ */
 const DELAY_MS = Number(process.env["ANSWER_DELAY_MS"] ?? 0);
 
-function delayed<T extends object>(client: T): T {
+function withDelay<T extends object>(client: T): T {
   if (DELAY_MS === 0) return client;
-  const late = (answer: unknown) =>
-    answer instanceof Promise ? answer.finally(() => sleep(systemClock, DELAY_MS)) : answer;
+  const callLater = (result: unknown) =>
+    result instanceof Promise ? result.finally(() => sleep(systemClock, DELAY_MS)) : result;
   return new Proxy(client, {
     get(target, key) {
       const member: unknown = Reflect.get(target, key);
-      return typeof member === "function" ? (...args: unknown[]) => late(member.apply(target, args)) : member;
+      return typeof member === "function" ? (...args: unknown[]) => callLater(member.apply(target, args)) : member;
     },
   });
 }
 
-/** Start it with openPages. */
+/** A viewer, an emulated collector and a browser page for a test suite. Start it with `openPages`. */
 export class BrowserPages {
   page!: Page;
   browser!: Browser;
   collector!: EmulatedCollector;
-  /** Without a scheduler, unless a test adds one. */
+  /** The control port, which has no scheduler unless a test adds one. */
   readonly control = new FakeControl();
   /** Links to other systems, as in the configuration. */
   links: LinkTemplates = {};
-  /** "http://127.0.0.1:12345", without a slash at the end. */
+  /** The viewer's base URL without a trailing slash, such as "http://127.0.0.1:12345". */
   base = "";
-  /** Errors, violations of the security policy, and requests to other servers. A test that provokes some empties the list. */
-  readonly faults: string[] = [];
+  /**
+   * Errors, security policy violations, and requests to other servers. A test that deliberately causes such a problem
+   * must clear this list.
+   */
+  readonly problems: string[] = [];
   readonly #expected: RegExp[] = [];
   readonly #publicDir = mkdtempSync(join(tmpdir(), "grate-pages-"));
   #viewer: Viewer | undefined;
-  /** How far the emulated time is ahead. */
+  /** How far the emulated time is ahead of real time. */
   #skippedMs = 0;
 
-  /** @param prepare called when there is a collector, before it gets any requests */
+  /**
+   * Starts the collector, the viewer and the browser.
+   * @param prepare called once the collector exists, before it gets any requests
+   */
   async start(clusters: readonly EmulatedCluster[], prepare: (pages: BrowserPages) => void): Promise<void> {
-    this.#publish(await builtPages());
+    this.#publish(await getBuiltPages());
     this.collector = new EmulatedCollector({ ...systemClock, nowMs: () => this.nowMs() }, clusters);
     prepare(this);
     this.#viewer = await this.#serve(0);
@@ -79,10 +88,13 @@ export class BrowserPages {
     rmSync(this.#publicDir, { recursive: true, force: true });
   }
 
-  /** Replaces the viewer by a new one at the same address. @param update a word to add to the names of its files */
+  /**
+   * Replaces the viewer with a new one at the same address.
+   * @param update a suffix for the asset file names, to simulate a new build
+   */
   async restart(update = ""): Promise<void> {
     await this.#viewer?.stop();
-    if (update !== "") this.#publish(renamed(await builtPages(), update));
+    if (update !== "") this.#publish(renameAssets(await getBuiltPages(), update));
     this.#viewer = await this.#serve(Number(new URL(this.base).port));
   }
 
@@ -100,8 +112,8 @@ export class BrowserPages {
       clock: systemClock,
       logger: silentLogger,
       publicDir: this.#publicDir,
-      client: delayed(this.collector),
-      control: delayed(this.control),
+      client: withDelay(this.collector),
+      control: withDelay(this.control),
       links: this.links,
       infra: ["nfs*"],
     });
@@ -109,7 +121,7 @@ export class BrowserPages {
     return viewer;
   }
 
-  /** The collector's clock, epoch ms. */
+  /** Returns the collector's time as Unix time in milliseconds. */
   nowMs(): number {
     return systemClock.nowMs() + this.#skippedMs;
   }
@@ -120,62 +132,66 @@ export class BrowserPages {
     this.collector.frame();
   }
 
-  /** In a context of its own; its faults are recorded too. */
+  /** Opens a page in a new browser context. Problems on that page are also recorded in `problems`. */
   async newPage(options: Parameters<Browser["newPage"]>[0] = {}): Promise<Page> {
     const page = await this.browser.newPage({
       viewport: DESKTOP,
       reducedMotion: "reduce",
       locale: "en-GB",
-      timezoneId: zoneWhereItIsAfternoon(systemClock.nowMs()),
+      timezoneId: findAfternoonZone(systemClock.nowMs()),
       ...options,
     });
-    page.on("pageerror", (error) => this.faults.push(`error: ${error.message}`));
+    page.on("pageerror", (error) => this.problems.push(`error: ${error.message}`));
     page.on("console", (message) => {
       if (message.type() === "error" || message.type() === "warning")
-        this.faults.push(`console: ${message.text()} ${message.location().url}`);
+        this.problems.push(`console: ${message.text()} ${message.location().url}`);
     });
     page.on("request", (request) => {
       const url = request.url();
-      if (!url.startsWith(this.base) && !/^(data|blob):/.test(url)) this.faults.push(`asks ${url}`);
+      if (!url.startsWith(this.base) && !/^(data|blob):/.test(url)) this.problems.push(`request to ${url}`);
     });
     return page;
   }
 
   /**
-   * Such faults are no failure for the rest of the file: the browser may report one only after the test that caused it.
-   * @param fault "status of 404"
+   * Ignores matching problems for the rest of the test file. The browser may report a problem after the test that
+   * caused it has ended.
+   * @param problem a pattern such as /status of 404/
    */
-  expectFaults(fault: RegExp): void {
-    this.#expected.push(fault);
+  expectProblems(problem: RegExp): void {
+    this.#expected.push(problem);
   }
 
-  /** Those since the last call. */
-  unexpectedFaults(): string[] {
-    return this.faults.splice(0).filter((fault) => !this.#expected.some((expected) => expected.test(fault)));
+  /** Returns the unexpected problems recorded since the last call. */
+  takeUnexpectedProblems(): string[] {
+    return this.problems.splice(0).filter((problem) => !this.#expected.some((expected) => expected.test(problem)));
   }
 
-  /** @param path "/alerts?range=6h" */
+  /** Navigates to a path such as "/alerts?range=6h". */
   async goto(path: string): Promise<void> {
     await this.page.goto(this.base + path);
   }
 
-  /** @returns how many pixels the page is wider than its window */
-  overflowPx(): Promise<number> {
+  /** Returns how many pixels wider the page is than its window. */
+  measureOverflowPx(): Promise<number> {
     return this.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
   }
 }
 
-/** `npm test` starts one for all files; closing it only closes what was opened here. */
+/**
+ * Opens a browser. Under `npm test`, all test files share one browser, and closing the returned handle closes only the
+ * pages opened through that handle.
+ */
 export async function openBrowser(): Promise<Browser> {
   const endpoint = process.env["GRATE_BROWSER"];
-  if (endpoint !== undefined) return patient(await chromium.connect(endpoint));
-  return patient(await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS }));
+  if (endpoint !== undefined) return withLongTimeout(await chromium.connect(endpoint));
+  return withLongTimeout(await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS }));
 }
 
 /**
- * Call it at the top of a `describe`: it starts everything before its tests and stops it after them. Each test fails if there
- * are faults.
- * @param prepare sets up the cluster; called when there is a collector, but no page yet
+ * Starts the collector, viewer and browser before a suite's tests, and stops them afterwards. Call this at the top of a
+ * `describe`. A test fails if the page reports any problems.
+ * @param prepare sets up the cluster; called after the collector is created and before the page is opened
  */
 export function openPages(
   clusters: readonly EmulatedCluster[],
@@ -185,33 +201,34 @@ export function openPages(
   beforeAll(async () => {
     await pages.start(clusters, prepare);
   });
-  // Hosts are down 80 s after their last frame, which earlier tests on a slow machine may have taken.
+  // Send a frame before each test. Hosts are marked down 80 s after their last frame, and earlier tests may take that
+  // long on a slow machine.
   beforeEach(() => pages.collector.frame());
   afterEach(() => {
-    expect(pages.unexpectedFaults()).toEqual([]);
+    expect(pages.takeUnexpectedProblems()).toEqual([]);
   });
   afterAll(() => pages.stop());
   return pages;
 }
 
 type Files = ReadonlyMap<string, Buffer>;
-/** Test files of one worker share it. */
-let built: Promise<Files> | undefined;
+/** The built pages, shared by all test files in a worker. */
+let builtPages: Promise<Files> | undefined;
 
-function builtPages(): Promise<Files> {
-  built ??= buildPages();
-  return built;
+function getBuiltPages(): Promise<Files> {
+  builtPages ??= buildPages();
+  return builtPages;
 }
 
-/** Like a build of another version: assets have other names, also where they refer to each other. */
-function renamed(files: Files, word: string): Files {
-  const rename = (text: string) => text.replace(/([\w-]+-[\w-]{8})\.(js|css)\b/g, `$1-${word}.$2`);
+/** Simulates a different build by renaming the assets and updating their references to each other. */
+function renameAssets(files: Files, suffix: string): Files {
+  const rename = (text: string) => text.replace(/([\w-]+-[\w-]{8})\.(js|css)\b/g, `$1-${suffix}.$2`);
   const plain = [...files].filter(([name]) => !/\.(gz|br)$/.test(name));
   return new Map(plain.map(([name, content]) => [rename(name), Buffer.from(rename(content.toString()))]));
 }
 
 async function buildPages(): Promise<Files> {
-  // `npm test` has already built them.
+  // Reuse the pages that `npm test` has already built.
   const builtDir = process.env["GRATE_PAGES"];
   if (builtDir !== undefined) return readFiles(builtDir);
   const outDir = mkdtempSync(join(tmpdir(), "grate-build-"));

@@ -1,22 +1,21 @@
-/** A control port with the jobs of a test. Its answers are checked like real ones. */
 import type { z } from "zod";
 import type { Me } from "../../../core/control-port/people-response.js";
 import type { IdleFinding } from "../../../core/model/jobs/idle.js";
 import {
-  type AnsweringScheduler,
-  isCalled,
+  hasJobName,
   isEnded,
-  isFound,
   type JobRecord,
+  matchesJobSearch,
+  type RespondingScheduler,
   type SchedulerNode,
 } from "../../../core/model/jobs/scheduler.js";
-import type { ControlAnswer, ControlPort, PassedRequest } from "../../../viewer/client/control-client.js";
+import type { ControlPort, ControlResponse, ForwardedRequest } from "../../../viewer/client/control-client.js";
 
 type Parameters = Readonly<Record<string, string | number | undefined>>;
 
 type Headers = Readonly<Record<string, string>>;
 
-/** Not signed in. */
+/** A reader who is not signed in. */
 export const READER: Me = {
   name: "",
   role: "anonymous",
@@ -26,31 +25,35 @@ export const READER: Me = {
   signInMethods: ["link"],
 };
 
+/**
+ * A fake control port that serves a test's jobs. Its responses are validated against the same schemas as real
+ * responses.
+ */
 export class FakeControl implements ControlPort {
-  /** Newest first. */
+  /** The jobs, newest first. */
   jobs: JobRecord[] = [];
   idle: IdleFinding[] = [];
-  /** That have answered. */
-  schedulers: AnsweringScheduler[] = [];
+  /** The schedulers that have responded. */
+  schedulers: RespondingScheduler[] = [];
   /** Ganglia's hosts, as nodes of a scheduler called slurm. */
   nodes: (SchedulerNode & { cluster: string; host: string })[] = [];
   isOpen = true;
-  readonly asked: string[] = [];
-  /** Finds the person by the headers of a request. */
-  who: (headers: Headers) => Me = () => READER;
-  /** Answers requests that the viewer forwards. */
-  answer: (request: PassedRequest, headers: Headers) => Partial<ControlAnswer> = () => ({});
+  readonly requests: string[] = [];
+  /** Identifies the user from a request's headers. */
+  identify: (headers: Headers) => Me = () => READER;
+  /** Handles requests that the viewer forwards. */
+  respond: (request: ForwardedRequest, headers: Headers) => Partial<ControlResponse> = () => ({});
 
-  as(headers: Headers): FakeControl {
-    // The same control port, but with other headers.
+  withHeaders(headers: Headers): FakeControl {
+    // Return a view of the same control port with different headers.
     return Object.create(this, { headers: { value: { ...this.headers, ...headers } } });
   }
 
   readonly headers: Headers = {};
 
-  async pass(request: PassedRequest): Promise<ControlAnswer | undefined> {
+  async forward(request: ForwardedRequest): Promise<ControlResponse | undefined> {
     if (!this.isOpen) return undefined;
-    return { status: 200, text: "{}", retryAfter: "", ...this.answer(request, this.headers) };
+    return { status: 200, text: "{}", retryAfter: "", ...this.respond(request, this.headers) };
   }
 
   async hasToken(): Promise<boolean> {
@@ -58,31 +61,31 @@ export class FakeControl implements ControlPort {
   }
 
   async read<S extends z.ZodType>(path: string, parameters: Parameters, schema: S): Promise<z.output<S> | undefined> {
-    this.asked.push(`${path} ${JSON.stringify(parameters)}`);
+    this.requests.push(`${path} ${JSON.stringify(parameters)}`);
     if (!this.isOpen) return undefined;
     const { jobs, schedulers, idle, nodes } = this;
     const slurm = { source: "slurm", timeMs: Number.MAX_SAFE_INTEGER, everyMs: 30_000, nodes, unmatched: [] };
-    const found = jobs.filter(matching(parameters));
+    const found = jobs.filter(createJobPredicate(parameters));
     const limit = Number(parameters["limit"] ?? 100);
     if (parameters["order"] === "longest") found.sort((a, b) => b.endMs - b.startMs - (a.endMs - a.startMs));
-    const answers: Readonly<Record<string, unknown>> = {
+    const responses: Readonly<Record<string, unknown>> = {
       "/jobs": {
         jobs: found.slice(0, limit),
         schedulers,
         more: found.length > limit,
         running: found.filter((job) => !isEnded(job)).length,
       },
-      "/me": this.who(this.headers),
+      "/me": this.identify(this.headers),
       "/explain-job": {
         idle: idle.filter((finding) => finding.jobs.includes(String(parameters["id"]).replace("slurm/", ""))),
       },
       "/scheduler": { schedulers: nodes.length === 0 ? [] : [slurm] },
     };
-    return answers[path] === undefined ? undefined : schema.parse(JSON.parse(JSON.stringify(answers[path])));
+    return responses[path] === undefined ? undefined : schema.parse(JSON.parse(JSON.stringify(responses[path])));
   }
 }
 
-function matching({
+function createJobPredicate({
   from = 0,
   to = 9e12,
   id,
@@ -95,15 +98,15 @@ function matching({
   return (job) =>
     job.startMs <= Number(to) * 1_000 &&
     (job.endMs === 0 || job.endMs >= Number(from) * 1_000) &&
-    (id === undefined || (!job.isHidden && isCalled(job, String(id)))) &&
+    (id === undefined || (!job.isHidden && hasJobName(job, String(id)))) &&
     (user === undefined || job.user === user) &&
     (cluster === undefined || job.cluster === cluster) &&
     (state === undefined || isEnded(job) === (state === "ended")) &&
-    (find === undefined || isFound(job, String(find))) &&
+    (find === undefined || matchesJobSearch(job, String(find))) &&
     (host === undefined || job.hosts.includes(String(host)));
 }
 
-/** By default in service and without jobs. */
+/** Creates a scheduler node that by default is in service and has no jobs. */
 export function makeNode(host: string, node: Partial<SchedulerNode> = {}): FakeControl["nodes"][number] {
   return {
     cluster: "khab",
@@ -120,7 +123,7 @@ export function makeNode(host: string, node: Partial<SchedulerNode> = {}): FakeC
   };
 }
 
-/** By default it makes good use of its hosts. */
+/** Creates a job that by default makes good use of its hosts. */
 export function makeJob(job: Partial<JobRecord> & Pick<JobRecord, "id" | "hosts" | "startMs">): JobRecord {
   const { hosts, startMs, endMs = 0 } = job;
   return {

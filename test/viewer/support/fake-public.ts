@@ -1,4 +1,3 @@
-/** A directory as `vite build` leaves it, without running it. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +7,7 @@ export const FAKE_PAGE =
   '<!doctype html><title>Grate</title><script src="./assets/index-abc.js"></script><div id=app></div>';
 export const FAKE_SCRIPT = `export const words = "${"much the same ".repeat(200)}";`;
 
+/** Creates a temporary directory that looks like the output of `vite build`, without running a build. */
 export function makeFakePublic(): { readonly dir: string; remove(): void } {
   const dir = mkdtempSync(join(tmpdir(), "grate-public-"));
   mkdirSync(join(dir, "assets"));

@@ -1,51 +1,53 @@
-/** Watches whether a page is loading, and whether it claims that there is nothing. */
+/** Detects whether a page is loading, and whether it shows an empty state. */
 import type { Page } from "playwright-core";
 
-/** "No alerts", "no values", "Nothing fires", "0 of 0 hosts up", and the year of a clock that is not set. */
-const NONE =
+/** Matches "No alerts", "no values", "Nothing fires", "0 of 0 hosts up", and the year shown by an unset clock. */
+const EMPTY_STATE =
   /^(no|none|nothing|nobody|there (is|are) no\w*|all is well|everything works|0 (of 0|that|running|clusters))\b|\b19(69|70)\b/i;
-/** Options of forms are no claims. */
+/** Selector for elements to ignore. Form options say nothing about the data. */
 const IGNORED = "option, noscript";
 
-/** Records such texts from the next navigation on, however briefly they are shown. */
-export async function recordNones(page: Page): Promise<void> {
+/** Records empty-state messages from the next navigation on, however briefly they are shown. */
+export async function recordEmptyStates(page: Page): Promise<void> {
   await page.addInitScript(
     ([source, ignored]) => {
-      const none = new RegExp(source, "i");
+      const emptyStatePattern = new RegExp(source, "i");
       const seen = new Set<string>();
-      const look = () => {
+      const scan = () => {
         const texts = document.createTreeWalker(document, NodeFilter.SHOW_TEXT);
         for (let node = texts.nextNode(); node !== null; node = texts.nextNode()) {
           const text = node.textContent?.trim() ?? "";
-          if (none.test(text) && node.parentElement?.closest(ignored) === null) seen.add(text);
+          if (emptyStatePattern.test(text) && node.parentElement?.closest(ignored) === null) seen.add(text);
         }
       };
-      new MutationObserver(look).observe(document, { subtree: true, childList: true, characterData: true });
+      new MutationObserver(scan).observe(document, { subtree: true, childList: true, characterData: true });
       let now: string[] = [];
-      const takeNones = () => {
+      const takeEmptyStates = () => {
         const before = [...seen].filter((text) => !now.includes(text));
         seen.clear();
-        look();
+        scan();
         now = [...seen];
         seen.clear();
         return { before, now };
       };
-      Object.assign(window, { takeNones });
+      Object.assign(window, { takeEmptyStates });
     },
-    [NONE.source, IGNORED] as const,
+    [EMPTY_STATE.source, IGNORED] as const,
   );
 }
 
-/** @returns `before`: all that have appeared since the last call; `now`: those on the page */
-export function takeNones(page: Page): Promise<{ before: string[]; now: string[] }> {
-  return page.evaluate("takeNones()");
+/** Returns the empty-state messages that appeared since the last call (`before`) and those on the page (`now`). */
+export function takeEmptyStates(page: Page): Promise<{ before: string[]; now: string[] }> {
+  return page.evaluate("takeEmptyStates()");
 }
 
-/** After the next frame, so that a page that was just opened has been rendered. */
+/**
+ * Checks whether the page is still loading. Waits for the next frame, so that a newly opened page has been rendered.
+ */
 export function isBusy(page: Page): Promise<boolean> {
   return page.evaluate(async () => {
     await new Promise(requestAnimationFrame);
-    // Charts far down a page are not requested until somebody scrolls there.
+    // Charts far down the page are not requested until the user scrolls to them.
     const isInView = (element: Element) => element.getBoundingClientRect().top < innerHeight;
     const waiting = [...document.querySelectorAll("[aria-busy], [data-waiting]")];
     return document.querySelector("main") === null || waiting.some(isInView);

@@ -1,4 +1,3 @@
-/** The HTTP server with an emulated collector and a clock that the test controls. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { FastifyInstance } from "fastify";
 import { silentLogger } from "../../../core/base/log.js";
@@ -6,15 +5,15 @@ import type { CollectorClient } from "../../../viewer/client/client.js";
 import { CurrentState } from "../../../viewer/client/current-state.js";
 import { buildApp } from "../../../viewer/http/app.js";
 import { Hub } from "../../../viewer/http/hub.js";
-import type { PeopleSettings } from "../../../viewer/http/visitors.js";
-import { type EmulatedCluster, EmulatedCollector, hostNames } from "../../support/emulated-collector.js";
+import type { AuthSettings } from "../../../viewer/http/visitors.js";
+import { type EmulatedCluster, EmulatedCollector, generateHostNames } from "../../support/emulated-collector.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { FakeControl } from "./fake-control.js";
 import { makeFakePublic } from "./fake-public.js";
 
 export interface ViewerApp {
   readonly app: FastifyInstance;
-  /** With the methods of each: " GET HEAD". */
+  /** All routes, each with its methods, such as " GET HEAD". */
   readonly routes: ReadonlyMap<string, string>;
   readonly clock: VirtualClock;
   readonly collector: EmulatedCollector;
@@ -26,10 +25,11 @@ export interface ViewerApp {
   close(): Promise<void>;
 }
 
+/** Creates the viewer's HTTP server with an emulated collector and a clock that the test controls. */
 export async function makeViewerApp(
-  clusters: readonly EmulatedCluster[] = [{ name: "khab", hosts: hostNames(3) }],
+  clusters: readonly EmulatedCluster[] = [{ name: "khab", hosts: generateHostNames(3) }],
   override: Partial<CollectorClient> = {},
-  people?: PeopleSettings,
+  people?: AuthSettings,
 ): Promise<ViewerApp> {
   const clock = new VirtualClock();
   const collector = new EmulatedCollector(clock, clusters);
@@ -44,7 +44,7 @@ export async function makeViewerApp(
     history: (query) => collector.history(query),
     query: (query, signal) => collector.query(query, signal),
     series: (query, signal) => collector.series(query, signal),
-    difference: (question) => collector.difference(question),
+    difference: (request) => collector.difference(request),
     alerts: (events, before) => collector.alerts(events, before),
     triggers: () => collector.triggers(),
     status: () => collector.status(),

@@ -1,6 +1,6 @@
-/** Documents as a collector would send them, from a table of hosts. */
-import { newHostFacts } from "../../../core/model/hosts/host.js";
-import type { ClusterAnswer } from "../../../core/model/hosts/liveness.js";
+/** Builds documents as a collector would send them, from a table of hosts. */
+import { createHostFacts } from "../../../core/model/hosts/host.js";
+import type { ClusterReachability } from "../../../core/model/hosts/liveness.js";
 import type { MetricMeta } from "../../../core/model/hosts/metric.js";
 import type { ReportedSummary } from "../../../core/model/hosts/summary.js";
 import type { ChangesDocument, ClusterDelta } from "../../../core/wire/query-port/changes.js";
@@ -10,17 +10,18 @@ export const NOW_MS = 1_700_000_000_000;
 
 export interface HostSpec {
   readonly name: string;
-  /** Seconds since it was seen; 3 by default. */
+  /** Seconds since the host was last seen; 3 by default. */
   readonly silenceS?: number;
-  /** Values by metric; a pair is a value and its age in seconds. */
+  /** Values by metric. A pair holds a value and its age in seconds. */
   readonly values?: Readonly<Record<string, number | readonly [value: number, ageS: number]>>;
 }
 
-export function storeOf(
+/** Creates a store that holds the given clusters and summaries, as after a full response. */
+export function buildStore(
   clusters: Readonly<Record<string, readonly HostSpec[]>>,
   units: Readonly<Record<string, string>> = {},
   summaries: readonly ReportedSummary[] = [],
-  answer: ClusterAnswer = {},
+  reachability: ClusterReachability = {},
 ): Store {
   const store = new Store();
   const document: ChangesDocument = {
@@ -28,16 +29,16 @@ export function storeOf(
     nowMs: NOW_MS,
     full: true,
     frame: 1,
-    clusters: Object.entries(clusters).map(([name, hosts]) => ({ ...deltaOf(name, hosts, units), ...answer })),
+    clusters: Object.entries(clusters).map(([name, hosts]) => ({ ...buildDelta(name, hosts, units), ...reachability })),
     summaries: summaries.map(({ summary, ...reported }) => ({ ...reported, ...summary, full: true })),
   };
   store.apply(document);
   return store;
 }
 
-function deltaOf(name: string, hosts: readonly HostSpec[], units: Readonly<Record<string, string>>): ClusterDelta {
+function buildDelta(name: string, hosts: readonly HostSpec[], units: Readonly<Record<string, string>>): ClusterDelta {
   const metrics = [...new Set(hosts.flatMap((host) => Object.keys(host.values ?? {})))];
-  const metaOf = (metric: string): MetricMeta => ({
+  const buildMeta = (metric: string): MetricMeta => ({
     name: metric,
     type: "double",
     units: units[metric] ?? "",
@@ -55,14 +56,14 @@ function deltaOf(name: string, hosts: readonly HostSpec[], units: Readonly<Recor
     rowCount: hosts.length,
     columnCount: metrics.length,
     firing: 0,
-    hosts: hosts.map((host, row) => ({ row, facts: newHostFacts(host.name) })),
+    hosts: hosts.map((host, row) => ({ row, facts: createHostFacts(host.name) })),
     seenRows: Uint32Array.from(hosts.keys()),
     seenMs: Float64Array.from(hosts, (host) => NOW_MS - (host.silenceS ?? 3) * 1_000),
     metrics: metrics.map((metric, column) => ({
       column,
       name: metric,
       kind: "number",
-      meta: metaOf(metric),
+      meta: buildMeta(metric),
       own: [],
     })),
     numbers: metrics.map((metric, column) => {

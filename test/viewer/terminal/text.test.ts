@@ -1,8 +1,8 @@
-/** Text for a terminal: made harmless, cut and aligned. */
+/** Tests how text is sanitized, truncated and aligned for a terminal. */
 import { describe, expect, test } from "vitest";
 import { formatAge, formatTime } from "../../../cli/terminal/output.js";
-import { cut, printable, printableJson, textWidth } from "../../../cli/terminal/printable.js";
-import { paint, wantsColor } from "../../../cli/terminal/style.js";
+import { getTextWidth, printable, printableJson, truncate } from "../../../cli/terminal/printable.js";
+import { colorize, shouldUseColor } from "../../../cli/terminal/style.js";
 import { type Cell, formatTable, type TableColumn, wrap } from "../../../cli/terminal/table.js";
 import { compareHosts, foldHosts } from "../../../core/model/hosts/host-list.js";
 
@@ -19,7 +19,7 @@ test.each([
   expect(printable(text)).toBe(expected);
 });
 
-test("JSON for a terminal has the same content, but only printable characters", () => {
+test("escapes non-printable characters in JSON without changing its content", () => {
   const value = { name: "a\u001b[2J\u009b31m\u202e\ud800\n", list: ["узел", 5, null] };
   const text = printableJson(value);
   expect(JSON.parse(text)).toEqual(value);
@@ -34,7 +34,7 @@ test.each([
   ["😀", 2],
   ["", 0],
 ])("%j takes %i cells", (text, expected) => {
-  expect(textWidth(text)).toBe(expected);
+  expect(getTextWidth(text)).toBe(expected);
 });
 
 test.each([
@@ -42,8 +42,8 @@ test.each([
   ["abcdef", 5, "abcd…"],
   ["节点节点", 5, "节点…"],
   ["😀😀😀", 4, "😀…"],
-])("%j cut to %i is %j", (text, limit, expected) => {
-  expect(cut(text, limit)).toBe(expected);
+])("%j truncated to %i is %j", (text, limit, expected) => {
+  expect(truncate(text, limit)).toBe(expected);
 });
 
 describe("host lists", () => {
@@ -63,11 +63,11 @@ describe("host lists", () => {
     [["login", "node1"], "login,node1"],
     [["a[1]", "a,2", "a3"], "a,2,a[1],a3"],
     [["10.0.0.1", "10.0.0.2"], "10.0.0.[1-2]"],
-  ])("%j folds to %j", (names, expected) => {
+  ])("%j is collapsed to %j", (names, expected) => {
     expect(foldHosts(names)).toBe(expected);
   });
 
-  test("node2 comes before node10, and similar names always have the same order", () => {
+  test("sorts node2 before node10, and orders similar names deterministically", () => {
     expect(["node10", "node2", "Node2", "node02"].sort(compareHosts)).toEqual(
       ["node02", "node2", "Node2", "node10"].sort(compareHosts),
     );
@@ -83,14 +83,14 @@ test.each([
   [1_000_000, 996_900, "3s"],
   [1_000_000, 1_002_000, "0s"],
   [10_000_000, 2_500_000, "2h 5m"],
-])("at %i something of %i is %s old", (nowMs, thenMs, expected) => {
+])("at time %i, a timestamp of %i is %s old", (nowMs, thenMs, expected) => {
   expect(formatAge(nowMs, thenMs)).toBe(expected);
 });
 
 test.each([
   [0, ""],
   [1_700_000_000_123, "2023-11-14T22:13:20Z"],
-])("%i is the time %j", (timeMs, expected) => {
+])("%i is formatted as %j", (timeMs, expected) => {
   expect(formatTime(timeMs)).toBe(expected);
 });
 
@@ -100,8 +100,8 @@ test.each([
   [{ NO_COLOR: "" }, true, true],
   [{ TERM: "dumb" }, true, false],
   [{}, false, false],
-])("colour with %j on a terminal %s is %s", (env, isTerminal, expected) => {
-  expect(wantsColor(env, isTerminal)).toBe(expected);
+])("with environment %j and isTerminal %s, colour is %s", (env, isTerminal, expected) => {
+  expect(shouldUseColor(env, isTerminal)).toBe(expected);
 });
 
 test.each([
@@ -109,8 +109,8 @@ test.each([
   ["x", "bad", false, "x"],
   ["x", "plain", true, "x"],
   ["", "bad", true, ""],
-] as const)("%j painted %s with colour %s", (text, tone, color, expected) => {
-  expect(paint(text, tone, color)).toBe(expected);
+] as const)("paints %j in tone %s when colour is %s", (text, tone, color, expected) => {
+  expect(colorize(text, tone, color)).toBe(expected);
 });
 
 test.each([
@@ -146,11 +146,11 @@ describe("tables", () => {
     ).toEqual(["NAME     N  TEXT", "a       10  x", "bcdefg   5"]);
   });
 
-  test("without a header", () => {
+  test("can omit the header", () => {
     expect(formatTable(columns, [["a", "10", "x"]], { ...options, header: false })).toEqual(["a  10  x"]);
   });
 
-  test("text that is too wide is cut or wrapped", () => {
+  test("text that is too wide is truncated or wrapped", () => {
     const rows = [["a".repeat(30), "1", "one two three four five six seven"]];
     const lines = formatTable(columns, rows, { ...options, width: 40 });
     expect(lines).toEqual([
@@ -159,10 +159,10 @@ describe("tables", () => {
       `${" ".repeat(23)}four five six`,
       `${" ".repeat(23)}seven`,
     ]);
-    expect(lines.every((line) => textWidth(line) <= 40)).toBe(true);
+    expect(lines.every((line) => getTextWidth(line) <= 40)).toBe(true);
   });
 
-  test("cells are made printable, and colour does not count as width", () => {
+  test("sanitizes cells, and ignores colour codes when measuring width", () => {
     const rows = [
       [{ text: "\u001b[2J", tone: "bad" as const }, "1", "x"],
       ["b", "2", "y"],
@@ -173,7 +173,7 @@ describe("tables", () => {
     ]);
   });
 
-  test("a terminal too narrow for anything still gets its lines", () => {
+  test("still prints the lines when the terminal is too narrow for any content", () => {
     expect(formatTable(columns, [["abc", "1", "x"]], { ...options, width: 1 })).toEqual([
       "NAME  N  TEXT",
       "abc   1  x",

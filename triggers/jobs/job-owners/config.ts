@@ -1,29 +1,29 @@
-/** Configures emails to the owners of jobs that hardly use their hosts. */
+/** Configures emails to the owners of jobs that underuse their hosts. */
 import { z } from "zod";
-import { mailbox } from "../../notify/email/config.js";
+import { createEmailAddressSchema } from "../../notify/email/config.js";
 
-const USER = /\{\{\s*user\s*\}\}/g;
+const USER_PLACEHOLDER = /\{\{\s*user\s*\}\}/g;
 
-const ADDRESS_EXPECTED = 'expected an address with {{ user }} in it, such as "{{ user }}@example.org"';
+const ADDRESS_EXPECTED = 'expected an address containing {{ user }}, such as "{{ user }}@example.org"';
 
-/** @returns the address of a user; the name must be a plain one */
-export const addressOf = (pattern: string, user: string) => pattern.replace(USER, () => user);
+/** Builds a user's email address from the pattern. The user name must not contain special characters. */
+export const formatUserAddress = (pattern: string, user: string) => pattern.replace(USER_PLACEHOLDER, () => user);
 
 export const jobOwnersSchema = z
   .strictObject({
     mail: z
       .string()
       .max(254)
-      .refine((text) => text.match(USER)?.length === 1, ADDRESS_EXPECTED)
-      .refine((text) => mailbox().safeParse(addressOf(text, "user")).success, ADDRESS_EXPECTED)
-      .describe('Address of the owner of a job: "{{ user }}@example.org"'),
+      .refine((text) => text.match(USER_PLACEHOLDER)?.length === 1, ADDRESS_EXPECTED)
+      .refine((text) => createEmailAddressSchema().safeParse(formatUserAddress(text, "user")).success, ADDRESS_EXPECTED)
+      .describe('Email address of the job owner, such as "{{ user }}@example.org"'),
     copy: z
       .string()
       .min(1)
       .max(64)
-      .describe("A receiver of type email or sendmail: its server sends these emails, and its recipients get a copy"),
+      .describe("The email or sendmail receiver used to send these emails. The receiver's own recipients get a copy"),
   })
   .optional()
-  .describe("Emails to the owners of jobs that hardly use their hosts, at most one a day for each job");
+  .describe("Emails to the owners of jobs that barely use their hosts, at most one per job per day");
 
 export type JobOwnersConfig = NonNullable<z.output<typeof jobOwnersSchema>>;

@@ -1,12 +1,12 @@
-/** Draws charts for a notification, for readers who cannot open the page. */
+/** Draws charts to embed in a notification, for recipients who cannot open the web view. */
 
 import { withDeadline } from "../../../core/base/clock.js";
-import { messageOf } from "../../../core/base/errors.js";
-import { TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
-import { valueAxis } from "../../../core/chart/value-axis.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
+import { computeTimeTicks, TIME_NAMES } from "../../../core/chart/time-axis.js";
+import { computeValueAxis } from "../../../core/chart/value-axis.js";
 import { renderPng } from "../../../core/image/render-png.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
-import { chartSubject } from "../../../core/promql/chart-subject.js";
+import { findChartSubject } from "../../../core/promql/chart-subject.js";
 import { escapeXml } from "../../../core/wire/xml/escape.js";
 import type { IncidentReport, Notification, NotificationItem } from "../../state/incident.js";
 import type { ReceiverContext } from "../receiver.js";
@@ -14,157 +14,167 @@ import type { RecentSamples } from "./recent-values.js";
 
 export interface Chart {
   readonly png: Buffer;
-  /** "cpu_temp of 8 hosts, limit 70", "cpu_temp, limits 80 and 88" */
+  /** Chart title, such as "cpu_temp of 8 hosts, limit 70" or "cpu_temp, limits 80 and 88". */
   readonly title: string;
 }
 
-/** A digest has charts for its first incidents only. */
+/** Maximum number of charts per notification. In a digest, only the first incidents get a chart. */
 const CHARTS_MAX = 3;
 const LINES_MAX = 8;
 
-const BEFORE_MS = HOUR_MS;
-/** For an alert that has lasted for days, only the end is shown. */
+const LEAD_IN_MS = HOUR_MS;
+/** Maximum time span of a chart. For an alert that has lasted for days, only the most recent part is shown. */
 const SPAN_MAX_MS = 24 * HOUR_MS;
 const SPAN_MIN_MS = 5 * 60_000;
 
-/** No charts are better than a late notification. */
+/** Timeout for drawing charts. Omitting the charts is better than delaying the notification. */
 const TIMEOUT_MS = 5_000;
 
-/** @returns charts by incident, without those that could not be drawn in time */
-export async function chartsOf(
-  { letter, reports, createdMs }: Notification,
+/**
+ * Draws a notification's charts and returns them keyed by incident. Charts that could not be drawn in time are omitted.
+ */
+export async function drawCharts(
+  { letter: plainMessage, reports, createdMs }: Notification,
   context: ReceiverContext,
 ): Promise<ReadonlyMap<string, Chart>> {
   const charts = new Map<string, Chart>();
   const { clock, logger } = context;
   const draw = async () => {
-    for (const report of letter === undefined ? reports : []) {
+    for (const report of plainMessage === undefined ? reports : []) {
       if (charts.size === CHARTS_MAX) return;
-      const chart = await chartOf(report, createdMs, context);
+      const chart = await drawChart(report, createdMs, context);
       if (chart !== undefined) charts.set(report.incident, chart);
     }
   };
   try {
-    await withDeadline(clock, draw(), TIMEOUT_MS, () => new Error("it took too long"));
+    await withDeadline(clock, draw(), TIMEOUT_MS, () => new Error("timed out"));
   } catch (error) {
-    logger.debug({ error: messageOf(error) }, "a chart could not be drawn");
+    logger.debug({ error: getErrorMessage(error) }, "could not render a chart");
   }
   return new Map(charts);
 }
 
-async function chartOf(
+async function drawChart(
   { kind, condition, items, count }: IncidentReport,
   createdMs: number,
   { recent, site }: ReceiverContext,
 ): Promise<Chart | undefined> {
-  const subject = kind === "command" ? undefined : chartSubject(condition);
+  const subject = kind === "command" ? undefined : findChartSubject(condition);
   if (recent === undefined || subject === undefined || items.length === 0) return undefined;
   const firing = {
     fromMs: Math.min(...items.map(({ activeAtMs }) => activeAtMs)),
     toMs: Math.max(...items.map(({ endedAtMs }) => endedAtMs || createdMs)),
   };
-  const fromMs = Math.max(firing.fromMs - BEFORE_MS, createdMs - SPAN_MAX_MS);
+  const fromMs = Math.max(firing.fromMs - LEAD_IN_MS, createdMs - SPAN_MAX_MS);
   const { metric } = subject;
-  const limits = limitsOf(condition, items.slice(0, LINES_MAX));
+  const limits = listLimits(condition, items.slice(0, LINES_MAX));
   const lines: RecentSamples[] = [];
   for (const { labels } of items.slice(0, LINES_MAX)) {
     const samples = await recent(labels, metric, fromMs, createdMs);
     if (samples !== undefined) lines.push(samples);
   }
-  // Leaves out the empty time before the first value, for example if Grate was started recently.
+  // Skip the empty period before the first value, for example if Grate was started recently.
   const firstMs = Math.min(createdMs - SPAN_MIN_MS, ...lines.map(({ timesMs }) => timesMs[0] ?? createdMs));
   const times = { fromMs: Math.max(fromMs, firstMs), toMs: createdMs, firing, timezone: site.timezone };
-  const svg = chartSvg({ lines, limits, units: unitsIn(items), ...times });
+  const svg = renderChartSvg({ lines, limits, units: extractUnits(items), ...times });
   if (svg === undefined) return undefined;
-  const what = lines.length < count ? `${metric} of ${lines.length} hosts` : metric;
-  return { png: await renderPng(svg), title: titleOf(what, limits) };
+  const name = lines.length < count ? `${metric} of ${lines.length} hosts` : metric;
+  return { png: await renderPng(svg), title: formatTitle(name, limits) };
 }
 
-/** @returns the unit in "cpu_temp = 95 Celsius (limit 70)", or "" */
-function unitsIn([item]: readonly NotificationItem[]): string {
+/** Extracts the unit from evidence such as "cpu_temp = 95 Celsius (limit 70)". Returns "" if there is none. */
+function extractUnits([item]: readonly NotificationItem[]): string {
   return /^\S+ = -?[\d.]+(?:e[-+]\d+)? ([^\s()]+)/.exec(item?.evidence ?? "")?.[1] ?? "";
 }
 
-/** Hosts may have different limits; the lowest comes first. */
-function limitsOf(condition: string, items: readonly NotificationItem[]): number[] {
-  const limits = items.flatMap(({ evidence }) => chartSubject(condition, [evidence])?.limit ?? []);
+/** Lists the distinct limits in ascending order. Hosts may have different limits. */
+function listLimits(condition: string, items: readonly NotificationItem[]): number[] {
+  const limits = items.flatMap(({ evidence }) => findChartSubject(condition, [evidence])?.limit ?? []);
   return [...new Set(limits)].sort((a, b) => a - b);
 }
 
-function titleOf(what: string, limits: readonly number[]): string {
-  if (limits.length === 0) return what;
-  return `${what}, ${limits.length === 1 ? "limit" : "limits"} ${limits.join(" and ")}`;
+function formatTitle(name: string, limits: readonly number[]): string {
+  if (limits.length === 0) return name;
+  return `${name}, ${limits.length === 1 ? "limit" : "limits"} ${limits.join(" and ")}`;
 }
 
 export interface ChartData {
-  /** One line for each host. */
+  /** One line per host. */
   readonly lines: readonly RecentSamples[];
   readonly limits: readonly number[];
   /** Units of the values; "" if unknown. */
   readonly units: string;
   readonly fromMs: number;
   readonly toMs: number;
-  /** When the alert was active; this time is shaded. */
+  /** The period during which the alert was active. It is shaded in the chart. */
   readonly firing: { readonly fromMs: number; readonly toMs: number };
   readonly timezone: string;
 }
 
-/** Narrower than an email on a screen, so that the numbers are still readable on a phone. */
+/** Chart width. It is narrower than an email on a desktop screen, so that the numbers remain readable on a phone. */
 export const CHART_WIDTH = 420;
-const HEIGHT = 160;
+const CHART_HEIGHT = 160;
 
-const LEFT = 58;
-/** Leaves room for half of the last time label. */
-const RIGHT = CHART_WIDTH - 20;
-const TOP = 10;
-const BOTTOM = HEIGHT - 24;
+const PLOT_LEFT = 58;
+/** Right edge of the plot area. The margin leaves room for half of the last time label. */
+const PLOT_RIGHT = CHART_WIDTH - 20;
+const PLOT_TOP = 10;
+const PLOT_BOTTOM = CHART_HEIGHT - 24;
 
-/** Readable on white and on black, because mail programs may use either. */
+/** Chart colors, readable on both white and black because email clients may use either background. */
 const COLORS = { line: "#2b8fb3", text: "#7c8894", grid: "#7c8894", alert: "#d9483d" };
 
 const VALUE_STEPS = 5;
-const TIMES_MAX = 6;
+const TIME_TICKS_MAX = 6;
 
-/** @returns a small chart, or undefined if there is nothing to draw */
-export function chartSvg({ lines, limits, units, fromMs, toMs, firing, timezone }: ChartData): string | undefined {
+/** Renders a small chart as SVG. Returns undefined if there is nothing to draw. */
+export function renderChartSvg({
+  lines,
+  limits,
+  units,
+  fromMs,
+  toMs,
+  firing,
+  timezone,
+}: ChartData): string | undefined {
   const values = lines.flatMap((line) => [...line.values]).filter(Number.isFinite);
   if (values.length === 0) return undefined;
-  const { min, max, ticks } = valueAxis(
+  const { min, max, ticks } = computeValueAxis(
     values.reduce((a, b) => Math.min(a, b)),
     values.reduce((a, b) => Math.max(a, b)),
     { units, steps: VALUE_STEPS, include: limits },
   );
   const x = (timeMs: number) => {
-    const part = (Math.min(Math.max(timeMs, fromMs), toMs) - fromMs) / (toMs - fromMs);
-    return (LEFT + part * (RIGHT - LEFT)).toFixed(1);
+    const fraction = (Math.min(Math.max(timeMs, fromMs), toMs) - fromMs) / (toMs - fromMs);
+    return (PLOT_LEFT + fraction * (PLOT_RIGHT - PLOT_LEFT)).toFixed(1);
   };
-  const y = (value: number) => (BOTTOM - ((value - min) / (max - min)) * (BOTTOM - TOP)).toFixed(1);
+  const y = (value: number) => (PLOT_BOTTOM - ((value - min) / (max - min)) * (PLOT_BOTTOM - PLOT_TOP)).toFixed(1);
   const width = lines.length === 1 ? 2 : 1.2;
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${CHART_WIDTH}" height="${HEIGHT}" font-family="Open Sans" font-size="14">`,
-    `<path d="M${x(firing.fromMs)} ${TOP}H${x(firing.toMs)}V${BOTTOM}H${x(firing.fromMs)}Z" fill="${COLORS.alert}" fill-opacity=".13"/>`,
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${CHART_WIDTH}" height="${CHART_HEIGHT}" font-family="Open Sans" font-size="14">`,
+    `<path d="M${x(firing.fromMs)} ${PLOT_TOP}H${x(firing.toMs)}V${PLOT_BOTTOM}H${x(firing.fromMs)}Z" fill="${COLORS.alert}" fill-opacity=".13"/>`,
     ...ticks.map(
       ({ value, label }) =>
-        `<path d="M${LEFT} ${y(value)}H${RIGHT}" stroke="${COLORS.grid}" stroke-opacity=".3"/><text x="${LEFT - 6}" y="${Number(y(value)) + 4.5}" text-anchor="end" fill="${COLORS.text}">${escapeXml(label)}</text>`,
+        `<path d="M${PLOT_LEFT} ${y(value)}H${PLOT_RIGHT}" stroke="${COLORS.grid}" stroke-opacity=".3"/><text x="${PLOT_LEFT - 6}" y="${Number(y(value)) + 4.5}" text-anchor="end" fill="${COLORS.text}">${escapeXml(label)}</text>`,
     ),
-    ...timeTicks(fromMs, toMs, TIMES_MAX, timezone, TIME_NAMES).map(
+    ...computeTimeTicks(fromMs, toMs, TIME_TICKS_MAX, timezone, TIME_NAMES).map(
       ({ timeMs, label }) =>
-        `<path d="M${x(timeMs)} ${BOTTOM}v4" stroke="${COLORS.grid}"/><text x="${x(timeMs)}" y="${HEIGHT - 5}" text-anchor="middle" fill="${COLORS.text}">${label}</text>`,
+        `<path d="M${x(timeMs)} ${PLOT_BOTTOM}v4" stroke="${COLORS.grid}"/><text x="${x(timeMs)}" y="${CHART_HEIGHT - 5}" text-anchor="middle" fill="${COLORS.text}">${label}</text>`,
     ),
     ...limits.map(
       (limit) =>
-        `<path d="M${LEFT} ${y(limit)}H${RIGHT}" stroke="${COLORS.alert}" stroke-width="1.5" stroke-dasharray="5 4"/>`,
+        `<path d="M${PLOT_LEFT} ${y(limit)}H${PLOT_RIGHT}" stroke="${COLORS.alert}" stroke-width="1.5" stroke-dasharray="5 4"/>`,
     ),
     ...lines.map(
       (line) =>
-        `<path d="${pathOf(line, toMs, x, y)}" fill="none" stroke="${COLORS.line}" stroke-width="${width}" stroke-linejoin="round"/>`,
+        `<path d="${buildPath(line, toMs, x, y)}" fill="none" stroke="${COLORS.line}" stroke-width="${width}" stroke-linejoin="round"/>`,
     ),
     "</svg>",
   ].join("");
 }
 
-/** Draws steps: a value holds until the next one, or until it is overdue. */
-function pathOf(
+/** Builds a stepped SVG path, in which each value extends to the next sample or until it becomes overdue. */
+function buildPath(
   { timesMs, values, holdMs }: RecentSamples,
   toMs: number,
   x: (timeMs: number) => string,

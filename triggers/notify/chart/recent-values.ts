@@ -1,11 +1,10 @@
-/** Reads recent values of a host's metric from the stored history. */
 import type { AlertLabels } from "../../../core/model/alerts/alert.js";
 import type { QueryData, SeriesData } from "../../../core/promql/data.js";
 import { METRIC_NAME } from "../../../core/promql/labels.js";
 
 export type RecentSamples = Pick<SeriesData, "timesMs" | "values" | "holdMs">;
 
-/** @returns undefined if there are none */
+/** Reads the samples of a host's metric. Resolves to undefined if there are none. */
 export type RecentValues = (
   labels: AlertLabels,
   metric: string,
@@ -13,12 +12,13 @@ export type RecentValues = (
   untilMs: number,
 ) => Promise<RecentSamples | undefined>;
 
-/** Enough for a day of polls every 5 s. */
+/** Maximum number of samples to read, enough for a day of polling every 5 s. */
 const SAMPLES_MAX = 20_000;
-/** A host can have several series of a metric, for example one for each disk. */
+/** Maximum number of series to read. A host can have several series for a metric, for example one per disk. */
 const SERIES_MAX = 100;
 
-export function recentValues(data: QueryData): RecentValues {
+/** Creates a function that reads recent values of a host's metric from the stored history. */
+export function createRecentValuesReader(data: QueryData): RecentValues {
   return async ({ cluster = "", host = "" }, metric, sinceMs, untilMs) => {
     if (host === "") return undefined;
     const matchers = Object.entries({ [METRIC_NAME]: metric, cluster, host }).map(([label, value]) => ({

@@ -1,13 +1,13 @@
-/** The configuration of a receiver of type email. */
+/** Email receiver configuration. */
 import { z } from "zod";
-import { parsedWith, secret } from "../../../core/config/fields.js";
-import { ownText } from "../own-text/fill-text.js";
+import { createTransform, secret } from "../../../core/config/fields.js";
+import { createCustomTextSchema } from "../custom-text/fill-text.js";
 import { parseServerUrl } from "../server-url.js";
 
 export interface SmtpServer {
   readonly host: string;
   readonly port: number;
-  /** TLS from the first byte (smtps). */
+  /** Whether the connection uses implicit TLS (smtps). */
   readonly secure: boolean;
 }
 
@@ -15,26 +15,30 @@ const SERVER_EXPECTED = 'an SMTP server such as "smtp://mail:25" or "smtps://mai
 
 const PORTS = { smtp: 25, smtps: 465 };
 
-/** Turns text into an SmtpServer. */
-const server = () =>
+/** Creates a schema that parses a URL into an SmtpServer. */
+const createSmtpServerSchema = () =>
   z
     .string(`expected ${SERVER_EXPECTED}`)
     .transform(
-      parsedWith(
+      createTransform(
         (text): SmtpServer | undefined => {
-          const found = parseServerUrl(text, PORTS);
-          return found && { host: found.host, port: found.port, secure: found.scheme === "smtps" };
+          const url = parseServerUrl(text, PORTS);
+          return url && { host: url.host, port: url.port, secure: url.scheme === "smtps" };
         },
         (text) => {
-          const hint = text.includes("@") ? '; a user is given as "user" and "password"' : "";
+          const hint = text.includes("@") ? '; put credentials in "user" and "password"' : "";
           return `${JSON.stringify(text)} is not an SMTP server, expected ${SERVER_EXPECTED}${hint}`;
         },
       ),
     )
-    .meta({ description: "smtp://host:port, or smtps:// for TLS from the first byte" });
+    .meta({ description: "smtp://host:port, or smtps:// for implicit TLS" });
 
-/** Spaces, angle brackets, commas and control characters could end an address or start another, a leading dash an option. */
-export const mailbox = () =>
+/**
+ * Creates the schema for an email address. Spaces, angle brackets, commas and control characters are rejected because
+ * they could terminate the address or inject another. A leading dash is rejected because it could be parsed as an
+ * option.
+ */
+export const createEmailAddressSchema = () =>
   z
     .string()
     .max(254)
@@ -46,13 +50,13 @@ export const mailbox = () =>
 export const emailSchema = z
   .strictObject({
     type: z.literal("email").describe("Sends email through an SMTP server"),
-    smtp: server(),
+    smtp: createSmtpServerSchema(),
     user: z.string().min(1).optional().describe("User name, if the server requires one"),
-    password: secret().optional().describe("The password of `user`"),
-    from: mailbox().describe("The sender's address"),
-    to: z.array(mailbox()).min(1).max(50).describe("The recipients' addresses"),
-    template: ownText(),
-    /** Some servers accept mail only from a name that they can look up. */
+    password: secret().optional().describe("Password for `user`"),
+    from: createEmailAddressSchema().describe("The sender's address"),
+    to: z.array(createEmailAddressSchema()).min(1).max(50).describe("The recipients' addresses"),
+    template: createCustomTextSchema(),
+    /** Some servers accept mail only if they can resolve the client's host name. */
     helo: z
       .string()
       .max(253)
@@ -61,16 +65,16 @@ export const emailSchema = z
         'expected a host name such as "monitor.example.org"',
       )
       .optional()
-      .meta({ description: "The name in EHLO; by default the machine's host name" }),
+      .meta({ description: "Host name sent in the EHLO command; by default the machine's host name" }),
     tls: z.enum(["verified", "opportunistic", "never"]).optional().meta({
       description:
-        "verified: encrypted, with a certificate that can be checked (the default with smtps or a password); opportunistic: encrypted where the server offers it (the default otherwise); never",
+        "verified: encrypted, with a verified certificate (the default with smtps or a password); opportunistic: encrypted if the server offers it (the default otherwise); never: unencrypted",
     }),
   })
   .superRefine((receiver, context) => {
     if ((receiver.user === undefined) !== (receiver.password === undefined)) {
       const missing = receiver.user === undefined ? "user" : "password";
-      context.addIssue({ code: "custom", path: [missing], message: "expected user and password together, or neither" });
+      context.addIssue({ code: "custom", path: [missing], message: "user and password must be set together" });
     }
     if (receiver.smtp.secure && receiver.tls === "never") {
       context.addIssue({ code: "custom", path: ["tls"], message: '"never" cannot be used with smtps://' });

@@ -1,27 +1,28 @@
-/**
- * Sends email through an SMTP server, with one connection for each notification. Connections are not kept open: emails are
- * rare, and the first one after a restart of the server would fail.
- */
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { format } from "node:util";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { printable } from "../../../core/base/printable.js";
 import { readSecret } from "../../../core/config/read-secret.js";
 import { describeCertificate } from "../http.js";
 import type { Delivery, Receiver, ReceiverContext, Undelivered } from "../receiver.js";
 import type { EmailConfig } from "./config.js";
-import { mailOf } from "./mail.js";
+import { buildMail } from "./mail.js";
 
-/** A relay in the same machine room answers within milliseconds, a distant one within seconds. */
+/** Connection timeout. A local relay responds within milliseconds, and a remote relay within seconds. */
 const CONNECT_TIMEOUT_MS = 15_000;
-/** RFC 5321 allows a server minutes to answer after the end of the data. */
-const SILENCE_TIMEOUT_MS = 120_000;
+/** Socket inactivity timeout. RFC 5321 allows a server several minutes to respond after the end of the data. */
+const SOCKET_TIMEOUT_MS = 120_000;
 
 const REASON_LENGTH_MAX = 300;
 
-export function emailReceiver(config: EmailConfig, context: ReceiverContext): Receiver {
+/**
+ * Creates a receiver that sends email through an SMTP server, using a new connection for each notification. Connections
+ * are not kept open, because emails are rare and the first email after a server restart would fail.
+ */
+export function createEmailReceiver(config: EmailConfig, context: ReceiverContext): Receiver {
   const { logger, onStep } = context;
-  // Takes 3 MB of heap, so only if needed. Not with the first email: by then, an update may have moved the files.
+  // nodemailer uses 3 MB of heap, so it is loaded only if an email receiver is configured. Loading cannot be deferred
+  // until the first email, because an upgrade may have moved the files by then.
   const mailer = import("nodemailer");
   mailer.catch(() => {});
   return {
@@ -29,19 +30,22 @@ export function emailReceiver(config: EmailConfig, context: ReceiverContext): Re
     async deliver(notification, recipients, signal) {
       try {
         const { createTransport } = await mailer;
-        const transport = createTransport({ ...(await transportOptions(config, onStep)), ...reportSteps(onStep) });
-        const mail = await mailOf(notification, config, recipients, context);
+        const transport = createTransport({
+          ...(await buildTransportOptions(config, onStep)),
+          ...createLoggingOptions(onStep),
+        });
+        const mail = await buildMail(notification, config, recipients, context);
         const info = await transport.sendMail({ ...mail, signal });
-        return sorted(recipients, info.rejectedErrors ?? []);
+        return classifyRecipients(recipients, info.rejectedErrors ?? []);
       } catch (error) {
-        logger.debug({ error: messageOf(error), notification: notification.id }, "mail was not accepted");
-        return failed(recipients, error);
+        logger.debug({ error: getErrorMessage(error), notification: notification.id }, "mail was not accepted");
+        return deferAll(recipients, error);
       }
     },
   };
 }
 
-async function transportOptions(config: EmailConfig, onStep: ReceiverContext["onStep"]) {
+async function buildTransportOptions(config: EmailConfig, onStep: ReceiverContext["onStep"]) {
   const { host, port, secure } = config.smtp;
   const tls = config.tls ?? (secure || config.user !== undefined ? "verified" : "opportunistic");
   return {
@@ -51,19 +55,19 @@ async function transportOptions(config: EmailConfig, onStep: ReceiverContext["on
     requireTLS: tls === "verified" && !secure,
     opportunisticTLS: tls === "opportunistic",
     ignoreTLS: tls === "never",
-    // As between mail servers, encryption to an unverified peer is better than none.
-    tls: { rejectUnauthorized: tls === "verified", ...reportCertificate(onStep) },
+    // As is common between mail servers, use encryption even if the certificate cannot be verified.
+    tls: { rejectUnauthorized: tls === "verified", ...createCertificateReportOptions(onStep) },
     ...(config.helo === undefined ? {} : { name: config.helo }),
     connectionTimeout: CONNECT_TIMEOUT_MS,
     dnsTimeout: CONNECT_TIMEOUT_MS,
     greetingTimeout: CONNECT_TIMEOUT_MS,
-    socketTimeout: SILENCE_TIMEOUT_MS,
+    socketTimeout: SOCKET_TIMEOUT_MS,
     disableFileAccess: true,
     disableUrlAccess: true,
     ...(config.user === undefined || config.password === undefined
       ? {}
       : {
-          auth: { user: config.user, pass: await readSecret(config.password, "the password of the mail server") },
+          auth: { user: config.user, pass: await readSecret(config.password, "the mail server password") },
           forceAuth: true,
         }),
   };
@@ -76,31 +80,40 @@ interface SmtpError {
   readonly rejectedErrors?: readonly SmtpError[] | undefined;
 }
 
-/** The server accepted the email for some recipients; its errors apply to the others. */
-function sorted(recipients: readonly string[], errors: readonly SmtpError[]): Delivery {
+/**
+ * Classifies the recipients after the server accepted the email for only some of them. `errors` describes the
+ * recipients that failed.
+ */
+function classifyRecipients(recipients: readonly string[], errors: readonly SmtpError[]): Delivery {
   const failures = new Map(errors.map((error) => [error.recipient ?? "", error]));
   const delivery = { delivered: [] as string[], rejected: [] as Undelivered[], deferred: [] as Undelivered[] };
   for (const recipient of recipients) {
     const error = failures.get(recipient);
     if (error === undefined) delivery.delivered.push(recipient);
-    else (isPermanent(error) ? delivery.rejected : delivery.deferred).push({ recipient, reason: reasonOf(error) });
+    else (isPermanent(error) ? delivery.rejected : delivery.deferred).push({ recipient, reason: formatReason(error) });
   }
   return delivery;
 }
 
 /**
- * Nobody got the email. Even permanent errors may be a fault of the connection (a host name that the server does not accept, a
- * missing account, a certificate), so the email is sent once that is fixed.
+ * Defers all recipients after the email could not be delivered to anyone. Even permanent errors may be caused by the
+ * connection settings (a rejected host name, a missing account, a certificate), so the email is retried until they are
+ * fixed.
  */
-function failed(recipients: readonly string[], error: unknown): Delivery {
-  const known = typeof error === "object" && error !== null ? (error as SmtpError) : {};
-  const single = new Map((known.rejectedErrors ?? []).map((one) => [one.recipient ?? "", one]));
-  const deferred = recipients.map((recipient) => ({ recipient, reason: reasonOf(single.get(recipient) ?? error) }));
+function deferAll(recipients: readonly string[], error: unknown): Delivery {
+  const smtpError = typeof error === "object" && error !== null ? (error as SmtpError) : {};
+  const byRecipient = new Map(
+    (smtpError.rejectedErrors ?? []).map((rejection) => [rejection.recipient ?? "", rejection]),
+  );
+  const deferred = recipients.map((recipient) => ({
+    recipient,
+    reason: formatReason(byRecipient.get(recipient) ?? error),
+  }));
   return {
     delivered: [],
     rejected: [],
     deferred,
-    isNotificationRejected: known.code === "EMESSAGE" && isPermanent(known),
+    isNotificationRejected: smtpError.code === "EMESSAGE" && isPermanent(smtpError),
   };
 }
 
@@ -108,26 +121,32 @@ function isPermanent({ responseCode = 0 }: SmtpError): boolean {
   return responseCode >= 500 && responseCode < 600;
 }
 
-function reasonOf(error: unknown): string {
-  return printable(messageOf(error), REASON_LENGTH_MAX);
+function formatReason(error: unknown): string {
+  return printable(getErrorMessage(error), REASON_LENGTH_MAX);
 }
 
-/** Prefixes for nodemailer's log entries, shown when a receiver is tested: both sides of the dialog, without secrets. */
-const SIGNS: Readonly<Record<string, string>> = { dns: "", network: "", smtp: "", client: "> ", server: "< " };
+/**
+ * Prefixes for the nodemailer log entries shown when testing a receiver. The entries cover both sides of the SMTP
+ * conversation and omit secrets.
+ */
+const LOG_PREFIXES: Readonly<Record<string, string>> = { dns: "", network: "", smtp: "", client: "> ", server: "< " };
 
-/** Options of the transport; none if there is no onStep. */
-function reportSteps(onStep: ReceiverContext["onStep"]) {
+/** Returns transport options that forward nodemailer's log to onStep. The result is empty if onStep is not set. */
+function createLoggingOptions(onStep: ReceiverContext["onStep"]) {
   if (onStep === undefined) return {};
   const log = (entry?: unknown, message = "", ...values: readonly unknown[]) => {
-    const sign = SIGNS[(entry as { tnx?: string } | undefined)?.tnx ?? ""];
-    if (sign === undefined) return;
-    for (const line of format(message, ...values).split(/\r?\n/)) onStep(`${sign}${line}`);
+    const prefix = LOG_PREFIXES[(entry as { tnx?: string } | undefined)?.tnx ?? ""];
+    if (prefix === undefined) return;
+    for (const line of format(message, ...values).split(/\r?\n/)) onStep(`${prefix}${line}`);
   };
   return { debug: true, logger: { trace: log, debug: log, info: log, warn: log, error: log, fatal: log } };
 }
 
-/** Called only for certificates from a known authority; others are named in an error if they are not accepted. */
-function reportCertificate(onStep: ReceiverContext["onStep"]) {
+/**
+ * Returns TLS options that report the server's certificate to onStep. This works only for certificates from a trusted
+ * authority. If an untrusted certificate is rejected, the error message describes it instead.
+ */
+function createCertificateReportOptions(onStep: ReceiverContext["onStep"]) {
   if (onStep === undefined) return {};
   return {
     checkServerIdentity(host: string, certificate: PeerCertificate) {

@@ -1,49 +1,53 @@
-/** Passes notifications as JSON to a program's standard input: for SMS gateways, ticket systems, lights. */
+/**
+ * Passes notifications as JSON to a program's standard input, for example for SMS gateways, ticket systems or warning
+ * lights.
+ */
 import { z } from "zod";
 import { printable } from "../../../core/base/printable.js";
 import { duration } from "../../../core/config/fields.js";
-import { DEFAULT_PATH, type ProcessJob, processRunner } from "../../../core/process/process-runner.js";
-import { outcomeOf, withLastLine } from "../../actions/outcome.js";
-import { notificationJson } from "../json.js";
-import { deliverTogether, type MakeReceiver, type ReceiverContext } from "../receiver.js";
+import { createProcessRunner, DEFAULT_PATH, type ProcessJob } from "../../../core/process/process-runner.js";
+import { describeOutcome, withLastLine } from "../../actions/outcome.js";
+import { serializeNotification } from "../json.js";
+import { deliverTogether, type ReceiverContext, type ReceiverFactory } from "../receiver.js";
 
-const argument = (expected?: string) =>
+const createArgumentSchema = (expected?: string) =>
   z
     .string(expected)
     .max(4_096)
-    .refine((text) => !text.includes("\0"), "expected no NUL character");
+    .refine((text) => !text.includes("\0"), "must not contain NUL characters");
 
-/** A program with its arguments, started without a shell. */
-export const argv = () =>
+/** Creates the schema for a program and its arguments. The program is run without a shell. */
+export const createArgvSchema = () =>
   z
     .tuple(
       [
-        argument("expected a program and its arguments").regex(
+        createArgumentSchema("expected a program and its arguments").regex(
           /^\/|^[^/]+$/,
-          "expected a full path, or a name to be found in PATH",
+          "expected a full path, or a name to look up in PATH",
         ),
       ],
-      argument(),
+      createArgumentSchema(),
     )
-    .refine((list) => list.length <= 100, "expected at most 100 arguments");
+    .refine((list) => list.length <= 100, "at most 100 arguments are allowed");
 
 export const programSchema = z.strictObject({
-  type: z.literal("program").describe("Runs a program of your own"),
-  run: argv().describe(
-    "The program and its arguments, started without a shell; it gets the notification as JSON on standard input",
+  type: z.literal("program").describe("Runs a custom program"),
+  run: createArgvSchema().describe(
+    "The program and its arguments, started without a shell; it receives the notification as JSON on standard input",
   ),
   timeout: duration({ minMs: 100, maxMs: 600_000 }).prefault("30s").describe("Time limit for the program"),
 });
 
-export const programReceiver: MakeReceiver<typeof programSchema> = ({ run, timeout }, context) => {
+/** Creates a receiver that runs the configured program once for each notification. */
+export const createProgramReceiver: ReceiverFactory<typeof programSchema> = ({ run, timeout }, context) => {
   return {
     recipients: [run[0]],
     async deliver(notification, recipients, signal) {
       const delivery = await deliverTogether(recipients, () => {
-        const input = notificationJson(notification, context.site);
+        const input = serializeNotification(notification, context.site);
         return runProgram({ argv: run, timeoutMs: timeout, input }, context, signal);
       });
-      // The program may fail only for this notification.
+      // The failure may be specific to this notification.
       return delivery.deferred.length > 0 ? { ...delivery, isNotificationRejected: true } : delivery;
     },
   };
@@ -52,8 +56,9 @@ export const programReceiver: MakeReceiver<typeof programSchema> = ({ run, timeo
 const STOP_GRACE_MS = 500;
 
 /**
- * The output may contain a secret, so it goes to the log and to onStep, but not into the error, which pages show.
- * @throws Error with the outcome, unless the exit code is 0
+ * Runs a program to completion. The output is passed to the log and to onStep. It is omitted from the error, because it
+ * may contain secrets and errors are shown in the web view.
+ * @throws Error describing the outcome if the program does not exit with code 0
  */
 export async function runProgram(
   job: Omit<ProcessJob, "env">,
@@ -61,13 +66,13 @@ export async function runProgram(
   signal: AbortSignal,
 ): Promise<void> {
   const [program = ""] = job.argv;
-  const running = processRunner(clock)({ ...job, env: { PATH: DEFAULT_PATH } });
+  const running = createProcessRunner(clock)({ ...job, env: { PATH: DEFAULT_PATH } });
   const stop = () => running.terminate(STOP_GRACE_MS);
   signal.addEventListener("abort", stop);
   if (signal.aborted) stop();
   const result = await running.result;
   signal.removeEventListener("abort", stop);
-  const outcome = `${program} ${outcomeOf(result)}`;
+  const outcome = `${program} ${describeOutcome(result)}`;
   for (const line of [outcome, ...`${result.stdout}\n${result.stderr}`.split("\n")]) if (line !== "") onStep?.(line);
   if (result.exitCode === 0 && !result.timedOut) return;
   logger.warn(withLastLine(outcome, result));

@@ -1,25 +1,26 @@
-/** Sends email through the machine's own mail system. Postfix, Exim, msmtp and others include a program called sendmail. */
+/** Sends email through the local mail system. Postfix, Exim, msmtp and others all provide a sendmail command. */
 import { z } from "zod";
-import { mailbox } from "../email/config.js";
-import { mailOf } from "../email/mail.js";
-import { ownText } from "../own-text/fill-text.js";
-import { argv, runProgram } from "../program/receiver.js";
-import { deliverTogether, type MakeReceiver } from "../receiver.js";
+import { createCustomTextSchema } from "../custom-text/fill-text.js";
+import { createEmailAddressSchema } from "../email/config.js";
+import { buildMail } from "../email/mail.js";
+import { createArgvSchema, runProgram } from "../program/receiver.js";
+import { deliverTogether, type ReceiverFactory } from "../receiver.js";
 
 export const sendmailSchema = z.strictObject({
   type: z.literal("sendmail").describe("Sends email with this machine's sendmail program"),
-  from: mailbox().describe("The sender's address"),
-  to: z.array(mailbox()).min(1).max(50).describe("The recipients' addresses"),
-  template: ownText(),
-  run: argv()
+  from: createEmailAddressSchema().describe("The sender's address"),
+  to: z.array(createEmailAddressSchema()).min(1).max(50).describe("The recipients' addresses"),
+  template: createCustomTextSchema(),
+  run: createArgvSchema()
     .default(["/usr/sbin/sendmail"])
-    .describe("The program and its first arguments; -i, -f and the recipients follow"),
+    .describe("The program and its initial arguments; -i, -f and the recipients are appended"),
 });
 
-/** Some programs deliver at once instead of queueing. */
+/** Timeout for sendmail. It is generous because some implementations deliver immediately instead of queueing. */
 const TIMEOUT_MS = 120_000;
 
-export const sendmailReceiver: MakeReceiver<typeof sendmailSchema> = (config, context) => {
+/** Creates a receiver that composes an email for each notification and pipes it to sendmail. */
+export const createSendmailReceiver: ReceiverFactory<typeof sendmailSchema> = (config, context) => {
   const mailer = import("nodemailer");
   mailer.catch(() => {});
   return {
@@ -28,8 +29,8 @@ export const sendmailReceiver: MakeReceiver<typeof sendmailSchema> = (config, co
       deliverTogether(recipients, async () => {
         const { createTransport } = await mailer;
         const composer = createTransport({ streamTransport: true, buffer: true, newline: "unix" });
-        const { message } = await composer.sendMail(await mailOf(notification, config, recipients, context));
-        // Not -t, because the header still contains those who already have the email.
+        const { message } = await composer.sendMail(await buildMail(notification, config, recipients, context));
+        // Do not use -t, because the headers also list recipients who have already received the email.
         const argv = [...config.run, "-i", "-f", config.from, ...recipients];
         await runProgram({ argv, timeoutMs: TIMEOUT_MS, input: message as Buffer }, context, signal);
       }),

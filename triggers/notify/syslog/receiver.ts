@@ -1,40 +1,40 @@
-/** Sends lines to a syslog server (RFC 5424 over UDP or TCP) or to this machine's log. */
+/** Sends log messages to a syslog server (RFC 5424 over UDP or TCP) or to the local system log. */
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { connect } from "node:net";
 import { hostname } from "node:os";
 import { z } from "zod";
 import { printable } from "../../../core/base/printable.js";
-import { parsedWith } from "../../../core/config/fields.js";
+import { createTransform } from "../../../core/config/fields.js";
 import type { Severity } from "../../../core/model/alerts/alert.js";
 import type { Address } from "../../../core/net/address.js";
 import type { IncidentReport, Notification } from "../../state/incident.js";
-import { factsOf, type Site } from "../facts.js";
+import { describeReport, type Site } from "../facts.js";
 import { runProgram } from "../program/receiver.js";
 import { deliverTogether, type Receiver, type ReceiverContext } from "../receiver.js";
 import { parseServerUrl, type ServerUrl } from "../server-url.js";
 
 const SERVER_EXPECTED = '"udp://loghost:514", "tcp://loghost:514" or a socket such as "/dev/log"';
 
-/** For tcp, RFC 3195 defines port 601, but no server listens there. */
-const PORTS = { udp: 514, tcp: 514 };
+/** Default ports. RFC 3195 specifies port 601 for TCP, but servers do not use it in practice. */
+const DEFAULT_PORTS = { udp: 514, tcp: 514 };
 
-type SyslogServer = ServerUrl<keyof typeof PORTS> | { readonly scheme: "unix"; readonly path: string };
+type SyslogServer = ServerUrl<keyof typeof DEFAULT_PORTS> | { readonly scheme: "unix"; readonly path: string };
 
-/** Turns text into a SyslogServer. */
-const server = () =>
+/** Creates a schema that parses a URL or socket path into a SyslogServer. */
+const createServerSchema = () =>
   z
     .string(`expected ${SERVER_EXPECTED}`)
     .max(4_096)
     .transform(
-      parsedWith(
+      createTransform(
         (text): SyslogServer | undefined =>
-          /^\/[^\0]+$/.test(text) ? { scheme: "unix", path: text } : parseServerUrl(text, PORTS),
+          /^\/[^\0]+$/.test(text) ? { scheme: "unix", path: text } : parseServerUrl(text, DEFAULT_PORTS),
         () => `expected ${SERVER_EXPECTED}`,
       ),
     );
 
-/** Useful facilities with their numbers. */
+/** Supported facilities and their numeric codes. */
 export const FACILITIES = {
   user: 1,
   mail: 2,
@@ -53,7 +53,9 @@ export type Facility = keyof typeof FACILITIES;
 
 export const syslogSchema = z.strictObject({
   type: z.literal("syslog").describe("Writes to syslog"),
-  server: server().prefault("/dev/log").describe("udp://host:port, tcp://host:port, or the socket of this machine"),
+  server: createServerSchema()
+    .prefault("/dev/log")
+    .describe("udp://host:port, tcp://host:port, or the path of a local socket"),
   facility: z
     .enum(Object.keys(FACILITIES) as [Facility, ...Facility[]])
     .default("daemon")
@@ -64,7 +66,8 @@ type SyslogConfig = z.output<typeof syslogSchema>;
 
 const TIMEOUT_MS = 15_000;
 
-export function syslogReceiver(config: SyslogConfig, context: ReceiverContext): Receiver {
+/** Creates a receiver that writes one syslog message for each incident. */
+export function createSyslogReceiver(config: SyslogConfig, context: ReceiverContext): Receiver {
   const { server, facility } = config;
   const name = server.scheme === "unix" ? server.path : `${server.host}:${server.port}`;
 
@@ -76,17 +79,17 @@ export function syslogReceiver(config: SyslogConfig, context: ReceiverContext): 
     const host = hostname();
     const lines = messages.map((message) => formatRfc5424(message, facility, host, context.clock.nowMs()));
     await (server.scheme === "udp" ? sendDatagrams(server, lines) : sendStream(server, lines, context, signal));
-    context.onStep?.(server.scheme === "udp" ? "sent; UDP does not say whether it arrived" : "sent and accepted");
+    context.onStep?.(server.scheme === "udp" ? "sent; UDP does not confirm delivery" : "sent and accepted");
   };
 
   return {
     recipients: [name],
     deliver: (notification, recipients, signal) =>
-      deliverTogether(recipients, () => send(messagesOf(notification, context.site), signal)),
+      deliverTogether(recipients, () => send(buildMessages(notification, context.site), signal)),
   };
 }
 
-/** Uses logger(1), because /dev/log accepts only Unix datagrams, which Node does not support. */
+/** Sends a message through logger(1), because /dev/log accepts only Unix datagrams, which Node does not support. */
 async function sendLocally(
   path: string,
   { facility }: SyslogConfig,
@@ -113,7 +116,10 @@ async function sendDatagrams({ host, port }: Address, lines: readonly Buffer[]):
   }
 }
 
-/** Messages are framed by length (RFC 6587). The server does not answer, but closes the connection once it has read them. */
+/**
+ * Sends messages over TCP with octet-counting framing (RFC 6587). The server does not respond; it just closes the
+ * connection after reading the messages.
+ */
 function sendStream(
   { host, port }: Address,
   lines: readonly Buffer[],
@@ -122,8 +128,8 @@ function sendStream(
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, signal });
-    const late = new Error(`${host}:${port} did not accept it within ${TIMEOUT_MS / 1_000} s`);
-    const timer = clock.setTimer(() => socket.destroy(late), TIMEOUT_MS);
+    const timeoutError = new Error(`${host}:${port} did not accept the message within ${TIMEOUT_MS / 1_000} s`);
+    const timer = clock.setTimer(() => socket.destroy(timeoutError), TIMEOUT_MS);
     socket.once("connect", () => {
       onStep?.(`connected to ${socket.remoteAddress} port ${socket.remotePort}`);
       socket.end(Buffer.concat(lines.flatMap((line) => [Buffer.from(`${line.length} `), line])));
@@ -141,45 +147,49 @@ const LEVELS = { crit: 2, warning: 4, notice: 5, info: 6 } as const;
 
 interface LogMessage {
   readonly level: keyof typeof LEVELS;
-  /** "firing", "ended" ...; "letter" */
+  /** The report kind (such as "firing" or "ended"), or "letter" for a preformatted notification. */
   readonly kind: string;
-  /** One line. */
+  /** The message text, as a single line. */
   readonly text: string;
 }
 
-/** Every server should accept datagrams of 2,048 bytes. */
+/** Maximum length of the message text. Every server should accept datagrams of up to 2,048 bytes. */
 const TEXT_LENGTH_MAX = 1_500;
 
-const LEVEL_OF: Readonly<Record<Severity, LogMessage["level"]>> = {
+const LEVEL_BY_SEVERITY: Readonly<Record<Severity, LogMessage["level"]>> = {
   critical: "crit",
   warning: "warning",
   info: "info",
 };
 
-/** @returns one message for each incident */
-function messagesOf({ letter, reports, id }: Notification, site: Site): LogMessage[] {
-  if (letter !== undefined) return [{ level: "info", kind: "letter", text: line([letter.subject], id) }];
+/** Builds one log message for each incident. */
+function buildMessages({ letter: plainMessage, reports, id }: Notification, site: Site): LogMessage[] {
+  if (plainMessage !== undefined)
+    return [{ level: "info", kind: "letter", text: formatLine([plainMessage.subject], id) }];
   return reports.map((report) => ({
-    level: report.kind === "ended" ? "notice" : LEVEL_OF[report.severity],
+    level: report.kind === "ended" ? "notice" : LEVEL_BY_SEVERITY[report.severity],
     kind: report.kind,
-    text: line(partsOf(report, site), `${id} incident=${report.incident}`),
+    text: formatLine(listMessageParts(report, site), `${id} incident=${report.incident}`),
   }));
 }
 
-function partsOf(report: IncidentReport, site: Site): string[] {
-  const { status, about, notes, description } = factsOf(report, site);
+function listMessageParts(report: IncidentReport, site: Site): string[] {
+  const { status, about, notes, description } = describeReport(report, site);
   const [first] = report.items;
   const value = report.items.length === 1 && first !== undefined ? [first.evidence] : [];
   return [`${status}: ${about}`, ...value, ...notes, description].filter((part) => part !== "");
 }
 
-/** The notification's id is never cut off, because it identifies duplicates. */
-function line(parts: readonly string[], id: string): string {
-  const names = ` [notification=${id}]`;
-  return `${printable(parts.join("; "), TEXT_LENGTH_MAX - names.length)}${names}`;
+/** Joins the parts into one line. The notification id is never truncated, because it is needed to detect duplicates. */
+function formatLine(parts: readonly string[], id: string): string {
+  const suffix = ` [notification=${id}]`;
+  return `${printable(parts.join("; "), TEXT_LENGTH_MAX - suffix.length)}${suffix}`;
 }
 
-/** @returns the message in the format of RFC 5424 @param host this machine's name */
+/**
+ * Formats a message according to RFC 5424.
+ * @param host the local host name
+ */
 function formatRfc5424({ level, kind, text }: LogMessage, facility: Facility, host: string, timeMs: number): Buffer {
   const priority = FACILITIES[facility] * 8 + LEVELS[level];
   const hostname = host.replaceAll(/[^!-~]/g, "?").slice(0, 255) || "-";

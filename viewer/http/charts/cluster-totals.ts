@@ -1,61 +1,72 @@
 /**
- * Totals of a cluster over time: the series that the collector records, and for earlier times, such as those in gmetad's
- * files, totals computed from the hosts.
+ * Cluster totals over time, read from the series that the collector records. Totals for earlier periods, such as those
+ * covered by gmetad's files, are computed from per-host data.
  */
-import { CLUSTER_TOTALS, type Merge } from "../../../core/model/hosts/cluster-totals.js";
+import { type Aggregation, CLUSTER_TOTALS } from "../../../core/model/hosts/cluster-totals.js";
 import { METRIC_NAME } from "../../../core/promql/labels.js";
 import type { ChartResult, ChartSeries, Steps } from "../../api/chart.js";
-import { mergedQuery, selector } from "../../chart/strip-query.js";
-import { type Asking, askForResults } from "./results.js";
+import { buildMergedQuery, buildSelector } from "../../chart/strip-query.js";
+import { fetchResults, type RequestScope } from "./results.js";
 
-const MERGES: readonly Merge[] = ["avg", "sum", "max"];
-/** Recorded series may begin this many steps late, because their first evaluation falls within a step. */
-const STEPS_LATE = 1;
+const MERGES: readonly Aggregation[] = ["avg", "sum", "max"];
+/**
+ * Number of steps by which a recorded series may start late. The first evaluation usually falls in the middle of a
+ * step.
+ */
+const LATE_STEPS_MAX = 1;
 
-/** @returns one series per metric, under the metric's name */
-export async function clusterTotals(
-  asking: Asking,
+/** Fetches the totals of a cluster as one series per metric, named after the metric. */
+export async function fetchClusterTotals(
+  scope: RequestScope,
   cluster: string,
   steps: Steps,
   isLive: boolean,
 ): Promise<ChartResult> {
   const names = CLUSTER_TOTALS.map(({ name }) => name).join("|");
-  const query = selector({ cluster }, [`${METRIC_NAME}=~"${names}"`]);
-  const [recorded] = (await askForResults(asking, [query], steps, isLive)) as [ChartResult];
+  const query = buildSelector({ cluster }, [`${METRIC_NAME}=~"${names}"`]);
+  const [recorded] = (await fetchResults(scope, [query], steps, isLive)) as [ChartResult];
   if (recorded.error !== undefined) return recorded;
   const totals = new Map(CLUSTER_TOTALS.map((total) => [total.name, total]));
-  const series = recorded.series.flatMap((one) => {
-    const total = totals.get(one.labels[METRIC_NAME] ?? "");
-    return total === undefined ? [] : [{ ...one, labels: { [METRIC_NAME]: total.metric } }];
+  const series = recorded.series.flatMap((entry) => {
+    const total = totals.get(entry.labels[METRIC_NAME] ?? "");
+    return total === undefined ? [] : [{ ...entry, labels: { [METRIC_NAME]: total.metric } }];
   });
-  const firsts = series.map(({ values }) => values.findIndex((value) => value !== null)).filter((at) => at >= 0);
-  const first = Math.min(steps.count, ...firsts);
-  if (first <= STEPS_LATE) return { series };
-  const earlier = await addedUp(asking, cluster, { ...steps, count: first }, isLive && first === steps.count);
-  return { series: joined(earlier, series, first) };
+  const firstSteps = series.map(({ values }) => values.findIndex((value) => value !== null)).filter((at) => at >= 0);
+  const first = Math.min(steps.count, ...firstSteps);
+  if (first <= LATE_STEPS_MAX) return { series };
+  const earlier = await aggregateHosts(scope, cluster, { ...steps, count: first }, isLive && first === steps.count);
+  return { series: joinSeries(earlier, series, first) };
 }
 
-async function addedUp(asking: Asking, cluster: string, steps: Steps, isLive: boolean): Promise<ChartSeries[]> {
+async function aggregateHosts(
+  scope: RequestScope,
+  cluster: string,
+  steps: Steps,
+  isLive: boolean,
+): Promise<ChartSeries[]> {
   const queries = MERGES.map((merge) => {
     const metrics = CLUSTER_TOTALS.flatMap((total) => (total.merge === merge ? [total.metric] : []));
-    return mergedQuery(merge, metrics, { cluster });
+    return buildMergedQuery(merge, metrics, { cluster });
   });
-  // Queries that fail only leave a gap before the recorded values.
-  return (await askForResults(asking, queries, steps, isLive)).flatMap(({ series }) => series);
+  // A failed query merely leaves a gap before the recorded values.
+  return (await fetchResults(scope, queries, steps, isLive)).flatMap(({ series }) => series);
 }
 
-/** @param count number of steps to take from the earlier series */
-function joined(earlier: readonly ChartSeries[], later: readonly ChartSeries[], count: number): ChartSeries[] {
-  const nameOf = ({ labels }: ChartSeries) => labels[METRIC_NAME] ?? "";
-  const before = new Map(earlier.map((one) => [nameOf(one), one]));
-  const all = later.map((one) => {
-    const known = before.get(nameOf(one))?.values ?? [];
-    before.delete(nameOf(one));
-    return { ...one, values: one.values.map((value, i) => (i < count ? (known[i] ?? null) : value)) };
+/**
+ * Joins the earlier and later series of each metric.
+ * @param count number of steps to take from the earlier series
+ */
+function joinSeries(earlier: readonly ChartSeries[], later: readonly ChartSeries[], count: number): ChartSeries[] {
+  const getName = ({ labels }: ChartSeries) => labels[METRIC_NAME] ?? "";
+  const before = new Map(earlier.map((entry) => [getName(entry), entry]));
+  const all = later.map((entry) => {
+    const earlierValues = before.get(getName(entry))?.values ?? [];
+    before.delete(getName(entry));
+    return { ...entry, values: entry.values.map((value, i) => (i < count ? (earlierValues[i] ?? null) : value)) };
   });
   const length = later[0]?.values.length ?? count;
-  for (const one of before.values()) {
-    all.push({ ...one, values: Array.from({ length }, (_, i) => one.values[i] ?? null) });
+  for (const entry of before.values()) {
+    all.push({ ...entry, values: Array.from({ length }, (_, i) => entry.values[i] ?? null) });
   }
   return all;
 }

@@ -1,4 +1,4 @@
-/** The colours of the pages, for pictures, which have no style sheet. */
+/** The page colours, duplicated here because images have no style sheet. */
 import type { Colour } from "../../chart/strips.js";
 
 export type Theme = "light" | "dark";
@@ -8,7 +8,7 @@ export interface Colours {
   readonly text: string;
   readonly quiet: string;
   readonly line: string;
-  /** By their numbers. */
+  /** Series colours by number. */
   readonly series: Readonly<Record<Colour, string>>;
 }
 

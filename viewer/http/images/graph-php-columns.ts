@@ -1,75 +1,78 @@
 /**
- * The columns of ganglia-web's graph.php, for scripts that select them by position or name. Names are exactly the same,
- * including the blanks and the \g that align legends there.
+ * Column definitions that match ganglia-web's graph.php, for scripts that select columns by position or name. The names
+ * match exactly, including the spaces and the \g that ganglia-web uses to align legends.
  */
-import { type Place, selector } from "../../chart/strip-query.js";
-import type { PictureQuestion } from "./request.js";
+import { buildSelector, type QueryScope } from "../../chart/strip-query.js";
+import type { ImageRequest } from "./request.js";
 
-type Query = (place: Place) => string;
+type Query = (scope: QueryScope) => string;
 
-const merged = (merge: "sum" | "avg" | "count", metrics: string): Query => {
-  return (place) => `${merge}(${selector({ ...place }, [`__name__=~"${metrics}"`])})`;
+const aggregate = (merge: "sum" | "avg" | "count", metrics: string): Query => {
+  return (scope) => `${merge}(${buildSelector({ ...scope }, [`__name__=~"${metrics}"`])})`;
 };
-/** gmond reports memory in kB. */
-const bytes = (metrics: string, less: string): Query => {
-  return (place) => `1024 * (${merged("sum", metrics)(place)} - ${merged("sum", less)(place)})`;
+/** Builds a query for the difference between memory metrics in bytes. gmond reports memory in kB. */
+const subtractMemory = (metrics: string, subtracted: string): Query => {
+  return (scope) => `1024 * (${aggregate("sum", metrics)(scope)} - ${aggregate("sum", subtracted)(scope)})`;
 };
-const kilobytes = (metric: string): Query => {
-  return (place) => `1024 * ${merged("sum", metric)(place)}`;
+const sumMemory = (metric: string): Query => {
+  return (scope) => `1024 * ${aggregate("sum", metric)(scope)}`;
 };
 
 type Columns = readonly (readonly [name: string, query: Query])[];
 
-/** Not in the report of a single host. */
-const NODES = "Nodes";
+/** Name of the node count column, which is omitted from single-host reports. */
+const NODES_COLUMN = "Nodes";
 
-const inAndOut = (unit: string): Columns => [
-  ["In ", merged("sum", `${unit}_in`)],
-  ["Out", merged("sum", `${unit}_out`)],
+const createInOutColumns = (unit: string): Columns => [
+  ["In ", aggregate("sum", `${unit}_in`)],
+  ["Out", aggregate("sum", `${unit}_out`)],
 ];
 
 const REPORTS = new Map(
   Object.entries<Columns>({
     load_report: [
-      ["1-min", merged("sum", "load_one")],
-      [NODES, merged("count", "load_one")],
-      ["CPUs ", merged("sum", "cpu_num")],
-      ["Procs", merged("sum", "proc_run")],
+      ["1-min", aggregate("sum", "load_one")],
+      [NODES_COLUMN, aggregate("count", "load_one")],
+      ["CPUs ", aggregate("sum", "cpu_num")],
+      ["Procs", aggregate("sum", "proc_run")],
     ],
     cpu_report: [
-      ["User\\g", merged("avg", "cpu_user")],
-      ["Nice\\g", merged("avg", "cpu_nice")],
-      ["System\\g", merged("avg", "cpu_system")],
-      ["Wait\\g", merged("avg", "cpu_wio")],
-      ["Steal\\g", merged("avg", "cpu_steal")],
-      ["Sintr\\g", merged("avg", "cpu_sintr")],
-      ["Idle\\g", merged("avg", "cpu_idle")],
+      ["User\\g", aggregate("avg", "cpu_user")],
+      ["Nice\\g", aggregate("avg", "cpu_nice")],
+      ["System\\g", aggregate("avg", "cpu_system")],
+      ["Wait\\g", aggregate("avg", "cpu_wio")],
+      ["Steal\\g", aggregate("avg", "cpu_steal")],
+      ["Sintr\\g", aggregate("avg", "cpu_sintr")],
+      ["Idle\\g", aggregate("avg", "cpu_idle")],
     ],
     mem_report: [
-      ["Use\\g", bytes("mem_total", "mem_free|mem_shared|mem_cached|mem_buffers")],
-      ["Share\\g", kilobytes("mem_shared")],
-      ["Cache\\g", kilobytes("mem_cached")],
-      ["Buffer\\g", kilobytes("mem_buffers")],
-      ["Free\\g", kilobytes("mem_free")],
-      ["Swap\\g", bytes("swap_total", "swap_free")],
-      ["Total\\g", kilobytes("mem_total")],
+      ["Use\\g", subtractMemory("mem_total", "mem_free|mem_shared|mem_cached|mem_buffers")],
+      ["Share\\g", sumMemory("mem_shared")],
+      ["Cache\\g", sumMemory("mem_cached")],
+      ["Buffer\\g", sumMemory("mem_buffers")],
+      ["Free\\g", sumMemory("mem_free")],
+      ["Swap\\g", subtractMemory("swap_total", "swap_free")],
+      ["Total\\g", sumMemory("mem_total")],
     ],
-    network_report: inAndOut("bytes"),
-    packet_report: inAndOut("pkts"),
+    network_report: createInOutColumns("bytes"),
+    packet_report: createInOutColumns("pkts"),
   }),
 );
 const STACKED = new Set(["cpu_report", "mem_report"]);
 
-/** @param report "metric" for a single metric @returns undefined for a report whose columns are unknown */
-export function reportColumns(report: string, metric: string, place: Place): PictureQuestion["what"] | undefined {
+/**
+ * Returns the queries and column names of a report, or undefined if its columns are unknown.
+ * @param report "metric" for a single metric
+ */
+export function getReportColumns(report: string, metric: string, scope: QueryScope): ImageRequest["what"] | undefined {
   if (report === "metric") {
-    const query = `sum(${selector({ ...place, __name__: metric })})`;
+    const query = `sum(${buildSelector({ ...scope, __name__: metric })})`;
     return { queries: [query], names: [`${metric}   `], isStacked: true };
   }
-  const columns = REPORTS.get(report)?.filter(([name]) => name !== NODES || place.host === undefined);
+  const columns = REPORTS.get(report)?.filter(([name]) => name !== NODES_COLUMN || scope.host === undefined);
   if (columns === undefined) return undefined;
   return {
-    queries: columns.map(([, query]) => query(place)),
+    queries: columns.map(([, query]) => query(scope)),
     names: columns.map(([name]) => name),
     isStacked: STACKED.has(report),
   };

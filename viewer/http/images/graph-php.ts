@@ -1,17 +1,17 @@
 /**
- * The addresses of ganglia-web's pictures, graph.php?c=...&h=...&g=cpu_report&r=day, which wikis and job portals embed.
- * Parameters that only change the look, such as colours, are ignored.
+ * Supports ganglia-web's image URLs, such as graph.php?c=...&h=...&g=cpu_report&r=day, which wikis and job portals
+ * embed. Parameters that only change the appearance, such as colours, are ignored.
  */
 
 import { fromZoned } from "../../../core/chart/time-zone.js";
-import { type Place, selector } from "../../chart/strip-query.js";
+import { buildSelector, type QueryScope } from "../../chart/strip-query.js";
 import { STRIPS } from "../../chart/strips.js";
 import { HttpProblem } from "../problem.js";
-import { AROUND, type Frame } from "./draw.js";
-import { reportColumns } from "./graph-php-columns.js";
-import { type PictureQuestion, type RawQuery, SIZE, siteZone, stripTitle } from "./request.js";
+import { type ImageStyle, PLOT_MARGINS } from "./draw.js";
+import { getReportColumns } from "./graph-php-columns.js";
+import { formatStripTitle, getSiteZone, type ImageRequest, type RawQuery, SIZE } from "./request.js";
 
-/** By ganglia-web's names. */
+/** Maps ganglia-web's report names to strip ids. */
 const REPORTS = new Map(
   Object.entries({
     cpu_report: "cpu",
@@ -33,7 +33,7 @@ const RANGES_S = new Map(
   }),
 );
 
-/** Of the plot alone, from ganglia-web's configuration. */
+/** Plot area sizes (excluding margins), taken from ganglia-web's configuration. */
 const SIZES = new Map<string, readonly [width: number, height: number]>(
   Object.entries({
     small: [200, 65],
@@ -45,130 +45,154 @@ const SIZES = new Map<string, readonly [width: number, height: number]>(
 );
 const DEFAULT_SIZE = [400, 100] as const;
 
-/** @throws HttpProblem 400 */
-export function graphPhpQuestion(raw: RawQuery, nowMs: number): PictureQuestion {
-  const text = (name: string) => textsOf(raw[name])[0] || undefined;
-  const [cluster, host, zone] = [text("c"), text("h"), siteZone()];
-  const { fromMs, toMs, isLive, titleSuffix } = timesOf(text, nowMs, zone);
-  const { what, title } = whatOf(raw, text, { cluster, host });
+/**
+ * Parses the parameters of graph.php into an image request.
+ * @throws HttpProblem 400
+ */
+export function parseGraphPhpRequest(raw: RawQuery, nowMs: number): ImageRequest {
+  const text = (name: string) => getStrings(raw[name])[0] || undefined;
+  const [cluster, host, zone] = [text("c"), text("h"), getSiteZone()];
+  const { fromMs, toMs, isLive, titleSuffix } = parseTimeRange(text, nowMs, zone);
+  const { what, title } = parseContent(raw, text, { cluster, host });
   return {
     what,
     fromMs,
     toMs,
     isLive,
-    ...graphPhpFrame(raw),
+    ...parseGraphPhpStyle(raw),
     title: text("title") ?? `${title}${titleSuffix}`,
     zone,
-    limits: [numberOf(raw["x"]), numberOf(raw["n"])].filter((value) => value !== undefined),
+    limits: [parseNumber(raw["x"]), parseNumber(raw["n"])].filter((value) => value !== undefined),
   };
 }
 
-/** Scripts depend on the order and names of the columns. @throws HttpProblem 400 */
-export function graphPhpDataQuestion(raw: RawQuery, nowMs: number): PictureQuestion {
-  const question = graphPhpQuestion(raw, nowMs);
-  const text = (name: string) => textsOf(raw[name])[0] || undefined;
-  if (text("aggregate") === "1") return question;
-  const what = reportColumns(text("g") ?? "metric", text("m") ?? "load_one", { cluster: text("c"), host: text("h") });
-  return { ...question, what: what ?? question.what };
+/**
+ * Parses a graph.php request for data. It uses ganglia-web's columns, because scripts depend on their order and names.
+ * @throws HttpProblem 400
+ */
+export function parseGraphPhpDataRequest(raw: RawQuery, nowMs: number): ImageRequest {
+  const request = parseGraphPhpRequest(raw, nowMs);
+  const text = (name: string) => getStrings(raw[name])[0] || undefined;
+  if (text("aggregate") === "1") return request;
+  const what = getReportColumns(text("g") ?? "metric", text("m") ?? "load_one", {
+    cluster: text("c"),
+    host: text("h"),
+  });
+  return { ...request, what: what ?? request.what };
 }
 
-/** Also works for invalid questions. */
-export function graphPhpFrame(raw: RawQuery): Frame {
-  const [width, height] = SIZES.get(textsOf(raw["z"])[0] ?? "") ?? DEFAULT_SIZE;
+/** Reads the image size from the parameters of graph.php, even if the request is invalid. */
+export function parseGraphPhpStyle(raw: RawQuery): ImageStyle {
+  const [width, height] = SIZES.get(getStrings(raw["z"])[0] ?? "") ?? DEFAULT_SIZE;
   return {
-    widthPx: within(SIZE.width, (numberOf(raw["width"]) ?? width) + AROUND.width),
-    heightPx: within(SIZE.height, (numberOf(raw["height"]) ?? height) + AROUND.height),
+    widthPx: clamp(SIZE.width, (parseNumber(raw["width"]) ?? width) + PLOT_MARGINS.width),
+    heightPx: clamp(SIZE.height, (parseNumber(raw["height"]) ?? height) + PLOT_MARGINS.height),
     theme: "light",
     title: "",
   };
 }
 
-function numberOf(value: unknown): number | undefined {
-  const [text = ""] = textsOf(value);
+function parseNumber(value: unknown): number | undefined {
+  const [text = ""] = getStrings(value);
   return text.trim() !== "" && Number.isFinite(Number(text)) ? Number(text) : undefined;
 }
 
-function within({ min, max }: { min: number; max: number }, length: number): number {
+function clamp({ min, max }: { min: number; max: number }, length: number): number {
   return Math.round(Math.min(max, Math.max(min, length)));
 }
 
-/** @returns several for name=...&name=..., and for name[]= */
-function textsOf(value: unknown): string[] {
-  return [value].flat().filter((one): one is string => typeof one === "string");
+/**
+ * Returns all values of a query parameter. A parameter has several values if it is repeated (name=...&name=...) or uses
+ * array syntax (name[]=...).
+ */
+function getStrings(value: unknown): string[] {
+  return [value].flat().filter((item): item is string => typeof item === "string");
 }
 
-type Text = (name: string) => string | undefined;
+type ParameterReader = (name: string) => string | undefined;
 
-function timesOf(text: Text, nowMs: number, zone: string) {
+function parseTimeRange(text: ParameterReader, nowMs: number, zone: string) {
   const range = text("r") ?? "hour";
-  const lengthS = range === "job" ? Math.abs(Number(text("jr"))) : (RANGES_S.get(range) ?? hours(range) * HOUR_S);
-  // "st": the end, for pictures that must not change any more.
+  const lengthS = range === "job" ? Math.abs(Number(text("jr"))) : (RANGES_S.get(range) ?? parseHours(range) * HOUR_S);
+  // "st" pins the end time, so that the image no longer changes.
   const [start, end] = [text("cs"), text("ce") ?? text("st")];
-  const toMs = end === undefined ? nowMs : rrdTimeMs("ce", end, nowMs, zone);
-  const fromMs = start === undefined ? toMs - (lengthS || HOUR_S) * 1_000 : rrdTimeMs("cs", start, nowMs, zone);
-  if (!(fromMs < toMs)) throw new HttpProblem(400, "cs is not before ce");
+  const toMs = end === undefined ? nowMs : parseRrdTimeMs("ce", end, nowMs, zone);
+  const fromMs = start === undefined ? toMs - (lengthS || HOUR_S) * 1_000 : parseRrdTimeMs("cs", start, nowMs, zone);
+  if (!(fromMs < toMs)) throw new HttpProblem(400, "cs must be before ce");
   const isCustom = start !== undefined || end !== undefined;
   return { fromMs, toMs, isLive: toMs >= nowMs, titleSuffix: isCustom ? "" : ` last ${range}` };
 }
 
-/** "hour", "4hr" */
-function hours(range: string): number {
+/** Parses the number of hours in a range such as "hour" or "4hr". */
+function parseHours(range: string): number {
   return Number(/^(\d{1,4})hr?s?$/.exec(range)?.[1] ?? 1);
 }
 
-function whatOf(raw: RawQuery, text: Text, place: Place) {
-  const { cluster, host } = place;
+function parseContent(raw: RawQuery, text: ParameterReader, scope: QueryScope) {
+  const { cluster, host } = scope;
   const where = host ?? cluster ?? "All clusters";
   const report = text("g");
-  if (text("aggregate") === "1") return { what: aggregate(raw, text), title: "Aggregate" };
+  if (text("aggregate") === "1") return { what: parseAggregate(raw, text), title: "Aggregate" };
   if (report === undefined || report === "metric") {
     const metric = text("m") ?? "load_one";
-    return { what: { queries: [sumOf(metric, place)], isStacked: false }, title: `${where} ${metric}` };
+    return { what: { queries: [buildMetricQuery(metric, scope)], isStacked: false }, title: `${where} ${metric}` };
   }
   if (report === PACKETS) {
-    const queries = ["pkts_in", "pkts_out"].map((metric) => sumOf(metric, place));
+    const queries = ["pkts_in", "pkts_out"].map((metric) => buildMetricQuery(metric, scope));
     return { what: { queries, isStacked: false }, title: `${where} packets` };
   }
   const strip = STRIPS.find(({ id }) => id === REPORTS.get(report));
   if (strip === undefined) {
     const known = [...REPORTS.keys(), PACKETS].join(", ");
-    throw new HttpProblem(400, `There is no report ${JSON.stringify(report)}; there are ${known}.`);
+    throw new HttpProblem(400, `Unknown report ${JSON.stringify(report)}; expected one of ${known}.`);
   }
-  return { what: { strip, place }, title: host || cluster ? stripTitle(strip, place) : `${where} ${strip.title}` };
+  return {
+    what: { strip, place: scope },
+    title: host || cluster ? formatStripTitle(strip, scope) : `${where} ${strip.title}`,
+  };
 }
 
-/** For a host, the metric itself; for a cluster, the sum, as in ganglia-web. */
-function sumOf(metric: string, { cluster, host }: Place): string {
-  const series = selector({ __name__: metric, cluster, host });
+/**
+ * Builds the query for a metric. As in ganglia-web, a host shows the metric's own value and a cluster shows the sum
+ * over its hosts.
+ */
+function buildMetricQuery(metric: string, { cluster, host }: QueryScope): string {
+  const series = buildSelector({ __name__: metric, cluster, host });
   return host === undefined ? `sum by (__name__) (${series})` : series;
 }
 
-/** Many hosts in one picture, by patterns (hreg, mreg) or a list (hl=host|cluster,host|cluster). */
-function aggregate(raw: RawQuery, text: Text) {
-  const metrics = patterns([...textsOf(raw["mreg[]"]), ...textsOf(raw["mreg"])]);
-  if (metrics === "") throw new HttpProblem(400, "mreg[]: it is missing, expected a pattern of metrics");
+/**
+ * Builds the query for a multi-host image. Series are selected by patterns (hreg, mreg) or by a list
+ * (hl=host|cluster,host|cluster).
+ */
+function parseAggregate(raw: RawQuery, text: ParameterReader) {
+  const metrics = combinePatterns([...getStrings(raw["mreg[]"]), ...getStrings(raw["mreg"])]);
+  if (metrics === "") throw new HttpProblem(400, "mreg[]: a metric name pattern is required");
   const isStacked = text("gtype") === "stack";
   const list = text("hl");
   if (list !== undefined) {
-    const queries = list.split(",").map((one) => {
-      const [host, cluster] = one.split("|");
-      return selector({ cluster, host }, [`__name__=~${metrics}`]);
+    const queries = list.split(",").map((item) => {
+      const [host, cluster] = item.split("|");
+      return buildSelector({ cluster, host }, [`__name__=~${metrics}`]);
     });
     return { queries: [queries.join(" or ")], isStacked };
   }
-  const hosts = patterns([...textsOf(raw["hreg[]"]), ...textsOf(raw["hreg"])]);
+  const hosts = combinePatterns([...getStrings(raw["hreg[]"]), ...getStrings(raw["hreg"])]);
   const matchers = [`__name__=~${metrics}`, ...(hosts === "" ? [] : [`host=~${hosts}`])];
-  return { queries: [selector({ cluster: text("c") }, matchers)], isStacked };
+  return { queries: [buildSelector({ cluster: text("c") }, matchers)], isStacked };
 }
 
-/** ganglia-web's patterns match anywhere in a name, PromQL's only the whole name. */
-function patterns(expressions: readonly string[]): string {
-  const any = expressions.filter((one) => one !== "").map((one) => `(?:${one})`);
-  return any.length === 0 ? "" : JSON.stringify(`.*(?:${any.join("|")}).*`);
+/**
+ * Combines patterns into a single PromQL regular expression. ganglia-web's patterns are unanchored, whereas PromQL's
+ * must match the whole name.
+ */
+function combinePatterns(expressions: readonly string[]): string {
+  const alternatives = expressions.filter((item) => item !== "").map((item) => `(?:${item})`);
+  return alternatives.length === 0 ? "" : JSON.stringify(`.*(?:${alternatives.join("|")}).*`);
 }
 
-const BACK = /^(?:now|n)?\s*-\s*(\d{1,10})\s*([a-z]*)$/i;
-/** By the beginning of the word. */
+const RELATIVE_TIME = /^(?:now|n)?\s*-\s*(\d{1,10})\s*([a-z]*)$/i;
+/** Time units in seconds, matched by prefix. */
 const UNITS_S: readonly (readonly [RegExp, number])[] = [
   [/^(?:s.*)?$/i, 1],
   [/^mon/i, 30 * 86_400],
@@ -178,31 +202,31 @@ const UNITS_S: readonly (readonly [RegExp, number])[] = [
   [/^w/i, 7 * 86_400],
   [/^y/i, 365 * 86_400],
 ];
-/** 12/17/2026 14:03 */
-const AMERICAN = /^(\d{1,2})\/(\d{1,2})\/(\d{4})(?:\s+(\d{1,2}):(\d{2})(?::(\d{2}))?)?$/;
-/** 20261217, 2026-12-17 14:03 */
-const BY_YEAR = /^(\d{4})-?(\d{2})-?(\d{2})(?:[T\s]+(\d{1,2}):(\d{2})(?::(\d{2}))?)?$/;
+/** Matches dates such as "12/17/2026 14:03". */
+const US_DATE = /^(\d{1,2})\/(\d{1,2})\/(\d{4})(?:\s+(\d{1,2}):(\d{2})(?::(\d{2}))?)?$/;
+/** Matches dates such as "20261217" or "2026-12-17 14:03". */
+const ISO_DATE = /^(\d{4})-?(\d{2})-?(\d{2})(?:[T\s]+(\d{1,2}):(\d{2})(?::(\d{2}))?)?$/;
 
 /**
- * @param name of the parameter, for the error
- * @param zone for times without one
- * @returns epoch ms
+ * Parses a time in one of rrdtool's formats and returns it as epoch ms.
+ * @param name the parameter's name, for the error message
+ * @param zone the time zone to use if the time does not specify one
  * @throws HttpProblem 400
  */
-export function rrdTimeMs(name: string, text: string, nowMs: number, zone: string): number {
-  const written = text.trim();
-  if (/^(?:now|n)$/i.test(written)) return nowMs;
-  const [, count, unit = ""] = BACK.exec(written) ?? [];
+export function parseRrdTimeMs(name: string, text: string, nowMs: number, zone: string): number {
+  const trimmed = text.trim();
+  if (/^(?:now|n)$/i.test(trimmed)) return nowMs;
+  const [, count, unit = ""] = RELATIVE_TIME.exec(trimmed) ?? [];
   const unitS = UNITS_S.find(([pattern]) => pattern.test(unit))?.[1];
   if (count !== undefined && unitS !== undefined) return nowMs - Number(count) * unitS * 1_000;
-  const [, month, day, year, ...time] = AMERICAN.exec(written) ?? [];
-  const date = year === undefined ? BY_YEAR.exec(written)?.slice(1) : [year, month, day, ...time];
-  if (date !== undefined) return zoned(date, zone);
-  if (/^\d{1,12}$/.test(written)) return Number(written) * 1_000;
+  const [, month, day, year, ...time] = US_DATE.exec(trimmed) ?? [];
+  const date = year === undefined ? ISO_DATE.exec(trimmed)?.slice(1) : [year, month, day, ...time];
+  if (date !== undefined) return toEpochMs(date, zone);
+  if (/^\d{1,12}$/.test(trimmed)) return Number(trimmed) * 1_000;
   throw new HttpProblem(400, `${name}: ${JSON.stringify(text)}, expected epoch seconds, "-2h" or "12/17/2026 14:03"`);
 }
 
-function zoned(parts: readonly (string | undefined)[], zone: string): number {
+function toEpochMs(parts: readonly (string | undefined)[], zone: string): number {
   const [year = 0, month = 1, day = 1, hour = 0, minute = 0, second = 0] = parts.map((part) => Number(part ?? 0));
   return fromZoned(Date.UTC(year, month - 1, day, hour, minute, second), zone);
 }

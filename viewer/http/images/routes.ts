@@ -1,141 +1,159 @@
-/** Charts as pictures, for wikis, job portals and emails. */
+/** Serves charts as images for wikis, job portals and emails. */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { messageOf } from "../../../core/base/errors.js";
+import { getErrorMessage } from "../../../core/base/errors.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
-import { rateLimited } from "../../../core/base/log.js";
-import { stepFor } from "../../../core/chart/step-for.js";
+import { createRateLimitedLog } from "../../../core/base/log.js";
+import { chooseStep } from "../../../core/chart/choose-step.js";
 import { renderPng } from "../../../core/image/render-png.js";
-import { clientOf } from "../../../core/net/client-limit.js";
-import { drawnOf, linesOf } from "../../chart/lines.js";
-import { metricColumns, stripQuery } from "../../chart/strip-query.js";
-import { type Layer, stripOf } from "../../chart/strips.js";
-import { clusterTotals } from "../charts/cluster-totals.js";
-import { askForResults } from "../charts/results.js";
+import { getClientKey } from "../../../core/net/client-limit.js";
+import { createLines, limitLayers } from "../../chart/lines.js";
+import { buildStripQuery, indexByMetric } from "../../chart/strip-query.js";
+import { createStrip, type Layer } from "../../chart/strips.js";
+import { fetchClusterTotals } from "../charts/cluster-totals.js";
+import { fetchResults } from "../charts/results.js";
 import type { RouteContext } from "../context.js";
-import { isKnown } from "../json.js";
-import { HttpProblem, problemOf, tooManyWaiting } from "../problem.js";
-import { stepsOf } from "../time-range.js";
-import { type Frame, messageSvg, type Picture, pictureSvg } from "./draw.js";
-import { graphPhpDataQuestion, graphPhpFrame, graphPhpQuestion } from "./graph-php.js";
-import { DATA_VALUES_MAX, type DataFormat, dataFormat } from "./graph-php-data.js";
-import { frameOf, type PictureQuestion, pictureQuestion, type RawQuery } from "./request.js";
+import { checkEtag } from "../json.js";
+import { createQueueFullProblem, HttpProblem, toProblem } from "../problem.js";
+import { computeSteps } from "../time-range.js";
+import { type ChartImage, type ImageStyle, renderChartSvg, renderMessageSvg } from "./draw.js";
+import { parseGraphPhpDataRequest, parseGraphPhpRequest, parseGraphPhpStyle } from "./graph-php.js";
+import { DATA_VALUES_MAX, type DataFormat, findDataFormat } from "./graph-php-data.js";
+import { type ImageRequest, parseImageRequest, parseImageStyle, type RawQuery } from "./request.js";
 
-/** Each takes a process, 50 ms and up to 130 MB. */
-export const RENDERED_AT_ONCE = 1;
-/** Per client. */
+/** Maximum number of concurrent renders. Each one spawns a process, takes 50 ms and uses up to 130 MB. */
+export const CONCURRENT_RENDERS_MAX = 1;
+/** Maximum number of queued renders per client. */
 export const WAITING_MAX = 64;
 
-/** How often new values arrive. */
-const VALUES_EVERY_MS = 15_000;
-/** As many as ganglia-web returns. */
+/** Interval at which new samples arrive. */
+const SAMPLE_INTERVAL_MS = 15_000;
+/** Number of time steps in a data response, matching ganglia-web. */
 const DATA_STEPS = 400;
-/** How long charts of the past may be cached. */
-const PAST_AGE_S = 3_600;
+/** How long historical charts may be cached. */
+const HISTORY_MAX_AGE_S = 3_600;
 
-type Chart = Pick<Picture, "steps" | "units" | "layers" | "whole">;
+type Chart = Pick<ChartImage, "steps" | "units" | "layers" | "whole">;
 
 type Route = { Querystring: RawQuery };
 
-/** Reads one kind of addresses. */
-interface Reader {
-  /** @throws HttpProblem */
-  question(raw: RawQuery, nowMs: number): PictureQuestion;
-  /** Also works for invalid questions. */
-  frame(raw: RawQuery): Frame;
+/** A parser for one URL format. */
+interface UrlParser {
+  /**
+   * Parses the query string.
+   * @throws HttpProblem
+   */
+  parseRequest(raw: RawQuery, nowMs: number): ImageRequest;
+  /** Reads the size and theme, even if the request is invalid. */
+  parseStyle(raw: RawQuery): ImageStyle;
 }
 
-const OURS: Reader = { question: pictureQuestion, frame: frameOf };
-const GANGLIA_WEB: Reader = { question: graphPhpQuestion, frame: graphPhpFrame };
+const NATIVE_PARSER: UrlParser = { parseRequest: parseImageRequest, parseStyle: parseImageStyle };
+const GANGLIA_WEB_PARSER: UrlParser = { parseRequest: parseGraphPhpRequest, parseStyle: parseGraphPhpStyle };
 
-export function pictureRoutes(app: FastifyInstance, context: RouteContext, apiPrefix: string): void {
-  const { asker } = context;
-  const rendering = new FairLimit({ atOnce: RENDERED_AT_ONCE, waitingMax: WAITING_MAX, tooMany: tooManyWaiting });
-  const log = rateLimited(context.logger, context.clock);
+/** Registers the routes for chart.svg, chart.png and ganglia-web's graph.php. */
+export function registerImageRoutes(app: FastifyInstance, context: RouteContext, apiPrefix: string): void {
+  const { limiter } = context;
+  const rendering = new FairLimit({
+    concurrency: CONCURRENT_RENDERS_MAX,
+    waitingMax: WAITING_MAX,
+    tooMany: createQueueFullProblem,
+  });
+  const log = createRateLimitedLog(context.logger, context.clock);
 
-  const answer = async (request: FastifyRequest<Route>, reply: FastifyReply, reader: Reader, isPng: boolean) => {
-    const { status, svg, maxAgeS } = await draw(request, reply, reader);
-    // Other sites may show it; they still cannot read it.
+  const sendImage = async (request: FastifyRequest<Route>, reply: FastifyReply, parser: UrlParser, isPng: boolean) => {
+    const { status, svg, maxAgeS } = await draw(request, reply, parser);
+    // Allow other sites to embed the image. They still cannot read its contents.
     reply.header("cross-origin-resource-policy", "cross-origin");
     reply.header("cache-control", status === 200 ? `max-age=${maxAgeS}` : "no-store");
     const zoom = Number(request.query["scale"]) === 2 ? 2 : 1;
-    if (isKnown(request, reply, `${isPng ? zoom : "svg"} ${svg}`)) return reply.code(304).send();
+    if (checkEtag(request, reply, `${isPng ? zoom : "svg"} ${svg}`)) return reply.code(304).send();
     reply.code(status);
     if (isPng) {
       try {
-        return reply.type("image/png").send(await rendering.run(clientOf(request.ip), () => renderPng(svg, zoom)));
+        return reply.type("image/png").send(await rendering.run(getClientKey(request.ip), () => renderPng(svg, zoom)));
       } catch (error) {
-        log.warn("png", { error: messageOf(error) }, "a chart could not be made a PNG, its SVG was sent");
+        log.warn("png", { error: getErrorMessage(error) }, "could not render a chart as PNG, sent SVG instead");
       }
     }
     return reply.type("image/svg+xml; charset=utf-8").send(svg);
   };
 
-  /** Errors are drawn into the picture: a page that embeds it does not show the text of the answer. */
-  const draw = async (request: FastifyRequest<Route>, reply: FastifyReply, reader: Reader) => {
-    let frame = reader.frame(request.query);
+  /**
+   * Draws the image. Errors are also rendered as images, because an embedding page would not display the response text.
+   */
+  const draw = async (request: FastifyRequest<Route>, reply: FastifyReply, parser: UrlParser) => {
+    let style = parser.parseStyle(request.query);
     try {
-      const question = reader.question(request.query, context.current.nowMs());
-      frame = question;
-      const { layers, ...chart } = await chartOf(question, reply, question.widthPx / 2);
-      const picture = {
-        ...question,
+      const imageRequest = parser.parseRequest(request.query, context.current.nowMs());
+      style = imageRequest;
+      const { layers, ...chart } = await fetchChart(imageRequest, reply, imageRequest.widthPx / 2);
+      const image = {
+        ...imageRequest,
         ...chart,
-        layers: "strip" in question.what ? layers : drawnOf(layers),
+        layers: "strip" in imageRequest.what ? layers : limitLayers(layers),
         nowMs: context.current.nowMs(),
       };
-      const maxAgeS = question.isLive ? Math.min(300, Math.max(15, chart.steps.stepMs / 1_000)) : PAST_AGE_S;
-      return { status: 200, svg: pictureSvg(picture), maxAgeS };
+      const maxAgeS = imageRequest.isLive ? Math.min(300, Math.max(15, chart.steps.stepMs / 1_000)) : HISTORY_MAX_AGE_S;
+      return { status: 200, svg: renderChartSvg(image), maxAgeS };
     } catch (error) {
-      const problem = problemOf(error) ?? new HttpProblem(500, "the viewer failed; its log shows why");
-      if (problem.status === 500) log.warn("picture", { error: messageOf(error) }, "BUG: a request failed");
-      return { status: problem.status, svg: messageSvg(frame, problem.message), maxAgeS: 0 };
+      const problem = toProblem(error) ?? new HttpProblem(500, "internal error; see the viewer's log");
+      if (problem.status === 500) log.warn("picture", { error: getErrorMessage(error) }, "BUG: a request failed");
+      return { status: problem.status, svg: renderMessageSvg(style, problem.message), maxAgeS: 0 };
     }
   };
 
-  /** Numbers for scripts. Unlike pictures, they cannot be embedded in pages of other sites. */
-  const answerData = async (raw: RawQuery, format: DataFormat, reply: FastifyReply) => {
-    const { layers, steps } = await chartOf(graphPhpDataQuestion(raw, context.current.nowMs()), reply, DATA_STEPS);
+  /** Sends the chart data for use by scripts. Unlike images, the data cannot be embedded in other sites. */
+  const sendData = async (raw: RawQuery, format: DataFormat, reply: FastifyReply) => {
+    const { layers, steps } = await fetchChart(
+      parseGraphPhpDataRequest(raw, context.current.nowMs()),
+      reply,
+      DATA_STEPS,
+    );
     if (layers.length === 0) throw new HttpProblem(404, "No values in this range.");
     if (layers.length * steps.count > DATA_VALUES_MAX) {
-      throw new HttpProblem(422, `more than ${DATA_VALUES_MAX} values, ask for fewer hosts or metrics`);
+      throw new HttpProblem(422, `more than ${DATA_VALUES_MAX} values; request fewer hosts or metrics`);
     }
     const { type, body } = format(layers, steps);
     return reply.header("cache-control", "no-store").type(`${type}; charset=utf-8`).send(body);
   };
 
-  const chartOf = async (question: PictureQuestion, reply: FastifyReply, stepsWanted: number): Promise<Chart> => {
-    const { what, fromMs, toMs, isLive } = question;
-    const stepMs = stepFor(toMs - fromMs, VALUES_EVERY_MS, stepsWanted);
-    const steps = stepsOf(fromMs, toMs, stepMs);
-    const queries = "strip" in what ? [stripQuery([what.strip], what.place)] : what.queries;
-    const asking = { asker, reply, context };
+  const fetchChart = async (imageRequest: ImageRequest, reply: FastifyReply, stepsMax: number): Promise<Chart> => {
+    const { what, fromMs, toMs, isLive } = imageRequest;
+    const stepMs = chooseStep(toMs - fromMs, SAMPLE_INTERVAL_MS, stepsMax);
+    const steps = computeSteps(fromMs, toMs, stepMs);
+    const queries = "strip" in what ? [buildStripQuery([what.strip], what.place)] : what.queries;
+    const scope = { limiter, reply, context };
     const cluster = "strip" in what && what.place.host === undefined ? what.place.cluster : undefined;
     const results =
       cluster === undefined
-        ? await askForResults(asking, queries, steps, isLive)
-        : [await clusterTotals(asking, cluster, steps, isLive)];
-    const wrong = results.find(({ error }) => error !== undefined);
-    if (wrong?.error !== undefined) throw new HttpProblem(wrong.errorAt === undefined ? 422 : 400, wrong.error);
+        ? await fetchResults(scope, queries, steps, isLive)
+        : [await fetchClusterTotals(scope, cluster, steps, isLive)];
+    const failed = results.find(({ error }) => error !== undefined);
+    if (failed?.error !== undefined) throw new HttpProblem(failed.errorAt === undefined ? 422 : 400, failed.error);
     if ("strip" in what) {
-      const strip = stripOf(what.strip, metricColumns(results[0]?.series ?? []));
+      const strip = createStrip(what.strip, indexByMetric(results[0]?.series ?? []));
       return { steps, units: what.strip.units, layers: strip?.layers ?? [], whole: strip?.whole };
     }
-    const units = results.find((one) => one.units !== undefined)?.units ?? "";
-    const lines = linesOf(results.map((one, i) => ({ ...one, query: queries[i] ?? "", name: what.names?.[i] })));
+    const units = results.find((result) => result.units !== undefined)?.units ?? "";
+    const lines = createLines(
+      results.map((result, i) => ({ ...result, query: queries[i] ?? "", name: what.names?.[i] })),
+    );
     const isArea = lines.length === 1 || what.isStacked;
     const layers: Layer[] = isArea ? lines.map((line) => ({ ...line, shape: "area" })) : lines;
     return { steps, units, layers };
   };
 
   const options = { config: { isForOtherSites: true } };
-  app.get<Route>(`${apiPrefix}/chart.svg`, options, (request, reply) => answer(request, reply, OURS, false));
-  app.get<Route>(`${apiPrefix}/chart.png`, options, (request, reply) => answer(request, reply, OURS, true));
+  app.get<Route>(`${apiPrefix}/chart.svg`, options, (request, reply) =>
+    sendImage(request, reply, NATIVE_PARSER, false),
+  );
+  app.get<Route>(`${apiPrefix}/chart.png`, options, (request, reply) => sendImage(request, reply, NATIVE_PARSER, true));
   for (const path of ["/graph.php", "/ganglia/graph.php"]) {
     app.get<Route>(path, options, (request, reply) => {
-      const format = dataFormat(request.query);
+      const format = findDataFormat(request.query);
       return format === undefined
-        ? answer(request, reply, GANGLIA_WEB, true)
-        : answerData(request.query, format, reply);
+        ? sendImage(request, reply, GANGLIA_WEB_PARSER, true)
+        : sendData(request.query, format, reply);
     });
   }
 }

@@ -1,4 +1,3 @@
-/** The collector's sources as Prometheus targets. */
 import type { SourceHealth, SourceState } from "../../../core/model/hosts/source.js";
 
 const HEALTH: Readonly<Record<SourceState, string>> = {
@@ -11,11 +10,19 @@ const HEALTH: Readonly<Record<SourceState, string>> = {
 /** Go's zero time, which means "never". */
 const NEVER = "0001-01-01T00:00:00Z";
 
-/** @param pool the name of one source; undefined: all. None are ever dropped, because all configured sources are used. */
-export function targetsOf(sources: readonly SourceHealth[], state: string | undefined, pool: string | undefined) {
-  const wanted = sources.filter(({ name }) => state !== "dropped" && (pool === undefined || name === pool));
+/**
+ * Lists the collector's sources as Prometheus targets. There are never any dropped targets, because all configured
+ * sources are used.
+ * @param pool the name of one source, or undefined for all
+ */
+export function toPrometheusTargets(
+  sources: readonly SourceHealth[],
+  state: string | undefined,
+  pool: string | undefined,
+) {
+  const matching = sources.filter(({ name }) => state !== "dropped" && (pool === undefined || name === pool));
   return {
-    activeTargets: wanted.map(({ name, type, address, state: health, message, lastFrameMs }) => ({
+    activeTargets: matching.map(({ name, type, address, state: health, message, lastFrameMs }) => ({
       discoveredLabels: {},
       labels: { job: name, instance: address, type },
       scrapePool: name,

@@ -1,13 +1,12 @@
-/** Values over time for charts: PromQL expressions, and all metrics of one host. */
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
-import type { ChartAnswer, HostHistoryAnswer } from "../../api/chart.js";
-import { clusterTotals } from "../charts/cluster-totals.js";
-import { askForResults, TIMEOUT_MS } from "../charts/results.js";
+import type { ChartResponse, HostHistoryResponse } from "../../api/chart.js";
+import { fetchClusterTotals } from "../charts/cluster-totals.js";
+import { fetchResults, TIMEOUT_MS } from "../charts/results.js";
 import type { RouteContext } from "../context.js";
-import { forScreen, sendJson } from "../json.js";
+import { roundForDisplay, sendJson } from "../json.js";
 import { parseQuery } from "../problem.js";
-import { checkedCount, rangeFields, rangeOf, stepField, stepsOf } from "../time-range.js";
+import { computeSteps, countSteps, parseRange, rangeFields, stepField } from "../time-range.js";
 import { nameField } from "./current-state.js";
 
 export const QUERIES_MAX = 16;
@@ -23,41 +22,42 @@ const hostQuery = z.strictObject({ ...rangeFields, step: stepField });
 const clusterParams = z.strictObject({ cluster: nameField });
 const hostParams = z.strictObject({ cluster: nameField, host: nameField });
 
-export function chartRoutes(app: FastifyInstance, context: RouteContext): void {
-  const { current, client, asker } = context;
+/** Registers the routes that serve chart data: PromQL expressions, cluster totals, and all metrics of one host. */
+export function registerChartRoutes(app: FastifyInstance, context: RouteContext): void {
+  const { current, client, limiter } = context;
 
   app.get("/chart", async (request, reply) => {
     const { query, step, ...range } = parseQuery(chartQuery, request.query);
-    const { fromMs, toMs } = rangeOf(range, current.nowMs());
-    const steps = stepsOf(fromMs, toMs, step);
+    const { fromMs, toMs } = parseRange(range, current.nowMs());
+    const steps = computeSteps(fromMs, toMs, step);
     const isLive = range.to === "-0s";
-    const results = await askForResults({ asker, reply, context }, query, steps, isLive);
-    return sendJson(request, reply, { ...steps, results } satisfies ChartAnswer);
+    const results = await fetchResults({ limiter, reply, context }, query, steps, isLive);
+    return sendJson(request, reply, { ...steps, results } satisfies ChartResponse);
   });
 
   app.get("/clusters/:cluster/totals", async (request, reply) => {
     const { cluster } = parseQuery(clusterParams, request.params);
     const { step, ...range } = parseQuery(hostQuery, request.query);
-    const { fromMs, toMs } = rangeOf(range, current.nowMs());
-    const steps = stepsOf(fromMs, toMs, step);
-    const result = await clusterTotals({ asker, reply, context }, cluster, steps, range.to === "-0s");
-    return sendJson(request, reply, { ...steps, results: [result] } satisfies ChartAnswer);
+    const { fromMs, toMs } = parseRange(range, current.nowMs());
+    const steps = computeSteps(fromMs, toMs, step);
+    const result = await fetchClusterTotals({ limiter, reply, context }, cluster, steps, range.to === "-0s");
+    return sendJson(request, reply, { ...steps, results: [result] } satisfies ChartResponse);
   });
 
   app.get("/hosts/:cluster/:host/history", async (request, reply) => {
     const { cluster, host } = parseQuery(hostParams, request.params);
     const { step, ...range } = parseQuery(hostQuery, request.query);
-    const { fromMs, toMs } = rangeOf(range, current.nowMs());
+    const { fromMs, toMs } = parseRange(range, current.nowMs());
     const startMs = Math.floor(fromMs / step) * step;
-    const count = checkedCount((toMs - startMs) / step);
-    const asked = { cluster, host, fromMs: startMs, toMs: startMs + count * step, stepMs: step };
-    const series = await asker.ask(reply, (signal) => client.history(asked, signal), TIMEOUT_MS);
+    const count = countSteps((toMs - startMs) / step);
+    const historyQuery = { cluster, host, fromMs: startMs, toMs: startMs + count * step, stepMs: step };
+    const series = await limiter.run(reply, (signal) => client.history(historyQuery, signal), TIMEOUT_MS);
     const metrics = series.flatMap(({ metric, data }) => {
       if (metric === undefined || data.kind !== "buckets") return [];
-      const [avg, min, max] = [forScreen(data.avg), forScreen(data.min), forScreen(data.max)];
+      const [avg, min, max] = [roundForDisplay(data.avg), roundForDisplay(data.min), roundForDisplay(data.max)];
       const hasBand = avg.some((value, i) => value !== min[i] || value !== max[i]);
       return [{ name: metric, avg, ...(hasBand && { min, max }) }];
     });
-    return sendJson(request, reply, { startMs, stepMs: step, count, metrics } satisfies HostHistoryAnswer);
+    return sendJson(request, reply, { startMs, stepMs: step, count, metrics } satisfies HostHistoryResponse);
   });
 }

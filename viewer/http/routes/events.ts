@@ -1,21 +1,24 @@
-/** The live stream (server-sent events): tick, alerts, link, resync. */
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
 import type { RouteContext } from "../context.js";
 import { parseQuery } from "../problem.js";
-import { chooseMetric, metricChoices } from "../views/overview.js";
+import { chooseMetric, listMetricChoices } from "../views/overview.js";
 import { nameField } from "./current-state.js";
 
 const eventsQuery = z.strictObject({
-  /** Version of the data the page has. */
+  /** Version of the data that the page already has. */
   since: z.string().max(200).optional(),
   metric: nameField.optional(),
-  /** For pages that show no current values of all hosts, which are most of a tick. */
+  /**
+   * If set, ticks omit the host values, which account for most of their size. Used by pages that do not display host
+   * values.
+   */
   values: z.literal("none").optional(),
 });
 
-export function eventRoutes(app: FastifyInstance, { hub, current, visitors }: RouteContext): void {
-  // The answer to HEAD would be an empty stream that never ends.
+/** Registers the live stream of server-sent events: tick, alerts, link and resync. */
+export function registerEventRoutes(app: FastifyInstance, { hub, current, visitors }: RouteContext): void {
+  // Disable HEAD, because its response would be an empty stream that never ends.
   app.get("/events", { sse: "only", exposeHeadRoute: false }, async (request, reply) => {
     const { since = "", metric, values } = parseQuery(eventsQuery, request.query);
     const { raw } = reply;
@@ -27,23 +30,23 @@ export function eventRoutes(app: FastifyInstance, { hub, current, visitors }: Ro
       write: (text: string) => void raw.write(text),
       drop: () => void raw.destroy(),
     };
-    const interest = {
-      metric: values === "none" ? null : chooseMetric(metricChoices(current.store), metric),
+    const subscription = {
+      metric: values === "none" ? null : chooseMetric(listMetricChoices(current.store), metric),
       // A browser that reconnects sends the id of its last event.
       version: reply.sse.lastEventId ?? since,
     };
     reply.sse.keepAlive();
     reply.sse.sendHeaders();
-    const leave = hub.add(sink, interest);
-    if (leave === undefined) {
+    const unsubscribe = hub.add(sink, subscription);
+    if (unsubscribe === undefined) {
       raw.destroy();
       return;
     }
-    // The page reconnects with the credentials that its browser has then.
+    // If the stream is dropped, the page reconnects with the browser's current credentials.
     const stopWatching = visitors.watch(request, sink.drop);
     reply.sse.onClose(() => {
       stopWatching();
-      leave();
+      unsubscribe();
     });
   });
 }

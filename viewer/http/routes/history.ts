@@ -1,23 +1,21 @@
-/** History of one metric of one host, requested from the collector each time. */
-
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { HistoryData } from "../../../core/wire/query-port/history.js";
-import type { HistoryAnswer } from "../../api/responses.js";
+import type { HistoryResponse } from "../../api/responses.js";
 import type { RouteContext } from "../context.js";
-import { nullForNaN, sendJson } from "../json.js";
+import { replaceNaNWithNull, sendJson } from "../json.js";
 import { HttpProblem, parseQuery } from "../problem.js";
-import { rangeFields, rangeOf, stepField } from "../time-range.js";
+import { parseRange, rangeFields, stepField } from "../time-range.js";
 import { nameField } from "./current-state.js";
 
-/** Screens are about 4,000 pixels wide at most. */
+/** Maximum number of buckets. Screens are at most about 4,000 pixels wide. */
 const BUCKETS_MAX = 4_000;
-/** A day with a sample per second has 86,400; a longer range needs a step. */
+/** Maximum number of raw samples. A day at one sample per second has 86,400, so longer ranges require a step. */
 const RAW_SAMPLES_MAX = 100_000;
 const RAW_RANGE_MS_MAX = 7 * DAY_MS;
 
-const NOTHING: HistoryData = { kind: "number", timesMs: new Float64Array(0), values: new Float64Array(0) };
+const EMPTY_HISTORY: HistoryData = { kind: "number", timesMs: new Float64Array(0), values: new Float64Array(0) };
 
 const historyQuery = z.strictObject({
   cluster: nameField,
@@ -27,37 +25,53 @@ const historyQuery = z.strictObject({
   step: stepField.optional(),
 });
 
-export function historyRoutes(app: FastifyInstance, { current, client, asker }: RouteContext): void {
+/**
+ * Registers the route for the history of a single host metric. The data is fetched from the collector on every request.
+ */
+export function registerHistoryRoutes(app: FastifyInstance, { current, client, limiter }: RouteContext): void {
   app.get("/history", async (request, reply) => {
     const { from, to, step: stepMs, ...series } = parseQuery(historyQuery, request.query);
-    const { fromMs, toMs } = rangeOf({ from, to }, current.nowMs());
+    const { fromMs, toMs } = parseRange({ from, to }, current.nowMs());
     checkLength(toMs - fromMs, stepMs);
     const query = { ...series, fromMs, toMs, stepMs };
-    const [found] = await asker.ask(reply, (signal) => client.history(query, signal));
-    const asked = { ...series, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };
-    return sendJson(request, reply, { ...asked, ...valuesOf(found?.data ?? NOTHING) } satisfies HistoryAnswer);
+    const [result] = await limiter.run(reply, (signal) => client.history(query, signal));
+    const requested = { ...series, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };
+    return sendJson(request, reply, {
+      ...requested,
+      ...toResponseValues(result?.data ?? EMPTY_HISTORY),
+    } satisfies HistoryResponse);
   });
 }
 
-/** @throws HttpProblem 400 if there would be too many values */
+/**
+ * Checks that a range and step do not yield too many values.
+ * @throws HttpProblem 400
+ */
 function checkLength(lengthMs: number, stepMs: number | undefined): void {
   if (stepMs === undefined && lengthMs > RAW_RANGE_MS_MAX) {
-    throw new HttpProblem(400, "step: a range of more than 7 days needs one, for example 1h");
+    throw new HttpProblem(400, "step: required for a range of more than 7 days, for example 1h");
   }
   if (stepMs !== undefined && lengthMs / stepMs > BUCKETS_MAX) {
-    throw new HttpProblem(400, `step: gives more than ${BUCKETS_MAX} values, expected a longer one`);
+    throw new HttpProblem(400, `step: yields more than ${BUCKETS_MAX} values; use a larger step`);
   }
 }
 
-function valuesOf(data: HistoryData) {
+function toResponseValues(data: HistoryData) {
   if (data.kind === "buckets") {
     const { kind, startMs, stepMs, min, avg, max } = data;
-    return { kind, startMs, stepMs, min: nullForNaN(min), avg: nullForNaN(avg), max: nullForNaN(max) };
+    return {
+      kind,
+      startMs,
+      stepMs,
+      min: replaceNaNWithNull(min),
+      avg: replaceNaNWithNull(avg),
+      max: replaceNaNWithNull(max),
+    };
   }
   const timesMs = [...data.timesMs];
   if (timesMs.length > RAW_SAMPLES_MAX) {
-    throw new HttpProblem(400, `step: there are ${timesMs.length} samples, give a step to aggregate them`);
+    throw new HttpProblem(400, `step: there are ${timesMs.length} samples; specify a step to aggregate them`);
   }
   if (data.kind === "text") return { kind: data.kind, timesMs, values: data.texts };
-  return { kind: data.kind, timesMs, values: nullForNaN(data.values) };
+  return { kind: data.kind, timesMs, values: replaceNaNWithNull(data.values) };
 }

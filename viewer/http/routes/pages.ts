@@ -1,11 +1,11 @@
-/** The built pages: one HTML file for all of them, and its hashed assets. */
+/** Serves the built front end: a single HTML file for all pages, plus its hashed assets. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import fastifyStatic from "@fastify/static";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { sendText } from "../json.js";
 
-/** Paths that the browser code knows; all others get the same page with status 404. */
+/** Paths that the front end recognises. All other paths get the same HTML with status 404. */
 export const PAGES = [
   "/",
   "/host/:cluster/:host",
@@ -27,35 +27,35 @@ export const PAGES = [
 export type SendPage = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>;
 
 /**
- * @param publicDir what `vite build` wrote: index.html and assets/
- * @returns a function that answers any request with the page
+ * Registers the routes for the pages and their assets.
+ * @param publicDir the output of `vite build`: index.html and assets/
+ * @returns a handler that responds to any request with the page
  */
-export async function pageRoutes(app: FastifyInstance, publicDir: string): Promise<SendPage> {
+export async function registerPageRoutes(app: FastifyInstance, publicDir: string): Promise<SendPage> {
   await app.register(fastifyStatic, {
     root: join(publicDir, "assets"),
     prefix: "/assets/",
     index: false,
     dotfiles: "deny",
     preCompressed: true,
-    // The name changes with the content.
+    // Asset file names contain a content hash, so their contents never change.
     immutable: true,
     maxAge: "365d",
   });
   const sendPage: SendPage = async (request, reply) => {
-    // Read each time, because an update may replace it, with other assets, while the viewer runs.
+    // Read the file on every request, because an upgrade may replace it and its assets while the viewer is running.
     const html = await readFile(join(publicDir, "index.html"), "utf8");
-    return sendText(request, reply, "text/html", placed(html, request.url));
+    return sendText(request, reply, "text/html", rebaseAssetPaths(html, request.url));
   };
   for (const path of PAGES) app.get(path, { config: { isForOtherSites: true } }, sendPage);
   return sendPage;
 }
 
 /**
- * A proxy may serve the viewer below a path that is unknown here, so the page finds its assets by a path relative to its own
- * address.
+ * Makes a page's asset paths relative to its URL, because a proxy may serve the viewer under an unknown path prefix.
  */
-export function placed(html: string, url: string): string {
+export function rebaseAssetPaths(html: string, url: string): string {
   const path = url.split("?", 1)[0] ?? "/";
-  const back = "../".repeat(Math.max(0, path.split("/").length - 2)) || "./";
-  return html.replaceAll('="./', `="${back}`);
+  const pathToRoot = "../".repeat(Math.max(0, path.split("/").length - 2)) || "./";
+  return html.replaceAll('="./', `="${pathToRoot}`);
 }

@@ -1,55 +1,77 @@
-/** Signing in and out, and all changes by people. The viewer only forwards each request; the collector authorises it. */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { linkSchema, signedInSchema } from "../../../core/control-port/people-response.js";
-import { CollectorUnconnected, CollectorUnreachable } from "../../client/client.js";
-import type { ControlAnswer, PassedRequest } from "../../client/control-client.js";
+import { CollectorNotConnected, CollectorUnreachable } from "../../client/client.js";
+import type { ControlResponse, ForwardedRequest } from "../../client/control-client.js";
 import type { RouteContext } from "../context.js";
 import { sendJson, sendText } from "../json.js";
 import { HttpProblem } from "../problem.js";
-import { Asker } from "../request-limiter.js";
-import { cookieName } from "../visitors.js";
+import { RequestLimiter } from "../request-limiter.js";
+import { getCookieName } from "../visitors.js";
 
-export const CHANGES_AT_ONCE = 16;
-/** A list of several thousand host names; the collector accepts no more either. */
+export const CONCURRENT_CHANGES_MAX = 16;
+/** Maximum body size of a change request. It matches the collector's limit and allows several thousand host names. */
 export const CHANGE_BYTES_MAX = 256 * 1_024;
 export const SIGN_IN_BYTES_MAX = 4 * 1_024;
-/** The collector ends sessions sooner. */
-const COOKIE_S = 30 * 86_400;
+/** Lifetime of the session cookie. The collector expires the session before the cookie expires. */
+const COOKIE_MAX_AGE_S = 30 * 86_400;
 
-/** Paths below /api/v1 that are forwarded unchanged to the control port. */
-const READS = ["/people/sessions", "/people/tokens", "/people/audit", "/runs", "/commands", "/notes"];
-const PROCESSES = "/processes";
-/** Signing in has its own routes, which hide the session from the page's scripts. */
-const ACTION = /^(?!sign-)[a-z-]{1,40}(?:\/[a-z-]{1,40})?$/;
+/** Read-only paths under /api/v1 that are forwarded unchanged to the control port. */
+const READ_PATHS = ["/people/sessions", "/people/tokens", "/people/audit", "/runs", "/commands", "/notes"];
+const PROCESSES_PATH = "/processes";
+/**
+ * Matches action paths. Sign-in and sign-out are excluded because they have their own routes, which hide the session
+ * from page scripts.
+ */
+const ACTION_PATTERN = /^(?!sign-)[a-z-]{1,40}(?:\/[a-z-]{1,40})?$/;
 
-export function peopleRoutes(app: FastifyInstance, context: RouteContext): void {
+/**
+ * Registers the routes for signing in and out, and for all user-initiated changes. The viewer only forwards each
+ * request; the collector authorises it.
+ */
+export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext): void {
   const { visitors, hidesProcesses = false, onChange } = context;
-  const asker = new Asker(context, CHANGES_AT_ONCE);
-  /** Anybody can try, which must not hold up changes. */
-  const signIns = new Asker(context, CHANGES_AT_ONCE);
+  const limiter = new RequestLimiter(context, CONCURRENT_CHANGES_MAX);
+  /** Anyone can attempt to sign in, so those attempts get a separate limiter and cannot block changes. */
+  const signInLimiter = new RequestLimiter(context, CONCURRENT_CHANGES_MAX);
 
-  /** @returns an answer with status 200 @throws HttpProblem with the collector's status and text */
-  async function pass(request: FastifyRequest, passed: PassedRequest, signal?: AbortSignal): Promise<ControlAnswer> {
+  /**
+   * Forwards a request to the collector, and returns the response if its status is 200.
+   * @throws HttpProblem with the collector's status and text
+   */
+  async function forward(
+    request: FastifyRequest,
+    forwarded: ForwardedRequest,
+    signal?: AbortSignal,
+  ): Promise<ControlResponse> {
     const id = request.headers["x-grate-request"];
-    const port = visitors.control(request).as(id === undefined ? {} : { "x-grate-request": String(id) });
-    const answer = await port.pass(passed, signal);
-    if (answer === undefined) {
+    const port = visitors.control(request).withHeaders(id === undefined ? {} : { "x-grate-request": String(id) });
+    const response = await port.forward(forwarded, signal);
+    if (response === undefined) {
       throw new HttpProblem(503, "the viewer cannot read the collector's viewer.token, so nobody can sign in here");
     }
-    if (answer.status === 200) return answer;
-    const retry = answer.retryAfter === "" ? {} : { "retry-after": answer.retryAfter };
-    // After a failure of the collector it is unknown whether the change was made.
-    const status = answer.status === 500 ? 502 : answer.status;
-    throw new HttpProblem(status, answer.text.trim() || `the collector answered ${answer.status}`, retry);
+    if (response.status === 200) return response;
+    const retry = response.retryAfter === "" ? {} : { "retry-after": response.retryAfter };
+    // After an internal error in the collector, it is unknown whether the change was made.
+    const status = response.status === 500 ? 502 : response.status;
+    throw new HttpProblem(
+      status,
+      response.text.trim() || `the collector responded with status ${response.status}`,
+      retry,
+    );
   }
 
-  /** Continues if the browser disconnects. */
-  const change = (request: FastifyRequest, reply: FastifyReply, path: string, body = String(request.body || "{}")) =>
-    (isSignIn(path) ? signIns : asker).ask(reply, async () => {
+  /** Forwards a change request. It runs to completion even if the browser disconnects. */
+  const forwardChange = (
+    request: FastifyRequest,
+    reply: FastifyReply,
+    path: string,
+    body = String(request.body || "{}"),
+  ) =>
+    (isSignIn(path) ? signInLimiter : limiter).run(reply, async () => {
       try {
-        return await pass(request, { path, body });
+        return await forward(request, { path, body });
       } catch (error) {
-        throw error instanceof CollectorUnreachable ? notChanged(error) : error;
+        throw error instanceof CollectorUnreachable ? toChangeProblem(error) : error;
       }
     });
 
@@ -59,50 +81,54 @@ export function peopleRoutes(app: FastifyInstance, context: RouteContext): void 
 
   app.get("/me", async (request, reply) => sendJson(request, reply, await visitors.me(request)));
 
-  for (const path of hidesProcesses ? READS : [...READS, PROCESSES]) {
+  for (const path of hidesProcesses ? READ_PATHS : [...READ_PATHS, PROCESSES_PATH]) {
     app.get(path, async (request, reply) => {
       const [, query] = request.url.split("?", 2);
-      const asked = { path: query === undefined ? path : `${path}?${query}` };
-      const { text } = await asker.ask(reply, (signal) => pass(request, asked, signal));
+      const forwarded = { path: query === undefined ? path : `${path}?${query}` };
+      const { text } = await limiter.run(reply, (signal) => forward(request, forwarded, signal));
       return sendText(request, reply, "application/json", text);
     });
   }
 
   const config = { isChange: true };
-  const small = { config, bodyLimit: SIGN_IN_BYTES_MAX };
+  const signInOptions = { config, bodyLimit: SIGN_IN_BYTES_MAX };
   for (const path of ["/sign-in/link", "/sign-in/password"]) {
-    app.post(path, small, async (request, reply) => {
-      const { session, me } = signedInSchema.parse(JSON.parse((await change(request, reply, path)).text));
-      return sendJson(request, reply.header("set-cookie", cookie(request, session, COOKIE_S)), me);
+    app.post(path, signInOptions, async (request, reply) => {
+      const { session, me } = signedInSchema.parse(JSON.parse((await forwardChange(request, reply, path)).text));
+      return sendJson(request, reply.header("set-cookie", formatCookie(request, session, COOKIE_MAX_AGE_S)), me);
     });
   }
-  // For `munge | curl` in a terminal, which could not use a session. A link signs in only people who open it.
-  const terminal = { config: { isForTerminals: true }, bodyLimit: SIGN_IN_BYTES_MAX };
-  app.post("/sign-in/munge", terminal, async (request, reply) => {
+  // This route is called from a terminal (`munge | curl`), where a session cookie would be useless. It returns a
+  // sign-in link instead, which signs in only the user who opens it.
+  const terminalOptions = { config: { isForTerminals: true }, bodyLimit: SIGN_IN_BYTES_MAX };
+  app.post("/sign-in/munge", terminalOptions, async (request, reply) => {
     const body = JSON.stringify({ credential: String(request.body).trim() });
-    const { text } = await change(request, reply, "/sign-in/munge", body);
+    const { text } = await forwardChange(request, reply, "/sign-in/munge", body);
     const { secret, name, pages } = linkSchema.parse(JSON.parse(text));
-    const answer = `Open this link within 5 minutes to sign in as ${name}:\n${pages[0]}sign-in#${secret}\n`;
-    return sendText(request, reply, "text/plain", answer);
+    const response = `Open this link within 5 minutes to sign in as ${name}:\n${pages[0]}sign-in#${secret}\n`;
+    return sendText(request, reply, "text/plain", response);
   });
-  app.post("/sign-out", small, async (request, reply) => {
-    // This browser is signed out even if the collector does not answer.
-    reply.header("set-cookie", cookie(request, "", 0));
-    return sendText(request, reply, "application/json", (await change(request, reply, "/sign-out")).text);
+  app.post("/sign-out", signInOptions, async (request, reply) => {
+    // Sign the browser out even if the collector does not respond.
+    reply.header("set-cookie", formatCookie(request, "", 0));
+    return sendText(request, reply, "application/json", (await forwardChange(request, reply, "/sign-out")).text);
   });
 
-  /** A large body is read once there is a place for it, and slow ones of strangers would take all places. */
-  const takePlace = async (request: FastifyRequest, reply: FastifyReply) => {
-    // If the collector does not say, the change itself will fail, with the reason.
+  /**
+   * Acquires a slot before a large body is read. Anonymous clients are rejected first, because their slow uploads could
+   * take all slots.
+   */
+  const acquireSlot = async (request: FastifyRequest, reply: FastifyReply) => {
+    // If the collector does not respond, the change itself will fail and report the reason.
     const { name, signInMethods } = await visitors.me(request).catch(() => UNKNOWN_VISITOR);
     if (name === "" && signInMethods.length > 0) throw new HttpProblem(401, "sign in to do this");
-    await asker.ask(reply, async () => {});
+    await limiter.run(reply, async () => {});
   };
-  const large = { config, bodyLimit: CHANGE_BYTES_MAX, preParsing: takePlace };
-  app.post<{ Params: { "*": string } }>("/do/*", large, async (request, reply) => {
+  const changeOptions = { config, bodyLimit: CHANGE_BYTES_MAX, preParsing: acquireSlot };
+  app.post<{ Params: { "*": string } }>("/do/*", changeOptions, async (request, reply) => {
     const action = request.params["*"];
-    if (!ACTION.test(action)) throw new HttpProblem(404, "there is no such action");
-    const { text } = await change(request, reply, `/${action}`);
+    if (!ACTION_PATTERN.test(action)) throw new HttpProblem(404, "there is no such action");
+    const { text } = await forwardChange(request, reply, `/${action}`);
     if (!action.endsWith("/preview")) onChange?.();
     return sendText(request, reply, "application/json", text);
   });
@@ -112,11 +138,11 @@ const UNKNOWN_VISITOR = { name: "", signInMethods: [] };
 
 const isSignIn = (path: string) => path.startsWith("/sign-");
 
-function cookie({ socket }: FastifyRequest, value: string, maxAgeS: number): string {
-  return `${cookieName(socket.localPort)}=${value}; Path=/; Max-Age=${maxAgeS}; Secure; HttpOnly; SameSite=Strict`;
+function formatCookie({ socket }: FastifyRequest, value: string, maxAgeS: number): string {
+  return `${getCookieName(socket.localPort)}=${value}; Path=/; Max-Age=${maxAgeS}; Secure; HttpOnly; SameSite=Strict`;
 }
 
-function notChanged(error: CollectorUnreachable): HttpProblem {
-  if (error instanceof CollectorUnconnected) return new HttpProblem(503, `nothing was changed: ${error.message}`);
-  return new HttpProblem(504, "the collector has not answered yet; you can safely try again");
+function toChangeProblem(error: CollectorUnreachable): HttpProblem {
+  if (error instanceof CollectorNotConnected) return new HttpProblem(503, `nothing was changed: ${error.message}`);
+  return new HttpProblem(504, "the collector has not responded yet; you can safely try again");
 }

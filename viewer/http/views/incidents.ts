@@ -1,136 +1,154 @@
-/** Current incidents and those of a time range, with their charts and notifications. Pure, like the other views. */
+/**
+ * Pure functions that build the view of current and past incidents in a time range, including their charts and
+ * notifications.
+ */
 import { type AlertEvent, bySeverity } from "../../../core/model/alerts/alert.js";
-import { placeOf } from "../../../core/model/alerts/alert-place.js";
-import { commonPlace } from "../../../core/model/alerts/common-place.js";
+import { formatAlertLocation } from "../../../core/model/alerts/alert-location.js";
+import { formatCommonLocation } from "../../../core/model/alerts/common-location.js";
 import type { IncidentStatus } from "../../../core/model/alerts/incident.js";
 import type { TriggerList } from "../../../core/model/alerts/trigger-info.js";
 import { compareText } from "../../../core/model/hosts/host-list.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
-import { withLimitOf } from "../../../core/promql/chart-subject.js";
-import { conditionChart } from "../../../core/promql/condition-chart.js";
+import { substituteLimit } from "../../../core/promql/chart-subject.js";
+import { buildConditionChart } from "../../../core/promql/condition-chart.js";
 import {
   type FiringSpan,
   HOSTS_MAX,
   type Incident,
-  type IncidentsAnswer,
-  type Notified,
+  type IncidentsResponse,
+  type NotifiedReceiver,
   type PendingAlert,
 } from "../../api/incidents.js";
 import type { AlertsResult } from "../../client/client.js";
-import { distinctLabels, firingTimes, isAbout, type LastingAlert, lastingAlerts } from "./lasting-alerts.js";
-import { isHandled, isInCluster, isWithin, type TimelineRange } from "./timeline.js";
+import { type AlertSpan, deriveAlertSpans, isAbout, listDistinctLabels, mergeFiringPeriods } from "./alert-spans.js";
+import { isHandled, isInCluster, overlapsRange, type TimelineRange } from "./timeline.js";
 
-/** Nobody would read a page with more. */
-const OVER_MAX = 500;
-const PENDING_SHOWN = 20;
-/** Per incident. */
+/** Maximum number of resolved incidents in a response. A longer list would be too long to read. */
+const ENDED_MAX = 500;
+const PENDING_SHOWN_MAX = 20;
+/** Maximum number of spans per incident. */
 const SPANS_MAX = 50;
-/** Reminders can continue for days. */
-const TIMES_SHOWN = 5;
+/** Maximum number of notification timestamps to show, keeping the most recent. Reminders can continue for days. */
+const TIMES_SHOWN_MAX = 5;
 
 export interface IncidentsSource extends AlertsResult {
-  /** undefined until known. */
-  readonly inForce: TriggerList | undefined;
+  /** The active triggers; undefined until they have been loaded. */
+  readonly activeTriggers: TriggerList | undefined;
 }
 
-/** @param isCut there are older events in the range than those of the source */
-export function incidentsOf(source: IncidentsSource, range: TimelineRange, isCut: boolean): IncidentsAnswer {
-  const { alerts, events, silences, inForce } = source;
-  const about = lastingAlerts(alerts, events).filter(({ labels }) => isAbout(labels, range));
+/**
+ * Builds the response for the alerts page: incidents, pending alerts and silences.
+ * @param isCut whether older events in the range are missing from the source
+ */
+export function buildIncidentsResponse(
+  source: IncidentsSource,
+  range: TimelineRange,
+  isCut: boolean,
+): IncidentsResponse {
+  const { alerts, events, silences, activeTriggers } = source;
+  const relevant = deriveAlertSpans(alerts, events).filter(({ labels }) => isAbout(labels, range));
   const statuses = new Map(source.incidents.map((status) => [status.id, status]));
   const attempts = groupBy(
     events.filter(({ kind }) => kind === "notification-sent" || kind === "notification-failed"),
     ({ incident }) => incident,
   );
-  const all = [...groupBy(about, ({ incident }) => incident)].map(([id, members]) => ({
+  const all = [...groupBy(relevant, ({ incident }) => incident)].map(([id, members]) => ({
     id,
     members,
-    ...timesOf(members),
+    ...computeSpan(members),
   }));
-  const over = all.filter(({ toMs }) => toMs > 0).sort((a, b) => b.toMs - a.toMs);
-  const within = over.filter((incident) => isWithin(incident, range));
-  const runbooks = new Map(inForce?.triggers.map(({ name, runbook }) => [name, runbook]));
-  const made = ({ id, members }: (typeof all)[number]) => {
-    const incident = incidentOf(id, members, statuses.get(id), notifiedOf(attempts.get(id) ?? []));
+  const ended = all.filter(({ toMs }) => toMs > 0).sort((a, b) => b.toMs - a.toMs);
+  const endedInRange = ended.filter((incident) => overlapsRange(incident, range));
+  const runbooks = new Map(activeTriggers?.triggers.map(({ name, runbook }) => [name, runbook]));
+  const toIncident = ({ id, members }: (typeof all)[number]) => {
+    const incident = buildIncident(id, members, statuses.get(id), summariseNotifications(attempts.get(id) ?? []));
     const runbook = runbooks.get(incident.trigger);
     return runbook === undefined ? incident : { ...incident, runbook };
   };
-  const firing = all.filter(({ toMs }) => toMs === 0).map(made);
-  const [last] = over.slice(0, 1).map(made);
+  const firing = all.filter(({ toMs }) => toMs === 0).map(toIncident);
+  const [last] = ended.slice(0, 1).map(toIncident);
   return {
     incidents: [
       ...firing.sort((a, b) => bySeverity(a, b) || b.fromMs - a.fromMs || compareText(a.id, b.id)),
-      ...within.slice(0, OVER_MAX).map(made),
+      ...endedInRange.slice(0, ENDED_MAX).map(toIncident),
     ],
     pending: alerts
       .filter(({ state, labels }) => state === "pending" && isAbout(labels, range))
-      .slice(0, PENDING_SHOWN)
+      .slice(0, PENDING_SHOWN_MAX)
       .map(({ trigger, labels, evidence, activeAtMs }): PendingAlert => {
-        return { trigger, place: placeOf(labels), evidence, activeAtMs };
+        return { trigger, place: formatAlertLocation(labels), evidence, activeAtMs };
       }),
     silences: silences.filter((silence) => isInCluster(silence, range.cluster)),
     ...(last !== undefined && { last: { trigger: last.trigger, place: last.place, toMs: last.toMs } }),
-    triggers: (inForce?.triggers ?? []).map(({ name }) => name).sort(),
-    hasNoReceivers: inForce?.receivers === 0,
-    isCut: isCut || within.length > OVER_MAX,
+    triggers: (activeTriggers?.triggers ?? []).map(({ name }) => name).sort(),
+    hasNoReceivers: activeTriggers?.receivers === 0,
+    isCut: isCut || endedInRange.length > ENDED_MAX,
   };
 }
 
-function incidentOf(
+function buildIncident(
   id: string,
-  alerts: readonly LastingAlert[],
+  alerts: readonly AlertSpan[],
   status: IncidentStatus | undefined,
-  notified: readonly Notified[],
+  notified: readonly NotifiedReceiver[],
 ): Incident {
   const firing = alerts.filter(({ toMs }) => toMs === 0);
   const shown = firing.length > 0 ? firing : alerts;
-  const [{ trigger, severity, labels, evidence, condition }] = shown as [LastingAlert, ...LastingAlert[]];
+  const [{ trigger, severity, labels, evidence, condition }] = shown as [AlertSpan, ...AlertSpan[]];
   const isHandledNow = status !== undefined && isHandled(status);
   const clusters = new Set(shown.map((alert) => alert.labels["cluster"] ?? ""));
   const hosts = new Set(shown.flatMap((alert) => alert.labels["host"] ?? []));
-  const scope = { labels: distinctLabels(shown), evidence: shown.map((alert) => alert.evidence) };
-  const chart = conditionChart(condition, scope);
+  const scope = { labels: listDistinctLabels(shown), evidence: shown.map((alert) => alert.evidence) };
+  const chart = buildConditionChart(condition, scope);
   return {
     id,
     state: firing.length === 0 ? "over" : isHandledNow ? "handled" : "firing",
     trigger,
     severity,
-    condition: withLimitOf(condition, scope.evidence),
+    condition: substituteLimit(condition, scope.evidence),
     forMs: status?.forMs ?? Math.max(...alerts.map((alert) => alert.forMs)),
     evidence: scope.labels.length === 1 ? evidence : "",
     cluster: clusters.size === 1 ? (labels["cluster"] ?? "") : "",
     hosts: clusters.size === 1 ? [...hosts].slice(0, HOSTS_MAX) : [],
-    place: commonPlace(scope.labels),
+    place: formatCommonLocation(scope.labels),
     count: scope.labels.length,
-    ...timesOf(alerts),
-    spans: firingTimes(alerts)
+    ...computeSpan(alerts),
+    spans: mergeFiringPeriods(alerts)
       .slice(-SPANS_MAX)
       .map(({ fromMs, toMs }) => ({ fromMs, toMs })),
     ...(chart !== undefined && { chart }),
-    notified: withStatus(notified, status),
+    notified: withReceiversFromStatus(notified, status),
     ...(status !== undefined && { status }),
   };
 }
 
-/** From the beginning of the first alert to the end of the last one. */
-function timesOf(alerts: readonly LastingAlert[]): FiringSpan {
+/** Computes the span from the start of the first alert to the end of the last one. */
+function computeSpan(alerts: readonly AlertSpan[]): FiringSpan {
   const isOver = alerts.every(({ toMs }) => toMs > 0);
   return {
-    fromMs: alerts.reduce((least, { fromMs }) => Math.min(least, fromMs), Number.POSITIVE_INFINITY),
-    toMs: isOver ? alerts.reduce((most, { toMs }) => Math.max(most, toMs), 0) : 0,
+    fromMs: alerts.reduce((min, { fromMs }) => Math.min(min, fromMs), Number.POSITIVE_INFINITY),
+    toMs: isOver ? alerts.reduce((max, { toMs }) => Math.max(max, toMs), 0) : 0,
   };
 }
 
-/** @param attempts of one incident, newest first */
-function notifiedOf(attempts: readonly AlertEvent[]): Notified[] {
-  return [...groupBy(attempts, ({ details }) => details["receiver"] ?? "")].map(([receiver, own]) => {
-    const sent = own.filter(({ kind }) => kind === "notification-sent").slice(0, TIMES_SHOWN);
-    return { receiver, timesMs: sent.map(({ timeMs }) => timeMs), error: own[0].details["error"] ?? "" };
+/**
+ * Summarises notification attempts by receiver.
+ * @param attempts the attempts for one incident, newest first
+ */
+function summariseNotifications(attempts: readonly AlertEvent[]): NotifiedReceiver[] {
+  return [...groupBy(attempts, ({ details }) => details["receiver"] ?? "")].map(([receiver, receiverAttempts]) => {
+    const sent = receiverAttempts.filter(({ kind }) => kind === "notification-sent").slice(0, TIMES_SHOWN_MAX);
+    return { receiver, timesMs: sent.map(({ timeMs }) => timeMs), error: receiverAttempts[0].details["error"] ?? "" };
   });
 }
 
-/** Adds receivers whose notifications are too long ago to be among the events. */
-function withStatus(notified: readonly Notified[], status: IncidentStatus | undefined): readonly Notified[] {
-  const missing = (status?.notified ?? []).filter(({ receiver }) => !notified.some((one) => one.receiver === receiver));
+/** Adds receivers that were notified too long ago to appear in the events, using the incident's status. */
+function withReceiversFromStatus(
+  notified: readonly NotifiedReceiver[],
+  status: IncidentStatus | undefined,
+): readonly NotifiedReceiver[] {
+  const missing = (status?.notified ?? []).filter(
+    ({ receiver }) => !notified.some((entry) => entry.receiver === receiver),
+  );
   return [...notified, ...missing.map(({ receiver, lastMs }) => ({ receiver, timesMs: [lastMs], error: "" }))];
 }

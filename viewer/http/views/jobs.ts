@@ -1,24 +1,30 @@
-/** Jobs as pages show them. Pure. */
-import { isEnded, type JobRecord, jobNamer, runName } from "../../../core/model/jobs/scheduler.js";
-import type { JobsAnswer, JobUpdate, ShownJob } from "../../api/jobs.js";
+/** Pure functions that convert job records for display. */
+import { createJobNamer, formatRunName, isEnded, type JobRecord } from "../../../core/model/jobs/scheduler.js";
+import type { JobsResponse, JobUpdate, ShownJob } from "../../api/jobs.js";
 
-/** @param known contains the source of every job that will be shown */
-export function jobShower(known: Iterable<Pick<JobRecord, "source">>): (job: JobRecord) => ShownJob {
-  const idOf = jobNamer(known);
+/**
+ * Creates a function that converts a job record for display.
+ * @param knownJobs must include the source of every job that will be shown
+ */
+export function createJobPresenter(knownJobs: Iterable<Pick<JobRecord, "source">>): (job: JobRecord) => ShownJob {
+  const getId = createJobNamer(knownJobs);
   return ({ nodes: _nodes, submitMs: _submitMs, ...job }) => {
-    const id = idOf(job);
-    // Whole percentages are enough.
-    const usedShares = job.usedShares.map((share) => share && Math.round(share * 100) / 100);
-    return { ...job, id, run: runName(job, id), usedShares };
+    const id = getId(job);
+    // Round to whole percentages, which is precise enough.
+    const usedShares = job.usedShares.map((fraction) => fraction && Math.round(fraction * 100) / 100);
+    return { ...job, id, run: formatRunName(job, id), usedShares };
   };
 }
 
-/** Reduces jobs that were already running at that time to what may have changed. */
-export function changesSince(all: readonly ShownJob[], sinceMs: number): Pick<JobsAnswer, "jobs" | "updates"> {
+/**
+ * Splits jobs into new jobs and updates. For a job that was already running at `sinceMs`, only the fields that may have
+ * changed are included.
+ */
+export function splitIntoUpdates(jobs: readonly ShownJob[], sinceMs: number): Pick<JobsResponse, "jobs" | "updates"> {
   const isKnown = (job: ShownJob) => !isEnded(job) && job.startMs < sinceMs;
-  return { jobs: all.filter((job) => !isKnown(job)), updates: all.filter(isKnown).map(updateOf) };
+  return { jobs: jobs.filter((job) => !isKnown(job)), updates: jobs.filter(isKnown).map(toJobUpdate) };
 }
 
-function updateOf({ run, state, limitMs, usedShares, usedMemoryMb }: ShownJob): JobUpdate {
+function toJobUpdate({ run, state, limitMs, usedShares, usedMemoryMb }: ShownJob): JobUpdate {
   return { run, state, limitMs, usedShares, ...(usedMemoryMb && { usedMemoryMb }) };
 }

@@ -1,129 +1,151 @@
-/** The overview and its ticks, built from the current state. Pure, like the other views. */
+/** Pure functions that build the overview and its live ticks from the current state. */
 
 import { isOpen } from "../../../core/model/alerts/note.js";
-import { columnParts } from "../../../core/model/hosts/column-name.js";
+import { parseColumnName } from "../../../core/model/hosts/column-name.js";
 import { compareText } from "../../../core/model/hosts/host-list.js";
-import { type HostState, hostState, isStale } from "../../../core/model/hosts/liveness.js";
-import { extraValues, type MetricMeta, type ValueKind } from "../../../core/model/hosts/metric.js";
+import { getHostState, type HostState, isStale } from "../../../core/model/hosts/liveness.js";
+import { getExtraValues, type MetricMeta, type ValueKind } from "../../../core/model/hosts/metric.js";
 import type { ChangesDocument, ClusterDelta } from "../../../core/wire/query-port/changes.js";
 import {
   type AlertsEvent,
   type ClusterColumns,
   type ClusterTick,
   type MetricChoice,
-  type OverviewAnswer,
+  type OverviewResponse,
   STATE,
   type TickEvent,
 } from "../../api/responses.js";
 import type { CurrentState } from "../../client/current-state.js";
 import type { Store } from "../../client/store.js";
-import { cellOf, type StoredCluster, type StoredColumn } from "../../client/stored-cluster.js";
-import { firingOf } from "./firing.js";
-import { summariesOf } from "./summaries.js";
+import { getCellNumber, type StoredCluster, type StoredColumn } from "../../client/stored-cluster.js";
+import { listFiringIncidents } from "./firing.js";
+import { listSummaries } from "./summaries.js";
 
-/** Shown by default, if a cluster has them. */
-const FAVOURITES = ["load_one", "cpu_user"];
+/** Metrics to show by default, if a cluster has them. */
+const DEFAULT_METRICS = ["load_one", "cpu_user"];
 
-export function overviewOf(current: CurrentState, asked: string | undefined): OverviewAnswer {
+/** Builds the overview of all clusters, including the values of the requested metric or a default metric. */
+export function buildOverview(current: CurrentState, requested: string | undefined): OverviewResponse {
   const clusters = [...current.store.clusters.values()];
-  const metrics = metricChoices(current.store);
-  const metric = chooseMetric(metrics, asked);
+  const metrics = listMetricChoices(current.store);
+  const metric = chooseMetric(metrics, requested);
   return {
     version: current.store.version,
     collector: current.link,
     timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     metric,
     metrics,
-    clusters: clusters.map((cluster) => columnsOf(current, cluster, metric)),
-    summaries: summariesOf(current, metric),
+    clusters: clusters.map((cluster) => buildClusterColumns(current, cluster, metric)),
+    summaries: listSummaries(current, metric),
     counts: current.alerts.counts,
-    ...alertsEventOf(current),
+    ...buildAlertsEvent(current),
   };
 }
 
-export function alertsEventOf(current: CurrentState): AlertsEvent {
+/**
+ * Collects the parts of the overview that change with alerts: firing incidents, failing sources and open notes about
+ * clusters.
+ */
+export function buildAlertsEvent(current: CurrentState): AlertsEvent {
   return {
-    firing: firingOf(current),
-    faults: faultsOf(current),
+    firing: listFiringIncidents(current),
+    faults: listSourceFailures(current),
     notes: current.alerts.notes.filter((note) => isOpen(note) && note.host === "" && note.incident === ""),
   };
 }
 
-/** @param changes the last applied changes; undefined if there were none */
-export function tickOf(current: CurrentState, changes: ChangesDocument | undefined, metric: string | null): TickEvent {
+/**
+ * Builds a tick with the changed values of a metric and the states of all hosts.
+ * @param changes the last applied changes; undefined if there were none
+ */
+export function buildTick(
+  current: CurrentState,
+  changes: ChangesDocument | undefined,
+  metric: string | null,
+): TickEvent {
   const changed = new Map(changes?.clusters.map((cluster) => [cluster.name, cluster]));
   return {
     version: current.store.version,
     nowMs: Math.round(current.nowMs()),
     clusters: [...current.store.clusters.values()].map((cluster) =>
-      clusterTick(current, cluster, changed.get(cluster.name), metric),
+      buildClusterTick(current, cluster, changed.get(cluster.name), metric),
     ),
-    summaries: summariesOf(current, metric),
+    summaries: listSummaries(current, metric),
     counts: current.alerts.counts,
   };
 }
 
-/** A requested metric stays chosen even if no host has it (any more), so that links keep their meaning. */
-export function chooseMetric(metrics: readonly MetricChoice[], asked: string | undefined): string | null {
-  if (asked !== undefined && asked !== "") return asked;
+/**
+ * Chooses the metric to show. A requested metric is used even if no host currently reports it, so that a saved link
+ * always shows the same metric.
+ */
+export function chooseMetric(metrics: readonly MetricChoice[], requested: string | undefined): string | null {
+  if (requested !== undefined && requested !== "") return requested;
   const names = new Set(metrics.map((metric) => metric.name));
-  return FAVOURITES.find((name) => names.has(name)) ?? metrics[0]?.name ?? null;
+  return DEFAULT_METRICS.find((name) => names.has(name)) ?? metrics[0]?.name ?? null;
 }
 
 /**
- * Each numeric metric once, by group, then by name, without those that have labels. Hosts come first, because their metadata
- * say more than those of summaries.
+ * Lists the distinct unlabelled numeric metrics, sorted by group and then by name. Host metadata takes precedence
+ * because it is more detailed than summary metadata.
  */
-export function metricChoices({ clusters, summaries }: Pick<Store, "clusters" | "summaries">): MetricChoice[] {
+export function listMetricChoices({ clusters, summaries }: Pick<Store, "clusters" | "summaries">): MetricChoice[] {
   const choices = new Map<string, MetricChoice>();
   for (const cluster of clusters.values()) {
     for (const column of cluster.columns) {
       if (column?.kind !== "number" || choices.has(column.name)) continue;
-      if (columnParts(column.name).labels.length === 0) choices.set(column.name, choiceOf(metaOfColumn(column)));
+      if (parseColumnName(column.name).labels.length === 0)
+        choices.set(column.name, toMetricChoice(getColumnMeta(column)));
     }
   }
   for (const { summary } of summaries.values()) {
-    for (const { meta } of summary.metrics) if (!choices.has(meta.name)) choices.set(meta.name, choiceOf(meta));
+    for (const { meta } of summary.metrics) if (!choices.has(meta.name)) choices.set(meta.name, toMetricChoice(meta));
   }
   return [...choices.values()].sort(
     (a, b) => compareText(a.groups[0] ?? "~", b.groups[0] ?? "~") || compareText(a.name, b.name),
   );
 }
 
-export function metaOfColumn({ name, kind, meta, rowMetas }: StoredColumn): MetricMeta {
-  return meta ?? rowMetas.values().next().value ?? undeclaredMeta(name, kind);
+/** Returns a column's metadata, falling back to the metadata of any of its rows, and then to defaults. */
+export function getColumnMeta({ name, kind, meta, rowMetas }: StoredColumn): MetricMeta {
+  return meta ?? rowMetas.values().next().value ?? createDefaultMeta(name, kind);
 }
 
-/** Values may come before their metadata (from a gmond that has just started). */
-export function undeclaredMeta(name: string, kind: ValueKind): MetricMeta {
+/** Creates default metadata. Values from a gmond that has just started may arrive before their metadata. */
+export function createDefaultMeta(name: string, kind: ValueKind): MetricMeta {
   const type = kind === "number" ? "double" : "string";
   return { name, type, units: "", slope: "unspecified", tmaxS: 0, dmaxS: 0, extra: [] };
 }
 
-/** @returns the declared units of matching metrics; undefined if there are no such metrics, or if units differ */
-export function declaredUnits(
+/**
+ * Returns the declared units of the matching metrics, or undefined if there are no such metrics or their units differ.
+ */
+export function findDeclaredUnits(
   { clusters }: Pick<Store, "clusters">,
-  isMeant: (metric: string) => boolean,
+  matches: (metric: string) => boolean,
 ): string | undefined {
   const columns = [...clusters.values()].flatMap((cluster) => cluster.columns);
-  const meant = columns.filter((column) => column?.kind === "number" && isMeant(columnParts(column.name).metric));
-  const units = new Set(meant.map((column) => (column === undefined ? "" : metaOfColumn(column).units.trim())));
+  const matching = columns.filter(
+    (column) => column?.kind === "number" && matches(parseColumnName(column.name).metric),
+  );
+  const units = new Set(matching.map((column) => (column === undefined ? "" : getColumnMeta(column).units.trim())));
   return units.size === 1 ? [...units][0] : undefined;
 }
 
-export function choiceOf(meta: MetricMeta): MetricChoice {
+/** Extracts the name, title, units and groups that the metric picker needs. */
+export function toMetricChoice(meta: MetricMeta): MetricChoice {
   return {
     name: meta.name,
-    title: extraValues(meta, "TITLE")[0] ?? meta.name,
+    title: getExtraValues(meta, "TITLE")[0] ?? meta.name,
     units: meta.units.trim(),
-    groups: extraValues(meta, "GROUP"),
+    groups: getExtraValues(meta, "GROUP"),
   };
 }
 
-function columnsOf(current: CurrentState, cluster: StoredCluster, metric: string | null): ClusterColumns {
+function buildClusterColumns(current: CurrentState, cluster: StoredCluster, metric: string | null): ClusterColumns {
   const column = metric === null ? undefined : cluster.findColumn(metric, "number");
-  const rows = rowsOf(cluster);
-  const letters = lettersOf(current, cluster, column, rows);
+  const rows = listHostRows(cluster);
+  const letters = encodeHostStates(current, cluster, column, rows);
   return {
     name: cluster.name,
     owner: cluster.facts.owner,
@@ -131,34 +153,34 @@ function columnsOf(current: CurrentState, cluster: StoredCluster, metric: string
     layout: cluster.layout,
     frameTimeMs: cluster.frameTimeMs,
     hosts: rows.map((row) => cluster.hosts[row]?.facts.name ?? ""),
-    values: rows.map((row) => cellOf(column, row)),
+    values: rows.map((row) => getCellNumber(column, row)),
     ...letters,
   };
 }
 
-function clusterTick(
+function buildClusterTick(
   current: CurrentState,
   cluster: StoredCluster,
   delta: ClusterDelta | undefined,
   metric: string | null,
 ): ClusterTick {
   const column = metric === null ? undefined : cluster.findColumn(metric, "number");
-  const rows = rowsOf(cluster);
-  const cells = delta?.numbers.filter((one) => one.column === column?.number) ?? [];
-  const changedRows = new Set(cells.flatMap((one) => [...one.rows]));
+  const rows = listHostRows(cluster);
+  const cells = delta?.numbers.filter((entry) => entry.column === column?.number) ?? [];
+  const changedRows = new Set(cells.flatMap((entry) => [...entry.rows]));
   const at = changedRows.size === 0 ? [] : rows.flatMap((row, i) => (changedRows.has(row) ? [i] : []));
   return {
     name: cluster.name,
     layout: cluster.layout,
     frameTimeMs: cluster.frameTimeMs,
     at,
-    values: at.map((i) => cellOf(column, rows[i] as number)),
-    ...lettersOf(current, cluster, column, rows),
+    values: at.map((i) => getCellNumber(column, rows[i] as number)),
+    ...encodeHostStates(current, cluster, column, rows),
   };
 }
 
-/** Rows that have a host; the n-th of them is position n in all columns. */
-export function rowsOf(cluster: StoredCluster): number[] {
+/** Lists the rows that are assigned to a host. The nth row in the list corresponds to position n in every column. */
+export function listHostRows(cluster: StoredCluster): number[] {
   const rows: number[] = [];
   for (let row = 0; row < cluster.hosts.length; row++) if (cluster.hosts[row] !== undefined) rows.push(row);
   return rows;
@@ -166,7 +188,7 @@ export function rowsOf(cluster: StoredCluster): number[] {
 
 const OTHER_LETTERS = { down: STATE.down, unmeasured: STATE.stale, unknown: STATE.stale } as const;
 
-function lettersOf(
+function encodeHostStates(
   current: CurrentState,
   cluster: StoredCluster,
   column: StoredColumn | undefined,
@@ -179,33 +201,33 @@ function lettersOf(
   for (const row of rows) {
     const host = cluster.hosts[row];
     if (host === undefined) continue;
-    const state = hostState(
+    const state = getHostState(
       { row, reportedMs: host.reportedMs, tmaxS: host.facts.tmaxS },
-      cluster.answer,
+      cluster.sourceState,
       evaluatedAtMs,
     );
     counts[state]++;
-    states += state === "up" ? valueState(cluster, column, row, evaluatedAtMs) : OTHER_LETTERS[state];
-    alerts += current.alerts.letter(cluster.name, host.facts.name);
+    states += state === "up" ? getValueState(cluster, column, row, evaluatedAtMs) : OTHER_LETTERS[state];
+    alerts += current.alerts.getLetter(cluster.name, host.facts.name);
   }
-  const { answeredMs: sinceMs = 0, silentSources: sources } = cluster.answer;
+  const { answeredMs: sinceMs = 0, silentSources: sources } = cluster.sourceState;
   const unanswered = sources && { sources, sinceMs, up: counts.unknown };
   return { states, alerts, up: counts.up + counts.unmeasured, down: counts.down, ...(unanswered && { unanswered }) };
 }
 
-function valueState(
+function getValueState(
   cluster: StoredCluster,
   column: StoredColumn | undefined,
   row: number,
   evaluatedAtMs: number,
 ): string {
-  if (column === undefined || cellOf(column, row) === null) return STATE.none;
+  if (column === undefined || getCellNumber(column, row) === null) return STATE.none;
   const ageS = (evaluatedAtMs - (column.timesMs.get(row) ?? 0)) / 1_000;
-  return isStale(ageS, cluster.metaOf(column, row)?.tmaxS ?? 0) ? STATE.stale : STATE.up;
+  return isStale(ageS, cluster.getMeta(column, row)?.tmaxS ?? 0) ? STATE.stale : STATE.up;
 }
 
-/** A failing source explains why hosts fall silent, so the first page names it. */
-function faultsOf(current: CurrentState): string[] {
+/** Lists the failing sources. The overview shows them because they explain why hosts have gone silent. */
+function listSourceFailures(current: CurrentState): string[] {
   const sources = current.status?.sources ?? [];
   return sources
     .filter((source) => source.state === "failing")

@@ -1,17 +1,20 @@
-/** The state of Grate itself, built from the current state. Pure, like the other views. */
-import type { StatusAnswer } from "../../api/responses.js";
+/** Pure functions that build the view of Grate's own health from the current state. */
+import type { StatusResponse } from "../../api/responses.js";
 import type { CurrentState } from "../../client/current-state.js";
-import { overviewOf } from "./overview.js";
-import { summariesOf } from "./summaries.js";
+import { buildOverview } from "./overview.js";
+import { listSummaries } from "./summaries.js";
 
-/** Enough to see whether it is always the same failure. */
-const FAILED_SHOWN = 5;
+/** Maximum number of recent failures to show. This is enough to tell whether a failure is recurring. */
+const FAILURES_SHOWN_MAX = 5;
 
-/** @param viewer the viewer's data about itself */
-export function statusOf(
+/**
+ * Builds the response for the status page.
+ * @param viewer the viewer's own status
+ */
+export function buildStatusResponse(
   current: CurrentState,
-  viewer: Omit<StatusAnswer["viewer"], "answers" | "failures" | "malformed">,
-): StatusAnswer {
+  viewer: Omit<StatusResponse["viewer"], "answers" | "failures" | "malformed">,
+): StatusResponse {
   const { status, link, counters, store, alerts, triggers } = current;
   return {
     collector: {
@@ -25,7 +28,7 @@ export function statusOf(
     },
     viewer: { ...viewer, ...counters },
     sources: status?.sources ?? [],
-    clusters: overviewOf(current, undefined).clusters.map(({ name, up, down, unanswered, frameTimeMs }) => ({
+    clusters: buildOverview(current, undefined).clusters.map(({ name, up, down, unanswered, frameTimeMs }) => ({
       name,
       up,
       down,
@@ -33,14 +36,14 @@ export function statusOf(
       metrics: store.clusters.get(name)?.columns.filter((column) => column !== undefined).length ?? 0,
       frameTimeMs,
     })),
-    summaries: summariesOf(current, null).map(({ kind, name, source, live, up, down, timeMs }) => {
+    summaries: listSummaries(current, null).map(({ kind, name, source, live, up, down, timeMs }) => {
       return { kind, name, source, live, up, down, timeMs };
     }),
     stores: status?.stores ?? [],
     receivers: status?.receivers ?? [],
     undelivered: alerts.events
       .filter(({ kind }) => kind === "notification-failed")
-      .slice(0, FAILED_SHOWN)
+      .slice(0, FAILURES_SHOWN_MAX)
       .map(({ timeMs, incident, details }) => {
         return { timeMs, incident, receiver: details["receiver"] ?? "", error: details["error"] ?? "" };
       }),

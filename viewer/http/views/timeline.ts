@@ -1,46 +1,49 @@
-/** Time spans with alerts, silences or maintenance, built from events. Pure, like the other views. */
-import { globTest } from "../../../core/config/glob.js";
+/** Pure functions that build alert, silence and maintenance spans from events. */
+import { compileGlobs } from "../../../core/config/glob.js";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
-import { commonPlace } from "../../../core/model/alerts/common-place.js";
+import { formatCommonLocation } from "../../../core/model/alerts/common-location.js";
 import { type CoveredHosts, type IncidentStatus, isQuiet } from "../../../core/model/alerts/incident.js";
 import { isOpen, type Note } from "../../../core/model/alerts/note.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
 import type { TimelineSpan } from "../../api/timeline.js";
 import type { AlertsResult } from "../../client/client.js";
 import {
-  distinctLabels,
-  type FiringTime,
-  firingTimes,
+  type AlertSpan,
+  deriveAlertSpans,
+  type FiringPeriod,
   isAbout,
-  type LastingAlert,
-  lastingAlerts,
+  listDistinctLabels,
+  mergeFiringPeriods,
   type Subject,
-} from "./lasting-alerts.js";
+} from "./alert-spans.js";
 
-/** Includes only what is about the subject. */
+/** A time range and the subject to filter by. */
 export interface TimelineRange extends Subject {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** @returns newest first */
-export function timelineOf(source: AlertsResult, range: TimelineRange): TimelineSpan[] {
-  const isShown = (span: Pick<LastingAlert, "fromMs" | "toMs">) => isWithin(span, range);
-  const alerts = lastingAlerts(source.alerts, source.events).filter(
-    (lasting) => isAbout(lasting.labels, range) && isShown(lasting),
+/** Builds the spans of alerts, silences and maintenance that overlap a range, newest first. */
+export function buildTimeline(source: AlertsResult, range: TimelineRange): TimelineSpan[] {
+  const isShown = (span: Pick<AlertSpan, "fromMs" | "toMs">) => overlapsRange(span, range);
+  const alerts = deriveAlertSpans(source.alerts, source.events).filter(
+    (alertSpan) => isAbout(alertSpan.labels, range) && isShown(alertSpan),
   );
   const statuses = new Map(source.incidents.map((status) => [status.id, status]));
   return [
     ...[...groupBy(alerts, ({ incident }) => incident)].flatMap(([id, members]) =>
-      firingTimes(members).map((time) => spanOf(id, time, statuses.get(id))),
+      mergeFiringPeriods(members).map((time) => buildAlertSpan(id, time, statuses.get(id))),
     ),
-    ...silencesOf(source, range.cluster).filter(isShown),
+    ...buildSilenceSpans(source, range.cluster).filter(isShown),
   ].sort((a, b) => b.fromMs - a.fromMs);
 }
 
-/** @returns for a host also notes about its whole cluster; includes old notes that only events still have */
-export function notesOf({ notes, events }: AlertsResult, { cluster, host, fromMs, toMs }: TimelineRange): Note[] {
-  const all = new Map([...pastNotes(events), ...notes].map((note) => [note.id, note]));
+/**
+ * Lists open notes and notes within a time range, including old notes that exist only in the event history. For a host,
+ * cluster-wide notes are also included.
+ */
+export function listNotes({ notes, events }: AlertsResult, { cluster, host, fromMs, toMs }: TimelineRange): Note[] {
+  const all = new Map([...reconstructNotes(events), ...notes].map((note) => [note.id, note]));
   return [...all.values()].filter(
     (note) =>
       (isOpen(note) || (note.atMs >= fromMs && note.atMs <= toMs)) &&
@@ -49,8 +52,11 @@ export function notesOf({ notes, events }: AlertsResult, { cluster, host, fromMs
   );
 }
 
-/** @param events newest first */
-function pastNotes(events: readonly AlertEvent[]): Note[] {
+/**
+ * Reconstructs notes from events.
+ * @param events newest first
+ */
+function reconstructNotes(events: readonly AlertEvent[]): Note[] {
   const ended = new Map<string, AlertEvent>();
   return events.flatMap((event) => {
     const { kind, timeMs, labels, incident, details } = event;
@@ -64,17 +70,25 @@ function pastNotes(events: readonly AlertEvent[]): Note[] {
   });
 }
 
-export function isWithin(span: Pick<LastingAlert, "fromMs" | "toMs">, { fromMs, toMs }: TimelineRange): boolean {
+/** Checks whether a span overlaps a range. A span with a `toMs` of 0 has not ended. */
+export function overlapsRange(span: Pick<AlertSpan, "fromMs" | "toMs">, { fromMs, toMs }: TimelineRange): boolean {
   return span.fromMs <= toMs && (span.toMs === 0 || span.toMs >= fromMs);
 }
 
-/** All of its alerts are acknowledged, silenced or caused by another one, so nobody is notified. */
+/**
+ * Checks whether all alerts of an incident are acknowledged, silenced or caused by another alert, so that nobody is
+ * notified.
+ */
 export function isHandled({ acknowledgement, suppressed, firing }: IncidentStatus): boolean {
   return firing > 0 && suppressed.reduce((sum, { count }) => sum + count, acknowledgement?.covered ?? 0) >= firing;
 }
 
-function spanOf(id: string, { alerts, fromMs, toMs }: FiringTime, status: IncidentStatus | undefined): TimelineSpan {
-  const [{ trigger, severity, labels }] = alerts as [LastingAlert, ...LastingAlert[]];
+function buildAlertSpan(
+  id: string,
+  { alerts, fromMs, toMs }: FiringPeriod,
+  status: IncidentStatus | undefined,
+): TimelineSpan {
+  const [{ trigger, severity, labels }] = alerts as [AlertSpan, ...AlertSpan[]];
   const clusters = new Set(alerts.map((alert) => alert.labels["cluster"] ?? ""));
   const hosts = [...new Set(alerts.flatMap((alert) => alert.labels["host"] ?? []))];
   return {
@@ -84,7 +98,7 @@ function spanOf(id: string, { alerts, fromMs, toMs }: FiringTime, status: Incide
     severity,
     cluster: clusters.size === 1 ? (labels["cluster"] ?? "") : "",
     hosts: clusters.size === 1 ? hosts : [],
-    place: commonPlace(distinctLabels(alerts)),
+    place: formatCommonLocation(listDistinctLabels(alerts)),
     fromMs,
     toMs,
     isHandled: status !== undefined && isHandled(status),
@@ -92,8 +106,8 @@ function spanOf(id: string, { alerts, fromMs, toMs }: FiringTime, status: Incide
   };
 }
 
-/** Current silences, and past ones from their events. */
-function silencesOf({ silences, events }: AlertsResult, shown: string | undefined): TimelineSpan[] {
+/** Builds the spans for current silences, and reconstructs the spans for past silences from their events. */
+function buildSilenceSpans({ silences, events }: AlertsResult, cluster: string | undefined): TimelineSpan[] {
   const spans = new Map<string, TimelineSpan>();
   const base = { trigger: "", severity: "info", cluster: "", isHandled: true } as const;
   const ended = new Map<string, number>();
@@ -102,21 +116,24 @@ function silencesOf({ silences, events }: AlertsResult, shown: string | undefine
     if (kind === "silence-ended") ended.set(id, timeMs);
     if (kind !== "silenced" || place === "") continue;
     const [fromMs, toMs] = [Date.parse(from), ended.get(id) ?? Date.parse(until)];
-    if (!(fromMs < toMs) || !isInCluster(details, shown)) continue;
+    if (!(fromMs < toMs) || !isInCluster(details, cluster)) continue;
     const name = details["kind"] === "maintenance" ? "maintenance" : "silence";
-    spans.set(id, { ...base, kind: name, id, place, hosts: patternsOf(details), fromMs, toMs });
+    spans.set(id, { ...base, kind: name, id, place, hosts: getHostPatterns(details), fromMs, toMs });
   }
   for (const silence of silences) {
     const { id, kind, what, fromMs, untilMs } = silence;
-    if (!isInCluster(silence, shown)) spans.delete(id);
-    else spans.set(id, { ...base, kind, id, place: what, hosts: patternsOf(silence), fromMs, toMs: untilMs });
+    if (!isInCluster(silence, cluster)) spans.delete(id);
+    else spans.set(id, { ...base, kind, id, place: what, hosts: getHostPatterns(silence), fromMs, toMs: untilMs });
   }
   return [...spans.values()];
 }
 
-/** @param cluster undefined for all */
+/**
+ * Checks whether a silence applies to a cluster.
+ * @param cluster undefined matches every silence
+ */
 export function isInCluster({ clusters = "*" }: Partial<CoveredHosts>, cluster: string | undefined): boolean {
-  return cluster === undefined || globTest(clusters.split(","))(cluster);
+  return cluster === undefined || compileGlobs(clusters.split(","))(cluster);
 }
 
-const patternsOf = ({ hosts }: Partial<CoveredHosts>) => (hosts === undefined ? [] : [hosts]);
+const getHostPatterns = ({ hosts }: Partial<CoveredHosts>) => (hosts === undefined ? [] : [hosts]);

@@ -1,30 +1,44 @@
-/** Applies a tick of the live stream to the overview that the page has. */
-import type { ClusterColumns, ClusterTick, OverviewAnswer, SummariesAnswer, TickEvent } from "../../api/responses.js";
+import type {
+  ClusterColumns,
+  ClusterTick,
+  OverviewResponse,
+  SummariesResponse,
+  TickEvent,
+} from "../../api/responses.js";
 
-/** @returns undefined if the tick does not fit, because hosts, metrics or summaries came or went: reload the overview then */
-export function applyTick(overview: OverviewAnswer, tick: TickEvent): OverviewAnswer | undefined {
-  if (overview.clusters.length !== tick.clusters.length || shapeOf(overview.summaries) !== shapeOf(tick.summaries)) {
+/**
+ * Applies a live stream tick to the page's overview.
+ * @returns undefined if hosts, metrics or summaries were added or removed, in which case the overview must be reloaded
+ */
+export function applyTick(overview: OverviewResponse, tick: TickEvent): OverviewResponse | undefined {
+  if (
+    overview.clusters.length !== tick.clusters.length ||
+    getLayoutKey(overview.summaries) !== getLayoutKey(tick.summaries)
+  ) {
     return undefined;
   }
   const clusters: ClusterColumns[] = [];
   for (const [i, change] of tick.clusters.entries()) {
-    const held = overview.clusters[i];
-    if (held === undefined || held.name !== change.name || held.layout !== change.layout) return undefined;
-    clusters.push(applyToCluster(held, change));
+    const previous = overview.clusters[i];
+    if (previous === undefined || previous.name !== change.name || previous.layout !== change.layout) return undefined;
+    clusters.push(applyToCluster(previous, change));
   }
   return { ...overview, version: tick.version, clusters, summaries: tick.summaries, counts: tick.counts };
 }
 
-/** Identifies the summaries and their metrics, which decide what can be chosen. */
-function shapeOf(summaries: readonly SummariesAnswer[]): string {
+/**
+ * Returns a key that identifies the set of summaries and their metrics. The key changes when the options available to
+ * the user change.
+ */
+function getLayoutKey(summaries: readonly SummariesResponse[]): string {
   return JSON.stringify(summaries.map(({ kind, name, layout }) => [kind, name, layout]));
 }
 
-function applyToCluster(held: ClusterColumns, change: ClusterTick): ClusterColumns {
+function applyToCluster(previous: ClusterColumns, change: ClusterTick): ClusterColumns {
   const { frameTimeMs, up, down, unanswered, states, alerts } = change;
-  const next = { ...held, frameTimeMs, up, down, unanswered, states, alerts };
+  const next = { ...previous, frameTimeMs, up, down, unanswered, states, alerts };
   if (change.at.length === 0) return next;
-  const values = [...held.values];
+  const values = [...previous.values];
   for (const [i, position] of change.at.entries()) values[position] = change.values[i] ?? null;
   return { ...next, values };
 }

@@ -1,9 +1,10 @@
-/** What people type into forms. A draft outlives its form, so no live update, sign-in or reload discards it. */
 import { useState } from "preact/hooks";
 
 /**
- * @param name of the form and what it is about
- * @returns the draft, how to replace it, and how to discard it once it has been sent
+ * Stores what the user types into a form. The draft outlives the form, so it survives live updates, sign-ins and
+ * reloads.
+ * @param name identifies the form and its subject
+ * @returns the draft, a function to replace it, and a function to discard it after submission
  */
 export function useDraft<T>(name: string, initial: T): [draft: T, write: (next: T) => void, discard: () => void] {
   const key = `grate-draft ${name}`;

@@ -1,19 +1,20 @@
-/** Figures of a line over the shown time. Pure. */
+/** Pure functions that compute summary statistics for a line over the visible time range. */
 import type { Values } from "../../../core/chart/paths.js";
-import { NO_VALUE, scaleFor } from "../../../core/chart/units.js";
+import { chooseUnitScale, NO_VALUE } from "../../../core/chart/units.js";
 import type { Steps } from "../../api/chart.js";
 import type { Span } from "../time/range.js";
 
-/** Share of the earlier values that must be known for a comparison. */
-const KNOWN_MIN = 0.25;
+/** Minimum fraction of the current values that must have a corresponding earlier value for a comparison to be shown. */
+const OVERLAP_FRACTION_MIN = 0.25;
 
-export interface Figures {
-  /** undefined if there are no values. */
+export interface SeriesStats {
+  /** The mean value; undefined if there are no values. */
   readonly average: number | undefined;
   readonly highest: number | undefined;
 }
 
-export function figuresOf(values: Values, { startMs, stepMs }: Steps, { fromMs, toMs }: Span): Figures {
+/** Computes the average and maximum values within a time span. */
+export function computeSeriesStats(values: Values, { startMs, stepMs }: Steps, { fromMs, toMs }: Span): SeriesStats {
   let [sum, count, highest] = [0, 0, Number.NEGATIVE_INFINITY];
   for (const [i, value] of values.entries()) {
     const timeMs = startMs + i * stepMs;
@@ -25,52 +26,64 @@ export function figuresOf(values: Values, { startMs, stepMs }: Steps, { fromMs, 
   return count === 0 ? { average: undefined, highest: undefined } : { average: sum / count, highest };
 }
 
-/** @returns the value of the nearest step. A range rarely begins or ends on a step, so times just outside them count too. */
-export function valueNear(values: Values, { startMs, stepMs }: Steps, timeMs: number): number | undefined {
-  const at = (timeMs - startMs) / stepMs;
-  if (at < -1 || at > values.length) return undefined;
-  return values[Math.min(values.length - 1, Math.max(0, Math.round(at)))] ?? undefined;
+/**
+ * Returns the value at the nearest step. A range rarely begins or ends exactly on a step, so times up to one step
+ * outside the data are also accepted.
+ */
+export function getNearestValue(values: Values, { startMs, stepMs }: Steps, timeMs: number): number | undefined {
+  const index = (timeMs - startMs) / stepMs;
+  if (index < -1 || index > values.length) return undefined;
+  return values[Math.min(values.length - 1, Math.max(0, Math.round(index)))] ?? undefined;
 }
 
 /**
- * @param lines one with only a current value has begun after the last step
- * @returns the step before the first value, epoch ms, if more than `emptyMax` steps come before it; otherwise 0
+ * Detects data that starts late in the range.
+ * @param lines a line with only a current value counts as starting after the last step
+ * @returns the time of the step before the first value, in epoch ms, if more than `emptyMax` steps precede that value;
+ *   otherwise 0
  */
-export function lateStartMs(lines: readonly Values[], { startMs, stepMs, count }: Steps, emptyMax = count / 2): number {
-  const firsts = lines.map((values) => values.findIndex((value) => value !== null)).filter((at) => at >= 0);
-  const first = firsts.reduce((least, at) => Math.min(least, at), count);
+export function findLateStartMs(
+  lines: readonly Values[],
+  { startMs, stepMs, count }: Steps,
+  emptyMax = count / 2,
+): number {
+  const firstIndexes = lines.map((values) => values.findIndex((value) => value !== null)).filter((index) => index >= 0);
+  const first = firstIndexes.reduce((min, index) => Math.min(min, index), count);
   return lines.length > 0 && first > emptyMax ? startMs + (first - 1) * stepMs : 0;
 }
 
-/** @returns how much higher the values are than the earlier ones on average, where both are known */
-export function changeOf(values: Values, earlier: Values): number | undefined {
-  let [sum, count, known] = [0, 0, 0];
+/** Computes the mean difference between the current and earlier values, using only steps where both are present. */
+export function computeChange(values: Values, earlier: Values): number | undefined {
+  let [sum, count, knownCount] = [0, 0, 0];
   for (const [i, value] of values.entries()) {
     const before = earlier[i];
     if (value === null) continue;
-    known++;
+    knownCount++;
     if (typeof before !== "number") continue;
     sum += value - before;
     count++;
   }
-  return count === 0 || count < known * KNOWN_MIN ? undefined : sum / count;
+  return count === 0 || count < knownCount * OVERLAP_FRACTION_MIN ? undefined : sum / count;
 }
 
-/** Formats the numbers of a table: all in one unit, with the same number of decimals. */
+/** Formats all numbers in a table with the same unit and number of decimal places. */
 export interface FigureScale {
   readonly units: string;
   format(value: number | null | undefined): string;
 }
 
-/** @param highest largest value that will be shown */
-export function figureScale(highest: number, declaredUnits: string): FigureScale {
-  const { factor, units } = scaleFor(highest, declaredUnits);
+/**
+ * Chooses the unit and number of decimal places for a table.
+ * @param highest the largest value that will be shown
+ */
+export function createFigureScale(highest: number, declaredUnits: string): FigureScale {
+  const { factor, units } = chooseUnitScale(highest, declaredUnits);
   const size = Math.abs(highest * factor);
   const digits = size >= 1_000 ? 0 : size >= 10 ? 1 : 2;
   const format = new Intl.NumberFormat("en", {
     minimumFractionDigits: digits,
     maximumFractionDigits: digits,
-    // No minus sign for values that round to 0.
+    // Omit the minus sign for values that round to 0.
     signDisplay: "negative",
   });
   return {

@@ -1,14 +1,14 @@
-/** When and where jobs ran, and how the pages describe that. Pure. */
+/** Pure functions that determine and describe when and where jobs ran. */
 
 import { isEnded } from "../../../core/model/jobs/scheduler.js";
-import type { JobsAnswer, ShownJob } from "../../api/jobs.js";
+import type { JobsResponse, ShownJob } from "../../api/jobs.js";
 import { formatCount, plural } from "../text/numbers.js";
 import type { Span } from "../time/range.js";
 
-type Timed = Pick<ShownJob, "startMs" | "endMs">;
+type JobTimes = Pick<ShownJob, "startMs" | "endMs">;
 
-/** @returns jobs that ran on the host at that time */
-export function jobsOn<J extends Timed & Pick<ShownJob, "hosts">>(
+/** Returns the jobs that were running on a host at the given time. */
+export function findJobsOnHost<J extends JobTimes & Pick<ShownJob, "hosts">>(
   jobs: readonly J[],
   host: string,
   timeMs: number,
@@ -18,33 +18,39 @@ export function jobsOn<J extends Timed & Pick<ShownJob, "hosts">>(
   );
 }
 
-/** @returns from its start to its end, which is 0 while it runs */
-export function timeOf({ startMs, endMs }: Timed): Span {
+/** Returns the span from a job's start to its end. The end is 0 while the job is running. */
+export function getJobSpan({ startMs, endMs }: JobTimes): Span {
   return { fromMs: startMs, toMs: endMs };
 }
 
-const AROUND = 0.05;
-const AROUND_MS_MIN = 5 * 60_000;
+const MARGIN_FRACTION = 0.05;
+const MARGIN_MS_MIN = 5 * 60_000;
 
-/** @param untilMs its end, or now */
-export function lifeOf({ startMs }: Pick<ShownJob, "startMs">, untilMs: number): Span {
-  const aroundMs = Math.max(AROUND_MS_MIN, AROUND * (untilMs - startMs));
-  return { fromMs: startMs - aroundMs, toMs: untilMs + aroundMs };
+/**
+ * Returns a job's lifetime with a margin on both sides.
+ * @param untilMs the job's end time, or the current time if it is still running
+ */
+export function getPaddedJobSpan({ startMs }: Pick<ShownJob, "startMs">, untilMs: number): Span {
+  const marginMs = Math.max(MARGIN_MS_MIN, MARGIN_FRACTION * (untilMs - startMs));
+  return { fromMs: startMs - marginMs, toMs: untilMs + marginMs };
 }
 
-/** "1 of 8 hosts in use" */
-export function hostsUsedText(used: number, { hosts }: Pick<ShownJob, "hosts">): string {
+/** Formats a job's host usage: "1 of 8 hosts in use". */
+export function formatHostsUsed(used: number, { hosts }: Pick<ShownJob, "hosts">): string {
   return `${formatCount(used)} of ${plural(hosts.length, "host")} in use`;
 }
 
-export function hasAllRunning({ jobs, running }: JobsAnswer): boolean {
+/** Whether the response lists every running job. */
+export function hasAllRunning({ jobs, running }: JobsResponse): boolean {
   return jobs.filter((job) => !isEnded(job)).length >= running;
 }
 
-/** @returns which jobs are missing from an answer, as a sentence; "" if none are */
-export function missingJobsText(answer: JobsAnswer): string {
-  if (!answer.isCut) return "";
-  return hasAllRunning(answer)
+/**
+ * Returns a sentence that explains which jobs are missing from a truncated response, or "" if the response is complete.
+ */
+export function describeMissingJobs(response: JobsResponse): string {
+  if (!response.isCut) return "";
+  return hasAllRunning(response)
     ? "The shortest jobs are not listed. Choose a shorter range to see them."
-    : "Only the newest running jobs are listed. Search finds the others.";
+    : "Only the newest running jobs are listed. Use search to find the others.";
 }

@@ -1,27 +1,28 @@
-/** Applies changes to the jobs that a page has, so that it does not load them all again. Pure. */
 import { isEnded } from "../../../core/model/jobs/scheduler.js";
-import type { JobsAnswer } from "../../api/jobs.js";
+import type { JobsResponse } from "../../api/jobs.js";
 
 /**
- * @param changes the answer to the same question with `since=`
- * @param fromMs jobs that ended before are dropped
- * @returns undefined if the changes do not fit, for example because a job's end was reported late: load all jobs then
+ * Merges changes into a page's cached jobs, which avoids a full reload.
+ * @param changes the response to the same request with `since=`
+ * @param fromMs jobs that ended before this time are dropped
+ * @returns undefined if the changes cannot be applied, for example because a job's end was reported late; the caller
+ *   must then reload all jobs
  */
 export function joinJobs(
-  held: JobsAnswer,
-  { updates = [], ...changes }: JobsAnswer,
+  cached: JobsResponse,
+  { updates = [], ...changes }: JobsResponse,
   fromMs: number,
-): JobsAnswer | undefined {
-  const sent = new Set(changes.jobs.map(({ run }) => run));
+): JobsResponse | undefined {
+  const receivedRuns = new Set(changes.jobs.map(({ run }) => run));
   const updated = new Map(updates.map((update) => [update.run, update]));
   const jobs = [...changes.jobs];
-  for (const job of held.jobs) {
+  for (const job of cached.jobs) {
     const update = updated.get(job.run);
     updated.delete(job.run);
-    // A job has another name once it has ended, see runName.
-    if (sent.has(job.run) || sent.has(`${job.run}@${job.startMs}`)) continue;
+    // A job's run name changes once it has ended; see formatRunName.
+    if (receivedRuns.has(job.run) || receivedRuns.has(`${job.run}@${job.startMs}`)) continue;
     if (!isEnded(job) && update === undefined) return undefined;
     if (!isEnded(job) || job.endMs > fromMs) jobs.push(update === undefined ? job : { ...job, ...update });
   }
-  return updated.size > 0 ? undefined : { ...changes, jobs, isCut: held.isCut || changes.isCut };
+  return updated.size > 0 ? undefined : { ...changes, jobs, isCut: cached.isCut || changes.isCut };
 }

@@ -1,45 +1,48 @@
 /**
- * Live data: one event stream for each visible page, or polling where a stream is
- * not possible. The data is published through the signals below.
+ * Receives live data through one event stream per visible page, falling back to polling if streaming is unavailable.
+ * The data is published through the signals below.
  */
 
 import { computed, signal } from "@preact/signals";
-import type { AlertsEvent, CollectorLink, OverviewAnswer, TickEvent } from "../../api/responses.js";
-import { ApiError, apiUrl, getOverview } from "./api.js";
+import type { AlertsEvent, CollectorLink, OverviewResponse, TickEvent } from "../../api/responses.js";
+import { ApiError, buildApiUrl, getOverview } from "./api.js";
 import { applyTick } from "./apply-tick.js";
 import { syncClock } from "./clock.js";
 import { oneAtATime } from "./one-at-a-time.js";
 
-/** live: the stream is open. polling: the overview is requested at intervals. offline: the viewer does not answer. */
+/** live: the stream is open. polling: the overview is requested at intervals. offline: the viewer is not responding. */
 export type Liveness = "starting" | "live" | "polling" | "offline";
 
 export const liveness = signal<Liveness>("starting");
-/** Only people who have signed in may read the pages. */
-export const isClosed = signal(false);
-export const overview = signal<OverviewAnswer | undefined>(undefined);
+/** Whether the user must sign in before viewing the pages. */
+export const isSignInRequired = signal(false);
+export const overview = signal<OverviewResponse | undefined>(undefined);
 export const link = signal<CollectorLink | undefined>(undefined);
-/** As far as is known, the page receives current data from the collector. */
+/** Whether the page is receiving current data from the collector, as far as it can tell. */
 export const connected = computed(() => liveness.value !== "offline" && link.value?.connected !== false);
 /** Incremented when alerts change. */
 export const alertsVersion = signal(0);
 /** Incremented when updates may have been missed, so that pages reload their data. */
-export const missed = signal(0);
+export const resyncCount = signal(0);
 
-/** Polling interval without a stream: about one frame. */
-const POLL_MS = 15_000;
-/** A stream that was rejected is tried again after this long. */
-const RETRY_STREAM_MS = 60_000;
+/** Polling interval when there is no stream: roughly once per frame. */
+const POLL_INTERVAL_MS = 15_000;
+/** Delay before retrying a rejected stream. */
+const STREAM_RETRY_DELAY_MS = 60_000;
 /**
- * Polling starts after this long without an event. Ticks come every 10 s; heartbeats are comments, which are not visible here.
+ * How long to wait for an event before falling back to polling. Ticks arrive every 10 s; heartbeats are sent as
+ * comments, which EventSource does not expose.
  */
-const SILENCE_MS = 45_000;
+const INACTIVITY_TIMEOUT_MS = 45_000;
 
 /** The metric that the page shows; undefined for the default. */
 let shownMetric: string | undefined;
-/** Whether the page shows its current values, which are most of a tick. */
+/** Whether the page shows the metric's current values, which make up most of a tick. */
 let hasValues = true;
-/** Received since the overview was last requested, so the answer may be older. */
-let alertsNews: AlertsEvent | undefined;
+/**
+ * The latest alerts event received since the overview was requested. The event may be newer than the overview response.
+ */
+let latestAlerts: AlertsEvent | undefined;
 let stream: EventSource | undefined;
 /** The metric whose values the open stream carries. */
 let streamMetric: string | null | undefined;
@@ -47,80 +50,85 @@ let pollTimer: ReturnType<typeof setTimeout> | undefined;
 let retryTimer: ReturnType<typeof setTimeout> | undefined;
 let silenceTimer: ReturnType<typeof setTimeout> | undefined;
 
-/** Call this whenever a page opens; passing the same arguments again has no effect. */
-export function watch(metric: string | undefined, showsValues: boolean): void {
+/**
+ * Selects the metric that the live data carries. Call this whenever a page opens; repeating the same arguments has no
+ * effect.
+ */
+export function watchMetric(metric: string | undefined, showsValues: boolean): void {
   if (metric === shownMetric && showsValues === hasValues && overview.peek() !== undefined) return;
   shownMetric = metric;
   hasValues = showsValues;
   void refresh().then(openStream);
 }
 
+/** Closes the stream while the tab is hidden, and reopens it when the tab becomes visible. */
 export function startLive(): void {
   document.addEventListener("visibilitychange", () => {
-    // Browsers allow six connections to one server: hidden tabs must not use them up.
+    // Browsers allow only six connections per server, so a hidden tab releases its connection.
     if (document.hidden) closeStream();
     else openStream();
   });
 }
 
-/** Fetches the whole overview again. */
+/** Refetches the whole overview. */
 export const refresh = oneAtATime(loadOverview);
 
 async function loadOverview(): Promise<void> {
   const metric = shownMetric;
-  alertsNews = undefined;
+  latestAlerts = undefined;
   try {
-    const answer = await getOverview(metric);
+    const response = await getOverview(metric);
     if (metric !== shownMetric) return;
-    overview.value = Object.assign(answer, alertsNews);
-    link.value = answer.collector;
+    overview.value = Object.assign(response, latestAlerts);
+    link.value = response.collector;
     if (liveness.peek() === "offline" || liveness.peek() === "starting") liveness.value = "polling";
-    const wasClosed = isClosed.peek();
-    isClosed.value = false;
-    // The very first metric may have appeared after the stream was opened.
-    if (wasClosed || (stream !== undefined && (shownMetric ?? answer.metric) !== streamMetric)) openStream();
+    const wasSignInRequired = isSignInRequired.peek();
+    isSignInRequired.value = false;
+    // The first metric may not have appeared until after the stream was opened.
+    if (wasSignInRequired || (stream !== undefined && (shownMetric ?? response.metric) !== streamMetric)) openStream();
   } catch (error) {
-    isClosed.value = error instanceof ApiError && error.status === 401;
-    if (!isClosed.peek()) liveness.value = "offline";
+    isSignInRequired.value = error instanceof ApiError && error.status === 401;
+    if (!isSignInRequired.peek()) liveness.value = "offline";
   }
 }
 
 function openStream(): void {
   closeStream();
   if (document.hidden) return;
-  const held = overview.peek();
-  const metric = shownMetric ?? held?.metric ?? undefined;
+  const current = overview.peek();
+  const metric = shownMetric ?? current?.metric ?? undefined;
   streamMetric = metric;
-  const opened = new EventSource(
-    apiUrl("/events", { since: held?.version, metric, values: hasValues ? undefined : "none" }),
+  const source = new EventSource(
+    buildApiUrl("/events", { since: current?.version, metric, values: hasValues ? undefined : "none" }),
   );
-  stream = opened;
-  const on = <T>(name: string, take: (data: T) => void) =>
-    opened.addEventListener(name, (event) => {
-      if (stream !== opened) return;
-      seen();
-      take(JSON.parse(event.data as string) as T);
+  stream = source;
+  const on = <T>(name: string, handler: (data: T) => void) =>
+    source.addEventListener(name, (event) => {
+      if (stream !== source) return;
+      recordActivity();
+      handler(JSON.parse(event.data as string) as T);
     });
-  opened.onopen = () => {
-    if (stream !== opened) return;
+  source.onopen = () => {
+    if (stream !== source) return;
     liveness.value = "live";
-    seen();
+    recordActivity();
   };
-  opened.onerror = () => {
-    if (stream !== opened) return;
+  source.onerror = () => {
+    if (stream !== source) return;
     startPolling();
-    // CONNECTING: the browser tries again by itself. CLOSED: it was rejected and has given up.
-    if (opened.readyState === EventSource.CLOSED) {
+    // In the CONNECTING state, the browser retries automatically. CLOSED means that the stream was rejected and the
+    // browser has given up.
+    if (source.readyState === EventSource.CLOSED) {
       clearTimeout(retryTimer);
-      retryTimer = setTimeout(openStream, RETRY_STREAM_MS);
+      retryTimer = setTimeout(openStream, STREAM_RETRY_DELAY_MS);
     }
   };
-  on<TickEvent>("tick", takeTick);
-  on<AlertsEvent>("alerts", (news) => {
-    alertsNews = news;
+  on<TickEvent>("tick", handleTick);
+  on<AlertsEvent>("alerts", (update) => {
+    latestAlerts = update;
     alertsVersion.value++;
-    const held = overview.peek();
-    if (held !== undefined) overview.value = { ...held, ...news };
+    const current = overview.peek();
+    if (current !== undefined) overview.value = { ...current, ...update };
   });
   on<CollectorLink>("link", (state) => {
     const wasConnected = link.peek()?.connected;
@@ -128,15 +136,15 @@ function openStream(): void {
     if (wasConnected === false && state.connected) void refresh();
   });
   on("resync", () => {
-    missed.value++;
+    resyncCount.value++;
     void refresh();
   });
 }
 
-function takeTick(tick: TickEvent): void {
+function handleTick(tick: TickEvent): void {
   syncClock(tick.nowMs);
-  const held = overview.peek();
-  const next = held === undefined ? undefined : applyTick(held, tick);
+  const current = overview.peek();
+  const next = current === undefined ? undefined : applyTick(current, tick);
   if (next === undefined) void refresh();
   else overview.value = next;
 }
@@ -149,14 +157,17 @@ function closeStream(): void {
   stream = undefined;
 }
 
-/** A buffering proxy looks like an open stream without events, hence the timer. */
-function seen(): void {
+/**
+ * Restarts the inactivity timer. The timer is needed because a stream behind a buffering proxy appears open but
+ * delivers no events.
+ */
+function recordActivity(): void {
   if (pollTimer !== undefined) {
     stopPolling();
     liveness.value = "live";
   }
   clearTimeout(silenceTimer);
-  silenceTimer = setTimeout(startPolling, SILENCE_MS);
+  silenceTimer = setTimeout(startPolling, INACTIVITY_TIMEOUT_MS);
 }
 
 function startPolling(): void {
@@ -164,10 +175,10 @@ function startPolling(): void {
   liveness.value = "polling";
   const poll = async () => {
     await refresh();
-    missed.value++;
-    if (pollTimer !== undefined) pollTimer = setTimeout(poll, POLL_MS);
+    resyncCount.value++;
+    if (pollTimer !== undefined) pollTimer = setTimeout(poll, POLL_INTERVAL_MS);
   };
-  // Not immediately: a broken stream usually recovers within a moment.
+  // Delay the first poll, because a broken stream usually recovers quickly.
   pollTimer = setTimeout(poll, 1_000);
 }
 

@@ -1,8 +1,8 @@
 /**
- * Runs a task one at a time. Calls during a run are merged into one more run after it, so a slow task always finishes and the
- * last call is never lost.
+ * Wraps a task so that its runs never overlap. Calls made during a run are coalesced into a single follow-up run, so a
+ * slow task always finishes and the last call is never lost.
  * @param task must not reject
- * @returns starts a run; its promise resolves after a run that began later than the call
+ * @returns a function that starts a run; its promise resolves when a run that started after the call has finished
  */
 export function oneAtATime(task: () => Promise<void>): () => Promise<void> {
   let last = Promise.resolve();

@@ -1,20 +1,23 @@
-/** Finds what was going on at a point in time. Pure. */
+/** Pure functions that find the spans that were active at a point in time. */
 import { bySeverity, type Severity } from "../../../core/model/alerts/alert.js";
 import type { FiringSpan } from "../../api/incidents.js";
 import type { TimelineSpan } from "../../api/timeline.js";
 
-/** @returns most severe first */
-export function spansAt(spans: readonly TimelineSpan[], timeMs: number): TimelineSpan[] {
+/** Returns the spans that were active at the given time, most severe first. */
+export function findSpansAt(spans: readonly TimelineSpan[], timeMs: number): TimelineSpan[] {
   return spans.filter(({ fromMs, toMs }) => fromMs <= timeMs && (toMs === 0 || toMs > timeMs)).sort(bySeverity);
 }
 
-/** @returns the highest severity that fired on each host */
-export function severitiesAt(spans: readonly TimelineSpan[], timeMs: number): Map<string, Severity> {
-  const alerts = spansAt(spans, timeMs).filter(({ kind }) => kind === "alert");
+/** Returns the highest severity among the alerts that were firing on each host at the given time. */
+export function getSeveritiesAt(spans: readonly TimelineSpan[], timeMs: number): Map<string, Severity> {
+  const alerts = findSpansAt(spans, timeMs).filter(({ kind }) => kind === "alert");
   return new Map(alerts.toReversed().flatMap(({ hosts, severity }) => hosts.map((host) => [host, severity])));
 }
 
-/** @param stepMs how long a value of the chart lasts: the value that ended the alert is not part of it */
-export function firesAt(spans: readonly FiringSpan[], timeMs: number, stepMs: number): boolean {
+/**
+ * Whether an alert was firing at the given time.
+ * @param stepMs the chart's step; the sample that cleared the alert is excluded from the firing period
+ */
+export function isFiringAt(spans: readonly FiringSpan[], timeMs: number, stepMs: number): boolean {
   return spans.some(({ fromMs, toMs }) => fromMs <= timeMs && (toMs === 0 || toMs >= timeMs + stepMs));
 }

@@ -1,24 +1,24 @@
-/** Events on the time axis of the page. */
+/** Loads the events shown on the page's time axis. */
 import { computed, signal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
-import type { TimelineAnswer } from "../../api/timeline.js";
+import type { TimelineResponse } from "../../api/timeline.js";
 import { getTimeline } from "./api.js";
-import { type Answered, useAnswerInRange } from "./use-response.js";
+import { type RequestState, useResponseInRange } from "./use-response.js";
 
-const NO_EVENTS: TimelineAnswer = { spans: [], notes: [], isCut: false };
+const NO_EVENTS: TimelineResponse = { spans: [], notes: [], isCut: false };
 
-/** For texts, which must tell "no events" from "not known". */
-export const timelineRequest = signal<Answered<TimelineAnswer> | undefined>(undefined);
+/** The request state, for messages that must distinguish "no events" from "unknown". */
+export const timelineRequest = signal<RequestState<TimelineResponse> | undefined>(undefined);
 
-/** For marks: empty while it is not known. */
-export const timeline = computed(() => timelineRequest.value?.answer ?? NO_EVENTS);
+/** The events to mark on the axis; empty until they have been loaded. */
+export const timeline = computed(() => timelineRequest.value?.response ?? NO_EVENTS);
 
-/** Keeps both up to date; call it once on each page. */
+/** Keeps `timeline` and `timelineRequest` up to date. Call it once per page. */
 export function useTimeline(cluster?: string, host?: string): void {
-  const request = useAnswerInRange(JSON.stringify([cluster, host]), (span, signal) =>
+  const request = useResponseInRange(JSON.stringify([cluster, host]), (span, signal) =>
     getTimeline({ cluster, host }, span, signal),
   );
   useLayoutEffect(() => {
     timelineRequest.value = request;
-  }, [request.answer, request.error, request.isLoading]);
+  }, [request.response, request.error, request.isLoading]);
 }

@@ -1,45 +1,53 @@
-/** The strips of a whole cluster, loaded with one request. */
+/** Loads the cluster-wide strips in a single request. */
 import { useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import type { ChartAnswer } from "../../api/chart.js";
-import { metricColumns } from "../../chart/strip-query.js";
-import { STRIPS, type Strip, type StripKind, stripOf } from "../../chart/strips.js";
+import type { ChartResponse } from "../../api/chart.js";
+import { indexByMetric } from "../../chart/strip-query.js";
+import { createStrip, STRIPS, type Strip, type StripKind } from "../../chart/strips.js";
 import { compareMs } from "../time/time.js";
-import { type Earlier, withAllocated, withEarlier } from "./earlier.js";
+import { type EarlierPeriod, withAllocatedCores, withEarlierPeriod } from "./earlier.js";
 import { overview } from "./live.js";
-import { type Loaded, useClusterTotals } from "./use-steps.js";
+import { type LoadState, useClusterTotals } from "./use-steps.js";
 
-export interface ClusterStrips extends Omit<Loaded<ChartAnswer>, "data"> {
-  readonly steps: ChartAnswer | undefined;
-  /** The kinds that the cluster has metrics for, in order; a strip is undefined while loading. */
+export interface ClusterStrips extends Omit<LoadState<ChartResponse>, "data"> {
+  readonly steps: ChartResponse | undefined;
+  /** The strip kinds for which the cluster has metrics, in order. Each strip is undefined while loading. */
   readonly strips: readonly { readonly kind: StripKind; readonly strip: Strip | undefined }[];
 }
 
-/** @param ids of the wanted kinds; those without metrics in the cluster are left out */
+/**
+ * Loads a cluster's strips.
+ * @param ids the strip kinds to show; kinds for which the cluster has no metrics are omitted
+ */
 export function useClusterStrips(cluster: string, ids: readonly string[]): ClusterStrips {
-  const known = useComputed(() => JSON.stringify(overview.value?.metrics.map(({ name }) => name) ?? [])).value;
+  const metricNamesJson = useComputed(() =>
+    JSON.stringify(overview.value?.metrics.map(({ name }) => name) ?? []),
+  ).value;
   const kinds = useMemo(() => {
-    const names = new Set(JSON.parse(known) as string[]);
+    const names = new Set(JSON.parse(metricNamesJson) as string[]);
     return STRIPS.filter(({ id, parts }) => ids.includes(id) && names.has(parts[0]?.plus[0] ?? ""));
-  }, [known, ids]);
+  }, [metricNamesJson, ids]);
   const { data, error, retry } = useClusterTotals(cluster, { isMain: true });
   const earlier = useEarlierTotals(cluster);
   const strips = useMemo(() => {
-    const columns = metricColumns(data?.results[0]?.series ?? []);
+    const columns = indexByMetric(data?.results[0]?.series ?? []);
     return kinds.map((kind) => {
-      const strip = data && withAllocated(stripOf(kind, columns), columns);
-      return { kind, strip: strip && withEarlier(strip, data, earlier, (before) => stripOf(kind, before)) };
+      const strip = data && withAllocatedCores(createStrip(kind, columns), columns);
+      return { kind, strip: strip && withEarlierPeriod(strip, data, earlier, (before) => createStrip(kind, before)) };
     });
   }, [data, earlier, kinds]);
   return { steps: data, strips, error, retry };
 }
 
-/** Totals of a cluster a day or a week earlier; undefined while loading, or if nothing is compared. */
-export function useEarlierTotals(cluster: string): Earlier | undefined {
+/**
+ * Loads a cluster's totals from a day or a week earlier. Returns undefined while loading, or if no comparison is
+ * selected.
+ */
+export function useEarlierTotals(cluster: string): EarlierPeriod | undefined {
   const earlierMs = compareMs.value;
-  const { data } = useClusterTotals(cluster, { earlierMs, isWanted: earlierMs !== undefined });
+  const { data } = useClusterTotals(cluster, { earlierMs, isEnabled: earlierMs !== undefined });
   return useMemo(() => {
     if (earlierMs === undefined || data === undefined) return undefined;
-    return { earlierMs, steps: data, columns: metricColumns(data.results[0]?.series ?? []) };
+    return { earlierMs, steps: data, columns: indexByMetric(data.results[0]?.series ?? []) };
   }, [earlierMs, data]);
 }

@@ -1,9 +1,12 @@
-/** The commands of the configuration that the reader may run. */
-import type { HandCommands } from "../../../core/control-port/run-response.js";
-import { answerOf } from "./api.js";
-import { may, me } from "./me.js";
-import { type Answered, useAnswer } from "./use-response.js";
+import type { ManualCommands } from "../../../core/control-port/run-response.js";
+import { createFetcher } from "./api.js";
+import { hasPermission, me } from "./me.js";
+import { type RequestState, useResponse } from "./use-response.js";
 
-export function useCommands(): Answered<HandCommands> {
-  return useAnswer(may("run") ? `commands ${me.value?.name}` : undefined, answerOf<HandCommands>("/commands"));
+/** Loads the configured commands that the user may run. */
+export function useCommands(): RequestState<ManualCommands> {
+  return useResponse(
+    hasPermission("run") ? `commands ${me.value?.name}` : undefined,
+    createFetcher<ManualCommands>("/commands"),
+  );
 }

@@ -1,19 +1,19 @@
-/** All numeric metrics of a host over time, with their current values. */
 import { useMemo } from "preact/hooks";
-import type { HostHistoryAnswer } from "../../api/chart.js";
-import type { HostAnswer } from "../../api/responses.js";
+import type { HostHistoryResponse } from "../../api/chart.js";
+import type { HostResponse } from "../../api/responses.js";
 import type { MetricColumns } from "../../chart/strips.js";
 import { isLive } from "../time/time.js";
-import { hostColumns, pastColumns } from "./host-columns.js";
-import { type Loaded, type UseStepsOptions, useHostHistory } from "./use-steps.js";
+import { buildHistoryColumns, buildHostColumns } from "./host-columns.js";
+import { type LoadState, type UseStepsOptions, useHostHistory } from "./use-steps.js";
 
-export interface HostColumns extends Loaded<HostHistoryAnswer> {
+export interface HostColumns extends LoadState<HostHistoryResponse> {
   readonly columns: MetricColumns;
 }
 
-export function useHostColumns(host: HostAnswer, options?: UseStepsOptions): HostColumns {
+/** Loads the history of all numeric metrics of a host, and adds their current values. */
+export function useHostColumns(host: HostResponse, options?: UseStepsOptions): HostColumns {
   const loaded = useHostHistory(host.cluster, host.facts.name, { ...options, isMain: true });
-  const past = useMemo(() => pastColumns(loaded.data, host.metrics), [loaded.data, host.layout]);
-  const columns = useMemo(() => hostColumns(past, host, isLive.value), [past, host, isLive.value]);
+  const history = useMemo(() => buildHistoryColumns(loaded.data, host.metrics), [loaded.data, host.layout]);
+  const columns = useMemo(() => buildHostColumns(history, host, isLive.value), [history, host, isLive.value]);
   return { ...loaded, columns };
 }

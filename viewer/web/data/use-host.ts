@@ -1,19 +1,21 @@
-/** The current state of one host. */
-import type { HostAnswer } from "../../api/responses.js";
+import type { HostResponse } from "../../api/responses.js";
 import { formatRange } from "../time/range.js";
 import { range } from "../time/time.js";
 import { getHost } from "./api.js";
 import { clusters } from "./clusters.js";
 import { overview } from "./live.js";
-import { type Answered, useRequest } from "./use-request.js";
+import { type RequestState, useRequest } from "./use-request.js";
 
 /**
- * Fetches the host again with each tick of the live stream, but one that has left the cluster only when the time range changes.
+ * Loads a host's current state and refetches it on every live stream tick. A host that has left the cluster is
+ * refetched only when the time range changes.
  */
-export function useHost(cluster: string, name: string): Answered<HostAnswer> {
-  const shown = clusters.value.find((one) => one.name === cluster);
-  const news = shown?.hosts.includes(name) ? overview.value : JSON.stringify([shown?.layout, formatRange(range.value)]);
+export function useHost(cluster: string, name: string): RequestState<HostResponse> {
+  const shown = clusters.value.find((entry) => entry.name === cluster);
+  const refreshKey = shown?.hosts.includes(name)
+    ? overview.value
+    : JSON.stringify([shown?.layout, formatRange(range.value)]);
   return useRequest(JSON.stringify([cluster, name]), (signal) => getHost(cluster, name, range.peek(), signal), {
-    news,
+    refreshKey,
   });
 }

@@ -1,6 +1,6 @@
 /**
- * How components load data: one request at a time, cancelled only by a different question, and retried after failures. The frame
- * shows whether any request of the page is loading or has failed.
+ * Data loading for components. Requests run one at a time, are cancelled only when superseded by a different request,
+ * and are retried on failure. The page layout shows whether any request is loading or has failed.
  */
 import { computed, signal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
@@ -8,125 +8,139 @@ import { ApiError } from "./api.js";
 import { connected, liveness } from "./live.js";
 import { oneAtATime } from "./one-at-a-time.js";
 
-export interface Answered<T> {
-  /** undefined while loading, and if that failed: never show this as "none". It is kept if a later request fails. */
-  readonly answer: T | undefined;
-  /** Why the last request failed, for the reader; "" if it did not. */
+export interface RequestState<T> {
+  /**
+   * The latest successful response, retained if a later request fails. It is undefined until a request succeeds, and
+   * callers must not display that state as an empty result.
+   */
+  readonly response: T | undefined;
+  /** User-facing error message for the last request; "" if the request succeeded. */
   readonly error: string;
-  /** HTTP status of that failure; 0 if there is none. */
+  /** HTTP status of the failed request; 0 if there is no status. */
   readonly status: number;
-  /** The question in its current variant has neither been answered nor failed yet. */
+  /** Whether the current variant of the request is still pending. */
   readonly isLoading: boolean;
   readonly retry: () => void;
 }
 
 export interface RequestOptions {
-  /** Details of the question, such as the time range. When they change, the old answer stays, dimmed, until the new one arrives. */
+  /**
+   * Details of the request, such as the time range. When they change, the old response is dimmed until the new one
+   * arrives.
+   */
   readonly variant?: string | undefined;
-  /** The question is asked again when this changes, after the running request has finished. */
-  readonly news?: unknown;
+  /** When this changes, the request is repeated after any in-flight request has finished. */
+  readonly refreshKey?: unknown;
 }
 
-type Ask<T> = (signal: AbortSignal) => Promise<T>;
+type Loader<T> = (signal: AbortSignal) => Promise<T>;
 
 interface Outcome<T> {
-  readonly question: string | undefined;
+  readonly requestKey: string | undefined;
   readonly variant: string | undefined;
-  readonly answer: T | undefined;
+  readonly response: T | undefined;
   readonly failure?: ApiError;
 }
 
-/** @param question identifies what is asked; undefined: do not ask yet */
+/**
+ * Loads data for a component and returns the state of the request.
+ * @param requestKey identifies what is requested; nothing is loaded while it is undefined
+ */
 export function useRequest<T>(
-  question: string | undefined,
-  ask: Ask<T>,
-  { variant, news }: RequestOptions = {},
-): Answered<T> {
+  requestKey: string | undefined,
+  load: Loader<T>,
+  { variant, refreshKey }: RequestOptions = {},
+): RequestState<T> {
   const [outcome, setOutcome] = useState<Outcome<T>>();
-  const asker = useMemo(() => {
-    const answerIn = (before: Outcome<T> | undefined) => (before?.question === question ? before?.answer : undefined);
-    return askerOf<T>(
-      (answer) => setOutcome({ question, variant, answer }),
-      (failure) => setOutcome((before) => ({ question, variant, answer: answerIn(before), failure })),
+  const requester = useMemo(() => {
+    const getResponse = (previous: Outcome<T> | undefined) =>
+      previous?.requestKey === requestKey ? previous?.response : undefined;
+    return createRequester<T>(
+      (response) => setOutcome({ requestKey, variant, response }),
+      (failure) => setOutcome((previous) => ({ requestKey, variant, response: getResponse(previous), failure })),
     );
-  }, [question, variant]);
-  asker.ask = question === undefined ? undefined : ask;
-  useLayoutEffect(() => asker.stop, [asker]);
-  useEffect(asker.refresh, [asker, news]);
+  }, [requestKey, variant]);
+  requester.load = requestKey === undefined ? undefined : load;
+  useLayoutEffect(() => requester.stop, [requester]);
+  useEffect(requester.refresh, [requester, refreshKey]);
   const isConnected = connected.value;
   useEffect(() => {
-    if (isConnected) asker.retry();
+    if (isConnected) requester.retry();
   }, [isConnected]);
 
-  const own = question !== undefined && outcome?.question === question ? outcome : undefined;
-  const isLoading = question !== undefined && (own === undefined || own.variant !== variant);
-  const failure = isLoading ? undefined : own?.failure;
-  const { answer } = own ?? {};
-  const isOutdated = isLoading && answer !== undefined;
-  const fault = failure !== undefined && isTemporary(failure) ? failure.message : "";
+  const current = requestKey !== undefined && outcome?.requestKey === requestKey ? outcome : undefined;
+  const isLoading = requestKey !== undefined && (current === undefined || current.variant !== variant);
+  const failure = isLoading ? undefined : current?.failure;
+  const { response } = current ?? {};
+  const isOutdated = isLoading && response !== undefined;
+  const temporaryError = failure !== undefined && isTemporary(failure) ? failure.message : "";
   useLayoutEffect(() => {
-    if (!isLoading && fault === "") return;
-    const own = { isLoading, isOutdated, error: fault, retry: asker.retry };
-    unsettled.value = [...unsettled.peek(), own];
+    if (!isLoading && temporaryError === "") return;
+    const entry = { isLoading, isOutdated, error: temporaryError, retry: requester.retry };
+    unsettledRequests.value = [...unsettledRequests.peek(), entry];
     return () => {
-      unsettled.value = unsettled.peek().filter((one) => one !== own);
+      unsettledRequests.value = unsettledRequests.peek().filter((other) => other !== entry);
     };
-  }, [asker, isLoading, isOutdated, fault]);
-  return { answer, error: failure?.message ?? "", status: failure?.status ?? 0, isLoading, retry: asker.retry };
+  }, [requester, isLoading, isOutdated, temporaryError]);
+  return { response, error: failure?.message ?? "", status: failure?.status ?? 0, isLoading, retry: requester.retry };
 }
 
-const RETRY_FIRST_MS = 2_000;
-const RETRY_LONGEST_MS = 60_000;
+const RETRY_MS_MIN = 2_000;
+const RETRY_MS_MAX = 60_000;
 
-/** Other errors are answers, such as "no such host". */
+/** Whether a retry might succeed. Other errors, such as "no such host", are permanent. */
 const isTemporary = ({ status }: ApiError) => status < 400 || status === 429 || status >= 500;
 
-/** The requests for one question. */
-function askerOf<T>(onAnswer: (answer: T) => void, onFailure: (failure: ApiError) => void) {
-  const stopping = new AbortController();
-  const { signal } = stopping;
+/** Creates the object that sends and retries the requests for one key. */
+function createRequester<T>(onResponse: (response: T) => void, onFailure: (failure: ApiError) => void) {
+  const controller = new AbortController();
+  const { signal } = controller;
   let failures = 0;
   let timer: ReturnType<typeof setTimeout> | undefined;
   const run = oneAtATime(async () => {
     clearTimeout(timer);
-    if (signal.aborted || asker.ask === undefined) return;
+    if (signal.aborted || requester.load === undefined) return;
     try {
-      const answer = await asker.ask(signal);
+      const response = await requester.load(signal);
       failures = 0;
-      if (!signal.aborted) onAnswer(answer);
+      if (!signal.aborted) onResponse(response);
     } catch (error) {
       if (signal.aborted) return;
       const failure = error instanceof ApiError ? error : new ApiError(0, String(error));
       onFailure(failure);
       failures = isTemporary(failure) ? failures + 1 : 0;
-      if (failures > 0) timer = setTimeout(run, Math.min(RETRY_LONGEST_MS, RETRY_FIRST_MS * 2 ** (failures - 1)));
+      if (failures > 0) timer = setTimeout(run, Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** (failures - 1)));
     }
   });
-  const asker = {
-    ask: undefined as Ask<T> | undefined,
+  const requester = {
+    load: undefined as Loader<T> | undefined,
     retry: () => void run(),
-    /** After a failure the timer decides, so that a busy server is not asked with every tick. */
+    /**
+     * Repeats the request unless a retry is already scheduled, so that a busy server does not receive a request on
+     * every tick.
+     */
     refresh: () => void (failures === 0 && run()),
-    stop: () => stopping.abort(),
+    stop: () => controller.abort(),
   };
-  return asker;
+  return requester;
 }
 
-type Unsettled = Pick<Answered<unknown>, "isLoading" | "error" | "retry"> & { readonly isOutdated: boolean };
+type UnsettledRequest = Pick<RequestState<unknown>, "isLoading" | "error" | "retry"> & { readonly isOutdated: boolean };
 
-const unsettled = signal<readonly Unsettled[]>([]);
+const unsettledRequests = signal<readonly UnsettledRequest[]>([]);
 
 /** Whether part of the page is still loading. */
 export const isPageLoading = computed(
-  () => liveness.value === "starting" || unsettled.value.some(({ isLoading }) => isLoading),
+  () => liveness.value === "starting" || unsettledRequests.value.some(({ isLoading }) => isLoading),
 );
 
-/** Whether part of the page still shows the answer to an earlier variant of its question. */
-export const isPageOutdated = computed(() => unsettled.value.some(({ isOutdated }) => isOutdated));
+/** Whether part of the page still shows data for previous request parameters, such as the previous time range. */
+export const isPageOutdated = computed(() => unsettledRequests.value.some(({ isOutdated }) => isOutdated));
 
 /** Why part of the page could not be loaded; "" if nothing has failed. */
-export const pageError = computed(() => unsettled.value.find(({ error }) => error !== "")?.error ?? "");
+export const pageError = computed(() => unsettledRequests.value.find(({ error }) => error !== "")?.error ?? "");
 
+/** Retries every request of the page that has failed with a temporary error. */
 export function retryPage(): void {
-  for (const { error, retry } of unsettled.peek()) if (error !== "") retry();
+  for (const { error, retry } of unsettledRequests.peek()) if (error !== "") retry();
 }

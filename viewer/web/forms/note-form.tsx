@@ -1,20 +1,23 @@
-/** Writes a note on a host, a cluster, an incident or a point in time. */
 import { NOTE_LENGTH_MAX, type Note, type NoteSubject } from "../../../core/model/alerts/note.js";
-import { useAct } from "../data/act.js";
+import { useAction } from "../data/actions.js";
 import { useDraft } from "../data/draft.js";
-import { showDone, undo } from "../frame/done.jsx";
-import { ActBar } from "./act-bar.jsx";
+import { createUndo, showToast } from "../frame/toast.jsx";
+import { ActionBar } from "./action-bar.jsx";
 import { TextField } from "./text-field.jsx";
 
 interface Props extends Partial<NoteSubject> {
-  /** Epoch ms; undefined: it is about now, and stays open until somebody closes it. */
+  /**
+   * The time that the note refers to, in epoch ms. If undefined, the note refers to the present and stays open until
+   * someone closes it.
+   */
   readonly atMs?: number | undefined;
   readonly onDone: () => void;
 }
 
+/** A form that adds a note to a host, a cluster, an incident or a point in time. */
 export function NoteForm({ cluster = "", host = "", incident = "", atMs, onDone }: Props) {
   const [text, write, discard] = useDraft(`note ${JSON.stringify([cluster, host, incident, atMs !== undefined])}`, "");
-  const { run, ...acting } = useAct<{ readonly note: Note }>("note");
+  const { run, ...actionState } = useAction<{ readonly note: Note }>("note");
   return (
     <form
       class="fields"
@@ -25,15 +28,15 @@ export function NoteForm({ cluster = "", host = "", incident = "", atMs, onDone 
         if (added === undefined) return;
         discard();
         onDone();
-        showDone("Note added.", undo("note/end", { id: added.note.id }, "Note removed."));
+        showToast("Note added.", createUndo("note/end", { id: added.note.id }, "Note removed."));
       }}
     >
       <TextField label="Note" isFirst value={text} onInput={write} lengthMax={NOTE_LENGTH_MAX} />
-      <ActBar
+      <ActionBar
         permission="note"
-        acting={acting}
-        title="Add the note"
-        missing={text.trim() === "" ? "Enter what others should know." : ""}
+        actionState={actionState}
+        title="Add note"
+        missing={text.trim() === "" ? "Enter the text of the note." : ""}
       />
     </form>
   );

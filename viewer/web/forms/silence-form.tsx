@@ -1,76 +1,76 @@
-/** Silences alerts or schedules maintenance, and shows beforehand what that matches. */
 import { useState } from "preact/hooks";
 import type { SilencePreview, SilenceStatus } from "../../../core/model/alerts/incident.js";
-import type { IncidentsAnswer } from "../../api/incidents.js";
-import { useAct } from "../data/act.js";
+import type { IncidentsResponse } from "../../api/incidents.js";
+import { useAction } from "../data/actions.js";
 import { clusters } from "../data/clusters.js";
 import { useDraft } from "../data/draft.js";
-import { may } from "../data/me.js";
+import { hasPermission } from "../data/me.js";
 import { usePreview } from "../data/use-preview.js";
-import { showDone, undo } from "../frame/done.jsx";
+import { createUndo, showToast } from "../frame/toast.jsx";
 import { Select } from "../parts/select.jsx";
-import { type SilenceFields, silenceCommand, silenceRequest } from "../text/commands.js";
+import { buildSilenceCommand, buildSilenceRequest, type SilenceFields } from "../text/commands.js";
 import { formatCount, plural } from "../text/numbers.js";
-import { writtenHosts } from "../text/shown-hosts.js";
+import { listHostExamples } from "../text/shown-hosts.js";
 import { formatTime } from "../time/format.js";
-import { parseLength } from "../time/range.js";
+import { parseDuration } from "../time/range.js";
 import { nowMs } from "../time/time.js";
-import { ActBar } from "./act-bar.jsx";
-import { type SilenceMatches, silenceMatches } from "./silence-matches.js";
+import { ActionBar } from "./action-bar.jsx";
+import { findSilenceMatches, type SilenceMatches } from "./silence-matches.js";
 import { TEXT_LENGTH_MAX, TextField } from "./text-field.jsx";
 import { TimeField } from "./time-field.jsx";
 
-const LENGTHS = ["1h", "2h", "8h", "1d", "7d"];
+const DURATIONS = ["1h", "2h", "8h", "1d", "7d"];
 const KINDS = { silence: "Silence", maintenance: "Maintenance" } as const;
-const USES = {
-  silence: "for a problem that is known",
-  maintenance: "for planned work: hosts count as absent on purpose",
+const KIND_HINTS = {
+  silence: "for a known problem",
+  maintenance: "for planned work: hosts are expected to be down",
 } as const;
-/** Of the collector, for what it wants to be confirmed. */
-const UNCONFIRMED = 422;
+/** The HTTP status that the collector returns for a request that needs confirmation. */
+const STATUS_UNCONFIRMED = 422;
 
 interface Props {
-  /** Values of the empty form. */
+  /** Initial values of the form. */
   readonly initial: Pick<SilenceFields, "cluster" | "hosts" | "trigger">;
-  readonly answer: Pick<IncidentsAnswer, "triggers" | "incidents">;
-  /** Called after it has been created. */
+  readonly response: Pick<IncidentsResponse, "triggers" | "incidents">;
+  /** Called after the silence has been created. */
   readonly onDone: () => void;
 }
 
-export function SilenceForm({ initial, answer, onDone }: Props) {
-  const empty: SilenceFields = { kind: "silence", ...initial, lasts: "2h", why: "" };
-  const [fields, setFields, discard] = useDraft(`silence ${JSON.stringify(initial)}`, empty);
-  const [doubted, setDoubted] = useState<SilenceFields>();
-  const { run, ...acting } = useAct<{ readonly silence: SilenceStatus }>("silence");
+/** A form that silences alerts or schedules maintenance, with a preview of what it would match. */
+export function SilenceForm({ initial, response, onDone }: Props) {
+  const defaultFields: SilenceFields = { kind: "silence", ...initial, lasts: "2h", why: "" };
+  const [fields, setFields, discard] = useDraft(`silence ${JSON.stringify(initial)}`, defaultFields);
+  const [submittedFields, setSubmittedFields] = useState<SilenceFields>();
+  const { run, ...actionState } = useAction<{ readonly silence: SilenceStatus }>("silence");
   const { kind, fromMs } = fields;
-  const change = (changes: Partial<SilenceFields>) => setFields({ ...fields, ...changes });
-  const untilMs = (fromMs ?? nowMs()) + (parseLength(fields.lasts) ?? 0);
-  const isAboutAll = [fields.trigger, fields.cluster, fields.hosts.trim()].every((text) => text === "");
-  const ofCluster = clusters.value.find(({ name }) => name === fields.cluster) ?? clusters.value[0];
-  const [example] = writtenHosts(ofCluster?.hosts ?? []);
+  const updateFields = (changes: Partial<SilenceFields>) => setFields({ ...fields, ...changes });
+  const untilMs = (fromMs ?? nowMs()) + (parseDuration(fields.lasts) ?? 0);
+  const matchesEverything = [fields.trigger, fields.cluster, fields.hosts.trim()].every((text) => text === "");
+  const exampleCluster = clusters.value.find(({ name }) => name === fields.cluster) ?? clusters.value[0];
+  const [example] = listHostExamples(exampleCluster?.hosts ?? []);
   // The reason does not affect the preview.
-  const request = { ...silenceRequest(fields, false), why: "?" };
+  const request = { ...buildSilenceRequest(fields, false), why: "?" };
   const { preview } = usePreview<SilencePreview>(
     "silence/preview",
-    may("silence") && !isAboutAll ? request : undefined,
+    hasPermission("silence") && !matchesEverything ? request : undefined,
   );
-  const matches = silenceMatches(fields, clusters.value, answer.incidents, untilMs);
+  const matches = findSilenceMatches(fields, clusters.value, response.incidents, untilMs);
   const onSubmit = async (event: SubmitEvent) => {
     event.preventDefault();
-    setDoubted(fields);
-    const made = await run(silenceRequest(fields, isDoubted));
-    if (made === undefined) return;
-    const { id, what } = made.silence;
+    setSubmittedFields(fields);
+    const created = await run(buildSilenceRequest(fields, needsConfirmation));
+    if (created === undefined) return;
+    const { id, what } = created.silence;
     discard();
     onDone();
-    showDone(
+    showToast(
       kind === "silence"
         ? `Silenced until ${formatTime(untilMs, nowMs())}: ${what}.`
         : `Maintenance until ${formatTime(untilMs, nowMs())}: ${what}.`,
-      undo("silence/end", { id }, "Undone: notifications are sent again."),
+      createUndo("silence/end", { id }, "Undone: notifications will resume."),
     );
   };
-  const isDoubted = acting.failure?.status === UNCONFIRMED && doubted === fields;
+  const needsConfirmation = actionState.failure?.status === STATUS_UNCONFIRMED && submittedFields === fields;
   const count = plural(matches.count, "host");
   return (
     <form class="silence-form" data-testid="silence-form" onSubmit={onSubmit}>
@@ -78,25 +78,25 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
         <div class="field-row">
           <span>Type</span>
           <div class="choices">
-            {(["silence", "maintenance"] as const).map((one) => (
+            {(["silence", "maintenance"] as const).map((option) => (
               <button
-                key={one}
+                key={option}
                 type="button"
-                aria-pressed={kind === one}
-                onClick={() => change({ kind: one, fromMs: undefined })}
+                aria-pressed={kind === option}
+                onClick={() => updateFields({ kind: option, fromMs: undefined })}
               >
-                {KINDS[one]}
+                {KINDS[option]}
               </button>
             ))}
           </div>
-          <span class="quiet">{USES[kind]}</span>
+          <span class="quiet">{KIND_HINTS[kind]}</span>
         </div>
         <label>
           Trigger
           <Select
             value={fields.trigger}
-            options={optionsOf([initial.trigger, ...answer.triggers])}
-            onChoose={(trigger) => change({ trigger })}
+            options={toOptions([initial.trigger, ...response.triggers])}
+            onChoose={(trigger) => updateFields({ trigger })}
           />
         </label>
         {clusters.value.length > 1 && (
@@ -104,29 +104,34 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
             Cluster
             <Select
               value={fields.cluster}
-              options={optionsOf(clusters.value.map(({ name }) => name))}
-              onChoose={(cluster) => change({ cluster })}
+              options={toOptions(clusters.value.map(({ name }) => name))}
+              onChoose={(cluster) => updateFields({ cluster })}
             />
           </label>
         )}
         <TextField
           label="Hosts"
           value={fields.hosts}
-          onInput={(text) => change({ hosts: text })}
+          onInput={(text) => updateFields({ hosts: text })}
           placeholder={example}
           spellcheck={false}
         />
         {kind === "maintenance" && (
           <label>
             From
-            <TimeField timeMs={fromMs} onChange={(next) => change({ fromMs: next })} />
+            <TimeField timeMs={fromMs} onChange={(next) => updateFields({ fromMs: next })} />
           </label>
         )}
         <div class="field-row">
           <span>For</span>
           <div class="choices">
-            {LENGTHS.map((lasts) => (
-              <button key={lasts} type="button" aria-pressed={fields.lasts === lasts} onClick={() => change({ lasts })}>
+            {DURATIONS.map((lasts) => (
+              <button
+                key={lasts}
+                type="button"
+                aria-pressed={fields.lasts === lasts}
+                onClick={() => updateFields({ lasts })}
+              >
                 {lasts}
               </button>
             ))}
@@ -137,7 +142,7 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
           label="Reason"
           isFirst
           value={fields.why}
-          onInput={(text) => change({ why: text })}
+          onInput={(text) => updateFields({ why: text })}
           lengthMax={TEXT_LENGTH_MAX}
         />
       </div>
@@ -149,11 +154,11 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
             Silenced by {by} until {formatTime(endMs, nowMs())}: <q>{why}</q>
           </p>
         ))}
-        <ActBar
+        <ActionBar
           permission="silence"
-          acting={acting}
+          actionState={actionState}
           title={
-            isDoubted
+            needsConfirmation
               ? "Do it anyway"
               : kind === "maintenance"
                 ? "Schedule maintenance"
@@ -164,21 +169,21 @@ export function SilenceForm({ initial, answer, onDone }: Props) {
                     : `Silence ${fields.trigger} on ${count}`
           }
           missing={
-            isAboutAll
-              ? "Choose a trigger or hosts: a silence needs at least one of them."
+            matchesEverything
+              ? "Choose a trigger, hosts, or both."
               : fields.why.trim() === ""
-                ? "Enter a reason, so that others know."
+                ? "Enter a reason so that others know why."
                 : ""
           }
-          command={isAboutAll ? undefined : silenceCommand(fields)}
+          command={matchesEverything ? undefined : buildSilenceCommand(fields)}
         />
       </div>
     </form>
   );
 }
 
-/** "any", followed by the names. */
-function optionsOf(names: readonly string[]): (readonly [value: string, text: string])[] {
+/** Returns the options of a select box: "any", followed by the names. */
+function toOptions(names: readonly string[]): (readonly [value: string, text: string])[] {
   return [["", "any"], ...[...new Set(names)].filter(Boolean).map((name) => [name, name] as const)];
 }
 
@@ -198,29 +203,31 @@ function Matches({ matches: { hosts, count, firing, held } }: { matches: Silence
         )}
       </p>
       {receivers.length > 0 && <p>Held back: {receivers.join(", ")}</p>}
-      <p class="quiet">Alerts stay visible here. If they are still firing when it ends, notifications are sent.</p>
+      <p class="quiet">
+        Alerts stay visible here. If they are still firing when the silence ends, notifications will be sent.
+      </p>
     </>
   );
 }
 
 const CELL_PX = 8;
 const COLUMNS = 50;
-/** With more hosts, only their number is shown. */
+/** Maximum number of hosts to draw as dots. Above this, only the host count is shown. */
 const DOTS_MAX = 2_000;
 
 function HostDots({ hosts }: { hosts: readonly boolean[] }) {
   if (hosts.length === 0 || hosts.length > DOTS_MAX) return null;
-  const pathOf = (isLit: boolean) =>
+  const buildPath = (isLit: boolean) =>
     hosts
-      .map((lit, i) =>
-        lit === isLit ? `M${(i % COLUMNS) * CELL_PX} ${Math.floor(i / COLUMNS) * CELL_PX}h6v6h-6z` : "",
+      .map((isMatch, i) =>
+        isMatch === isLit ? `M${(i % COLUMNS) * CELL_PX} ${Math.floor(i / COLUMNS) * CELL_PX}h6v6h-6z` : "",
       )
       .join("");
   const height = Math.ceil(hosts.length / COLUMNS) * CELL_PX;
   return (
     <svg class="host-dots" viewBox={`0 0 ${COLUMNS * CELL_PX} ${height}`} aria-hidden="true">
-      <path d={pathOf(false)} />
-      <path class="lit" d={pathOf(true)} />
+      <path d={buildPath(false)} />
+      <path class="lit" d={buildPath(true)} />
     </svg>
   );
 }

@@ -1,30 +1,35 @@
-/** Previews what a silence would match. The collector has the final say. Pure. */
-import { hostTest, nameTest } from "../../../core/config/host-pattern.js";
+import { compileHostPatterns, compileNamePatterns } from "../../../core/config/host-pattern.js";
 import type { Incident } from "../../api/incidents.js";
 import type { ClusterColumns } from "../../api/responses.js";
 import type { SilenceFields } from "../text/commands.js";
 
 export interface SilenceMatches {
-  /** One for each host of the cluster, or of all clusters; true if it matches. */
+  /**
+   * One flag per host that indicates whether the silence matches it. Includes the hosts of the selected cluster, or of
+   * all clusters if none is selected.
+   */
   readonly hosts: readonly boolean[];
   readonly count: number;
-  /** Incidents that are firing now and match at least in part. */
+  /** Firing incidents in which at least one alert matches the silence. */
   readonly firing: readonly Incident[];
-  /** Notifications that would be sent before it ends. */
+  /** Notifications that would be due before the silence expires. */
   readonly held: readonly { readonly receiver: string; readonly atMs: number }[];
 }
 
-/** @param untilMs when it would end, epoch ms */
-export function silenceMatches(
+/**
+ * Estimates what a silence would match, for the preview. The collector's own matching is authoritative.
+ * @param untilMs when the silence would expire, in epoch ms
+ */
+export function findSilenceMatches(
   { cluster, hosts, trigger }: Pick<SilenceFields, "cluster" | "hosts" | "trigger">,
   clusters: readonly Pick<ClusterColumns, "name" | "hosts">[],
   incidents: readonly Incident[],
   untilMs: number,
 ): SilenceMatches {
-  const isHost = hosts.trim() === "" ? () => true : hostTest([hosts]);
-  const isCluster = cluster === "" ? () => true : nameTest([cluster]);
-  const isTrigger = trigger === "" ? () => true : nameTest([trigger]);
-  const lit = clusters.filter(({ name }) => isCluster(name)).flatMap((one) => one.hosts.map(isHost));
+  const isHost = hosts.trim() === "" ? () => true : compileHostPatterns([hosts]);
+  const isCluster = cluster === "" ? () => true : compileNamePatterns([cluster]);
+  const isTrigger = trigger === "" ? () => true : compileNamePatterns([trigger]);
+  const hostMatches = clusters.filter(({ name }) => isCluster(name)).flatMap((entry) => entry.hosts.map(isHost));
   const firing = incidents.filter(
     (incident) =>
       incident.state !== "over" &&
@@ -36,5 +41,5 @@ export function silenceMatches(
     .flatMap(({ status }) => status?.next ?? [])
     .filter(({ atMs }) => atMs < untilMs)
     .map(({ receiver, atMs }) => ({ receiver, atMs }));
-  return { hosts: lit, count: lit.filter(Boolean).length, firing, held };
+  return { hosts: hostMatches, count: hostMatches.filter(Boolean).length, firing, held };
 }

@@ -1,24 +1,23 @@
-/** A line of text with its label. */
-
 export const TEXT_LENGTH_MAX = 500;
 
 interface Props {
   readonly label: string;
   readonly value: string;
   readonly onInput: (text: string) => void;
-  /** By default a reminder that everybody can read it. */
+  /** Defaults to a reminder that everyone can read the text. */
   readonly placeholder?: string | undefined;
   readonly spellcheck?: boolean;
   readonly lengthMax?: number;
-  /** Takes the focus on devices with a mouse. */
+  /** Whether to autofocus the field on devices with a mouse. */
   readonly isFirst?: boolean;
 }
 
-/** Not on phones, where the keyboard would hide the form. */
+/** Focuses the field, except on phones, where the keyboard would hide the form. */
 function focus(field: HTMLInputElement | null): void {
   if (matchMedia("(pointer: fine)").matches) field?.focus({ preventScroll: true });
 }
 
+/** A single-line text input with its label. */
 export function TextField({ label, value, onInput, placeholder, spellcheck = true, lengthMax, isFirst }: Props) {
   return (
     <label>
@@ -28,7 +27,7 @@ export function TextField({ label, value, onInput, placeholder, spellcheck = tru
         type="text"
         value={value}
         maxLength={lengthMax}
-        placeholder={placeholder ?? "shown to everybody"}
+        placeholder={placeholder ?? "visible to all users"}
         spellcheck={spellcheck}
         onInput={(event) => onInput(event.currentTarget.value)}
       />

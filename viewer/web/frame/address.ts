@@ -1,44 +1,46 @@
 /**
- * The address bar as a signal. It holds everything that is chosen, so that any view can be shared as a link. The pages may be
- * served below any path, which is derived from the address of this module.
+ * Exposes the current URL as a signal. The URL holds all selection state, so any view can be shared as a link. The
+ * pages may be served under any base path, which is derived from this module's URL.
  */
 import { computed, signal } from "@preact/signals";
 import { hostPath, jobPath } from "../../../core/model/util/page-paths.js";
 
-/** Ends with a slash. */
+/** The base path of the pages, with a trailing slash. */
 export const BASE = new URL(/* @vite-ignore */ "../", import.meta.url).pathname;
 
 export type Parameters = Readonly<Record<string, string | undefined>>;
 
 export interface PageAddress {
-  /** Below the base, decoded: ["host", "khab", "cn117"]. */
+  /** Decoded path segments after the base: ["host", "khab", "cn117"]. */
   readonly path: readonly string[];
   readonly query: Parameters;
 }
 
-/** Kept from page to page: parameters about the time. */
-const LASTING = ["range", "from", "to", "at", "cmp", "tz"];
+/** Time parameters, which are carried over from page to page. */
+const PERSISTENT_PARAMETERS = ["range", "from", "to", "at", "cmp", "tz"];
 
-export const address = signal<PageAddress>(current());
+export const address = signal<PageAddress>(readAddress());
 
-/** @returns the parameter, undefined if it is missing or empty */
-export function parameter(name: string): string | undefined {
+/** Returns a parameter of the current URL, or undefined if it is missing or empty. */
+export function getParameter(name: string): string | undefined {
   return address.value.query[name] || undefined;
 }
 
-/** The cluster that the page is about; undefined if it shows all. */
-export const chosenCluster = computed(() => {
+/** The cluster selected for the page; undefined if the page shows all clusters. */
+export const selectedCluster = computed(() => {
   const { path, query } = address.value;
   return path[0] === "host" || (path[0] === "job" && path.length > 2) ? path[1] : query["cluster"] || undefined;
 });
 
-function current(): PageAddress {
-  const below = location.pathname.startsWith(BASE) ? location.pathname.slice(BASE.length) : location.pathname.slice(1);
-  const path = below.split("/").filter((part) => part !== "");
+function readAddress(): PageAddress {
+  const relativePath = location.pathname.startsWith(BASE)
+    ? location.pathname.slice(BASE.length)
+    : location.pathname.slice(1);
+  const path = relativePath.split("/").filter((part) => part !== "");
   return { path: path.map(decode), query: Object.fromEntries(new URLSearchParams(location.search)) };
 }
 
-/** @returns "" if the encoding is invalid */
+/** Decodes a path segment. Returns "" if the encoding is invalid. */
 function decode(part: string): string {
   try {
     return decodeURIComponent(part);
@@ -48,91 +50,99 @@ function decode(part: string): string {
 }
 
 /**
- * @param page "/alerts", names in it percent-encoded
- * @param parameters added to those that are kept; undefined removes one
+ * Builds a link to a page, carrying over the time parameters.
+ * @param page for example "/alerts", with names percent-encoded
+ * @param parameters added to the carried-over parameters; an undefined value removes that parameter
  */
 export function linkTo(page: string, parameters: Parameters = {}): string {
   const [path = "", ownQuery = ""] = page.split("?");
   const { query } = address.value;
-  const lasting = Object.fromEntries(LASTING.map((name) => [name, query[name]]));
-  return hrefOf(path, { ...lasting, ...Object.fromEntries(new URLSearchParams(ownQuery)), ...parameters });
+  const persistent = Object.fromEntries(PERSISTENT_PARAMETERS.map((name) => [name, query[name]]));
+  return buildHref(path, { ...persistent, ...Object.fromEntries(new URLSearchParams(ownQuery)), ...parameters });
 }
 
+/** Builds a link to a host's page, carrying over the time parameters. */
 export function linkToHost(cluster: string, host: string, parameters: Parameters = {}): string {
   return linkTo(hostPath(cluster, host), parameters);
 }
 
-/** A job's page opens with the job's own time. @returns undefined for a hidden job, which has no page */
+/**
+ * Builds a link to a job's page, which opens on the job's own time range. Returns undefined for a hidden job, which has
+ * no page.
+ */
 export function linkToJob(job: { cluster: string; run: string; isHidden?: true }): string | undefined {
   const time = { range: undefined, from: undefined, to: undefined, at: undefined, cmp: undefined };
   return job.isHidden ? undefined : linkTo(jobPath(job.cluster, job.run), time);
 }
 
-/** One parameter for each query, because every name is used only once in an address. */
-const QUERIES = ["query", "query2", "query3", "query4", "query5", "query6", "query7", "query8"];
-export const QUERIES_MAX = QUERIES.length;
+/** Query parameter names. Each query has its own parameter, because a name can appear only once in the URL. */
+const QUERY_PARAMETER_NAMES = ["query", "query2", "query3", "query4", "query5", "query6", "query7", "query8"];
+export const QUERIES_MAX = QUERY_PARAMETER_NAMES.length;
 
-/** The queries of the address, in order. */
-export const askedQueries = computed(() => QUERIES.flatMap((name) => address.value.query[name] || []));
+/** The queries in the URL, in order. */
+export const addressQueries = computed(() => QUERY_PARAMETER_NAMES.flatMap((name) => address.value.query[name] || []));
 
-/** @param queries PromQL; more than QUERIES_MAX are left out */
-export function queryParameters(queries: readonly string[]): Parameters {
-  return Object.fromEntries(QUERIES.map((name, i) => [name, queries[i]]));
+/** Converts PromQL queries to URL parameters. Queries beyond QUERIES_MAX are omitted. */
+export function toQueryParameters(queries: readonly string[]): Parameters {
+  return Object.fromEntries(QUERY_PARAMETER_NAMES.map((name, i) => [name, queries[i]]));
 }
 
-/** A link to Explore with the queries of a chart. */
-export function exploreLink(queries: readonly string[]): string {
-  return linkTo("/explore", queryParameters(queries));
+/** Builds a link to Explore with the queries of a chart. */
+export function linkToExplore(queries: readonly string[]): string {
+  return linkTo("/explore", toQueryParameters(queries));
 }
 
-/** A link to the current page, with some of its parameters changed. */
-export function linkHere(changes: Parameters): string {
+/** Builds a link to the current page with some of its parameters changed. */
+export function linkToCurrentPage(changes: Parameters): string {
   const { path, query } = address.value;
-  return hrefOf(`/${path.map(encodeURIComponent).join("/")}`, { ...query, ...changes });
+  return buildHref(`/${path.map(encodeURIComponent).join("/")}`, { ...query, ...changes });
 }
 
-function hrefOf(path: string, parameters: Parameters): string {
+function buildHref(path: string, parameters: Parameters): string {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(parameters)) if (value) query.set(name, value);
   const text = query.toString();
   return `${BASE}${path.slice(1)}${text === "" ? "" : `?${text}`}`;
 }
 
-/** @param isStep false: no entry in the browser's history, for changes with every key press or movement */
-export function go(href: string, isStep = true): void {
+/**
+ * Navigates without reloading.
+ * @param addsHistoryEntry pass false for changes that happen with every key press or pointer movement
+ */
+export function navigate(href: string, addsHistoryEntry = true): void {
   const url = new URL(href, location.href);
   const [before] = address.peek().path;
   if (url.href === location.href) return;
-  if (isStep) history.pushState(null, "", url);
+  if (addsHistoryEntry) history.pushState(null, "", url);
   else history.replaceState(null, "", url);
-  address.value = current();
-  // Pages of the same kind, such as two hosts, keep the scroll position.
+  address.value = readAddress();
+  // Keep the scroll position when navigating between pages of the same kind, such as two host pages.
   if (address.peek().path[0] === before) return;
   scrollTo(0, 0);
-  // Screen readers announce the new page.
+  // Moving the focus makes screen readers announce the new page.
   queueMicrotask(() => document.querySelector<HTMLElement>("main")?.focus({ preventScroll: true }));
 }
 
-/** Changes parameters of the current page. */
-export function choose(changes: Parameters, isStep = true): void {
-  go(linkHere(changes), isStep);
+/** Updates the current page's URL parameters. */
+export function setParameters(changes: Parameters, addsHistoryEntry = true): void {
+  navigate(linkToCurrentPage(changes), addsHistoryEntry);
 }
 
-/** Follows links between the pages without reloading. */
-export function startAddress(): void {
-  // The icon's address is relative: make it absolute before the path changes.
+/** Starts intercepting internal links so that they navigate without a reload. */
+export function startRouter(): void {
+  // The icon's URL is relative, so make it absolute before the path changes.
   for (const icon of document.querySelectorAll<HTMLLinkElement>("link[rel=icon]")) icon.setAttribute("href", icon.href);
   addEventListener("popstate", () => {
-    address.value = current();
+    address.value = readAddress();
   });
   document.addEventListener("click", (event) => {
     const modified = event.metaKey || event.ctrlKey || event.shiftKey || event.altKey;
     if (event.defaultPrevented || event.button !== 0 || modified || !(event.target instanceof Element)) return;
     const link = event.target.closest("a");
     if (link === null || link.origin !== location.origin || link.target !== "" || link.hasAttribute("download")) return;
-    // Only pages: the API, which also serves images, is below the base too.
+    // Intercept only links to pages. The API, which also serves images, is under the same base path.
     if (!link.pathname.startsWith(BASE) || link.pathname.startsWith(`${BASE}api/`)) return;
     event.preventDefault();
-    go(link.href);
+    navigate(link.href);
   });
 }

@@ -1,5 +1,3 @@
-/** The banner above every page: problems with the data itself, and notes about whole clusters. */
-
 import { now } from "../data/clock.js";
 import { clusters, newestMs } from "../data/clusters.js";
 import { connected, link, liveness, overview } from "../data/live.js";
@@ -8,41 +6,45 @@ import { NoteLine } from "../notes/note-line.jsx";
 import { formatCount, plural } from "../text/numbers.js";
 import { formatAge, formatTime } from "../time/format.js";
 import { nowMs } from "../time/time.js";
-import { chosenCluster } from "./address.js";
+import { selectedCluster } from "./address.js";
 
-/** Faults that are listed; the others are counted. */
-const FAULTS_MAX = 10;
+/** Maximum number of failures to list individually. Any additional failures are shown as a count. */
+const FAILURES_MAX = 10;
 
+/** The banner at the top of every page, which shows data collection problems and cluster-wide notes. */
 export function Banner() {
   return (
     <>
-      <DataFault />
-      <LoadFault />
+      <DataProblem />
+      <LoadFailure />
       <ClusterNotes />
     </>
   );
 }
 
-/** Notes for everybody who looks at the cluster. */
+/** Shows the notes intended for everyone who views the cluster. */
 function ClusterNotes() {
-  const cluster = chosenCluster.value;
+  const cluster = selectedCluster.value;
   const notes = (overview.value?.notes ?? []).filter(
     (note) => cluster === undefined || note.cluster === "" || note.cluster === cluster,
   );
   if (notes.length === 0) return null;
-  const isClear = cluster !== undefined || clusters.value.length < 2;
+  const isUnambiguous = cluster !== undefined || clusters.value.length < 2;
   return (
     <div class="banner tone" data-tone="info" role="note" data-testid="cluster-notes">
       {notes.map((note) => (
-        <NoteLine key={note.id} note={note} about={isClear ? "" : note.cluster} />
+        <NoteLine key={note.id} note={note} about={isUnambiguous ? "" : note.cluster} />
       ))}
     </div>
   );
 }
 
-/** Covers parts that are simply absent without their data, such as marks on the axis, and values that are no longer renewed. */
-function LoadFault() {
-  // Without a connection, the other banner explains every failure.
+/**
+ * Shows a banner for failed requests. Without the banner, some failures would go unnoticed: axis marks would simply be
+ * missing, and values would silently stop refreshing.
+ */
+function LoadFailure() {
+  // When the page is disconnected, the connection banner already explains every failure.
   if (pageError.value === "" || !connected.value) return null;
   return (
     <p class="banner tone" data-tone="warning" role="status" data-testid="load-fault">
@@ -54,51 +56,51 @@ function LoadFault() {
   );
 }
 
-function DataFault() {
+function DataProblem() {
   if (liveness.value === "offline") {
     return (
       <p class="banner tone" data-tone="critical" role="alert" data-testid="banner">
-        <b>The viewer does not answer.</b> {overview.value !== undefined && "Showing the last known data; retrying."}
+        <b>The viewer is not responding.</b> {overview.value !== undefined && "Showing the last known data; retrying."}
       </p>
     );
   }
   const collector = link.value;
   if (collector !== undefined && !collector.connected) {
-    const takenMs = newestMs.value;
+    const dataTimeMs = newestMs.value;
     return (
       <p class="banner tone" data-tone="critical" role="alert" data-testid="banner">
         <b>
-          {takenMs > 0
-            ? `No answer from the collector since ${formatTime(takenMs, nowMs())}`
-            : "No answer from the collector yet"}
+          {dataTimeMs > 0
+            ? `No response from the collector since ${formatTime(dataTimeMs, nowMs())}`
+            : "No response from the collector yet"}
         </b>{" "}
         <span class="quiet">{collector.error}</span>
       </p>
     );
   }
-  const faults = overview.value?.faults ?? [];
-  const unanswered = unansweredTexts();
-  if (faults.length + unanswered.length === 0) return null;
+  const failures = overview.value?.faults ?? [];
+  const outages = formatOutages();
+  if (failures.length + outages.length === 0) return null;
   return (
     <div class="banner tone" data-tone="warning" role="status" data-testid="banner">
       <b>
-        {unanswered.length > 0
-          ? `${unanswered.join("; ")}.`
-          : `${plural(faults.length, "source is", "sources are")} failing:`}
+        {outages.length > 0
+          ? `${outages.join("; ")}.`
+          : `${plural(failures.length, "source is", "sources are")} failing:`}
       </b>{" "}
-      {faults.slice(0, FAULTS_MAX).join("; ")}
-      {faults.length > FAULTS_MAX && `; and ${formatCount(faults.length - FAULTS_MAX)} more`}
+      {failures.slice(0, FAILURES_MAX).join("; ")}
+      {failures.length > FAILURES_MAX && `; and ${formatCount(failures.length - FAILURES_MAX)} more`}
     </div>
   );
 }
 
-/** Without duplicates: one gmetad may report many clusters. */
-function unansweredTexts(): string[] {
-  const texts = (overview.value?.clusters ?? []).flatMap(({ unanswered }) => {
-    if (unanswered === undefined) return [];
-    const { sources, sinceMs } = unanswered;
+/** Describes the outages, removing duplicates because one gmetad may report many clusters. */
+function formatOutages(): string[] {
+  const messages = (overview.value?.clusters ?? []).flatMap(({ unanswered: outages }) => {
+    if (outages === undefined) return [];
+    const { sources, sinceMs } = outages;
     const from = sources.length === 0 ? "" : ` from ${sources.join(", ")}`;
-    return `No answer${from} for ${formatAge(now.value - sinceMs)}, hosts as of ${formatTime(sinceMs, now.value)}`;
+    return `No response${from} for ${formatAge(now.value - sinceMs)}; showing hosts as of ${formatTime(sinceMs, now.value)}`;
   });
-  return [...new Set(texts)];
+  return [...new Set(messages)];
 }

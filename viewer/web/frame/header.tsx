@@ -1,11 +1,10 @@
-/** The bar at the top of every page: navigation, search, and how fresh the data is. */
 import { FIRING_MAX } from "../../api/responses.js";
 import { now } from "../data/clock.js";
 import { clusters, machine, newestMs, shownCluster } from "../data/clusters.js";
 import { link, liveness, overview } from "../data/live.js";
 import { Select } from "../parts/select.jsx";
 import { formatAge, formatExact } from "../time/format.js";
-import { address, chosenCluster, go, linkTo } from "./address.js";
+import { address, linkTo, navigate, selectedCluster } from "./address.js";
 import { Search } from "./search.jsx";
 import { UserMenu } from "./user-menu.jsx";
 
@@ -17,15 +16,16 @@ const PAGES = [
   { name: "explore", path: "/explore", title: "Explore" },
 ] as const;
 
-/** Pages without their own link, and the link that is highlighted for them. */
-const PARTS: Readonly<Record<string, string>> = { host: "", job: "jobs", view: "explore" };
+/** The navigation link to highlight for each page that has no link of its own. */
+const PARENT_PAGES: Readonly<Record<string, string>> = { host: "", job: "jobs", view: "explore" };
 
-/** Pages about one cluster. They are hidden if there is only this machine. */
-const OF_CLUSTER = ["jobs", "compare"];
+/** Cluster-specific pages, which are hidden in a single-machine setup. */
+const CLUSTER_PAGES = ["jobs", "compare"];
 
+/** The bar at the top of every page: navigation, search and a data freshness indicator. */
 export function Header() {
   const firing = (overview.value?.firing ?? []).filter(({ isQuiet }) => !isQuiet);
-  const shown = address.value.path[0] ?? "";
+  const currentPage = address.value.path[0] ?? "";
   return (
     <header class="top">
       <a class="brand" href={linkTo("/")} aria-label="Grate">
@@ -39,12 +39,12 @@ export function Header() {
       </a>
       <ClusterChoice />
       <nav class="pages" aria-label="Pages">
-        {PAGES.filter(({ name }) => machine.value === undefined || !OF_CLUSTER.includes(name)).map(
+        {PAGES.filter(({ name }) => machine.value === undefined || !CLUSTER_PAGES.includes(name)).map(
           ({ name, path, title }) => (
             <a
               key={name}
-              href={linkTo(path, OF_CLUSTER.includes(name) ? { cluster: chosenCluster.value } : {})}
-              aria-current={(PARTS[shown] ?? shown) === name ? "page" : undefined}
+              href={linkTo(path, CLUSTER_PAGES.includes(name) ? { cluster: selectedCluster.value } : {})}
+              aria-current={(PARENT_PAGES[currentPage] ?? currentPage) === name ? "page" : undefined}
             >
               {name === "" && machine.value !== undefined ? "This machine" : title}
               {name === "alerts" && firing.length > 0 && (
@@ -79,19 +79,19 @@ function ClusterChoice() {
       ]}
       onChoose={(cluster) => {
         const [page = ""] = address.peek().path;
-        go(linkTo(OF_CLUSTER.includes(page) ? `/${page}` : "/", { cluster: cluster || undefined }));
+        navigate(linkTo(CLUSTER_PAGES.includes(page) ? `/${page}` : "/", { cluster: cluster || undefined }));
       }}
     />
   );
 }
 
-const WORDS = {
+const FRESHNESS_LABELS = {
   starting: "Connecting",
   live: "Live",
   polling: "Polling",
   offline: "Offline",
   stalled: "No collector",
-  old: "Old values",
+  old: "Stale data",
 };
 
 const TONES = {
@@ -103,7 +103,7 @@ const TONES = {
   stalled: "critical",
 } as const;
 
-function freshnessNow(): keyof typeof WORDS {
+function getFreshness(): keyof typeof FRESHNESS_LABELS {
   if (liveness.value !== "live") return liveness.value;
   if (link.value?.connected === false) return "stalled";
   const all = clusters.value;
@@ -111,15 +111,15 @@ function freshnessNow(): keyof typeof WORDS {
 }
 
 function Freshness() {
-  const state = freshnessNow();
-  const takenMs = newestMs.value;
+  const state = getFreshness();
+  const dataTimeMs = newestMs.value;
   return (
     <a class="freshness" href={linkTo("/status")} data-testid="freshness" data-live={state}>
       <span class="live-dot" data-tone={TONES[state]} aria-hidden="true" />
-      <span class="word">{WORDS[state]}</span>
-      {takenMs > 0 && (
-        <span class="age" title={formatExact(takenMs)}>
-          {formatAge(now.value - takenMs)} ago
+      <span class="word">{FRESHNESS_LABELS[state]}</span>
+      {dataTimeMs > 0 && (
+        <span class="age" title={formatExact(dataTimeMs)}>
+          {formatAge(now.value - dataTimeMs)} ago
         </span>
       )}
     </a>

@@ -1,89 +1,93 @@
 /**
- * Keyboard shortcuts for every page, except while the reader is typing or moving within a grid. Links and buttons define their
- * own with the attribute data-key.
+ * Global keyboard shortcuts. They are disabled while the user is typing or navigating within a grid. Links and buttons
+ * define their own shortcuts with the data-key attribute.
  */
 import { HOUR_MS } from "../../../core/model/util/duration.js";
-import { past, timeAt } from "../time/columns.jsx";
-import { formatRange, shifted, zoomed } from "../time/range.js";
-import { chooseRange, cursorMs, isLive, nowMs, pin, view } from "../time/time.js";
-import { choose, go, linkTo } from "./address.js";
+import { plotArea, pxToTime } from "../time/columns.jsx";
+import { formatRange, shiftRange, zoomRange } from "../time/range.js";
+import { chooseRange, cursorMs, isLive, nowMs, pinTime, view } from "../time/time.js";
+import { linkTo, navigate, setParameters } from "./address.js";
 
-/** Step of the cursor: one column of a chart, ten with Shift. */
-const MOVE_PX = 3;
-/** The second key, after g. */
+/** Cursor step size: one chart column. Shift moves the cursor by ten steps. */
+const CURSOR_STEP_PX = 3;
+/** Maps the key pressed after "g" to a page. */
 const PAGES: Readonly<Record<string, string>> = { c: "/", j: "/jobs", a: "/alerts", v: "/compare", e: "/explore" };
-/** Longest time between the two keys. */
-const CHORD_MS = 1_500;
+/** Maximum delay between the two keys of a chord. */
+const CHORD_TIMEOUT_MS = 1_500;
 
-const OWN_KEYS = "input, select, textarea, dialog, [contenteditable], [role=grid]";
+const KEY_HANDLING_ELEMENTS = "input, select, textarea, dialog, [contenteditable], [role=grid]";
 
-let goUntilMs = 0;
+let chordDeadlineMs = 0;
 
-export function startKeys(): void {
+/** Starts listening for keyboard shortcuts. */
+export function startKeyboardShortcuts(): void {
   document.addEventListener("keydown", (event) => {
-    const act = event.defaultPrevented ? undefined : actionOf(event);
-    if (act === undefined) return;
+    const action = event.defaultPrevented ? undefined : findAction(event);
+    if (action === undefined) return;
     event.preventDefault();
-    act();
+    action();
   });
 }
 
 const focusSearch = () => document.querySelector<HTMLInputElement>("[data-search]")?.focus();
 
-/** Every key must be listed in shortcuts.tsx. */
-function actionOf(event: KeyboardEvent): (() => void) | undefined {
+/** Returns the action for a key press, if any. Every key must be listed in shortcuts.tsx. */
+function findAction(event: KeyboardEvent): (() => void) | undefined {
   const { key, shiftKey, timeStamp, target: focused } = event;
   if (event.altKey) return undefined;
-  // The Russian layout has Л on that key.
+  // On a Russian keyboard layout, the K key produces Л.
   if (event.ctrlKey || event.metaKey) return !shiftKey && /^(k|л)$/i.test(key) ? focusSearch : undefined;
-  if (focused instanceof Element && focused.closest(OWN_KEYS) !== null) return undefined;
+  if (focused instanceof Element && focused.closest(KEY_HANDLING_ELEMENTS) !== null) return undefined;
   const page = PAGES[key];
-  if (timeStamp < goUntilMs && page !== undefined) return () => go(linkTo(page));
+  if (timeStamp < chordDeadlineMs && page !== undefined) return () => navigate(linkTo(page));
   const span = view.peek();
   const anchorMs = isLive.peek() ? span.toMs : (span.fromMs + span.toMs) / 2;
   switch (key) {
     case "g":
       return () => {
-        goUntilMs = timeStamp + CHORD_MS;
+        chordDeadlineMs = timeStamp + CHORD_TIMEOUT_MS;
       };
     case "/":
       return focusSearch;
     case "?":
-      return () => choose({ keys: "1" }, false);
+      return () => setParameters({ keys: "1" }, false);
     case "Escape":
-      return cursorMs.peek() === undefined ? undefined : () => pin(undefined);
+      return cursorMs.peek() === undefined ? undefined : () => pinTime(undefined);
     case "ArrowLeft":
     case "ArrowRight":
       return () => moveCursor((key === "ArrowLeft" ? -1 : 1) * (shiftKey ? 10 : 1));
     case "+":
     case "-":
-      return () => chooseRange(zoomed(span, key === "+" ? 0.5 : 2, anchorMs, nowMs()));
+      return () => chooseRange(zoomRange(span, key === "+" ? 0.5 : 2, anchorMs, nowMs()));
     case "[":
     case "]":
-      return () => chooseRange(shifted(span, key === "[" ? -0.5 : 0.5, nowMs()));
+      return () => chooseRange(shiftRange(span, key === "[" ? -0.5 : 0.5, nowMs()));
     case "0":
-      return () => choose({ ...formatRange({ lastMs: 24 * HOUR_MS }), at: undefined });
+      return () => setParameters({ ...formatRange({ lastMs: 24 * HOUR_MS }), at: undefined });
     default: {
-      const target = nearest(focused, `[data-key=${CSS.escape(key)}]`);
+      const target = findNearest(focused, `[data-key=${CSS.escape(key)}]`);
       return target === undefined ? undefined : () => target.click();
     }
   }
 }
 
-/** If several alerts have the key, it applies to the one that has the focus, else to the first. */
-function nearest(focused: EventTarget | null, selector: string): HTMLElement | undefined {
-  for (let around = focused instanceof Element ? focused : document.body; ; ) {
-    const found = around.querySelector<HTMLElement>(selector);
-    if (found !== null) return found;
-    if (around.parentElement === null) return undefined;
-    around = around.parentElement;
+/**
+ * Finds the matching element closest to the focused element. A shortcut shared by several alerts therefore applies to
+ * the focused alert, or to the first alert if none is focused.
+ */
+function findNearest(focused: EventTarget | null, selector: string): HTMLElement | undefined {
+  for (let ancestor = focused instanceof Element ? focused : document.body; ; ) {
+    const match = ancestor.querySelector<HTMLElement>(selector);
+    if (match !== null) return match;
+    if (ancestor.parentElement === null) return undefined;
+    ancestor = ancestor.parentElement;
   }
 }
 
-function moveCursor(by: number): void {
+function moveCursor(columns: number): void {
   const span = view.peek();
-  const columnMs = timeAt(MOVE_PX) - timeAt(0);
-  if (past.peek().widthPx === 0) return;
-  const timeMs = (cursorMs.peek() ?? span.toMs) + by * columnMs;
-  pin(Math.min(span.toMs, Math.max(span.fromMs, timeMs)));
+  const columnMs = pxToTime(CURSOR_STEP_PX) - pxToTime(0);
+  if (plotArea.peek().widthPx === 0) return;
+  const timeMs = (cursorMs.peek() ?? span.toMs) + columns * columnMs;
+  pinTime(Math.min(span.toMs, Math.max(span.fromMs, timeMs)));
 }

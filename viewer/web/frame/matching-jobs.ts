@@ -1,11 +1,10 @@
-/** Finds jobs by part of their name or the beginning of their number. Pure. */
 import { isEnded } from "../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../api/jobs.js";
 
-/** @returns running jobs first, then those with the most hosts */
-export function matchingJobs(jobs: readonly ShownJob[], text: string): ShownJob[] {
-  const wanted = text.toLowerCase();
+/** Finds jobs by name substring or ID prefix. Running jobs come first, then jobs with the most hosts. */
+export function findMatchingJobs(jobs: readonly ShownJob[], text: string): ShownJob[] {
+  const term = text.toLowerCase();
   return jobs
-    .filter(({ id, name }) => id.startsWith(wanted) || id.includes(`/${wanted}`) || name.toLowerCase().includes(wanted))
+    .filter(({ id, name }) => id.startsWith(term) || id.includes(`/${term}`) || name.toLowerCase().includes(term))
     .sort((a, b) => Number(isEnded(a)) - Number(isEnded(b)) || b.hosts.length - a.hosts.length);
 }

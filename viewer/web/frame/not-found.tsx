@@ -1,6 +1,6 @@
-/** Shown for unknown pages and hosts, with links to known ones. */
 import { linkTo } from "./address.js";
 
+/** The page shown for an unknown path or host, with links to pages that exist. */
 export function NotFoundPage({ what, detail }: { what: "page" | "host"; detail?: string }) {
   return (
     <section class="empty" data-testid="not-found">

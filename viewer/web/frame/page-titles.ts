@@ -1,4 +1,6 @@
-/** Pages that need no parameters, by the first part of their path: for the window's title and for the search. */
+/**
+ * Titles of the pages that take no parameters, keyed by first path segment. Used for the window title and for search.
+ */
 export const PAGE_TITLES: Readonly<Record<string, string>> = {
   jobs: "Jobs",
   alerts: "Alerts",
@@ -6,7 +8,7 @@ export const PAGE_TITLES: Readonly<Record<string, string>> = {
   explore: "Explore",
   view: "Views",
   runbooks: "Runbooks",
-  status: "Status of Grate",
+  status: "Grate status",
   run: "Run a command",
   people: "People",
   "sign-in": "Sign in",

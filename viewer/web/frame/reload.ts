@@ -1,4 +1,4 @@
-/** Reloads open pages after an update of the server, at the same address. */
+/** Reloads open pages in place after the server has been updated. */
 
 import { effect } from "@preact/signals";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
@@ -6,38 +6,40 @@ import { serverNowMs } from "../data/clock.js";
 import { liveness } from "../data/live.js";
 import { BASE } from "./address.js";
 
-const EVERY_MS = 10 * 60_000;
+const CHECK_INTERVAL_MS = 10 * 60_000;
 /**
- * When this tab was reloaded for which version. Not twice within an hour: two versions may alternate, or a cache may keep the
- * old one.
+ * Storage key that records when this tab was last reloaded for each version. A tab is reloaded at most once an hour per
+ * version, because two versions may alternate or a cache may keep serving the old one.
  */
-const RELOADED_FOR = "grate-reloaded-for";
-const REMEMBERED_MS = HOUR_MS;
-/** The main script, whose name changes with its content. */
-const SCRIPT = /<script type="module"[^>]* src="[^"]*?([^"/]+)"/;
+const STORAGE_KEY = "grate-reloaded-for";
+const COOLDOWN_MS = HOUR_MS;
+/** Extracts the main script's file name, which changes whenever its content does. */
+const SCRIPT_PATTERN = /<script type="module"[^>]* src="[^"]*?([^"/]+)"/;
 const FIELDS = "input, textarea, [contenteditable]";
 
-/** Checks whenever the connection is back, and every ten minutes. */
-export function startReload(): void {
+/** Checks for an update whenever the connection is restored, and every ten minutes. */
+export function startAutoReload(): void {
   let connections = 0;
   effect(() => {
     if (liveness.value === "live" && connections++ > 0) void reloadIfUpdated();
   });
-  setInterval(reloadIfUpdated, EVERY_MS);
+  setInterval(reloadIfUpdated, CHECK_INTERVAL_MS);
 }
 
-/** Does not reload while somebody is typing: the next check is soon enough. */
+/**
+ * Reloads the page if the server has a different version. If the user is typing, the reload waits until the next check.
+ */
 export async function reloadIfUpdated(): Promise<void> {
-  // If the server does not respond, the old page is better than a browser error.
+  // If the server does not respond, keep the current page instead of reloading into a browser error page.
   const response = await fetch(BASE, { cache: "no-cache", headers: { accept: "text/html" } }).catch(() => undefined);
   const html = response?.ok === true ? await response.text() : "";
-  // A page without the script is not ours: a proxy may ask for a password, for example.
-  const found = SCRIPT.exec(html)?.[1];
-  const times = JSON.parse(sessionStorage.getItem(RELOADED_FOR) ?? "{}") as Record<string, number>;
-  const before = Object.entries(times).filter(([, timeMs]) => serverNowMs() - timeMs < REMEMBERED_MS);
-  if (found === undefined || found === SCRIPT.exec(document.head.innerHTML)?.[1]) return;
-  if (before.some(([name]) => name === found)) return;
+  // A page without the script did not come from Grate. It may be a proxy's login page, for example.
+  const script = SCRIPT_PATTERN.exec(html)?.[1];
+  const times = JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? "{}") as Record<string, number>;
+  const recentReloads = Object.entries(times).filter(([, timeMs]) => serverNowMs() - timeMs < COOLDOWN_MS);
+  if (script === undefined || script === SCRIPT_PATTERN.exec(document.head.innerHTML)?.[1]) return;
+  if (recentReloads.some(([name]) => name === script)) return;
   if (document.activeElement?.matches(FIELDS) === true) return;
-  sessionStorage.setItem(RELOADED_FOR, JSON.stringify(Object.fromEntries([...before, [found, serverNowMs()]])));
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify(Object.fromEntries([...recentReloads, [script, serverNowMs()]])));
   location.reload();
 }

@@ -1,70 +1,69 @@
-/** The search field: one match opens, several go to Compare. */
-
 import { useComputed } from "@preact/signals";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ClusterColumns } from "../../api/responses.js";
 import { clusters, machine } from "../data/clusters.js";
 import { overview } from "../data/live.js";
-import { usePlaces } from "../data/use-places.js";
+import { useHostLocations } from "../data/use-host-locations.js";
 import { useRequest } from "../data/use-request.js";
 import { Pending } from "../parts/pending.jsx";
 import { formatCount } from "../text/numbers.js";
-import { go } from "./address.js";
-import { askForAlerts, nothingText, search } from "./find.js";
-import { askForJobs } from "./search-jobs.js";
+import { navigate } from "./address.js";
+import { formatNoResults, loadAlerts, search } from "./find.js";
+import { loadJobs } from "./search-jobs.js";
 
 const SHOWN_MAX = 12;
 
-/** Loads the racks, which not every page has. */
-function AskForRacks({ cluster }: { cluster: ClusterColumns }) {
-  usePlaces(cluster.name, cluster.hosts, cluster.layout);
+/** Loads rack data for the search, because not every page loads it. */
+function RackLoader({ cluster }: { cluster: ClusterColumns }) {
+  useHostLocations(cluster.name, cluster.hosts, cluster.layout);
   return null;
 }
 
+/** The search field. A single matching host opens directly; several open in Compare. */
 export function Search() {
   const [text, setText] = useState("");
-  const [at, setAt] = useState(0);
+  const [selectedIndex, setSelectedIndex] = useState(0);
   const [isOpen, setOpen] = useState(false);
   const input = useRef<HTMLInputElement>(null);
-  const [isEntered, setEntered] = useState(false);
-  const isAsked = useComputed(() => overview.value !== undefined).value && isOpen;
+  const [isSubmitted, setSubmitted] = useState(false);
+  const shouldLoad = useComputed(() => overview.value !== undefined).value && isOpen;
   const requests = [
-    useRequest(isAsked ? "alerts" : undefined, askForAlerts),
-    useRequest(isAsked ? `jobs ${text}` : undefined, (signal) => askForJobs(text, signal)),
+    useRequest(shouldLoad ? "alerts" : undefined, loadAlerts),
+    useRequest(shouldLoad ? `jobs ${text}` : undefined, (signal) => loadJobs(text, signal)),
   ];
-  const isSearching = !isAsked || requests.some(({ isLoading }) => isLoading);
-  // Jobs are not for everybody.
+  const isSearching = !shouldLoad || requests.some(({ isLoading }) => isLoading);
+  // Ignore permission errors, because not every user is allowed to see jobs.
   const failed = requests.find(({ error, status }) => error !== "" && status !== 401 && status !== 403);
   const all = isOpen ? search(text) : [];
-  const found = all.slice(0, SHOWN_MAX);
+  const results = all.slice(0, SHOWN_MAX);
   const open = (href: string) => {
     setText("");
-    setAt(0);
+    setSelectedIndex(0);
     setOpen(false);
     input.current?.blur();
-    go(href);
+    navigate(href);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === "Escape") open(location.href);
-    const by = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
-    if (by === 0) return;
+    const delta = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
+    if (delta === 0) return;
     event.preventDefault();
-    setAt(Math.min(found.length - 1, Math.max(0, at + by)));
+    setSelectedIndex(Math.min(results.length - 1, Math.max(0, selectedIndex + delta)));
   };
-  const chosen = found[at] ?? found[0];
-  // Enter waits for a match if there is none yet.
+  const chosen = results[selectedIndex] ?? results[0];
+  // If there are no matches yet when Enter is pressed, wait for one to arrive.
   useEffect(() => {
-    if (!isEntered || (chosen === undefined && isSearching && isOpen)) return;
-    setEntered(false);
+    if (!isSubmitted || (chosen === undefined && isSearching && isOpen)) return;
+    setSubmitted(false);
     if (chosen !== undefined) open(chosen.href);
   });
-  const what = machine.value === undefined ? "Find host, job, alert or page" : "Find metric, alert or page";
+  const prompt = machine.value === undefined ? "Find host, job, alert or page" : "Find metric, alert or page";
   return (
     <form
       class="search"
       onSubmit={(event) => {
         event.preventDefault();
-        setEntered(true);
+        setSubmitted(true);
       }}
     >
       <input
@@ -74,18 +73,18 @@ export function Search() {
         data-search=""
         data-testid="search"
         role="combobox"
-        aria-label={what}
-        aria-expanded={found.length > 0}
+        aria-label={prompt}
+        aria-expanded={results.length > 0}
         aria-controls="search-found"
-        aria-activedescendant={chosen === undefined ? undefined : `found-${found.indexOf(chosen)}`}
-        placeholder={what}
+        aria-activedescendant={chosen === undefined ? undefined : `found-${results.indexOf(chosen)}`}
+        placeholder={prompt}
         autocomplete="off"
         spellcheck={false}
         value={text}
         onInput={(event) => {
           setText(event.currentTarget.value);
-          setEntered(false);
-          setAt(0);
+          setSubmitted(false);
+          setSelectedIndex(0);
           setOpen(true);
         }}
         onFocus={() => setOpen(true)}
@@ -96,18 +95,18 @@ export function Search() {
       <svg viewBox="0 0 16 16" width="18" height="18" aria-hidden="true">
         <path d="M11 11l4 4M2 7a5 5 0 1 0 10 0a5 5 0 1 0-10 0" />
       </svg>
-      {/^\s*rack\b/i.test(text) && clusters.value.map((one) => <AskForRacks key={one.name} cluster={one} />)}
+      {/^\s*rack\b/i.test(text) && clusters.value.map((cluster) => <RackLoader key={cluster.name} cluster={cluster} />)}
       {isOpen && (
         <div class="popup found" id="search-found" role="listbox" onPointerDown={(event) => event.preventDefault()}>
-          {found.map(({ href, label, detail }, i) => (
-            // biome-ignore lint/a11y/useKeyWithClickEvents: the field has the keys
+          {results.map(({ href, label, detail }, i) => (
+            // biome-ignore lint/a11y/useKeyWithClickEvents: the input handles the keys
             <div
               key={href}
               class="cut"
               id={`found-${i}`}
               role="option"
               tabIndex={-1}
-              aria-selected={found[i] === chosen}
+              aria-selected={results[i] === chosen}
               data-testid="found"
               onClick={() => open(href)}
             >
@@ -117,9 +116,9 @@ export function Search() {
           {text.trim() !== "" && (isSearching || failed !== undefined) ? (
             <Pending class="" error={failed?.error ?? ""} retry={failed?.retry} />
           ) : (
-            found.length === 0 && <p class="quiet">{nothingText(text)}</p>
+            results.length === 0 && <p class="quiet">{formatNoResults(text)}</p>
           )}
-          {all.length > found.length && <p class="quiet">and {formatCount(all.length - found.length)} more</p>}
+          {all.length > results.length && <p class="quiet">and {formatCount(all.length - results.length)} more</p>}
         </div>
       )}
     </form>

@@ -1,9 +1,11 @@
-/** The list of keyboard shortcuts that `?` opens. */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { choose } from "./address.js";
+import { setParameters } from "./address.js";
 import "./shortcuts.css";
 
-/** Alternatives are separated by commas. A test compares the list with keys.ts and with every data-key. */
+/**
+ * The shortcuts to list, with alternative keys separated by commas. A test checks this list against keys.ts and every
+ * data-key attribute.
+ */
 const SHORTCUTS = [
   ["/, Ctrl K", "Search"],
   ["?", "Keyboard shortcuts"],
@@ -24,6 +26,7 @@ const SHORTCUTS = [
   ["0", "The last 24 hours"],
 ] as const;
 
+/** The dialog that lists the keyboard shortcuts. `?` opens it. */
 export function Shortcuts() {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
@@ -32,7 +35,7 @@ export function Shortcuts() {
       ref={dialog}
       class="popup shortcuts"
       aria-labelledby="shortcuts"
-      onClose={() => choose({ keys: undefined }, false)}
+      onClose={() => setParameters({ keys: undefined }, false)}
     >
       <form method="dialog" class="flow">
         <h2 id="shortcuts">Keyboard shortcuts</h2>
@@ -41,14 +44,14 @@ export function Shortcuts() {
         </button>
       </form>
       <dl>
-        {SHORTCUTS.map(([keys, what]) => (
+        {SHORTCUTS.map(([keys, description]) => (
           <div key={keys}>
             <dt>
               {keys.split(", ").map((key) => (
                 <kbd key={key}>{key}</kbd>
               ))}
             </dt>
-            <dd>{what}</dd>
+            <dd>{description}</dd>
           </div>
         ))}
       </dl>

@@ -1,56 +1,55 @@
-/** Who is signed in, at the right end of the header. */
-
 import { useComputed } from "@preact/signals";
 import type { Role } from "../../../core/model/people/people.js";
-import { connected, isClosed, overview } from "../data/live.js";
-import { canSignIn, fetchMe, may, me, signOut } from "../data/me.js";
+import { connected, isSignInRequired, overview } from "../data/live.js";
+import { canSignIn, fetchMe, hasPermission, me, signOut } from "../data/me.js";
 import { useRequest } from "../data/use-request.js";
-import { address, linkHere, linkTo } from "./address.js";
-import { showDone } from "./done.jsx";
+import { address, linkTo, linkToCurrentPage } from "./address.js";
+import { showToast } from "./toast.jsx";
 
-export const ROLE_WORDS: Readonly<Record<Role, string>> = {
+export const ROLE_LABELS: Readonly<Record<Role, string>> = {
   anonymous: "not signed in",
   user: "cluster user",
   operator: "operator",
   admin: "administrator",
 };
 
-/** Leads back to the current page and its form after signing in. */
-export function signInLink(): string {
-  return linkTo("/sign-in", { back: linkHere({}) });
+/** Builds a link to the sign-in page. After signing in, the user returns to the current page and any open form. */
+export function linkToSignIn(): string {
+  return linkTo("/sign-in", { back: linkToCurrentPage({}) });
 }
 
+/** Shows the signed-in user and their menu, or a sign-in link, at the right end of the header. */
 export function UserMenu() {
-  // Loaded after the overview, so that it does not delay the first rendering.
-  const isReady = useComputed(() => isClosed.value || (overview.value !== undefined && connected.value)).value;
+  // The user is loaded after the overview so as not to delay the first render.
+  const isReady = useComputed(() => isSignInRequired.value || (overview.value !== undefined && connected.value)).value;
   useRequest(isReady ? "me" : undefined, fetchMe);
-  const known = me.value;
+  const user = me.value;
   if (canSignIn() && address.value.path[0] !== "sign-in") {
     return (
-      <a class="user" href={signInLink()}>
+      <a class="user" href={linkToSignIn()}>
         Sign in
       </a>
     );
   }
-  if (known === undefined || known.name === "") return null;
-  const { name, role, via, signOutUrl } = known;
+  if (user === undefined || user.name === "") return null;
+  const { name, role, via, signOutUrl } = user;
   return (
     <>
       <button type="button" class="link user cut" popovertarget="user-menu" data-testid="user">
         {name}
       </button>
-      {/* The key closes it when the address changes. */}
+      {/* Changing the key closes the menu when the URL changes. */}
       <div key={JSON.stringify(address.value)} id="user-menu" class="popup" popover="auto">
         <p>
-          <b>{name}</b> <span class="quiet">{ROLE_WORDS[role]}</span>
+          <b>{name}</b> <span class="quiet">{ROLE_LABELS[role]}</span>
         </p>
-        {may("run") && <a href={linkTo("/run")}>Run a command</a>}
-        <a href={linkTo("/people")}>{may("people") ? "Tokens, sessions, audit log" : "Tokens"}</a>
+        {hasPermission("run") && <a href={linkTo("/run")}>Run a command</a>}
+        <a href={linkTo("/people")}>{hasPermission("people") ? "Tokens, sessions, audit log" : "Tokens"}</a>
         {(via === "session" || signOutUrl !== undefined) && (
           <button
             type="button"
             class="link"
-            onClick={() => signOut().catch((error) => showDone(String(error.message)))}
+            onClick={() => signOut().catch((error) => showToast(String(error.message)))}
           >
             Sign out
           </button>

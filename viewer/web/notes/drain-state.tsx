@@ -1,11 +1,13 @@
-/** Says that the scheduler starts no jobs on a host, since when, and why. */
 import { isDrainReason, isOpen } from "../../../core/model/alerts/note.js";
 import { now } from "../data/clock.js";
 import { timeline } from "../data/timeline.js";
 import { formatTime } from "../time/format.js";
 import "./notes.css";
 
-/** The page must keep the timeline of the host up to date. */
+/**
+ * Shows that a host is drained (the scheduler is not starting jobs on it), along with the start time and reason. The
+ * page must keep the host's timeline up to date.
+ */
 export function DrainState({ cluster, host }: { readonly cluster: string; readonly host: string }) {
   const drain = timeline.value.notes.find(
     (note) => note.cluster === cluster && note.host === host && isDrainReason(note) && isOpen(note),

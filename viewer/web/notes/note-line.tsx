@@ -1,14 +1,16 @@
-/** A note as its subject's page shows it. People who may write notes can close it. */
 import { isDrainReason, isOpen, type Note } from "../../../core/model/alerts/note.js";
-import { act, failureText } from "../data/act.js";
+import { formatFailure, submitAction } from "../data/actions.js";
 import { ApiError } from "../data/api.js";
 import { now } from "../data/clock.js";
-import { may } from "../data/me.js";
-import { showDone, undo } from "../frame/done.jsx";
+import { hasPermission } from "../data/me.js";
+import { createUndo, showToast } from "../frame/toast.jsx";
 import { formatTime } from "../time/format.js";
 import "./notes.css";
 
-/** @param about host or cluster, shown before the text if the page covers several */
+/**
+ * Shows a note on its subject's page. Users with permission to write notes can close it.
+ * @param about the host or cluster, shown before the text if the page covers more than one
+ */
 export function NoteLine({ note, about = "" }: { readonly note: Note; readonly about?: string }) {
   const { text, by, atMs } = note;
   return (
@@ -22,15 +24,21 @@ export function NoteLine({ note, about = "" }: { readonly note: Note; readonly a
           {atMs > 0 && ` ${formatTime(atMs, now.value)}`}
         </span>
       </span>
-      {may("note") && canEnd(note) && (
-        <button type="button" class="link" aria-label={`${endWord(note)}: ${text}`} onClick={() => end(note)}>
-          {endWord(note)}
+      {hasPermission("note") && canClose(note) && (
+        <button
+          type="button"
+          class="link"
+          aria-label={`${getCloseLabel(note)}: ${text}`}
+          onClick={() => closeNote(note)}
+        >
+          {getCloseLabel(note)}
         </button>
       )}
     </p>
   );
 }
 
+/** The flag icon that marks a note. */
 export function Flag() {
   return (
     <svg class="flag" viewBox="0 0 10 12" width="10" height="12" aria-hidden="true">
@@ -39,17 +47,19 @@ export function Flag() {
   );
 }
 
-/** One about a point in time is closed from the start, and can be removed. */
-const canEnd = (note: Note) => !isDrainReason(note) && (isOpen(note) || note.closedMs === note.atMs);
-const endWord = (note: Note) => (isOpen(note) ? "Close" : "Remove");
+/**
+ * Whether the note can be closed or removed. A note about a point in time is never open, but it can still be removed.
+ */
+const canClose = (note: Note) => !isDrainReason(note) && (isOpen(note) || note.closedMs === note.atMs);
+const getCloseLabel = (note: Note) => (isOpen(note) ? "Close" : "Remove");
 
-async function end(note: Note): Promise<void> {
+async function closeNote(note: Note): Promise<void> {
   const { id, cluster, host, incident, text, atMs } = note;
   try {
-    await act("note/end", { id });
-    const again = { cluster, host, incident, text, ...(!isOpen(note) && { atMs }) };
-    showDone("Note closed.", undo("note", again, "Note restored."));
+    await submitAction("note/end", { id });
+    const restoreRequest = { cluster, host, incident, text, ...(!isOpen(note) && { atMs }) };
+    showToast("Note closed.", createUndo("note", restoreRequest, "Note restored."));
   } catch (error) {
-    showDone(error instanceof ApiError ? failureText(error) : String(error));
+    showToast(error instanceof ApiError ? formatFailure(error) : String(error));
   }
 }

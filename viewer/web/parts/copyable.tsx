@@ -1,10 +1,10 @@
-/** Buttons that copy: the address of the page, or a command beside it. */
+/** Buttons that copy the page URL or a command to the clipboard. */
 import { useState } from "preact/hooks";
 import "./copyable.css";
 
 const SHOWN_MS = 2_000;
 
-function useCopying() {
+function useClipboard() {
   const [state, setState] = useState<"" | "copied" | "failed">("");
   const copy = async (text: string) => {
     const isCopied = await writeClipboard(text);
@@ -14,9 +14,9 @@ function useCopying() {
   return [state, copy] as const;
 }
 
-/** Copies the address of the page, which includes all choices. */
+/** A button that copies the page URL, which includes all selections. */
 export function CopyLink() {
-  const [state, copy] = useCopying();
+  const [state, copy] = useClipboard();
   return (
     <button type="button" class="button" onClick={() => copy(location.href)}>
       {state === "copied" ? "Copied" : "Copy link"}
@@ -24,8 +24,9 @@ export function CopyLink() {
   );
 }
 
+/** Shows a command or snippet with a button that copies it. */
 export function Copyable({ text, label }: { text: string; label: string }) {
-  const [state, copy] = useCopying();
+  const [state, copy] = useClipboard();
   return (
     <div class="copyable">
       <pre data-testid="copyable">{text}</pre>
@@ -40,7 +41,10 @@ export function Copyable({ text, label }: { text: string; label: string }) {
   );
 }
 
-/** Browsers offer no clipboard over plain HTTP from another machine. @returns whether the text was copied */
+/**
+ * Copies text to the clipboard and returns whether it succeeded. A fallback is needed because browsers disable the
+ * Clipboard API for remote pages served over plain HTTP.
+ */
 async function writeClipboard(text: string): Promise<boolean> {
   if (navigator.clipboard === undefined) return copySelected(text);
   try {
@@ -58,7 +62,7 @@ function copySelected(text: string): boolean {
   document.body.append(field);
   field.select();
   try {
-    // Deprecated, but the only way in this case.
+    // execCommand is deprecated, but there is no alternative without the Clipboard API.
     return document.execCommand("copy");
   } finally {
     field.remove();

@@ -1,5 +1,3 @@
-/** Downloads the data of a page as CSV. */
-
 interface Props {
   /** File name without its extension. */
   readonly name: string;
@@ -7,6 +5,7 @@ interface Props {
   readonly csv: () => string;
 }
 
+/** A button that downloads a page's data as CSV. */
 export function CsvButton({ name, isDisabled = false, csv }: Props) {
   const save = () => {
     const link = document.createElement("a");

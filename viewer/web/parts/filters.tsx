@@ -1,6 +1,6 @@
-/** Filters above a list. */
+/** Filter controls shown above a list. */
 import type { ComponentChildren } from "preact";
-import { linkHere, parameter } from "../frame/address.js";
+import { getParameter, linkToCurrentPage } from "../frame/address.js";
 
 interface SearchProps {
   readonly label: string;
@@ -8,6 +8,7 @@ interface SearchProps {
   readonly onInput: (text: string) => void;
 }
 
+/** A search input whose label doubles as its placeholder. */
 export function SearchField({ label, value, onInput }: SearchProps) {
   return (
     <input
@@ -23,32 +24,33 @@ export function SearchField({ label, value, onInput }: SearchProps) {
 
 interface StateChoiceProps<S extends string> {
   readonly titles: Readonly<Record<S, string>>;
-  readonly countOf: (state: S) => ComponentChildren;
+  readonly renderCount: (state: S) => ComponentChildren;
 }
 
-/** Filters a list by state; the choice is kept in the address. */
-export function StateChoice<S extends string>({ titles, countOf }: StateChoiceProps<S>) {
-  const chosen = chosenState(titles);
+/** Filters a list by state. The selection is stored in the URL. */
+export function StateChoice<S extends string>({ titles, renderCount }: StateChoiceProps<S>) {
+  const selected = getSelectedState(titles);
   return (
     <nav class="choices" aria-label="State">
-      <a href={linkHere({ state: undefined })} aria-current={chosen === undefined ? "true" : undefined}>
+      <a href={linkToCurrentPage({ state: undefined })} aria-current={selected === undefined ? "true" : undefined}>
         All
       </a>
       {(Object.keys(titles) as S[]).map((state) => (
         <a
           key={state}
-          href={linkHere({ state })}
-          aria-current={chosen === state ? "true" : undefined}
+          href={linkToCurrentPage({ state })}
+          aria-current={selected === state ? "true" : undefined}
           data-testid={`show-${state}`}
         >
-          {titles[state]} <b>{countOf(state)}</b>
+          {titles[state]} <b>{renderCount(state)}</b>
         </a>
       ))}
     </nav>
   );
 }
 
-export function chosenState<S extends string>(titles: Readonly<Record<S, string>>): S | undefined {
-  const state = parameter("state") ?? "";
+/** Returns the state selected in the URL, or undefined if it is not a key of `titles`. */
+export function getSelectedState<S extends string>(titles: Readonly<Record<S, string>>): S | undefined {
+  const state = getParameter("state") ?? "";
   return Object.hasOwn(titles, state) ? (state as S) : undefined;
 }

@@ -1,29 +1,31 @@
-/** Marks where the data begins within the shown time, with a link that shows only the time since then. */
 import type { Steps } from "../../api/chart.js";
 import type { Strip } from "../../chart/strips.js";
-import { linkHere } from "../frame/address.js";
-import { leftOf, px } from "../time/columns.jsx";
+import { linkToCurrentPage } from "../frame/address.js";
+import { px, timeToPx } from "../time/columns.jsx";
 import { formatTime } from "../time/format.js";
 import { view } from "../time/time.js";
 import "./history-start.css";
 
-/** Room for the text. */
+/** Minimum width needed for the text. */
 const WIDTH_PX_MIN = 220;
 
-/** For the first strip of a page: once is enough. */
+/**
+ * Marks where the data begins within the visible range, and offers a link that zooms to the period with data. Use it
+ * only on a page's first strip.
+ */
 export function HistoryStart({ strip, steps }: { strip: Strip | undefined; steps: Steps | undefined }) {
-  const values = strip?.layers.map((layer) => layer.values.findIndex((value) => value !== null)) ?? [];
-  const first = Math.min(...values.filter((at) => at >= 0));
-  // Values from the first step on may belong to a shorter range, while this one is loading.
+  const firstIndexes = strip?.layers.map((layer) => layer.values.findIndex((value) => value !== null)) ?? [];
+  const first = Math.min(...firstIndexes.filter((index) => index >= 0));
+  // Ignore data that starts at the first step. It may be left over from a shorter range while the new range is loading.
   if (steps === undefined || first === 0 || !Number.isFinite(first)) return null;
   const startMs = steps.startMs + first * steps.stepMs;
-  const leftPx = leftOf(startMs);
+  const leftPx = timeToPx(startMs);
   if (leftPx < WIDTH_PX_MIN) return null;
   const from = String(Math.floor(startMs / 1_000));
   return (
     <p class="history-start" style={{ width: px(leftPx) }} data-testid="history-start">
       No data before {formatTime(startMs, view.value.toMs)}
-      <a href={linkHere({ from, to: undefined, range: undefined, at: undefined })}>Show since then</a>
+      <a href={linkToCurrentPage({ from, to: undefined, range: undefined, at: undefined })}>Show available data</a>
     </p>
   );
 }

@@ -1,9 +1,8 @@
-/** A link to the host of a line. */
 import type { Line } from "../../chart/lines.js";
 import { linkToHost } from "../frame/address.js";
 
-/** @returns undefined if the line is not about a single host */
-export function hostLinkOf(line: Pick<Line, "series"> | undefined): string | undefined {
+/** Builds a link to a chart line's host. Returns undefined if the line does not represent a single host. */
+export function linkToLineHost(line: Pick<Line, "series"> | undefined): string | undefined {
   const { cluster, host } = line?.series.labels ?? {};
   return cluster === undefined || host === undefined ? undefined : linkToHost(cluster, host);
 }

@@ -1,9 +1,9 @@
-/** Selects the page's metric; metrics are listed by group. */
 import { groupBy } from "../../../core/model/util/group-by.js";
 import type { MetricChoice as Metric } from "../../api/responses.js";
 import { overview } from "../data/live.js";
-import { choose } from "../frame/address.js";
+import { setParameters } from "../frame/address.js";
 
+/** A drop-down that selects the page's metric. Metrics are listed by group. */
 export function MetricChoice({ metric }: { metric: string }) {
   const metrics = overview.value?.metrics ?? [];
   const groups = groupBy(metrics, ({ groups: [group = "other"] }: Metric) => group);
@@ -12,7 +12,7 @@ export function MetricChoice({ metric }: { metric: string }) {
       aria-label="Metric"
       data-testid="metric"
       value={metric}
-      onChange={(event) => choose({ metric: event.currentTarget.value })}
+      onChange={(event) => setParameters({ metric: event.currentTarget.value })}
     >
       {!metrics.some(({ name }) => name === metric) && <option value={metric}>{metric}</option>}
       {[...groups].map(([group, choices]) => (

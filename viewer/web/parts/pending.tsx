@@ -1,32 +1,32 @@
-/** What a page shows in place of data that it does not have. Loading, unknown and none must never look alike. */
+/** Placeholders for missing data. "Loading", "unknown" and "none" must never look alike. */
 import type { ComponentChildren } from "preact";
 import { link, liveness, overview, refresh } from "../data/live.js";
 import { pageError, retryPage } from "../data/use-request.js";
 
 interface Props {
-  /** "" while loading. Absent: the page waits for data that the frame loads, such as the overview. */
+  /** The error message; "" while loading. Omit it if the page is waiting for app-level data, such as the overview. */
   readonly error?: string | undefined;
   readonly retry?: (() => void) | undefined;
-  /** "empty" in place of a page, "strip-note" in place of a chart, "" for a line of text. */
+  /** The CSS class: "empty" to replace a page, "strip-note" to replace a chart, or "" for a line of text. */
   readonly class?: string;
-  /** In place of "Loading". */
+  /** Shown instead of "Loading". */
   readonly children?: ComponentChildren;
 }
 
-/** "Loading", or why that has failed. */
-export function Pending({ error = pageError.value, retry = retryPage, class: look = "empty", children }: Props) {
-  // Without the overview most requests are not even sent.
+/** Shows "Loading", or the reason that loading failed. */
+export function Pending({ error = pageError.value, retry = retryPage, class: className = "empty", children }: Props) {
+  // Without the overview, most requests are not even sent.
   const isOffline = liveness.value === "offline" && overview.value === undefined;
   if (error === "" && !isOffline) {
     return (
-      <p class={look} data-waiting="">
+      <p class={className} data-waiting="">
         <span>{children ?? "Loading"}</span>
       </p>
     );
   }
   return (
-    <p class={look} data-failed="">
-      <span>Could not be loaded: {error || "the viewer does not answer"}</span>{" "}
+    <p class={className} data-failed="">
+      <span>Could not be loaded: {error || "the viewer is not responding"}</span>{" "}
       <button type="button" class="link" onClick={isOffline ? refresh : retry}>
         Try again
       </button>
@@ -34,7 +34,7 @@ export function Pending({ error = pageError.value, retry = retryPage, class: loo
   );
 }
 
-/** In place of a page that needs a cluster. */
+/** A placeholder for pages that require a cluster, shown while no cluster exists. */
 export function NoHosts() {
   if (overview.value === undefined) return <Pending />;
   if (link.value?.connected !== true) return <Pending error="">Waiting for the collector.</Pending>;

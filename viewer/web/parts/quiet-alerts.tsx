@@ -1,4 +1,4 @@
-/** Alerts that can wait, all in one line. */
+/** Shows all non-urgent alerts on a single line. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { groupBy } from "../../../core/model/util/group-by.js";
@@ -6,32 +6,39 @@ import { formatCount } from "../text/numbers.js";
 
 type Alerts = readonly { readonly trigger: string }[];
 
-/** @param isCut there may be more @returns "3 non-urgent alerts: disk-filling-up (2), swap-in-use" */
-export function quietText(alerts: Alerts, isCut = false): string {
+/**
+ * Summarises non-urgent alerts: "3 non-urgent alerts: disk-filling-up (2), swap-in-use".
+ * @param isTruncated whether there may be additional alerts
+ */
+export function formatQuietAlerts(alerts: Alerts, isTruncated = false): string {
   const triggers = [...groupBy(alerts, ({ trigger }) => trigger)];
   const names = triggers.map(([name, { length }]) =>
     length > 1 && triggers.length > 1 ? `${name} (${length})` : name,
   );
-  const count = isCut ? `${alerts.length}+` : formatCount(alerts.length);
+  const count = isTruncated ? `${alerts.length}+` : formatCount(alerts.length);
   return `${count} non-urgent ${alerts.length === 1 ? "alert" : "alerts"}: ${names.join(", ")}`;
 }
 
 interface Props {
   readonly alerts: Alerts;
-  /** Unfolds the line, for example because the address names one of its alerts. */
-  readonly isWanted?: boolean;
-  /** Only rendered while the line is unfolded, so that their keys and requests are inactive until then. */
+  /** Whether to expand the line, for example because the URL refers to one of its alerts. */
+  readonly shouldOpen?: boolean;
+  /**
+   * The alert details. They are rendered only while the line is expanded, so their shortcuts and requests stay inactive
+   * until then.
+   */
   readonly children: ComponentChildren;
 }
 
-export function QuietAlerts({ alerts, isWanted = false, children }: Props) {
-  const [isOpen, setOpen] = useState(isWanted);
-  useEffect(() => setOpen((was) => was || isWanted), [isWanted]);
+/** Collapses non-urgent alerts into one line that can be expanded. */
+export function QuietAlerts({ alerts, shouldOpen = false, children }: Props) {
+  const [isOpen, setOpen] = useState(shouldOpen);
+  useEffect(() => setOpen((wasOpen) => wasOpen || shouldOpen), [shouldOpen]);
   if (alerts.length === 0) return null;
   return (
     <details class="quiet-alerts" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary class="quiet cut" data-testid="quiet-alerts">
-        {quietText(alerts)}
+        {formatQuietAlerts(alerts)}
       </summary>
       {isOpen && children}
     </details>

@@ -1,9 +1,11 @@
-/** Links to the page that explains what to do about an alert. */
-import { runbookName } from "../../../core/model/alerts/runbook.js";
+import { parseRunbookPath } from "../../../core/model/alerts/runbook.js";
 import { linkTo } from "../frame/address.js";
 
-/** @param host undefined if the alert is about several */
+/**
+ * Links to an alert's runbook.
+ * @param host undefined if the alert affects several hosts
+ */
 export function RunbookLink({ runbook, host }: { runbook: string; host: string | undefined }) {
-  const href = runbookName(runbook) === undefined ? runbook : linkTo(runbook, { host });
+  const href = parseRunbookPath(runbook) === undefined ? runbook : linkTo(runbook, { host });
   return <a href={href}>Runbook</a>;
 }

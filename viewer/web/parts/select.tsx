@@ -1,5 +1,3 @@
-/** A select element for texts. */
-
 interface SelectProps<V extends string> {
   readonly value: V;
   readonly options: readonly (readonly [value: V, text: string])[];
@@ -10,10 +8,18 @@ interface SelectProps<V extends string> {
   readonly testId?: string;
 }
 
-export function Select<V extends string>({ value, options, onChoose, label, class: look, testId }: SelectProps<V>) {
+/** A select element with string values. */
+export function Select<V extends string>({
+  value,
+  options,
+  onChoose,
+  label,
+  class: className,
+  testId,
+}: SelectProps<V>) {
   return (
     <select
-      class={look}
+      class={className}
       aria-label={label}
       data-testid={testId}
       value={value}

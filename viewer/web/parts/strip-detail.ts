@@ -1,28 +1,26 @@
-/** The line below the name of a strip, such as the total that is available. */
-
-import { newestOf } from "../../../core/chart/column.js";
+import { findNewest } from "../../../core/chart/column.js";
 import { formatValue } from "../../../core/chart/units.js";
 import type { MetricColumns, StripKind } from "../../chart/strips.js";
 import { plural } from "../text/numbers.js";
 
-/** @returns undefined if there is nothing to add */
-export function stripDetail({ id, units, whole }: StripKind, columns: MetricColumns): string | undefined {
-  const newest = (name: string) => newestOf(columns.get(name));
-  const cores = newest("cpu_num");
-  const full = newest("part_max_used");
+/** Returns the subtitle shown below a strip's name, such as the total available, or undefined if there is none. */
+export function getStripDetail({ id, units, whole }: StripKind, columns: MetricColumns): string | undefined {
+  const getLatest = (name: string) => findNewest(columns.get(name));
+  const cores = getLatest("cpu_num");
+  const fullPercent = getLatest("part_max_used");
   switch (id) {
     case "cpu":
       return (cores && plural(cores, "core")) || undefined;
     case "load":
-      return (cores && "against cores") || undefined;
+      return (cores && "relative to core count") || undefined;
     case "memory": {
-      const total = typeof whole === "string" ? newest(whole) : undefined;
+      const total = typeof whole === "string" ? getLatest(whole) : undefined;
       return (total && `of ${formatValue(total, units)}`) || undefined;
     }
     case "network":
-      return "in above, out below";
+      return "received above, sent below";
     case "disk":
-      return full === undefined ? undefined : `written; ${formatValue(full, "%")} full`;
+      return fullPercent === undefined ? undefined : `written; ${formatValue(fullPercent, "%")} full`;
     case "temperature":
       return "hottest core";
     default:

@@ -1,86 +1,88 @@
-/** A strip chart with its scale on the left and the values at the cursor on the right. */
-
 import { computed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
-import { type MetricColumn, newestOf } from "../../../core/chart/column.js";
-import { formatValue, NO_VALUE, readingOf, SPACE } from "../../../core/chart/units.js";
+import { findNewest, type MetricColumn } from "../../../core/chart/column.js";
+import { formatValue, NO_VALUE, SPACE, toReading } from "../../../core/chart/units.js";
 import type { ValueAxis } from "../../../core/chart/value-axis.js";
 import type { Severity } from "../../../core/model/alerts/alert.js";
 import type { Steps } from "../../api/chart.js";
 import { type Drawing, drawLayers } from "../../chart/draw.js";
-import { mostDifferent } from "../../chart/outliers.js";
+import { splitByDifference } from "../../chart/outliers.js";
 import type { Strip } from "../../chart/strips.js";
 import { now } from "../data/clock.js";
-import { figuresOf, valueNear } from "../data/figures.js";
+import { computeSeriesStats, getNearestValue } from "../data/figures.js";
 import { ChartTools } from "../pins/pin-button.jsx";
 import { formatCount } from "../text/numbers.js";
-import { edgesOf, past, Row, tickLines, timeAt } from "../time/columns.jsx";
+import { computeEdges, plotArea, pxToTime, Row, tickLines } from "../time/columns.jsx";
 import { formatAge, formatTime } from "../time/format.js";
 import type { Span } from "../time/range.js";
-import { cursorMs, isLive, marked, selection, view } from "../time/time.js";
-import { Key, seriesStyle } from "./key.jsx";
+import { cursorMs, isLive, markedSpan, selection, view } from "../time/time.js";
+import { getSeriesStyle, LegendSwatch } from "./legend-swatch.jsx";
 import { Pending } from "./pending.jsx";
 
-/** A trigger's limit, or when something fired. */
+/** A chart annotation: a trigger's limit or a firing period. */
 export interface Mark {
   readonly label?: string;
   readonly tone: "critical" | "warning" | "quiet";
 }
 
-export function toneOf(alert: { readonly severity: Severity; readonly state?: string }): Mark["tone"] {
+/** Returns the tone in which an alert is drawn: its severity, or "quiet" if it is pending or informational. */
+export function getAlertTone(alert: { readonly severity: Severity; readonly state?: string }): Mark["tone"] {
   return alert.state === "pending" || alert.severity === "info" ? "quiet" : alert.severity;
 }
 
 export interface MarkedSpan extends Mark, Span {
-  /** The span is about the values of the lines, so they take its colour. */
+  /**
+   * Whether the span applies to the plotted values. If so, the lines are drawn in the span's colour within the span.
+   */
   readonly isOfLines?: boolean;
 }
 
 export interface StripRowProps {
-  /** undefined while loading; the row has its final height from the start. */
+  /** The strip; undefined while loading. The row has its final height from the start. */
   readonly strip: Strip | undefined;
   readonly steps: Steps | undefined;
   readonly title: ComponentChildren;
   readonly detail?: ComponentChildren;
   readonly units: string;
   readonly heightPx?: number;
-  /** Why there is no chart although nothing has failed. */
+  /** A message shown instead of the chart when there is no chart but no error either. */
   readonly note?: string | undefined;
-  /** Why the chart could not be loaded; `retry` requests it again. */
+  /** The error message if the chart failed to load. Call `retry` to try again. */
   readonly error?: string;
   readonly retry?: () => void;
-  /** Dashed lines across, in the strip's unit. */
+  /** Horizontal dashed lines, in the strip's unit. */
   readonly limits?: readonly (Mark & { readonly value: number })[];
-  /** Times to highlight behind the lines. */
+  /** Time spans to highlight behind the lines. */
   readonly spans?: readonly MarkedSpan[];
-  /** In place of the value at the cursor. */
+  /** Content shown instead of the value at the cursor. */
   readonly reading?: ComponentChildren;
-  /** Below the reading; may contain blocks. */
+  /** Content shown below the reading. It may contain block elements. */
   readonly below?: ComponentChildren;
-  /** Below the chart, on the same time axis. */
+  /** Content shown below the chart, on the same time axis. */
   readonly foot?: ComponentChildren;
-  /** As plain text, if the title is more than that. */
+  /** The title as plain text, if `title` contains markup. */
   readonly name?: string;
   readonly kind?: string;
-  /** PromQL for the same chart, so that it can be explored and pinned. */
+  /** The PromQL queries that reproduce this chart, used by the Explore link and the Pin button. */
   readonly queries?: readonly string[];
-  /** In place of the value at the cursor, but placed beside the lines. */
+  /** Renders content instead of the value at the cursor, aligned with the lines. */
   readonly beside?: (drawing: Drawing | undefined) => ComponentChildren;
-  /** Lines that stand out, by label. */
+  /** Tones of the highlighted lines, keyed by label. */
   readonly tones?: ReadonlyMap<string, Mark["tone"]> | undefined;
-  /** Label of the line under the pointer: the others fade. */
+  /** Label of the hovered line. The other lines are dimmed. */
   readonly pointed?: string | undefined;
-  /** Values that the scale must include, so that several rows can have the same one. */
+  /** Values that the scale must include, so that several rows can share the same scale. */
   readonly reach?: readonly number[];
 }
 
 export const STRIP_PX = 56;
-/** The same array each time, so that it causes no new rendering. */
+/** A shared empty array, so that the default does not cause a re-render. */
 const NONE: readonly never[] = [];
-/** Room for "firing since 14:31". */
+/** Label width, enough for "firing since 14:31". */
 const LABEL_PX = 130;
 
+/** A strip chart with its scale on the left and the values at the cursor on the right. */
 export function StripRow(props: StripRowProps) {
   const {
     strip,
@@ -95,7 +97,7 @@ export function StripRow(props: StripRowProps) {
     spans = [],
     queries,
   } = props;
-  const { widthPx } = past.value;
+  const { widthPx } = plotArea.value;
   const note = props.note ?? (steps !== undefined && strip === undefined ? "no values" : undefined);
   const { fromMs, toMs } = view.value;
   const drawing = useMemo(() => {
@@ -104,12 +106,12 @@ export function StripRow(props: StripRowProps) {
     const bounds = { whole: strip.whole, limits: [...limits.map(({ value }) => value), ...(props.reach ?? [])] };
     return drawLayers(strip.layers, { ...time, ...bounds, widthPx, heightPx, units });
   }, [strip, steps, widthPx, heightPx, fromMs, toMs, units, limits, props.reach]);
-  /** Labels are placed where the line is not. */
+  /** Whether the line is in the upper half of the chart at this position. Labels go in the opposite half. */
   const isHighAt = (leftPx: number): boolean => {
     const [line] = strip?.layers ?? [];
     if (line === undefined || steps === undefined || drawing === undefined) return false;
-    const at = Math.round((timeAt(leftPx) - steps.startMs) / steps.stepMs);
-    const value = line.values[at] ?? newestOf(line);
+    const index = Math.round((pxToTime(leftPx) - steps.startMs) / steps.stepMs);
+    const value = line.values[index] ?? findNewest(line);
     return value !== undefined && drawing.y(value) < heightPx / 2;
   };
   return (
@@ -146,13 +148,13 @@ export function StripRow(props: StripRowProps) {
           width={widthPx}
           height={heightPx}
           role="img"
-          aria-label={summaryText(props.name ?? title, strip, units)}
+          aria-label={describeChart(props.name ?? title, strip, units)}
         >
           {spans.map((span) => {
-            const { leftPx: left, widthPx: spanPx } = edgesOf(span);
+            const { leftPx: left, widthPx: spanPx } = computeEdges(span);
             // A label that begins near the right edge would be cut off.
-            const isLate = left > widthPx - LABEL_PX;
-            const isHigh = isHighAt(isLate ? left - LABEL_PX / 2 : left + LABEL_PX / 2);
+            const isNearRightEdge = left > widthPx - LABEL_PX;
+            const isHigh = isHighAt(isNearRightEdge ? left - LABEL_PX / 2 : left + LABEL_PX / 2);
             return spanPx <= 0 ? null : (
               <g key={span.fromMs} data-tone={span.tone}>
                 <rect
@@ -166,9 +168,9 @@ export function StripRow(props: StripRowProps) {
                 {span.label !== undefined && (
                   <text
                     class="span-label"
-                    x={isLate ? left - 4 : left + 4}
+                    x={isNearRightEdge ? left - 4 : left + 4}
                     y={isHigh ? heightPx - 6 : 12}
-                    text-anchor={isLate ? "end" : undefined}
+                    text-anchor={isNearRightEdge ? "end" : undefined}
                   >
                     {span.label}
                   </text>
@@ -183,7 +185,7 @@ export function StripRow(props: StripRowProps) {
           {drawing.layers.map(({ label, colour, shape, area, line }) => (
             <g
               key={label}
-              style={seriesStyle(colour)}
+              style={getSeriesStyle(colour)}
               data-shape={shape}
               data-tone={props.tones?.get(label)}
               data-faded={props.pointed === undefined || props.pointed === label || shape === "band" ? undefined : ""}
@@ -193,8 +195,8 @@ export function StripRow(props: StripRowProps) {
             </g>
           ))}
           {spans.map((span) => {
-            const { leftPx: left, widthPx: spanPx } = edgesOf(span);
-            // An inner <svg> cuts off what is outside of it.
+            const { leftPx: left, widthPx: spanPx } = computeEdges(span);
+            // A nested <svg> clips whatever lies outside it.
             return span.isOfLines !== true || spanPx <= 0 ? null : (
               <svg
                 key={span.fromMs}
@@ -215,7 +217,8 @@ export function StripRow(props: StripRowProps) {
             <g key={value} data-tone={tone}>
               <path class="limit" d={`M0 ${drawing.y(value)}H${widthPx}`} />
               {label !== undefined && (
-                // The lower of two limits is labelled below its line, as is a limit without room above.
+                // The label goes below the line for the lower of two limits, and for any limit that has no room above
+                // it.
                 <text
                   class="limit-label"
                   x={4}
@@ -242,32 +245,35 @@ export function StripRow(props: StripRowProps) {
 }
 
 /**
- * The prefix of kB, GHz and TiB. A phone omits the rest of the unit, which is shown with the value, where the prefix may
- * differ.
+ * Matches the prefix of units such as kB, GHz and TiB. On phones, the axis shows only the prefix, because the base unit
+ * already appears next to the value.
  */
-const MULTIPLE = /^[kMGTP](?=$|i?B|Hz$|W$|[a-z]+\/s$)/;
-/** "5 000 rpm": the same space separates thousands. */
+const UNIT_PREFIX_PATTERN = /^[kMGTP](?=$|i?B|Hz$|W$|[a-z]+\/s$)/;
+/**
+ * Splits a label such as "5 000 rpm" into number and unit. The same space character is also the thousands separator.
+ */
 const NUMBER_AND_UNIT = new RegExp(`^(.*\\d)(?:${SPACE}?(\\D+))?$`);
-/** Closer numbers would touch. */
-const NUMBER_PX = 12;
+/** Minimum distance between numbers, so that they do not touch. */
+const NUMBER_SPACING_PX = 12;
 
+/** Draws the labels of a value axis, skipping those that would overlap. */
 export function Scale({ axis, heightPx }: { axis: ValueAxis | undefined; heightPx: number }) {
   let belowPx = Number.POSITIVE_INFINITY;
   return (
     <svg class="scale" width={60} height={heightPx} aria-hidden="true">
       {axis?.ticks.map(({ value, label }) => {
-        // Labels at the edges stay inside.
+        // Keep labels at the edges inside the chart.
         const y = Math.min(heightPx - 1, Math.max(9, ((axis.max - value) / (axis.max - axis.min)) * heightPx + 4));
-        if (belowPx - y < NUMBER_PX) return null;
+        if (belowPx - y < NUMBER_SPACING_PX) return null;
         belowPx = y;
         const [, number = label, unit = ""] = NUMBER_AND_UNIT.exec(label) ?? [];
-        const [multiple = ""] = MULTIPLE.exec(unit) ?? [];
+        const [prefix = ""] = UNIT_PREFIX_PATTERN.exec(unit) ?? [];
         return (
           <text key={value} x={54} y={y}>
             {number}
-            {multiple !== "" && SPACE + multiple}
-            {unit !== multiple && (
-              <tspan class="unit">{multiple === "" ? label.slice(number.length) : unit.slice(multiple.length)}</tspan>
+            {prefix !== "" && SPACE + prefix}
+            {unit !== prefix && (
+              <tspan class="unit">{prefix === "" ? label.slice(number.length) : unit.slice(prefix.length)}</tspan>
             )}
           </text>
         );
@@ -276,31 +282,36 @@ export function Scale({ axis, heightPx }: { axis: ValueAxis | undefined; heightP
   );
 }
 
-/** @returns the value at the cursor, the average of a selected or marked time, else the newest */
-export function valueAt(layer: MetricColumn, steps: Steps | undefined): number | undefined {
-  if (steps === undefined) return newestOf(layer);
+/**
+ * Returns the value to display for a line: the average over a selected or marked span, the value at the cursor, or else
+ * the latest value.
+ */
+export function getReadingValue(layer: MetricColumn, steps: Steps | undefined): number | undefined {
+  if (steps === undefined) return findNewest(layer);
   const timeMs = cursorMs.value;
-  const span = selection.value ?? (timeMs === undefined ? marked.value : undefined);
+  const span = selection.value ?? (timeMs === undefined ? markedSpan.value : undefined);
   // A short selection may lie between two steps.
   if (span !== undefined)
-    return figuresOf(layer.values, steps, span).average ?? valueNear(layer.values, steps, span.toMs);
-  if (timeMs === undefined) return newestOf(layer);
-  const at = Math.round((timeMs - steps.startMs) / steps.stepMs);
-  // The end of the shown time lies between two steps.
-  if (at >= layer.values.length && isLive.value) return newestOf(layer);
-  return valueNear(layer.values, steps, timeMs);
+    return computeSeriesStats(layer.values, steps, span).average ?? getNearestValue(layer.values, steps, span.toMs);
+  if (timeMs === undefined) return findNewest(layer);
+  const index = Math.round((timeMs - steps.startMs) / steps.stepMs);
+  // The end of the visible range may lie between two steps.
+  if (index >= layer.values.length && isLive.value) return findNewest(layer);
+  return getNearestValue(layer.values, steps, timeMs);
 }
 
 interface ReadingProps {
   readonly strip: Strip;
-  /** undefined while the past is loading; current values are known earlier. */
+  /** The time steps; undefined while the history is loading. Current values are available earlier. */
   readonly steps: Steps | undefined;
 }
 
-/** A component of its own, so that the lines are not drawn again when the cursor moves. */
+/**
+ * Shows the values at the cursor. It is a separate component so that the lines are not redrawn when the cursor moves.
+ */
 function Reading({ strip, steps }: ReadingProps) {
   const values = useMemo(
-    () => computed(() => strip.layers.map((layer) => valueAt(layer, steps))),
+    () => computed(() => strip.layers.map((layer) => getReadingValue(layer, steps))),
     [strip, steps],
   ).value;
   const { kind, layers } = strip;
@@ -310,7 +321,7 @@ function Reading({ strip, steps }: ReadingProps) {
   const total = kind.reading === undefined ? values[0] : areas.reduce<number>((sum, value) => sum + (value ?? 0), 0);
   // The sum of rounded parts may be larger than the whole.
   const shown = isKnown && total !== undefined ? Math.min(total, strip.whole ?? total) : undefined;
-  const { number, units } = readingOf(shown, kind.units);
+  const { number, units } = toReading(shown, kind.units);
   return (
     <>
       <p class="reading-value" data-testid="reading">
@@ -321,7 +332,8 @@ function Reading({ strip, steps }: ReadingProps) {
         {layers.map(({ label, colour, shape }, i) =>
           shape === "band" || isSingle ? null : (
             <span key={label}>
-              <Key colour={colour} shape={shape} /> {label} <b>{shortValue(values[i], kind.units, units)}</b>
+              <LegendSwatch colour={colour} shape={shape} /> {label}{" "}
+              <b>{formatShortValue(values[i], kind.units, units)}</b>
             </span>
           ),
         )}
@@ -330,27 +342,27 @@ function Reading({ strip, steps }: ReadingProps) {
   );
 }
 
-/** Omits the unit if the large number already has it. */
-function shortValue(value: number | undefined, units: string, shown: string): string {
+/** Formats a value, omitting the unit if the headline number already shows it. */
+function formatShortValue(value: number | undefined, units: string, shown: string): string {
   if (value === undefined) return NO_VALUE;
-  const reading = readingOf(value, units);
+  const reading = toReading(value, units);
   return reading.units === shown ? reading.number : formatValue(value, units);
 }
 
-/** Lines that the description for screen readers covers; the others are only counted. */
-const SPOKEN_MAX = 12;
+/** Maximum number of lines to describe for screen readers. Any additional lines are reported as a count. */
+const DESCRIBED_LINES_MAX = 12;
 
-function summaryText(title: ComponentChildren, strip: Strip | undefined, units: string): string {
+function describeChart(title: ComponentChildren, strip: Strip | undefined, units: string): string {
   const lines = strip?.layers.filter(({ shape }) => shape !== "band") ?? [];
-  const spoken = lines.length > SPOKEN_MAX ? mostDifferent(lines, SPOKEN_MAX)[0] : lines;
-  const parts = spoken.map(({ label, values }) => {
+  const described = lines.length > DESCRIBED_LINES_MAX ? splitByDifference(lines, DESCRIBED_LINES_MAX)[0] : lines;
+  const parts = described.map(({ label, values }) => {
     const known = values.filter((value) => value !== null);
     if (known.length === 0) return `${label}: no values`;
-    const show = (value: number) => formatValue(value, units);
+    const format = (value: number) => formatValue(value, units);
     const average = known.reduce((sum, value) => sum + value, 0) / known.length;
-    return `${label} from ${show(Math.min(...known))} to ${show(Math.max(...known))}, average ${show(average)}`;
+    return `${label} from ${format(Math.min(...known))} to ${format(Math.max(...known))}, average ${format(average)}`;
   });
-  if (lines.length > SPOKEN_MAX) parts.push(`and ${formatCount(lines.length - SPOKEN_MAX)} more`);
+  if (lines.length > DESCRIBED_LINES_MAX) parts.push(`and ${formatCount(lines.length - DESCRIBED_LINES_MAX)} more`);
   const { fromMs, toMs } = view.peek();
   return `${typeof title === "string" ? title : ""}, ${formatTime(fromMs)} – ${formatTime(toMs)}: ${parts.join("; ")}`;
 }

@@ -1,38 +1,37 @@
-/** A table with a title. */
-
 import type { ComponentChildren } from "preact";
 import { Pending } from "./pending.jsx";
 import "./table.css";
 
 interface TableProps<R> {
   readonly title: string;
-  /** The first one names the row. */
-  readonly columns: readonly (readonly [head: string, of: (row: R) => ComponentChildren])[];
-  /** Or their request, while they are not known. */
+  /** The column definitions. The first column is the row header. */
+  readonly columns: readonly (readonly [heading: string, of: (row: R) => ComponentChildren])[];
+  /** The rows, or the request state if they have not been loaded. */
   readonly rows: readonly R[] | { readonly error: string; readonly retry: () => void };
-  /** In place of a table without rows. */
-  readonly none?: string;
-  /** Below it. */
+  /** The text shown instead of an empty table. */
+  readonly emptyText?: string;
+  /** Content below the table. */
   readonly children?: ComponentChildren;
 }
 
-export function Table<R>({ title, columns, rows, none, children }: TableProps<R>) {
-  const [[, nameOf], ...others] = columns as [TableProps<R>["columns"][number], ...TableProps<R>["columns"]];
+/** A titled table that shows a placeholder if its rows are loading or there are no rows. */
+export function Table<R>({ title, columns, rows, emptyText, children }: TableProps<R>) {
+  const [[, renderName], ...others] = columns as [TableProps<R>["columns"][number], ...TableProps<R>["columns"]];
   return (
     <section class="table-section">
       <h2>{title}</h2>
       {"error" in rows ? (
         <Pending class="" {...rows} />
       ) : rows.length === 0 ? (
-        <p class="quiet">{none}</p>
+        <p class="quiet">{emptyText}</p>
       ) : (
         <div class="sideways">
           <table>
             <thead>
               <tr>
-                {columns.map(([head]) => (
-                  <th key={head} scope="col">
-                    {head}
+                {columns.map(([heading]) => (
+                  <th key={heading} scope="col">
+                    {heading}
                   </th>
                 ))}
               </tr>
@@ -40,9 +39,9 @@ export function Table<R>({ title, columns, rows, none, children }: TableProps<R>
             <tbody>
               {rows.map((row, i) => (
                 <tr key={i}>
-                  <th scope="row">{nameOf(row)}</th>
-                  {others.map(([head, of]) => (
-                    <td key={head}>{of(row)}</td>
+                  <th scope="row">{renderName(row)}</th>
+                  {others.map(([heading, renderCell]) => (
+                    <td key={heading}>{renderCell(row)}</td>
                   ))}
                 </tr>
               ))}

@@ -1,7 +1,6 @@
-/** Measures texts, so that they are only shown where they fit. */
 import { useMemo } from "preact/hooks";
 
-/** @returns a function for the width of a text in px, in bold at 12 px */
+/** Returns a function that measures the pixel width of 12 px bold text, so that text is shown only where it fits. */
 export function useTextWidth(): (text: string) => number {
   return useMemo(() => {
     const context = document.createElement("canvas").getContext("2d");

@@ -1,23 +1,23 @@
-/** Pins a chart to a custom view: a new one, or a recent one. */
 import { useState } from "preact/hooks";
-import { exploreLink, go, linkTo } from "../frame/address.js";
+import { linkTo, linkToExplore, navigate } from "../frame/address.js";
 import { plural } from "../text/numbers.js";
-import { recentViews, remember } from "./recent-views.js";
-import { type OwnView, type PinnedChart, viewKey, viewParameters, withChart } from "./view.js";
+import { recentViews, rememberView } from "./recent-views.js";
+import { type CustomView, getViewKey, type PinnedChart, toViewParameters, withChart } from "./view.js";
 import "./pins.css";
 
-const NEW: OwnView = { title: "", charts: [] };
+const EMPTY_VIEW: CustomView = { title: "", charts: [] };
 
+/** A button that pins a chart to a new or recent custom view. */
 export function PinButton({ title, queries, look = "button" }: PinnedChart & { look?: "button" | "link" }) {
   const [isOpen, setOpen] = useState(false);
-  const pinTo = (view: OwnView) => {
+  const pinTo = (view: CustomView) => {
     const next = withChart(view, { title, queries });
     if (next === undefined) return;
-    remember(next, view);
-    go(linkTo("/view", viewParameters(next)));
+    rememberView(next, view);
+    navigate(linkTo("/view", toViewParameters(next)));
   };
-  const choice = (view: OwnView, label: string) => (
-    <li key={viewKey(view)}>
+  const renderChoice = (view: CustomView, label: string) => (
+    <li key={getViewKey(view)}>
       <button
         type="button"
         class="link"
@@ -34,26 +34,29 @@ export function PinButton({ title, queries, look = "button" }: PinnedChart & { l
     if (!(currentTarget as Element).contains(relatedTarget as Node | null)) setOpen(false);
   };
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: it closes what its button has opened
+    // biome-ignore lint/a11y/noStaticElementInteractions: the handlers only close the popup of the button inside
     <span class="pin" onFocusOut={close} onKeyDown={(event) => event.key === "Escape" && setOpen(false)}>
       <button type="button" class={look} aria-expanded={isOpen} data-testid="pin" onClick={() => setOpen(!isOpen)}>
         Pin
       </button>
       {isOpen && (
         <ul class="popup" data-testid="pin-choices">
-          {choice(NEW, "New view")}
-          {recentViews.value.map((view) => choice(view, view.title || "View without a title"))}
+          {renderChoice(EMPTY_VIEW, "New view")}
+          {recentViews.value.map((view) => renderChoice(view, view.title || "Untitled view"))}
         </ul>
       )}
     </span>
   );
 }
 
-/** @param queries PromQL for the same chart */
+/**
+ * Shows a chart's Explore link and Pin button.
+ * @param queries PromQL for the same chart
+ */
 export function ChartTools({ title, queries }: { title: string; queries: readonly string[] }) {
   return (
     <span class="chart-tools">
-      <a href={exploreLink(queries)} data-testid="explore">
+      <a href={linkToExplore(queries)} data-testid="explore">
         Explore
       </a>
       <PinButton title={title} queries={queries} look="link" />

@@ -1,33 +1,38 @@
 /** The most recently opened views, stored only in this browser. */
 import { signal } from "@preact/signals";
-import { type OwnView, viewKey, viewOf } from "./view.js";
+import { type CustomView, getViewKey, parseView } from "./view.js";
 
-const STORED = "grate-views";
-const HELD_MAX = 12;
+const STORAGE_KEY = "grate-views";
+const VIEWS_MAX = 12;
 
-/** Newest first. */
-export const recentViews = signal<readonly OwnView[]>(read());
+/** The recent views, newest first. */
+export const recentViews = signal<readonly CustomView[]>(read());
 
-function read(): OwnView[] {
+function read(): CustomView[] {
   try {
-    const held: unknown = JSON.parse(localStorage.getItem(STORED) ?? "[]");
-    if (!Array.isArray(held)) return [];
-    const views = held.slice(0, HELD_MAX).map((key) => viewOf(Object.fromEntries(new URLSearchParams(String(key)))));
+    const stored: unknown = JSON.parse(localStorage.getItem(STORAGE_KEY) ?? "[]");
+    if (!Array.isArray(stored)) return [];
+    const views = stored
+      .slice(0, VIEWS_MAX)
+      .map((key) => parseView(Object.fromEntries(new URLSearchParams(String(key)))));
     return views.filter(({ charts }) => charts.length > 0);
   } catch {
-    // Storage is not allowed, or something else was stored.
+    // Storage is blocked or contains invalid data.
     return [];
   }
 }
 
-/** @param instead the view before it was changed */
-export function remember(view: OwnView, instead?: OwnView): void {
-  const gone = new Set([view, ...(instead === undefined ? [] : [instead])].map(viewKey));
-  const others = recentViews.peek().filter((one) => !gone.has(viewKey(one)));
-  recentViews.value = [...(view.charts.length === 0 ? [] : [view]), ...others].slice(0, HELD_MAX);
+/**
+ * Moves a view to the top of the recent views and saves the list. A view without charts is dropped.
+ * @param previous the earlier version of the view, which is replaced
+ */
+export function rememberView(view: CustomView, previous?: CustomView): void {
+  const replacedKeys = new Set([view, ...(previous === undefined ? [] : [previous])].map(getViewKey));
+  const others = recentViews.peek().filter((other) => !replacedKeys.has(getViewKey(other)));
+  recentViews.value = [...(view.charts.length === 0 ? [] : [view]), ...others].slice(0, VIEWS_MAX);
   try {
-    localStorage.setItem(STORED, JSON.stringify(recentViews.peek().map(viewKey)));
+    localStorage.setItem(STORAGE_KEY, JSON.stringify(recentViews.peek().map(getViewKey)));
   } catch {
-    // The views are then only kept until the page is closed.
+    // Without storage, the views are kept only until the page is closed.
   }
 }

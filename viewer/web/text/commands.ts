@@ -1,42 +1,53 @@
-/** Commands to copy into a shell. Names in them come from the network: quoted, and never taken for an option or a wildcard. */
+/**
+ * Builds commands for users to copy into a shell. Names come from the network and are untrusted, so they are escaped to
+ * prevent them from being interpreted as options or wildcards.
+ */
 import { splitList } from "../../../core/config/host-pattern.js";
-import { type IncidentStatus, incidentReference, type SilenceStatus } from "../../../core/model/alerts/incident.js";
+import {
+  formatIncidentReference,
+  type IncidentStatus,
+  type SilenceStatus,
+} from "../../../core/model/alerts/incident.js";
 import { foldHosts } from "../../../core/model/hosts/host-list.js";
-import { parseLength } from "../time/range.js";
+import { parseDuration } from "../time/range.js";
 
-/** What a person fills in; empty texts are left out. */
+/** The fields of the silence form. Empty fields are omitted from the command and the request. */
 export interface SilenceFields {
   readonly kind: SilenceStatus["kind"];
   readonly cluster: string;
-  /** Names, patterns, lists: node[01-40]. */
+  /** Host names, patterns or lists, such as node[01-40]. */
   readonly hosts: string;
   readonly trigger: string;
-  /** When maintenance begins, epoch ms; undefined: now. */
+  /** The maintenance start time, in epoch ms; defaults to now. */
   readonly fromMs?: number | undefined;
-  /** "2h" */
+  /** The duration, such as "2h". */
   readonly lasts: string;
   readonly why: string;
 }
 
-/** Covers the alerts that the person sees. @param note may be empty */
-export function acknowledgeCommand(incident: Pick<IncidentStatus, "id" | "version">, note = ""): string {
-  return commandLine(
+/**
+ * Builds the command that acknowledges the alerts that the user sees.
+ * @param note may be empty
+ */
+export function buildAcknowledgeCommand(incident: Pick<IncidentStatus, "id" | "version">, note = ""): string {
+  return formatCommandLine(
     "grate",
     "ack",
-    incidentReference(incident),
+    formatIncidentReference(incident),
     ...(note.trim() === "" ? [] : ["--note", note.trim()]),
   );
 }
 
-export function silenceCommand({ kind, cluster, hosts, trigger, fromMs, lasts, why }: SilenceFields): string {
+/** Builds the command that creates the silence or maintenance window described by the form. */
+export function buildSilenceCommand({ kind, cluster, hosts, trigger, fromMs, lasts, why }: SilenceFields): string {
   // A name that begins with a dash would be read as an option.
   const list = hosts.trim().replace(/^-/, "?");
-  return commandLine(
+  return formatCommandLine(
     "grate",
     kind,
     ...(list === "" ? [] : [list]),
-    ...(cluster === "" ? [] : ["--cluster", exactly(cluster)]),
-    ...(trigger === "" ? [] : ["--trigger", exactly(trigger)]),
+    ...(cluster === "" ? [] : ["--cluster", toPattern(cluster)]),
+    ...(trigger === "" ? [] : ["--trigger", toPattern(trigger)]),
     ...(fromMs === undefined ? [] : ["--from", new Date(fromMs).toISOString().replace(/:\d\d\.\d+/, "")]),
     "--for",
     lasts,
@@ -45,51 +56,59 @@ export function silenceCommand({ kind, cluster, hosts, trigger, fromMs, lasts, w
   );
 }
 
-/** The same as a request to the collector. @param isConfirmed the person really wants to silence that much */
-export function silenceRequest(
+/**
+ * Builds the collector request that corresponds to the form.
+ * @param isConfirmed whether the user has confirmed a silence with such a broad scope
+ */
+export function buildSilenceRequest(
   { kind, cluster, hosts, trigger, fromMs, lasts, why }: SilenceFields,
   isConfirmed: boolean,
 ) {
   return {
     kind,
     fromMs,
-    forMs: parseLength(lasts),
+    forMs: parseDuration(lasts),
     why: why.trim(),
     isConfirmed,
     hosts: hosts.trim() === "" ? undefined : splitList(hosts),
-    clusters: cluster === "" ? undefined : [exactly(cluster)],
-    triggers: trigger === "" ? undefined : [exactly(trigger)],
+    clusters: cluster === "" ? undefined : [toPattern(cluster)],
+    triggers: trigger === "" ? undefined : [toPattern(trigger)],
   };
 }
 
-/** @returns a list for the hosts field that matches these hosts and hardly any others */
-export function hostsField(hosts: readonly string[]): string {
+/** Returns a value for the hosts field that matches the given hosts and as few others as possible. */
+export function formatHostsField(hosts: readonly string[]): string {
   const isPlain = hosts.every((host) => /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(host));
   if (isPlain) return foldHosts(hosts);
   return hosts.map((host) => host.replace(/[^A-Za-z0-9._-]/gu, "?")).join(",");
 }
 
-/** Patterns cannot contain a literal star; a question mark matches just one character. */
-function exactly(name: string): string {
+/**
+ * Converts a name to a pattern. Patterns cannot contain a literal asterisk, so it is replaced with a question mark,
+ * which matches exactly one character.
+ */
+function toPattern(name: string): string {
   return name.replaceAll("*", "?");
 }
 
-/** As people would type it: words are only quoted if necessary. */
-export function commandLine(...words: readonly string[]): string {
+/** Joins arguments into a command line, quoting them only where necessary. */
+export function formatCommandLine(...words: readonly string[]): string {
   return words
     .map((word) => (/^[A-Za-z0-9_./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
     .join(" ");
 }
 
-export function endSilenceCommand(kind: "silence" | "maintenance", id: string): string {
-  return commandLine("grate", kind, "--end", id);
+/** Builds the command that cancels a silence or maintenance window. */
+export function buildCancelSilenceCommand(kind: "silence" | "maintenance", id: string): string {
+  return formatCommandLine("grate", kind, "--end", id);
 }
 
 /**
- * Run on a login node, it prints a link that signs in the user who ran it. The credential is only valid for these pages.
- * @param uid of the collector, the only one that can read it
+ * Builds a command that users run on a login node to get a sign-in link for their own account. The MUNGE credential is
+ * valid only for this site.
+ * @param uid the collector's user ID; no other user can read the credential
  */
-export function mungeCommand(uid: number, origin: string, apiUrl: string): string {
-  const send = commandLine("curl", "-sS", "--data-binary", "@-", `${apiUrl}/sign-in/munge`);
-  return `${commandLine("munge", "-u", String(uid), "-s", origin)} | ${send}`;
+export function buildMungeCommand(uid: number, origin: string, apiUrl: string): string {
+  const send = formatCommandLine("curl", "-sS", "--data-binary", "@-", `${apiUrl}/sign-in/munge`);
+  return `${formatCommandLine("munge", "-u", String(uid), "-s", origin)} | ${send}`;
 }

@@ -1,137 +1,149 @@
 /**
- * The three columns of every page: names, the past, and values at the cursor. The past has the same left and right edge in all
- * rows, so that one line crosses the page and a drag means the same everywhere.
+ * The three columns on every page: names, the plot area, and values at the cursor. The plot area has the same left and
+ * right edges in all rows, so that a single cursor line spans the page and dragging works the same in every row.
  */
 import { computed, signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { TIME_NAMES, timeTicks } from "../../../core/chart/time-axis.js";
+import { computeTimeTicks, TIME_NAMES } from "../../../core/chart/time-axis.js";
 import { newestMs } from "../data/clusters.js";
 import { connected } from "../data/live.js";
-import { choose } from "../frame/address.js";
+import { setParameters } from "../frame/address.js";
 import { shortTimeNames } from "./format.js";
-import { formatRange, type Span, spanOf, zoomed } from "./range.js";
+import { createSpan, formatRange, type Span, zoomRange } from "./range.js";
 import {
   chooseRange,
   cursorMs,
   hoverMs,
   isLive,
   isMarking,
-  marked,
+  markedSpan,
   nowMs,
-  pin,
+  pinTime,
   selection,
   view,
   zone,
 } from "./time.js";
 
-/** The middle column, px; left is measured from the frame of the page. */
-export const past = signal({ leftPx: 0, widthPx: 0 });
+/** Position and width of the middle column in px. The left edge is relative to the enclosing TimeFrame. */
+export const plotArea = signal({ leftPx: 0, widthPx: 0 });
 
-/** Shorter drags count as clicks. */
+/** Minimum drag distance. Shorter drags count as clicks. */
 const DRAG_PX_MIN = 6;
 const WHEEL_FACTOR = 1.25;
 
-/** Elements that can be pointed at; the frame around them handles the events. */
-const PAST = "[data-past]";
+/** Selects the elements that respond to the pointer; the enclosing TimeFrame handles their events. */
+const PLOT_SELECTOR = "[data-past]";
 
-export function timeAt(leftPx: number): number {
+/** Converts a position in the plot area to epoch ms, clamped to the visible range. */
+export function pxToTime(leftPx: number): number {
   const { fromMs, toMs } = view.value;
-  const part = Math.min(1, Math.max(0, leftPx / Math.max(1, past.value.widthPx)));
-  return fromMs + part * (toMs - fromMs);
+  const fraction = Math.min(1, Math.max(0, leftPx / Math.max(1, plotArea.value.widthPx)));
+  return fromMs + fraction * (toMs - fromMs);
 }
 
-/** @returns px from the left edge of the past; outside of it for times that are not shown */
-export function leftOf(timeMs: number): number {
+/**
+ * Converts a time to a pixel offset from the left edge of the plot area. Times outside the visible range map to
+ * positions outside the plot area.
+ */
+export function timeToPx(timeMs: number): number {
   const { fromMs, toMs } = view.value;
-  return ((timeMs - fromMs) / (toMs - fromMs)) * past.value.widthPx;
+  return ((timeMs - fromMs) / (toMs - fromMs)) * plotArea.value.widthPx;
 }
 
 export interface Edges {
-  /** px from the left edge of the past. */
+  /** Distance from the left edge of the plot area. */
   readonly leftPx: number;
-  /** Below 0 if it is not in view. */
+  /** The width; negative if the span is not in view. */
   readonly widthPx: number;
-  /** It began before the shown time. */
+  /** Whether the span began before the visible range. */
   readonly isCut: boolean;
 }
 
-/** Position of a time in the past that is shown. @param toMs 0: it has not ended */
-export function edgesOf({ fromMs, toMs }: Span): Edges {
-  const start = leftOf(fromMs);
+/** Computes the position of a span in the plot area. A `toMs` of 0 means that the span has not ended. */
+export function computeEdges({ fromMs, toMs }: Span): Edges {
+  const start = timeToPx(fromMs);
   const leftPx = Math.max(0, start);
-  return { leftPx, widthPx: Math.min(past.value.widthPx, leftOf(toMs || view.value.toMs)) - leftPx, isCut: start < 0 };
+  return {
+    leftPx,
+    widthPx: Math.min(plotArea.value.widthPx, timeToPx(toMs || view.value.toMs)) - leftPx,
+    isCut: start < 0,
+  };
 }
 
 const TICK_PX = 84;
-/** A phone has shorter names of days. */
+/** Tick spacing for phones, which use shorter day names. */
 const NARROW = { belowPx: 500, tickPx: 54 };
 
-/** Labels of the time axis; every chart has a line at each of them. */
+/** The labelled ticks on the time axis. Every chart draws a grid line at each tick. */
 export const ticks = computed(() => {
   const { fromMs, toMs } = view.value;
-  const { widthPx } = past.value;
+  const { widthPx } = plotArea.value;
   if (widthPx === 0 || toMs === 0) return [];
   const isNarrow = widthPx < NARROW.belowPx;
   const count = Math.floor(widthPx / (isNarrow ? NARROW.tickPx : TICK_PX));
-  return timeTicks(fromMs, toMs, count, zone.value, isNarrow ? shortTimeNames : TIME_NAMES);
+  return computeTimeTicks(fromMs, toMs, count, zone.value, isNarrow ? shortTimeNames : TIME_NAMES);
 });
 
-/** Lines at the ticks as a path of SVG, longer than any chart is high. */
+/** An SVG path with a grid line at each tick, long enough for the tallest chart. */
 export const tickLines = computed(() =>
-  ticks.value.map(({ timeMs }) => `M${Math.round(leftOf(timeMs)) + 0.5} 0v999`).join(""),
+  ticks.value.map(({ timeMs }) => `M${Math.round(timeToPx(timeMs)) + 0.5} 0v999`).join(""),
 );
 
-/** As a CSS length. */
+/** Formats a number of pixels as a CSS length. */
 export function px(length: number): string {
   return `${Math.round(length * 10) / 10}px`;
 }
 
 interface TimeFrameProps {
   readonly children: ComponentChildren;
-  /** What a drag does; by default it zooms. */
+  /** Called with the span selected by dragging. The default is to zoom in. */
   readonly onSelect?: (span: Span) => void;
 }
 
-/** Surrounds everything on a page that has a time axis. */
+/** Wraps everything on a page that has a time axis, and handles hovering, pinning and zooming. */
 export function TimeFrame({ children, onSelect = chooseRange }: TimeFrameProps) {
   const frame = useRef<HTMLDivElement>(null);
   const dragFromPx = useRef<number | undefined>(undefined);
 
-  const leftPxOf = (event: { readonly clientX: number }) =>
-    event.clientX - (frame.current?.getBoundingClientRect().left ?? 0) - past.value.leftPx;
-  const isOnPast = (event: Event) => event.target instanceof Element && event.target.closest(PAST) !== null;
+  const getLeftPx = (event: { readonly clientX: number }) =>
+    event.clientX - (frame.current?.getBoundingClientRect().left ?? 0) - plotArea.value.leftPx;
+  const isOnPlot = (event: Event) => event.target instanceof Element && event.target.closest(PLOT_SELECTOR) !== null;
 
   const onPointerMove = (event: PointerEvent) => {
-    const leftPx = leftPxOf(event);
+    const leftPx = getLeftPx(event);
     if (dragFromPx.current !== undefined && (event.pointerType === "mouse" || isMarking.value)) {
       const isDrag = Math.abs(leftPx - dragFromPx.current) >= DRAG_PX_MIN;
-      selection.value = isDrag ? spanOf(timeAt(dragFromPx.current), timeAt(leftPx)) : undefined;
+      selection.value = isDrag ? createSpan(pxToTime(dragFromPx.current), pxToTime(leftPx)) : undefined;
     }
-    hoverMs.value = isOnPast(event) || dragFromPx.current !== undefined ? timeAt(leftPx) : undefined;
+    hoverMs.value = isOnPlot(event) || dragFromPx.current !== undefined ? pxToTime(leftPx) : undefined;
   };
   const onPointerDown = (event: PointerEvent) => {
-    if (event.button === 0 && isOnPast(event)) dragFromPx.current = leftPxOf(event);
+    if (event.button === 0 && isOnPlot(event)) dragFromPx.current = getLeftPx(event);
   };
   const onPointerUp = (event: PointerEvent) => {
-    const isOurs = dragFromPx.current !== undefined;
+    const startedOnPlot = dragFromPx.current !== undefined;
     dragFromPx.current = undefined;
     const chosen = selection.value;
     selection.value = undefined;
     if (chosen !== undefined) {
-      // The end of a drag must not count as a click on what is below.
-      addEventListener("click", swallow, { capture: true, once: true });
-      setTimeout(() => removeEventListener("click", swallow, { capture: true }));
+      // The end of a drag must not count as a click on the element underneath.
+      addEventListener("click", suppressClick, { capture: true, once: true });
+      setTimeout(() => removeEventListener("click", suppressClick, { capture: true }));
       onSelect(chosen);
-    } else if (isOurs && event.target instanceof Element && event.target.closest("a, button, [data-opens]") === null) {
-      pin(timeAt(leftPxOf(event)));
+    } else if (
+      startedOnPlot &&
+      event.target instanceof Element &&
+      event.target.closest("a, button, [data-opens]") === null
+    ) {
+      pinTime(pxToTime(getLeftPx(event)));
     }
   };
   const onDblClick = (event: MouseEvent) => {
-    if (!isOnPast(event) || (event.target as Element).closest("a, button, [data-opens]") !== null) return;
+    if (!isOnPlot(event) || (event.target as Element).closest("a, button, [data-opens]") !== null) return;
     const { fromMs, toMs } = view.value;
-    // The first click has pinned a time, which is removed in the same step.
-    choose({ at: undefined, ...formatRange(zoomed({ fromMs, toMs }, 2, (fromMs + toMs) / 2, nowMs())) });
+    // The first click of the double-click pinned a time, so remove the pin in the same update.
+    setParameters({ at: undefined, ...formatRange(zoomRange({ fromMs, toMs }, 2, (fromMs + toMs) / 2, nowMs())) });
   };
   const cancel = () => {
     dragFromPx.current = undefined;
@@ -143,24 +155,24 @@ export function TimeFrame({ children, onSelect = chooseRange }: TimeFrameProps) 
     const element = frame.current;
     if (element === null) return;
     const measure = () => {
-      const shown = element.querySelector<HTMLElement>(PAST);
-      if (shown === null) return;
+      const plot = element.querySelector<HTMLElement>(PLOT_SELECTOR);
+      if (plot === null) return;
       const outer = element.getBoundingClientRect();
-      const inner = shown.getBoundingClientRect();
-      // On a wall display the page is zoomed, but it is drawn in its own px.
+      const inner = plot.getBoundingClientRect();
+      // On a wall display the page is zoomed, but drawing uses unzoomed CSS pixels.
       const zoom = element.currentCSSZoom ?? 1;
       const next = { leftPx: (inner.left - outer.left) / zoom, widthPx: inner.width / zoom };
-      if (next.leftPx !== past.value.leftPx || next.widthPx !== past.value.widthPx) past.value = next;
+      if (next.leftPx !== plotArea.value.leftPx || next.widthPx !== plotArea.value.widthPx) plotArea.value = next;
     };
     measure();
     const observer = new ResizeObserver(measure);
     observer.observe(element);
-    // Without Ctrl the wheel scrolls the page. Listeners that may prevent scrolling must not be passive.
+    // Without Ctrl, the wheel scrolls the page. Listeners that may prevent scrolling must not be passive.
     const onWheel = (event: WheelEvent) => {
-      if (!event.ctrlKey || !isOnPast(event)) return;
+      if (!event.ctrlKey || !isOnPlot(event)) return;
       event.preventDefault();
       const factor = event.deltaY > 0 ? WHEEL_FACTOR : 1 / WHEEL_FACTOR;
-      choose(formatRange(zoomed(view.value, factor, timeAt(leftPxOf(event)), nowMs())), false);
+      setParameters(formatRange(zoomRange(view.value, factor, pxToTime(getLeftPx(event)), nowMs())), false);
     };
     element.addEventListener("wheel", onWheel, { passive: false });
     return () => {
@@ -171,7 +183,7 @@ export function TimeFrame({ children, onSelect = chooseRange }: TimeFrameProps) 
   }, []);
 
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: the keys do the same, see keys.ts
+    // biome-ignore lint/a11y/noStaticElementInteractions: keyboard shortcuts do the same; see keys.ts
     <div
       ref={frame}
       class="time-frame"
@@ -191,61 +203,70 @@ export function TimeFrame({ children, onSelect = chooseRange }: TimeFrameProps) 
   );
 }
 
-function swallow(event: Event): void {
+function suppressClick(event: Event): void {
   event.preventDefault();
   event.stopPropagation();
 }
 
-/** Without a connection to the collector, "now" is the time of the last values; undefined while they are fresh. */
+/**
+ * The time at which values were last received; undefined while the values are fresh. It is used as "now" while the
+ * collector is unreachable.
+ */
 export const staleSinceMs = computed(() =>
   !connected.value && isLive.value && newestMs.value > 0 ? newestMs.value : undefined,
 );
 
-/** Covers the time for which nothing is known yet. */
+/** Shades the period for which no data has been received yet. */
 function UnknownTime() {
   const sinceMs = staleSinceMs.value;
   if (sinceMs === undefined) return null;
-  const { leftPx, widthPx } = past.value;
-  const left = Math.min(widthPx, Math.max(0, leftOf(sinceMs)));
+  const { leftPx, widthPx } = plotArea.value;
+  const left = Math.min(widthPx, Math.max(0, timeToPx(sinceMs)));
   return <div class="unknown-time" aria-hidden="true" style={{ left: px(leftPx + left), width: px(widthPx - left) }} />;
 }
 
 const cursorPx = computed(() => {
   const timeMs = cursorMs.value;
   const { fromMs, toMs } = view.value;
-  return timeMs === undefined || timeMs < fromMs || timeMs > toMs ? undefined : past.value.leftPx + leftOf(timeMs);
+  return timeMs === undefined || timeMs < fromMs || timeMs > toMs
+    ? undefined
+    : plotArea.value.leftPx + timeToPx(timeMs);
 });
 
-/** One element for the whole page, moved without rendering anything else. */
+/** The cursor line: a single element for the whole page, which moves without re-rendering anything else. */
 function CursorLine() {
-  const at = selection.value === undefined ? cursorPx.value : undefined;
-  return at === undefined ? null : <div class="cursor-line" aria-hidden="true" style={{ left: px(at) }} />;
+  const leftPx = selection.value === undefined ? cursorPx.value : undefined;
+  return leftPx === undefined ? null : <div class="cursor-line" aria-hidden="true" style={{ left: px(leftPx) }} />;
 }
 
 function Selection() {
-  const chosen = selection.value ?? marked.value;
+  const chosen = selection.value ?? markedSpan.value;
   if (chosen === undefined) return null;
-  const { leftPx, widthPx } = edgesOf(chosen);
+  const { leftPx, widthPx } = computeEdges(chosen);
   return (
-    <div class="selection" aria-hidden="true" style={{ left: px(past.value.leftPx + leftPx), width: px(widthPx) }} />
+    <div
+      class="selection"
+      aria-hidden="true"
+      style={{ left: px(plotArea.value.leftPx + leftPx), width: px(widthPx) }}
+    />
   );
 }
 
 export interface RowProps {
   readonly title: ComponentChildren;
-  /** A line or two below the title. */
+  /** One or two lines of text below the title. */
   readonly detail?: ComponentChildren;
-  /** Numbers of the value axis, beside the past. */
+  /** Labels of the value axis, beside the plot area. */
   readonly scale?: ComponentChildren;
   readonly children: ComponentChildren;
-  /** Its value at the cursor, else now. */
+  /** The row's value at the cursor, or its current value. */
   readonly reading?: ComponentChildren;
   readonly heightPx?: number;
   readonly testId?: string;
   readonly kind?: string;
 }
 
-/** One row of the three columns; on a phone the reading is above the past. */
+/** One row of the three-column layout. On a phone, the reading appears above the plot area. */
 export function Row({ title, detail, scale, children, reading, heightPx, testId, kind }: RowProps) {
   return (
     <section class="row" data-testid={testId} data-kind={kind}>

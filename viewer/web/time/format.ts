@@ -1,7 +1,7 @@
 /** Formats times and ages in the page's time zone. */
 
-import { clockText, TIME_NAMES, type TimeNames } from "../../../core/chart/time-axis.js";
-import { zonedDate } from "../../../core/chart/time-zone.js";
+import { formatClockTime, TIME_NAMES, type TimeNames } from "../../../core/chart/time-axis.js";
+import { toZonedDate } from "../../../core/chart/time-zone.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import { zone } from "./time.js";
 
@@ -10,33 +10,36 @@ export { formatAge } from "./age.js";
 const SHORT_DAY = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", timeZone: "UTC" });
 
 export const shortTimeNames: TimeNames = {
-  /** "Thu 17" */
+  /** Formats a day as "Thu 17". */
   day: (date) => SHORT_DAY.format(date).replaceAll(",", ""),
   month: TIME_NAMES.month,
 };
 
-/** "14:03", or "14:03:09" */
+/** Formats a time of day: "14:03" or "14:03:09". */
 export function formatClock(timeMs: number, hasSeconds = false): string {
-  return clockText(zonedDate(timeMs, zone.value), hasSeconds);
+  return formatClockTime(toZonedDate(timeMs, zone.value), hasSeconds);
 }
 
-/** "Thu 17 Dec" */
+/** Formats a day: "Thu 17 Dec". */
 export function formatDay(timeMs: number): string {
-  return TIME_NAMES.day(zonedDate(timeMs, zone.value));
+  return TIME_NAMES.day(toZonedDate(timeMs, zone.value));
 }
 
-/** "Thu 17 Dec 14:03"; without the day if that is the same as for nearMs. */
+/** Formats a day and time: "Thu 17 Dec 14:03". The day is omitted if `nearMs` falls on the same day. */
 export function formatTime(timeMs: number, nearMs?: number, hasSeconds = false): string {
   const clock = formatClock(timeMs, hasSeconds);
   return nearMs !== undefined && formatDay(nearMs) === formatDay(timeMs) ? clock : `${formatDay(timeMs)} ${clock}`;
 }
 
-/** "14:03" within a day of nearMs, where the time alone is clear; otherwise with the day. */
+/**
+ * Formats a time as "14:03" if it is within a day of `nearMs` and therefore unambiguous. Otherwise, the day is
+ * included.
+ */
 export function formatNear(timeMs: number, nearMs: number): string {
   return Math.abs(timeMs - nearMs) < DAY_MS ? formatClock(timeMs) : formatTime(timeMs);
 }
 
-/** "2026-12-17 14:03:09"; sorts chronologically. */
+/** Formats a time so that it sorts chronologically: "2026-12-17 14:03:09". */
 export function formatExact(timeMs: number): string {
-  return zonedDate(timeMs, zone.value).toISOString().slice(0, 19).replace("T", " ");
+  return toZonedDate(timeMs, zone.value).toISOString().slice(0, 19).replace("T", " ");
 }

@@ -1,12 +1,12 @@
-/** Time ranges: read from an address, written back, moved and zoomed. */
+/** Parses, formats, shifts and zooms time ranges. */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import type { Parameters } from "../frame/address.js";
 
-/** The last `lastMs`, which moves with time; everything since `sinceMs`, which grows; or a fixed span. */
+/** A time range: a sliding window of length `lastMs`, a growing range that starts at `sinceMs`, or a fixed span. */
 export type Range = { readonly lastMs: number } | { readonly sinceMs: number } | Span;
 
 export interface Span {
-  /** Epoch ms, fromMs before toMs. */
+  /** The bounds in epoch ms; fromMs precedes toMs. */
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -23,18 +23,21 @@ export const PRESETS = [
 
 export const DEFAULT_RANGE = { lastMs: DAY_MS };
 
-/** @returns a range that shows an event and at least as much time before it; undefined if the default range does that well */
-export function rangeForAge(ageMs: number): Range | undefined {
+/**
+ * Returns a range that shows an event and at least as much time before it as after it, or undefined if the default
+ * range is suitable.
+ */
+export function getRangeForAge(ageMs: number): Range | undefined {
   const lastMs = [1, 3, 6, 12].map((hours) => hours * HOUR_MS).find((lengthMs) => lengthMs >= 2 * ageMs);
   return lastMs === undefined ? undefined : { lastMs };
 }
 
-/** The longest range that the server answers. */
+/** The longest range that the server accepts. */
 const LENGTH_MS_MAX = 20 * 365 * DAY_MS;
-/** Enough for a few values of the fastest source. */
+/** Minimum range length. It is long enough to contain a few samples from the fastest source. */
 const LENGTH_MS_MIN = 30_000;
 
-/** Largest first, to write a length in whole units; weeks come last, because people count in days. */
+/** Units for formatting a duration, largest first. Weeks are listed last so that days are preferred. */
 const UNITS_MS: Readonly<Record<string, number>> = {
   y: 365 * DAY_MS,
   d: DAY_MS,
@@ -44,67 +47,75 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   w: 7 * DAY_MS,
 };
 
-/** The earliest start of a range until now that the server accepts: in 2011. */
+/** The earliest start time (in 2011) that the server accepts for a range that ends now. */
 const SINCE_EARLIEST_MS = 1.3e12;
 
-/** @returns undefined if the address has no valid range */
+/** Parses a range from URL parameters. Returns undefined if they contain no valid range. */
 export function parseRange({ from, to, range }: Parameters): Range | undefined {
-  const [fromMs, toMs] = [epochMs(from), epochMs(to)];
+  const [fromMs, toMs] = [parseEpochMs(from), parseEpochMs(to)];
   if (fromMs < toMs) return { fromMs, toMs };
   if (fromMs >= SINCE_EARLIEST_MS && to === undefined) return { sinceMs: fromMs };
-  const lastMs = parseLength(range);
+  const lastMs = parseDuration(range);
   return lastMs === undefined || lastMs > LENGTH_MS_MAX ? undefined : { lastMs };
 }
 
-/** The parameters of the default range. With `why`, `from` and `to` would be the marked time, not the shown one. */
+/**
+ * The URL parameters that restore the default range. This also clears `why`, because with `why` set, `from` and `to`
+ * refer to the marked span instead of the visible span.
+ */
 export const NO_RANGE: Parameters = { range: undefined, from: undefined, to: undefined, why: undefined };
 
-/** @returns the parameters for parseRange() */
+/** Converts a range to the URL parameters that `parseRange` reads. */
 export function formatRange(range: Range): Parameters {
-  if ("lastMs" in range) return { ...NO_RANGE, range: formatLength(range.lastMs) };
+  if ("lastMs" in range) return { ...NO_RANGE, range: formatRangeDuration(range.lastMs) };
   if ("sinceMs" in range) return { ...NO_RANGE, from: String(Math.floor(range.sinceMs / 1_000)) };
-  // Both ends are rounded the same way, so that a length of whole seconds stays the same.
+  // Round both ends the same way, so that a whole-second duration is preserved.
   const [from, to] = [Math.round(range.fromMs / 1_000), Math.round(range.toMs / 1_000)];
   return { ...NO_RANGE, from: String(from), to: String(to) };
 }
 
-/** Whether the range always ends now. */
+/** Whether the range is open-ended, meaning that it always ends now. */
 export function isOpen(range: Range): range is Exclude<Range, Span> {
   return !("toMs" in range);
 }
 
-/** Minimum time that is shown for a range that has just begun. */
+/** Minimum duration shown for a range that has just begun. */
 const SINCE_MS_MIN = 10_000;
 
-/** @param nowMs the end of an open range */
-export function viewOf(range: Range, nowMs: number): Span {
+/**
+ * Resolves a range to a fixed span.
+ * @param nowMs the end of an open range
+ */
+export function resolveRange(range: Range, nowMs: number): Span {
   if ("lastMs" in range) return { fromMs: nowMs - range.lastMs, toMs: nowMs };
   if ("sinceMs" in range) return { fromMs: range.sinceMs, toMs: Math.max(nowMs, range.sinceMs + SINCE_MS_MIN) };
   return range;
 }
 
-/** @param text "6h" @returns ms */
-export function parseLength(text: string | undefined): number | undefined {
+/** Parses a duration such as "6h" into ms. Returns undefined if it is invalid or zero. */
+export function parseDuration(text: string | undefined): number | undefined {
   const [, count, unit = ""] = /^(\d{1,9})([smhdwy])$/.exec(text ?? "") ?? [];
   return Number(count) * (UNITS_MS[unit] ?? 0) || undefined;
 }
 
-export function formatLength(lengthMs: number): string {
+/** Formats a duration using a preset's label if one matches, or else in the largest unit that divides it evenly. */
+export function formatRangeDuration(lengthMs: number): string {
   const preset = PRESETS.find(({ lastMs }) => lastMs === lengthMs);
   if (preset !== undefined) return preset.label;
   const [unit, unitMs] = Object.entries(UNITS_MS).find(([, ms]) => lengthMs % ms === 0) ?? ["s", 1_000];
   return `${Math.ceil(lengthMs / unitMs)}${unit}`;
 }
 
-export function epochMs(text: string | undefined): number {
+/** Parses epoch seconds into epoch ms. Returns NaN if the text is missing or invalid. */
+export function parseEpochMs(text: string | undefined): number {
   return text !== undefined && /^\d{1,12}(\.\d+)?$/.test(text) ? Number(text) * 1_000 : Number.NaN;
 }
 
 /**
- * @param by in lengths of the range: -0.5 is half a length earlier
- * @returns a range that always ends now, if this one would end about now or later
+ * Shifts a span. If it would end near or after the current time, the result is an open-ended range.
+ * @param by the offset in multiples of the span's length; -0.5 shifts it back by half its length
  */
-export function shifted({ fromMs, toMs }: Span, by: number, nowMs: number): Range {
+export function shiftRange({ fromMs, toMs }: Span, by: number, nowMs: number): Range {
   const length = toMs - fromMs;
   return toMs + by * length >= nowMs - length / 50
     ? { lastMs: length }
@@ -112,32 +123,36 @@ export function shifted({ fromMs, toMs }: Span, by: number, nowMs: number): Rang
 }
 
 /**
- * @param factor 2 is twice the time, 0.5 half
- * @param aroundMs keeps its place on the axis
+ * Zooms a span in or out.
+ * @param factor 2 shows twice as much time, 0.5 half as much
+ * @param aroundMs the time that keeps its position on the axis
  */
-export function zoomed({ fromMs, toMs }: Span, factor: number, aroundMs: number, nowMs: number): Range {
+export function zoomRange({ fromMs, toMs }: Span, factor: number, aroundMs: number, nowMs: number): Range {
   const length = Math.min(LENGTH_MS_MAX, Math.max(LENGTH_MS_MIN, (toMs - fromMs) * factor));
-  const part = (aroundMs - fromMs) / (toMs - fromMs);
-  const endMs = aroundMs + (1 - part) * length;
-  // The end of a live view may be up to a pixel old.
-  if (endMs >= nowMs - length / 50) return { lastMs: roundLength(length) };
+  const fraction = (aroundMs - fromMs) / (toMs - fromMs);
+  const endMs = aroundMs + (1 - fraction) * length;
+  // The end of a live view may lag by up to one pixel.
+  if (endMs >= nowMs - length / 50) return { lastMs: roundDuration(length) };
   return { fromMs: endMs - length, toMs: endMs };
 }
 
-/** Six hours stay six hours, not 21,601 s: the ends of a range in an address are whole seconds. */
-function roundLength(lengthMs: number): number {
+/** Rounds a duration so that six hours does not become 21,601 s. The bounds of a range in a URL are whole seconds. */
+function roundDuration(lengthMs: number): number {
   const unitMs = lengthMs < HOUR_MS / 2 ? 5_000 : MINUTE_MS;
   return Math.round(lengthMs / unitMs) * unitMs;
 }
 
-/** @returns what is shown around a marked time: what it is compared with, and as much of what followed as there is */
-export function around({ fromMs, toMs }: Span, nowMs: number): Span {
+/**
+ * Returns the span to display around a marked span. It includes the preceding baseline period and as much of the
+ * following period as is available.
+ */
+export function getSurroundingSpan({ fromMs, toMs }: Span, nowMs: number): Span {
   const lengthMs = toMs - fromMs;
   return { fromMs: fromMs - 3 * lengthMs, toMs: Math.max(toMs, Math.min(toMs + 2 * lengthMs, nowMs)) };
 }
 
-/** @returns a range that is long enough to be shown */
-export function spanOf(oneMs: number, otherMs: number): Span {
-  const fromMs = Math.min(oneMs, otherMs);
-  return { fromMs, toMs: Math.max(oneMs, otherMs, fromMs + LENGTH_MS_MIN) };
+/** Returns the span between two times given in either order, extended to the minimum length if necessary. */
+export function createSpan(firstMs: number, secondMs: number): Span {
+  const fromMs = Math.min(firstMs, secondMs);
+  return { fromMs, toMs: Math.max(firstMs, secondMs, fromMs + LENGTH_MS_MIN) };
 }

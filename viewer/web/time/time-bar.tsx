@@ -1,29 +1,37 @@
-/** Chooses the time that is shown; includes the time axis of the page. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { fromZoned, zonedDate } from "../../../core/chart/time-zone.js";
+import { fromZoned, toZonedDate } from "../../../core/chart/time-zone.js";
 import { bySeverity } from "../../../core/model/alerts/alert.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { TimelineSpan } from "../../api/timeline.js";
 import { timeline } from "../data/timeline.js";
-import { address, choose, chosenCluster, linkHere, parameter } from "../frame/address.js";
+import { address, getParameter, linkToCurrentPage, selectedCluster, setParameters } from "../frame/address.js";
 import { AddNote } from "../notes/add-note.jsx";
 import { NoteFlags } from "../notes/note-flags.jsx";
 import { Select } from "../parts/select.jsx";
-import { edgesOf, leftOf, past, px, staleSinceMs, ticks } from "./columns.jsx";
+import { computeEdges, plotArea, px, staleSinceMs, ticks, timeToPx } from "./columns.jsx";
 import { formatAge, formatClock, formatDay, formatTime } from "./format.js";
-import { formatLength, formatRange, NO_RANGE, PRESETS, type Range, type Span, shifted, zoomed } from "./range.js";
 import {
-  browserZone,
+  formatRange,
+  formatRangeDuration,
+  NO_RANGE,
+  PRESETS,
+  type Range,
+  type Span,
+  shiftRange,
+  zoomRange,
+} from "./range.js";
+import {
   chooseRange,
   cursorMs,
   defaultRange,
+  getBrowserZone,
   isDefaultRange,
   isLive,
-  marked,
+  markedSpan,
   nowMs,
-  pin,
   pinMs,
+  pinTime,
   range,
   selection,
   view,
@@ -31,16 +39,17 @@ import {
 } from "./time.js";
 
 const SHORT_MS = 10 * 60_000;
-/** A phone has room for these; the others are in the form for custom ranges. */
-const COMMON = new Set<string>(["1h", "6h", "24h", "7d"]);
+/** The presets that fit on a phone. The others appear in the custom range form. */
+const COMMON_PRESETS = new Set<string>(["1h", "6h", "24h", "7d"]);
 
 interface TimeBarProps {
-  /** For the right end, for example what the chosen time is compared with. */
+  /** Content for the right end of the bar, such as the comparison selector. */
   readonly children?: ComponentChildren;
-  /** For the left column of the axis, which stays in view. */
+  /** Content for the left column of the axis, which stays in view. */
   readonly hint?: ComponentChildren;
 }
 
+/** The controls that select the visible range, followed by the page's time axis. */
 export function TimeBar({ children, hint }: TimeBarProps) {
   const { fromMs, toMs } = view.value;
   // Without seconds, times within a few minutes would look the same.
@@ -49,7 +58,7 @@ export function TimeBar({ children, hint }: TimeBarProps) {
     <>
       <div class="flow time-bar">
         <Presets />
-        <Moves />
+        <RangeButtons />
         {toMs > 0 && (
           <p class="shown-time" data-testid="shown-time">
             <b>{formatTime(fromMs, undefined, isShort)}</b> to <b>{formatTime(toMs, fromMs, isShort)}</b> <ZoneChoice />
@@ -73,7 +82,7 @@ function Presets() {
     <nav class="choices" aria-label="Time range">
       {label !== "" && (
         <a
-          href={linkHere({ ...NO_RANGE, at: undefined })}
+          href={linkToCurrentPage({ ...NO_RANGE, at: undefined })}
           aria-current={isDefault ? "true" : undefined}
           data-testid="range-default"
         >
@@ -83,17 +92,17 @@ function Presets() {
       {PRESETS.map((preset) => (
         <a
           key={preset.label}
-          href={linkHere({ ...formatRange(preset), at: undefined })}
+          href={linkToCurrentPage({ ...formatRange(preset), at: undefined })}
           aria-current={lastMs === preset.lastMs && !isDefault ? "true" : undefined}
-          data-common={COMMON.has(preset.label) ? "" : undefined}
+          data-common={COMMON_PRESETS.has(preset.label) ? "" : undefined}
           data-testid={`range-${preset.label}`}
         >
           {preset.label}
         </a>
       ))}
       {isOther && (
-        <a href={linkHere({})} aria-current="true">
-          {formatLength(lastMs)}
+        <a href={linkToCurrentPage({})} aria-current="true">
+          {formatRangeDuration(lastMs)}
         </a>
       )}
       <button
@@ -114,7 +123,7 @@ function CustomRange({ onDone }: { onDone: () => void }) {
     <RangeForm class="popup custom-range" span={view.peek()} onChoose={chooseRange} onDone={onDone}>
       <p class="on-phone choices">
         {PRESETS.map((preset) => (
-          <a key={preset.label} href={linkHere({ ...formatRange(preset), at: undefined })}>
+          <a key={preset.label} href={linkToCurrentPage({ ...formatRange(preset), at: undefined })}>
             {preset.label}
           </a>
         ))}
@@ -128,15 +137,16 @@ function CustomRange({ onDone }: { onDone: () => void }) {
 
 interface RangeFormProps {
   readonly class: string;
-  /** What the fields start with. */
+  /** The initial values of the fields. */
   readonly span: Span;
   readonly onChoose: (span: Span) => void;
   readonly onDone: () => void;
-  /** Before the fields. */
+  /** Content shown before the fields. */
   readonly children: ComponentChildren;
 }
 
-export function RangeForm({ class: look, span, onChoose, onDone, children }: RangeFormProps) {
+/** A form for entering the start and end of a range, in the page's time zone. */
+export function RangeForm({ class: className, span, onChoose, onDone, children }: RangeFormProps) {
   const [error, setError] = useState("");
   const [{ fromMs, toMs }] = useState(span);
   const onSubmit = (event: SubmitEvent) => {
@@ -150,15 +160,15 @@ export function RangeForm({ class: look, span, onChoose, onDone, children }: Ran
     onChoose({ fromMs: from, toMs: to });
     onDone();
   };
-  const shown = (timeMs: number) => zonedDate(timeMs, zone.peek()).toISOString().slice(0, 16);
+  const toInputValue = (timeMs: number) => toZonedDate(timeMs, zone.peek()).toISOString().slice(0, 16);
   return (
-    <form class={look} onSubmit={onSubmit} onKeyDown={(event) => event.key === "Escape" && onDone()}>
+    <form class={className} onSubmit={onSubmit} onKeyDown={(event) => event.key === "Escape" && onDone()}>
       {children}
       <label>
-        From <input type="datetime-local" name="from" required defaultValue={shown(fromMs)} />
+        From <input type="datetime-local" name="from" required defaultValue={toInputValue(fromMs)} />
       </label>
       <label>
-        To <input type="datetime-local" name="to" required defaultValue={shown(toMs)} />
+        To <input type="datetime-local" name="to" required defaultValue={toInputValue(toMs)} />
       </label>
       {error !== "" && (
         <p role="alert" data-tone="critical">
@@ -172,16 +182,16 @@ export function RangeForm({ class: look, span, onChoose, onDone, children }: Ran
   );
 }
 
-function Moves() {
+function RangeButtons() {
   const { fromMs, toMs } = view.value;
   const middleMs = (fromMs + toMs) / 2;
-  const move = (label: string, title: string, next: Range, isOff = false) => (
+  const renderButton = (label: string, title: string, next: Range, isDisabled = false) => (
     <button
       type="button"
       title={title}
       aria-label={title}
       data-label={label}
-      disabled={isOff}
+      disabled={isDisabled}
       onClick={() => chooseRange(next)}
     >
       {label}
@@ -189,63 +199,63 @@ function Moves() {
   );
   return (
     <div class="choices">
-      {move("‹", "Earlier", shifted(view.value, -0.5, nowMs()))}
-      {move("−", "More time", zoomed(view.value, 2, isLive.value ? toMs : middleMs, nowMs()))}
-      {move("+", "Less time", zoomed(view.value, 0.5, isLive.value ? toMs : middleMs, nowMs()))}
-      {move("›", "Later", shifted(view.value, 0.5, nowMs()), isLive.value)}
+      {renderButton("‹", "Earlier", shiftRange(view.value, -0.5, nowMs()))}
+      {renderButton("−", "Zoom out", zoomRange(view.value, 2, isLive.value ? toMs : middleMs, nowMs()))}
+      {renderButton("+", "Zoom in", zoomRange(view.value, 0.5, isLive.value ? toMs : middleMs, nowMs()))}
+      {renderButton("›", "Later", shiftRange(view.value, 0.5, nowMs()), isLive.value)}
     </div>
   );
 }
 
 function ZoneChoice() {
   const shown = zone.value;
-  const zones = [...new Set([browserZone(), "UTC", "site"])];
+  const zones = [...new Set([getBrowserZone(), "UTC", "site"])];
   return (
     <Select
       class="plain"
       label="Time zone"
       value={zones.includes(shown) ? shown : "site"}
       options={zones.map((name) => [name, name === "site" ? "Site time" : name])}
-      onChoose={(wanted) => choose({ tz: wanted === browserZone() ? undefined : wanted }, false)}
+      onChoose={(selected) => setParameters({ tz: selected === getBrowserZone() ? undefined : selected }, false)}
     />
   );
 }
 
 /**
- * Chooses an earlier time to show for comparison: a day or a week before.
- * @param usual the default
+ * Selects an earlier period to compare with: a day or a week before.
+ * @param usual the default selection
  */
 export function CompareChoice({ usual = "none" }: { usual?: "none" | "1d" }) {
   const choices = [
-    ["none", marked.value === undefined ? "nothing" : "time before"],
-    ["1d", "day before"],
-    ["7d", "week before"],
+    ["none", markedSpan.value === undefined ? "nothing" : "previous period"],
+    ["1d", "previous day"],
+    ["7d", "previous week"],
   ] as const;
-  const chosen: string = parameter("cmp") ?? usual;
+  const chosen: string = getParameter("cmp") ?? usual;
   return (
     <label class="field compare" data-idle={chosen === "none" && usual === "none" ? "" : undefined}>
       Compare with{" "}
       <Select
         value={chosen}
         options={choices}
-        onChoose={(value) => choose({ cmp: value === usual ? undefined : value }, false)}
+        onChoose={(value) => setParameters({ cmp: value === usual ? undefined : value }, false)}
       />
     </label>
   );
 }
 
-/** Sticks to the top while the page is scrolled. */
+/** The time axis, which sticks to the top of the window as the page scrolls. */
 export function Axis({ hint }: Pick<TimeBarProps, "hint">) {
-  const { widthPx } = past.value;
-  const spans = markedSpans();
+  const { widthPx } = plotArea.value;
+  const spans = listAxisSpans();
   return (
     <div class="row axis" data-testid="axis">
       <div class="row-name">{hint ?? (spans.length > 0 && <p class="marks-name on-desk">Events</p>)}</div>
       <div class="past" data-past="">
         <Marks spans={spans} />
         {ticks.value.map(({ timeMs, label, isDay }) => {
-          const left = leftOf(timeMs);
-          // There must be room for half of a label.
+          const left = timeToPx(timeMs);
+          // There must be room for half a label.
           return left < 16 || left > widthPx - 16 ? null : (
             <span key={timeMs} class="tick" data-day={isDay ? "" : undefined} style={{ left: px(left) }}>
               {label}
@@ -262,27 +272,30 @@ export function Axis({ hint }: Pick<TimeBarProps, "hint">) {
   );
 }
 
-/** @returns alerts and maintenance for the axis, the most severe last, so that it is drawn on top */
-function markedSpans(): TimelineSpan[] {
-  // Above a marked time, a bare line would look like part of the answer.
-  if (marked.value !== undefined) return [];
-  // Handled and quiet alerts are not news, but they are part of what happened in the past.
+/**
+ * Returns the alerts and maintenance windows for the axis. The most severe come last, so that they are drawn on top.
+ */
+function listAxisSpans(): TimelineSpan[] {
+  // Hide these lines while a span is marked, because they are unlabelled and would look like part of the analysis.
+  if (markedSpan.value !== undefined) return [];
+  // Handled and non-urgent alerts are hidden in a live view, but are shown for a past range because they are part of
+  // its history.
   const shown = timeline.value.spans.filter(
     ({ kind, severity, isHandled, isQuiet }) =>
       kind === "maintenance" || (severity !== "info" && !((isHandled || isQuiet) && isLive.value)),
   );
-  return shown.filter((span) => edgesOf(span).widthPx >= 0).sort((a, b) => bySeverity(b, a));
+  return shown.filter((span) => computeEdges(span).widthPx >= 0).sort((a, b) => bySeverity(b, a));
 }
 
 function Marks({ spans }: { spans: readonly TimelineSpan[] }) {
-  const { widthPx } = past.value;
+  const { widthPx } = plotArea.value;
   return (
     <svg class="marks" width={widthPx} height={10} aria-hidden="true">
       <pattern id="hatched" width="4" height="4" patternUnits="userSpaceOnUse">
         <path d="M-1 5L5 -1M-1 1L1 -1M3 5L5 3" />
       </pattern>
       {spans.map((span) => {
-        const edges = edgesOf(span);
+        const edges = computeEdges(span);
         const look = span.kind === "maintenance" ? "maintenance" : span.toMs === 0 ? span.severity : "over";
         const [y, height] = span.kind === "maintenance" ? [5, 5] : [0, 3];
         return (
@@ -309,7 +322,7 @@ function CursorLabel() {
   const timeMs = cursorMs.value;
   const { fromMs, toMs } = view.value;
   if (timeMs === undefined || timeMs < fromMs || timeMs > toMs || selection.value !== undefined) return null;
-  const left = Math.min(past.value.widthPx - 24, Math.max(24, leftOf(timeMs)));
+  const left = Math.min(plotArea.value.widthPx - 24, Math.max(24, timeToPx(timeMs)));
   return (
     <span class="cursor-time" style={{ left: px(left) }}>
       {formatClock(timeMs, toMs - fromMs <= DAY_MS / 96)}
@@ -317,15 +330,15 @@ function CursorLabel() {
   );
 }
 
-/** Adds a note about that time, for the host or cluster that the page shows. */
-function NoteThen({ atMs }: { atMs: number }) {
+/** Adds a note for the given time to the host or cluster that the page shows. */
+function AddNoteAtTime({ atMs }: { atMs: number }) {
   const [page, , host = ""] = address.value.path;
-  return <AddNote cluster={chosenCluster.value ?? ""} host={page === "host" ? host : ""} atMs={atMs} />;
+  return <AddNote cluster={selectedCluster.value ?? ""} host={page === "host" ? host : ""} atMs={atMs} />;
 }
 
-/** The head of the right column: which time its values are from. */
+/** The heading of the right column, which shows the time that its values refer to. */
 function CursorTime() {
-  const chosen = selection.value ?? (cursorMs.value === undefined ? marked.value : undefined);
+  const chosen = selection.value ?? (cursorMs.value === undefined ? markedSpan.value : undefined);
   if (chosen !== undefined) {
     const { fromMs, toMs } = chosen;
     return (
@@ -342,14 +355,14 @@ function CursorTime() {
   if (timeMs === undefined && staleMs !== undefined) {
     return <b>At {formatTime(staleMs, nowMs())}</b>;
   }
-  if (timeMs === undefined) return <b>{isLive.value ? "Now" : "At the end"}</b>;
+  if (timeMs === undefined) return <b>{isLive.value ? "Now" : "End of range"}</b>;
   const ageMs = nowMs() - timeMs;
   return (
     <>
       <b>At {formatClock(timeMs)}</b>{" "}
       <span class="quiet">{ageMs < DAY_MS ? `${formatAge(ageMs)} ago` : formatDay(timeMs)}</span>{" "}
-      {pinMs.value !== undefined && <NoteThen atMs={pinMs.value} />}{" "}
-      <button type="button" class="link now" onClick={() => pin(undefined)}>
+      {pinMs.value !== undefined && <AddNoteAtTime atMs={pinMs.value} />}{" "}
+      <button type="button" class="link now" onClick={() => pinTime(undefined)}>
         Now
       </button>
     </>

@@ -8,7 +8,7 @@
  */
 import { type ExtraPair, isMetricType, SLOPES } from "../../../model/hosts/metric.js";
 import { DECIMALS_SHORTEST } from "../../../model/hosts/number-text.js";
-import { floatFormat, UNFORMATTED, type ValueFormat } from "../printf-format.js";
+import { parseFloatFormat, UNFORMATTED, type ValueFormat } from "../printf-format.js";
 import type { XdrReader } from "../xdr.js";
 import { type GangliaPacket, NAME_BYTES_MAX, type PacketKind } from "./packet.js";
 
@@ -23,22 +23,23 @@ export const PACKET_DOUBLE = 135;
 export const PACKET_REQUEST = 136;
 
 const FORMAT_BYTES_MAX = 64;
-/** gmetad keeps 32 pairs for a metric. */
+/** Maximum number of extra key-value pairs. gmetad keeps 32 per metric. */
 const EXTRA_PAIRS_MAX = 64;
-/** Key and value each have at least a length of 4 bytes. */
+/** Minimum size of an extra pair: a 4-byte length field each for the key and the value. */
 const EXTRA_PAIR_BYTES_MIN = 8;
-/** A cluster uses about a dozen formats. Only a hostile sender uses more than this. */
+/** Maximum number of cached formats. A cluster uses about a dozen, so only a malicious sender would exceed this. */
 const FORMATS_MAX = 256;
 
-/** @returns "junk" if no message begins with this number */
-export function currentKind(id: number): PacketKind {
+/** Classifies a packet from Ganglia 3.1 or later by its ID. Returns "junk" if the ID is not recognized. */
+export function classifyCurrentPacket(id: number): PacketKind {
   if (id === PACKET_METADATA) return "metadata";
   if (id >= PACKET_U_SHORT && id <= PACKET_DOUBLE) return "value";
   return id === PACKET_REQUEST ? "request" : "junk";
 }
 
+/** Decodes the messages of Ganglia 3.1 and later. */
 export class CurrentReader {
-  /** For the last packet: the offset after its host, the offset of its value, and its format. */
+  /** Details of the last packet: the offset after the host field, the offset of the value, and the value's format. */
   tailAt = 0;
   valueAt = 0;
   format: ValueFormat = UNFORMATTED;
@@ -50,7 +51,10 @@ export class CurrentReader {
     this.#xdr = xdr;
   }
 
-  /** Call after the first number has been read, with `kind` and `id` set. Sets `reason` if the packet is invalid. */
+  /**
+   * Reads the rest of a packet whose `kind` and `id` have already been set from its first field. Sets `reason` if the
+   * packet is invalid.
+   */
   read(packet: GangliaPacket): void {
     this.#readIdentity(packet);
     if (packet.kind === "value") this.#readValue(packet);
@@ -65,16 +69,16 @@ export class CurrentReader {
     packet.spoof = xdr.u32() !== 0;
     packet.spoofIp = "";
     packet.spoofName = "";
-    if (xdr.fault !== "") return;
+    if (xdr.error !== "") return;
     if (packet.spoof) {
-      // The name is split at the first ":" that is not the first character, so IPv6 addresses cannot be spoofed.
-      const cut = packet.host.indexOf(":", 1);
-      if (cut < 0 || cut === packet.host.length - 1) {
-        packet.reason = 'its host is spoofed, but not "ip:name"';
+      // The host field is split at the first ":" after its first character, so a spoofed address cannot be IPv6.
+      const separator = packet.host.indexOf(":", 1);
+      if (separator < 0 || separator === packet.host.length - 1) {
+        packet.reason = 'spoofed host is not in the form "ip:name"';
         return;
       }
-      packet.spoofIp = packet.host.slice(0, cut);
-      packet.spoofName = packet.host.slice(cut + 1);
+      packet.spoofIp = packet.host.slice(0, separator);
+      packet.spoofName = packet.host.slice(separator + 1);
     }
     const colon = packet.metric.indexOf(":");
     if (colon < 0) return;
@@ -84,7 +88,7 @@ export class CurrentReader {
 
   #readValue(packet: GangliaPacket): void {
     const xdr = this.#xdr;
-    const format = this.#formatOf(xdr.string(FORMAT_BYTES_MAX));
+    const format = this.#getFormat(xdr.string(FORMAT_BYTES_MAX));
     this.format = format;
     this.valueAt = xdr.at;
     packet.isText = packet.id === PACKET_STRING;
@@ -95,14 +99,14 @@ export class CurrentReader {
       packet.decimals = DECIMALS_SHORTEST;
     } else {
       packet.value = readNumber(xdr, packet.id, format);
-      packet.decimals = decimalsAs(packet.id, format);
+      packet.decimals = getPrintedDecimals(packet.id, format);
     }
   }
 
   #readMetadata(packet: GangliaPacket): void {
     const xdr = this.#xdr;
     const type = xdr.string(NAME_BYTES_MAX);
-    // The name is repeated; gmond uses the first.
+    // Skip the second copy of the name; gmond uses the first.
     xdr.string(NAME_BYTES_MAX);
     const units = xdr.string();
     const slope = SLOPES[xdr.u32()] ?? "unspecified";
@@ -110,26 +114,26 @@ export class CurrentReader {
     const dmaxS = xdr.u32();
     const pairs = xdr.count(EXTRA_PAIR_BYTES_MIN, EXTRA_PAIRS_MAX);
     const extra: ExtraPair[] = [];
-    for (let i = 0; i < pairs && xdr.fault === ""; i++) extra.push([xdr.string(), xdr.string()]);
-    if (xdr.fault !== "") return;
+    for (let i = 0; i < pairs && xdr.error === ""; i++) extra.push([xdr.string(), xdr.string()]);
+    if (xdr.error !== "") return;
     if (!isMetricType(type)) {
-      packet.reason = "its type is not one of Ganglia's";
+      packet.reason = "unknown metric type";
       return;
     }
     packet.meta = { name: packet.metric, type, units, slope, tmaxS, dmaxS, extra: extra.reverse() };
   }
 
-  #formatOf(text: string): ValueFormat {
-    const known = this.#formats.get(text);
-    if (known !== undefined) return known;
+  #getFormat(text: string): ValueFormat {
+    const cached = this.#formats.get(text);
+    if (cached !== undefined) return cached;
     if (this.#formats.size >= FORMATS_MAX) this.#formats.clear();
-    const format = floatFormat(text);
+    const format = parseFloatFormat(text);
     this.#formats.set(text, format);
     return format;
   }
 }
 
-/** Reads the number of a value packet. @returns the number as printed by gmond; NaN if it is not finite */
+/** Reads the number in a value packet. Returns it as gmond would print it, or NaN if it is not finite. */
 export function readNumber(xdr: XdrReader, id: number, format: ValueFormat): number {
   switch (id) {
     case PACKET_U_SHORT:
@@ -147,7 +151,7 @@ export function readNumber(xdr: XdrReader, id: number, format: ValueFormat): num
   }
 }
 
-/** @returns number of decimals for this id and format */
-export function decimalsAs(id: number, format: ValueFormat): number {
+/** Returns the number of decimal places that gmond prints for a value with this packet ID and format. */
+export function getPrintedDecimals(id: number, format: ValueFormat): number {
   return id === PACKET_FLOAT || id === PACKET_DOUBLE ? format.decimals : 0;
 }

@@ -1,26 +1,27 @@
 /**
- * The numbered metrics of Ganglia 3.0 and 2.5. A packet contains only the number and the value; the rest is defined here.
+ * The numbered metrics of Ganglia 3.0 and 2.5. A packet contains only the metric number and the value; everything else
+ * is defined here.
  *
- * 3.0 has one list for all systems. In 2.5, numbers above 28 depend on the sender's operating system, which a packet does
- * not contain.
+ * Version 3.0 uses one list for all systems. In 2.5, numbers above 28 depend on the sender's operating system, which is
+ * not included in the packet.
  */
 import type { MetricMeta, MetricType, Slope } from "../../../model/hosts/metric.js";
 
-/** The type of a value in packets. */
-export type LegacyWire = "u_short" | "u_int" | "float" | "double" | "string";
+/** The wire type of a value. */
+export type LegacyWireType = "u_short" | "u_int" | "float" | "double" | "string";
 
 export interface LegacyMetric {
-  readonly wire: LegacyWire;
-  /** Number of decimals, as printed by gmond. */
+  readonly wire: LegacyWireType;
+  /** Number of decimal places, as printed by gmond. */
   readonly decimals: number;
   readonly meta: MetricMeta;
 }
 
-/** Operating systems whose gmond 2.5 has its own metrics above 28. */
+/** Operating systems on which gmond 2.5 has system-specific metrics numbered above 28. */
 export const LEGACY_SYSTEMS = ["linux", "solaris", "hpux"] as const;
 export type LegacySystem = (typeof LEGACY_SYSTEMS)[number];
 
-const TYPE_OF: Readonly<Record<LegacyWire, MetricType>> = Object.freeze({
+const METRIC_TYPE_BY_WIRE: Readonly<Record<LegacyWireType, MetricType>> = Object.freeze({
   u_short: "uint16",
   u_int: "uint32",
   float: "float",
@@ -31,15 +32,15 @@ const TYPE_OF: Readonly<Record<LegacyWire, MetricType>> = Object.freeze({
 type Row = readonly [
   group: string,
   name: string,
-  wire: LegacyWire,
+  wire: LegacyWireType,
   units: string,
   tmaxS: number,
   slope: Slope,
   decimals: number,
 ];
 
-// biome-ignore format: a table is read by columns
-const COMMON: readonly Row[] = [
+// biome-ignore format: keep the table columns aligned
+const COMMON_METRICS: readonly Row[] = [
   // Numbered from 1.
   ["cpu",     "cpu_num",       "u_short", "CPUs",        1200, "zero", 0],
   ["cpu",     "cpu_speed",     "u_int",   "MHz",         1200, "zero", 0],
@@ -71,9 +72,9 @@ const COMMON: readonly Row[] = [
   ["core",    "location",      "string",  "",            1200, "both", 0],
 ];
 
-/** On Linux and FreeBSD, 2.5 uses the same numbers from 29 to 35. */
-// biome-ignore format: a table is read by columns
-const ABOVE_28: readonly Row[] = [
+/** Metrics numbered above 28 in Ganglia 3.0. On Linux and FreeBSD, Ganglia 2.5 uses the same numbering for 29 to 35. */
+// biome-ignore format: keep the table columns aligned
+const METRICS_ABOVE_28: readonly Row[] = [
   ["network", "bytes_out",     "float",   "bytes/sec",    300, "both", 2],
   ["network", "bytes_in",      "float",   "bytes/sec",    300, "both", 2],
   ["network", "pkts_in",       "float",   "packets/sec",  300, "both", 2],
@@ -98,13 +99,13 @@ const ABOVE_28: readonly Row[] = [
   ["memory",  "mem_vm",        "u_int",   "KB",           180, "both", 0],
 ];
 
-// biome-ignore format: a table is read by columns
-const HPUX_ONLY: readonly Row[] = [
+// biome-ignore format: keep the table columns aligned
+const HPUX_ONLY_METRICS: readonly Row[] = [
   ["cpu",     "cpu_ssys",      "float",   "%",             90, "both", 1],
   ["cpu",     "cpu_wait",      "float",   "%",             90, "both", 1],
 ];
 
-/** The metrics of 2.5 from number 29, by name. */
+/** Names of the 2.5 metrics, starting at number 29. */
 const ORDER_2_5: Readonly<Record<Exclude<LegacySystem, "linux">, readonly string[]>> = Object.freeze({
   solaris: [
     "cpu_wio",
@@ -120,22 +121,25 @@ const ORDER_2_5: Readonly<Record<Exclude<LegacySystem, "linux">, readonly string
   hpux: ["cpu_intr", "cpu_ssys", "cpu_wait", "mem_arm", "mem_rm", "mem_avm", "mem_vm"],
 });
 
-/** @returns the metrics by number; 0 is undefined. Numbers not used by a system's 2.5 are those of 3.0. */
-export function legacyMetrics(system: LegacySystem): readonly (LegacyMetric | undefined)[] {
-  const above = system === "linux" ? [] : ORDER_2_5[system].map(rowOf);
-  return [undefined, ...[...COMMON, ...above, ...ABOVE_28.slice(above.length)].map(metricOf)];
+/**
+ * Returns a system's metrics, indexed by number; entry 0 is undefined. Numbers that 2.5 does not use on that system
+ * keep their 3.0 meaning.
+ */
+export function listLegacyMetrics(system: LegacySystem): readonly (LegacyMetric | undefined)[] {
+  const above = system === "linux" ? [] : ORDER_2_5[system].map(findRow);
+  return [undefined, ...[...COMMON_METRICS, ...above, ...METRICS_ABOVE_28.slice(above.length)].map(toLegacyMetric)];
 }
 
-function rowOf(name: string): Row {
-  const row = [...ABOVE_28, ...HPUX_ONLY].find((candidate) => candidate[1] === name);
+function findRow(name: string): Row {
+  const row = [...METRICS_ABOVE_28, ...HPUX_ONLY_METRICS].find((candidate) => candidate[1] === name);
   if (row === undefined) throw new RangeError(`BUG: there is no legacy metric ${name}`);
   return row;
 }
 
-function metricOf([group, name, wire, units, tmaxS, slope, decimals]: Row): LegacyMetric {
+function toLegacyMetric([group, name, wire, units, tmaxS, slope, decimals]: Row): LegacyMetric {
   const meta: MetricMeta = {
     name,
-    type: TYPE_OF[wire],
+    type: METRIC_TYPE_BY_WIRE[wire],
     units,
     slope,
     tmaxS,

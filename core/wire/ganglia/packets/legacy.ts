@@ -12,7 +12,7 @@ import { isMetricType, type MetricMeta } from "../../../model/hosts/metric.js";
 import { DECIMALS_SHORTEST } from "../../../model/hosts/number-text.js";
 import { roundTo } from "../printf-format.js";
 import { XDR_STRING_BYTES_MAX, type XdrReader } from "../xdr.js";
-import { type LegacyMetric, type LegacySystem, legacyMetrics } from "./legacy-metrics.js";
+import { type LegacyMetric, type LegacySystem, listLegacyMetrics } from "./legacy-metrics.js";
 import { type GangliaPacket, NAME_BYTES_MAX, type PacketKind } from "./packet.js";
 
 const GMETRIC = 0;
@@ -20,21 +20,25 @@ const NUMBER_MAX = 50;
 const SPOOFED_GMETRIC = 4_096;
 const SPOOFED_HEARTBEAT = 4_097;
 
-/** @returns "junk" if no message begins with this number */
-export function legacyKind(id: number): PacketKind {
+/** Classifies a packet from Ganglia 3.0 or 2.5 by its ID. Returns "junk" if the ID is not recognized. */
+export function classifyLegacyPacket(id: number): PacketKind {
   return id <= NUMBER_MAX || id === SPOOFED_GMETRIC || id === SPOOFED_HEARTBEAT ? "value" : "junk";
 }
 
+/** Decodes the messages of Ganglia 3.0 and 2.5. */
 export class LegacyReader {
   readonly #xdr: XdrReader;
   readonly #metrics: readonly (LegacyMetric | undefined)[];
 
   constructor(xdr: XdrReader, system: LegacySystem) {
     this.#xdr = xdr;
-    this.#metrics = legacyMetrics(system);
+    this.#metrics = listLegacyMetrics(system);
   }
 
-  /** Call after the first number has been read, with `kind` and `id` set. Sets `reason` if the packet is invalid. */
+  /**
+   * Reads the rest of a packet whose `kind` and `id` have already been set from its first field. Sets `reason` if the
+   * packet is invalid.
+   */
   read(packet: GangliaPacket): void {
     packet.host = "";
     packet.spoof = packet.id > NUMBER_MAX;
@@ -48,9 +52,9 @@ export class LegacyReader {
     if (packet.id === GMETRIC || packet.id === SPOOFED_GMETRIC) this.#readGmetric(packet);
     else if (packet.id === SPOOFED_HEARTBEAT) readHeartbeat(packet);
     else this.#readNumbered(packet);
-    // Requires the exact length, because otherwise nearly anything that begins with a small number would be accepted.
+    // Require the exact length; otherwise, almost anything that begins with a small number would be accepted.
     const { left } = this.#xdr;
-    if (packet.reason === "" && left > 0) packet.reason = `${left} bytes follow where it should end`;
+    if (packet.reason === "" && left > 0) packet.reason = `${left} unexpected trailing bytes`;
   }
 
   #readIdentity(packet: GangliaPacket): void {
@@ -59,7 +63,7 @@ export class LegacyReader {
     packet.spoofIp = xdr.stringWithoutNul(NAME_BYTES_MAX);
     packet.host = `${packet.spoofIp}:${packet.spoofName}`;
     const isNamed = packet.spoofName !== "" && packet.spoofIp !== "";
-    if (xdr.fault === "" && !isNamed) packet.reason = "its host is spoofed, but has no address or no name";
+    if (xdr.error === "" && !isNamed) packet.reason = "spoofed host is missing an address or a name";
   }
 
   #readGmetric(packet: GangliaPacket): void {
@@ -72,9 +76,9 @@ export class LegacyReader {
     const slope = xdr.u32() === 0 ? "zero" : "both";
     const tmaxS = xdr.u32();
     const dmaxS = xdr.u32();
-    if (xdr.fault !== "" || packet.reason !== "") return;
+    if (xdr.error !== "" || packet.reason !== "") return;
     if (!isMetricType(type)) {
-      packet.reason = "its type is not one of Ganglia's";
+      packet.reason = "unknown metric type";
       return;
     }
     setText(packet, { name, type, units, slope, tmaxS, dmaxS, extra: [] }, value);
@@ -84,7 +88,7 @@ export class LegacyReader {
     const xdr = this.#xdr;
     const metric = this.#metrics[packet.id];
     if (metric === undefined) {
-      packet.reason = `there is no metric with the number ${packet.id}`;
+      packet.reason = `unknown metric ID ${packet.id}`;
       return;
     }
     const { meta, wire, decimals } = metric;
@@ -97,11 +101,11 @@ export class LegacyReader {
     packet.decimals = decimals;
     if (wire === "u_short") packet.value = xdr.u32() & 0xffff;
     else if (wire === "u_int") packet.value = xdr.u32();
-    else packet.value = printed(wire === "float" ? xdr.f32() : xdr.f64(), decimals);
+    else packet.value = roundAsPrinted(wire === "float" ? xdr.f32() : xdr.f64(), decimals);
   }
 }
 
-function printed(raw: number, decimals: number): number {
+function roundAsPrinted(raw: number, decimals: number): number {
   return Number.isFinite(raw) ? roundTo(raw, decimals) : Number.NaN;
 }
 
@@ -113,7 +117,7 @@ function setText(packet: GangliaPacket, meta: MetricMeta, text: string): void {
   packet.decimals = DECIMALS_SHORTEST;
 }
 
-/** Shows that the host is alive, but not when it started. */
+/** Fills in a heartbeat packet, which shows that the host is alive but does not include its start time. */
 function readHeartbeat(packet: GangliaPacket): void {
   packet.metric = "heartbeat";
   packet.value = 0;

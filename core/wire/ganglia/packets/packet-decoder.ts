@@ -1,12 +1,8 @@
-/**
- * Decodes the datagrams of all Ganglia versions, with one message each. The formats of 3.1 and later (current.ts) and of
- * 3.0 and 2.5 (legacy.ts) begin with different numbers, so one port can receive both.
- */
 import { XdrReader } from "../xdr.js";
-import { CurrentReader, currentKind } from "./current.js";
-import { LegacyReader, legacyKind } from "./legacy.js";
+import { CurrentReader, classifyCurrentPacket } from "./current.js";
+import { classifyLegacyPacket, LegacyReader } from "./legacy.js";
 import type { LegacySystem } from "./legacy-metrics.js";
-import { emptyPacket, type GangliaPacket } from "./packet.js";
+import { createEmptyPacket, type GangliaPacket } from "./packet.js";
 import { type ValueShape, ValueShapes } from "./shapes.js";
 
 export {
@@ -24,22 +20,32 @@ export type { ValueShape } from "./shapes.js";
 
 const ID_BYTES = 4;
 
+/**
+ * Decodes datagrams from all Ganglia versions. Each datagram contains one message. The formats of 3.1 and later
+ * (current.ts) and of 3.0 and 2.5 (legacy.ts) begin with different IDs, so one port can receive both.
+ */
 export class PacketDecoder {
   readonly #xdr = new XdrReader();
   readonly #current = new CurrentReader(this.#xdr);
   readonly #legacy: LegacyReader;
-  readonly #packet = emptyPacket();
-  /** Known value packets. Callers that know the sender of a packet look here first. */
+  readonly #packet = createEmptyPacket();
+  /**
+   * Cached layouts of previously seen value packets. A caller that already knows a packet's sender should try this
+   * cache before decode().
+   */
   readonly shapes = new ValueShapes(this.#xdr);
 
-  /** @param legacySystem operating system of senders with gmond 2.5; irrelevant for other versions */
+  /**
+   * Creates a decoder.
+   * @param legacySystem operating system of senders that run gmond 2.5; irrelevant for other versions
+   */
   constructor(legacySystem: LegacySystem = "linux") {
     this.#legacy = new LegacyReader(this.#xdr, legacySystem);
   }
 
   /**
-   * Never throws. The result is valid until the next call. `kind`, `family`, `id` and `reason` are always set, other fields
-   * depend on the kind.
+   * Decodes one datagram. Never throws. The result is valid until the next call. `kind`, `family`, `id` and `reason`
+   * are always set; the other fields depend on the kind.
    */
   decode(datagram: Uint8Array): GangliaPacket {
     const packet = this.#packet;
@@ -49,24 +55,24 @@ export class PacketDecoder {
     packet.meta = undefined;
     packet.family = "current";
     packet.id = xdr.u32();
-    if (xdr.fault !== "") {
+    if (xdr.error !== "") {
       packet.kind = "junk";
-      packet.reason = "it is shorter than 4 bytes";
+      packet.reason = "datagram is shorter than 4 bytes";
       return packet;
     }
-    packet.kind = currentKind(packet.id);
+    packet.kind = classifyCurrentPacket(packet.id);
     if (packet.kind !== "junk") {
       this.#current.read(packet);
     } else {
-      packet.kind = legacyKind(packet.id);
+      packet.kind = classifyLegacyPacket(packet.id);
       if (packet.kind === "junk") {
-        packet.reason = "it does not begin like a message of Ganglia";
+        packet.reason = "not a Ganglia message";
         return packet;
       }
       packet.family = "legacy";
       this.#legacy.read(packet);
     }
-    if (xdr.fault !== "") packet.reason = xdr.fault;
+    if (xdr.error !== "") packet.reason = xdr.error;
     if (packet.reason !== "") {
       packet.kind = "malformed";
       packet.meta = undefined;
@@ -75,18 +81,21 @@ export class PacketDecoder {
   }
 
   /**
-   * Remembers the shape of the last decoded datagram, which was a value of a host that is not spoofed.
-   * @returns undefined if there is no space for it, and for messages of 3.0 or 2.5
+   * Caches the shape of the last decoded datagram, which must be a value packet that is not spoofed.
+   * @returns undefined if the cache has no room, or if the message is from Ganglia 3.0 or 2.5
    */
-  learnShape(datagram: Uint8Array): ValueShape | undefined {
+  cacheShape(datagram: Uint8Array): ValueShape | undefined {
     const { kind, family, spoof, id } = this.#packet;
     if (kind !== "value" || family !== "current" || spoof) return undefined;
     const { tailAt, valueAt, format } = this.#current;
-    return this.shapes.learn(datagram, id, tailAt, valueAt, format);
+    return this.shapes.add(datagram, id, tailAt, valueAt, format);
   }
 
-  /** Returns the bytes that all packets of the last sender have after their id: its own name. */
-  identityOf(datagram: Uint8Array): Uint8Array {
+  /**
+   * Returns the encoded host name from the last decoded datagram. These bytes follow the ID in every packet from that
+   * sender.
+   */
+  getIdentity(datagram: Uint8Array): Uint8Array {
     return Uint8Array.from(datagram.subarray(ID_BYTES, this.#current.tailAt));
   }
 }

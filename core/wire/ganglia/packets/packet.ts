@@ -2,54 +2,59 @@
 import type { MetricMeta } from "../../../model/hosts/metric.js";
 
 export type PacketKind =
-  /** `meta` is set. */
+  /** A metadata packet. `meta` is set. */
   | "metadata"
   /**
-   * `isText`, and either `value` and `decimals` or `text` are set; also `meta`, if the format includes it with each value.
+   * A value packet. `isText` is set, along with either `text` or both `value` and `decimals`. `meta` is also set if the
+   * format sends it with each value.
    */
   | "value"
-  /** Requests the metadata of `metric`. */
+  /** A request for the metadata of `metric`. */
   | "request"
-  /** Does not begin with a number that Ganglia uses. */
+  /** The datagram does not begin with a known Ganglia message ID. */
   | "junk"
-  /** Begins like a message, but is invalid; see `reason`. */
+  /** The datagram has a known message ID but is invalid; see `reason`. */
   | "malformed";
 
-/** The Ganglia version of a message: 3.1 and later, or 3.0 and 2.5, which are read in the same way. */
+/** The protocol family of a message: Ganglia 3.1 and later, or 3.0 and 2.5, which are decoded identically. */
 export type PacketFamily = "current" | "legacy";
 
-/** The decoder reuses the object for the next datagram. */
+/** A decoded packet. The decoder reuses this object for the next datagram. */
 export interface GangliaPacket {
   kind: PacketKind;
   family: PacketFamily;
-  /** The first number of the datagram. */
+  /** The message ID, which is the first field of the datagram. */
   id: number;
-  /** Why it is malformed or junk, for the log; otherwise "". */
+  /** Why the packet is malformed or junk, for logging; "" for valid packets. */
   reason: string;
-  /** As sent: the sender's own name, or "ip:name" if spoofed. "" in legacy messages. */
+  /** The host as sent: the sender's own name, or "ip:name" if spoofed. "" in legacy messages. */
   host: string;
-  /** The message is about another host than its sender: `spoofIp` and `spoofName`. */
+  /** Whether the message is about a host other than its sender; see `spoofIp` and `spoofName`. */
   spoof: boolean;
-  /** The part used as an address, which may be a name. "" unless spoofed. */
+  /** The address part of a spoofed host, which may actually be a name; "" if the packet is not spoofed. */
   spoofIp: string;
   spoofName: string;
   /**
-   * As printed by gmond: the part before ":" for spoofed metrics, otherwise with ":" replaced by "_". The name is therefore
-   * the same in packets and documents.
+   * The metric name as printed by gmond, so that it is the same in packets and documents. For spoofed metrics, this is
+   * the part before ":". For other metrics, ":" is replaced with "_".
    */
   metric: string;
-  /** The value was sent as text. Callers parse numbers sent as text, because they know the declared type. */
+  /**
+   * Whether the value was sent as text. Parsing numbers sent as text is left to the caller, which knows the declared
+   * type.
+   */
   isText: boolean;
   text: string;
-  /** As printed by gmond; NaN if it is not finite. */
+  /** The value as printed by gmond; NaN if it is not finite. */
   value: number;
-  /** Number of decimals, see number-text. */
+  /** Number of decimal places; see number-text.ts. */
   decimals: number;
-  /** Extra pairs are in the order of documents, the reverse of the message. */
+  /** The metadata. Its extra pairs are in document order, which is the reverse of their order in the message. */
   meta: MetricMeta | undefined;
 }
 
-export function emptyPacket(): GangliaPacket {
+/** Creates a blank packet of kind "junk" for the decoder to fill in. */
+export function createEmptyPacket(): GangliaPacket {
   return {
     kind: "junk",
     family: "current",
@@ -68,5 +73,5 @@ export function emptyPacket(): GangliaPacket {
   };
 }
 
-/** gmond's messages have at most 1,464 bytes, so longer names are invalid. */
+/** Maximum length of a name. gmond's messages are at most 1,464 bytes long, so longer names are invalid. */
 export const NAME_BYTES_MAX = 1_024;

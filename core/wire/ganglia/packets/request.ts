@@ -1,12 +1,12 @@
-/** The only message that Grate may send: a request for the metadata of a metric. */
 import { PACKET_REQUEST } from "./current.js";
 
 /**
+ * Encodes a request for a metric's metadata, which is the only message that Grate may send.
  * @param host the metric's host, "ip:name" if it is spoofed; ASCII, like the metric's name
  * @returns the datagram
  */
-export function metadataRequest(host: string, metric: string, spoof: boolean): Uint8Array {
-  const bytes = new Uint8Array(4 + sizeOf(host) + sizeOf(metric) + 4);
+export function encodeMetadataRequest(host: string, metric: string, spoof: boolean): Uint8Array {
+  const bytes = new Uint8Array(4 + getEncodedSize(host) + getEncodedSize(metric) + 4);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, PACKET_REQUEST);
   const at = writeText(bytes, view, 4, host);
@@ -14,12 +14,12 @@ export function metadataRequest(host: string, metric: string, spoof: boolean): U
   return bytes;
 }
 
-function sizeOf(text: string): number {
+function getEncodedSize(text: string): number {
   return 4 + Math.ceil(text.length / 4) * 4;
 }
 
 function writeText(bytes: Uint8Array, view: DataView, at: number, text: string): number {
   view.setUint32(at, text.length);
   for (let i = 0; i < text.length; i++) bytes[at + 4 + i] = text.charCodeAt(i);
-  return at + sizeOf(text);
+  return at + getEncodedSize(text);
 }

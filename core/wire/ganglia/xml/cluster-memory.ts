@@ -1,7 +1,7 @@
 /**
- * What the reader remembers of a cluster between documents, so that it can compare instead of parse.
+ * The state that the reader caches for a cluster between documents, so that it can compare instead of parse.
  *
- * In a METRIC element, only the value and its age change. The rest is stored once as a template of three pieces:
+ * In a METRIC element, only the value and its age change. The rest is stored once as a template with three parts:
  *
  *   <METRIC NAME="load_one" VAL=" | 0.89 | " TYPE="float" UNITS=" " TN=" | 12 | " TMAX="70" ... </METRIC>\n
  *          prefix                              middle                            suffix
@@ -15,10 +15,10 @@ import { Frame } from "../../../model/hosts/frame.js";
 import { type ClusterFacts, type HostFacts, NO_CLUSTER_FACTS } from "../../../model/hosts/host.js";
 import type { MetricMeta } from "../../../model/hosts/metric.js";
 import { hash } from "../text.js";
-import { ByteStore, QUOTE, sameBytes, type XmlDocument } from "./characters.js";
+import { areBytesEqual, ByteStore, QUOTE, type XmlDocument } from "./characters.js";
 
-/** The three pieces of an element around its two changing values, stored consecutively. */
-export interface Pieces {
+/** The three fixed parts of an element around its two changing values, stored consecutively. */
+export interface StoredParts {
   readonly at: number;
   readonly prefixLength: number;
   readonly middleLength: number;
@@ -26,7 +26,7 @@ export interface Pieces {
 }
 
 /** The positions of an element and its two values in a document. */
-export interface ElementPlace {
+export interface ElementSpan {
   readonly start: number;
   readonly firstStart: number;
   readonly firstEnd: number;
@@ -35,33 +35,34 @@ export interface ElementPlace {
   readonly end: number;
 }
 
-export interface MetricTemplate extends Pieces {
+export interface MetricTemplate extends StoredParts {
   readonly column: number;
   readonly meta: MetricMeta;
   readonly isText: boolean;
-  /** The latest text of any host. Most texts are the same on all hosts. */
+  /** The most recent text value from any host. It is reused because most text values are the same on all hosts. */
   lastText: string;
 }
 
-/** The remembered state of a host. */
+/** The cached state of a host. */
 export class HostMemory {
   readonly name: string;
   facts: HostFacts;
   row = NONE;
   /**
-   * The record in the index after this reader described the host. A different one means that another source has changed it.
+   * The facts object that the index held after this reader last updated the host. If the index later holds a different
+   * object, another source has changed the host.
    */
-  known: HostFacts | undefined;
-  tag: Pieces | undefined;
-  /** Templates in the order of the document. Hosts with equal lists share them, so they are never changed in place. */
+  indexedFacts: HostFacts | undefined;
+  tag: StoredParts | undefined;
+  /** Templates in document order. Hosts with equal lists share one array, so it must never be modified in place. */
   templates: readonly MetricTemplate[] = [];
-  /** Text values, in the order of the document. */
+  /** Text values, in document order. */
   readonly texts: string[] = [];
-  /** Number of the last document that contained it. */
+  /** Sequence number of the last document that contained the host. */
   seenIn = 0;
-  /** When the host was last seen, according to that document, epoch ms. */
+  /** The host's last-seen time according to the last document that contained it, in epoch ms. */
   seenMs = 0;
-  /** The host that followed it. */
+  /** The host that followed this one in the previous document. */
   next: HostMemory | undefined;
 
   constructor(facts: HostFacts) {
@@ -69,33 +70,34 @@ export class HostMemory {
     this.facts = facts;
   }
 
-  /** Call when the store has been cleared. */
-  forget(): void {
+  /** Drops all references into the store. Call this when the store has been cleared. */
+  clearCachedParts(): void {
     this.tag = undefined;
     this.templates = [];
   }
 }
 
-/** Maximum number of templates with the same hash. More than a few are an attack that causes long searches. */
-const ALIKE_MAX = 16;
-/** Below this size, clearing the store is not worthwhile. */
-const FORGET_BYTES_MIN = 1_048_576;
+/** Maximum number of templates with the same hash. More than a few collisions indicate a hash-flooding attack. */
+const COLLISIONS_MAX = 16;
+/** Minimum amount of growth, in bytes, before the store is cleared to reclaim unused space. */
+const RECLAIM_BYTES_MIN = 1_048_576;
 
+/** The templates and hosts that the reader caches for one cluster between documents. */
 export class ClusterMemory {
   readonly name: string;
   readonly index: ClusterIndex;
   readonly frame: Frame;
   facts: ClusterFacts = NO_CLUSTER_FACTS;
-  /** The source's clock deviates by more than is tolerated. */
+  /** Whether the source's clock skew exceeds the tolerance. */
   skewed = false;
   readonly hosts = new Map<string, HostMemory>();
-  /** The expected first host of a document. */
+  /** The host that is expected to come first in a document. */
   first: HostMemory | undefined;
-  /** Metrics of the previous host: the best guess for an unknown one. */
+  /** The metric templates of the previously read host. They are used to predict the metrics of a new host. */
   lastTemplates: readonly MetricTemplate[] = [];
-  /** Number of the last document that contained it. */
+  /** Sequence number of the last document that contained the cluster. */
   seenIn = 0;
-  /** Whether there is a CLUSTER element. A gmond without a cluster section writes none. */
+  /** Whether the cluster has a CLUSTER element. gmond omits it if its configuration has no cluster section. */
   tagged = true;
   /** Number of CLUSTER elements with this name in the current document. */
   elements = 0;
@@ -104,12 +106,12 @@ export class ClusterMemory {
 
   readonly store = new ByteStore();
   readonly #bytesMax: number;
-  /** Templates by hash of the metric's name. In most clusters, each name has one. */
+  /** Templates keyed by a hash of the metric name. In most clusters, each name has only one template. */
   readonly #byName = new Map<number, MetricTemplate[]>();
-  /** Templates by hash of all three pieces. */
+  /** Templates keyed by a hash of all three parts. */
   readonly #byContent = new Map<number, MetricTemplate[]>();
-  /** Size of the store after a complete document had been learnt; 0 if none has. */
-  #learntBytes = 0;
+  /** Size of the store after the first complete document was cached; 0 until then. */
+  #baselineBytes = 0;
 
   constructor(index: ClusterIndex, source: string, bytesMax: number) {
     this.name = index.name;
@@ -119,103 +121,116 @@ export class ClusterMemory {
   }
 
   /**
-   * Returns templates that the METRIC element at this position may have, newest last.
-   * @returns undefined if there is none
+   * Returns the templates that may match the METRIC element at this position, newest last; undefined if there are none.
    */
-  candidates(bytes: Uint8Array, at: number): readonly MetricTemplate[] | undefined {
-    return this.#byName.get(nameKey(bytes, at));
+  findCandidates(bytes: Uint8Array, at: number): readonly MetricTemplate[] | undefined {
+    return this.#byName.get(hashName(bytes, at));
   }
 
-  /** @returns the template of this element, created if it is new; undefined if there is no space */
-  learn(document: XmlDocument, place: ElementPlace, column: number, meta: MetricMeta): MetricTemplate | undefined {
-    const key = contentKey(document.bytes, place);
-    const alike = this.#byContent.get(key);
-    const known = alike?.find((candidate) => this.isSame(document, place, candidate));
-    if (known !== undefined) return known;
-    if (alike !== undefined && alike.length >= ALIKE_MAX) return undefined;
-    const pieces = this.keep(document, place);
-    if (pieces === undefined) return undefined;
-    const template: MetricTemplate = { ...pieces, column, meta, isText: meta.type === "string", lastText: "" };
+  /** Returns the template for this element, creating it if necessary; undefined if there is no space. */
+  getOrCreateTemplate(
+    document: XmlDocument,
+    span: ElementSpan,
+    column: number,
+    meta: MetricMeta,
+  ): MetricTemplate | undefined {
+    const key = hashContent(document.bytes, span);
+    const bucket = this.#byContent.get(key);
+    const existing = bucket?.find((candidate) => this.matches(document, span, candidate));
+    if (existing !== undefined) return existing;
+    if (bucket !== undefined && bucket.length >= COLLISIONS_MAX) return undefined;
+    const parts = this.storeParts(document, span);
+    if (parts === undefined) return undefined;
+    const template: MetricTemplate = { ...parts, column, meta, isText: meta.type === "string", lastText: "" };
     addTo(this.#byContent, key, template);
-    addTo(this.#byName, nameKey(document.bytes, place.start), template);
+    addTo(this.#byName, hashName(document.bytes, span.start), template);
     return template;
   }
 
-  /** @returns undefined if there is no space */
-  keep(document: XmlDocument, place: ElementPlace): Pieces | undefined {
-    const prefixLength = place.firstStart - place.start;
-    const middleLength = place.secondStart - place.firstEnd;
-    const suffixLength = place.end - place.secondEnd;
+  /** Copies the fixed parts of an element into the store. Returns undefined if there is no space. */
+  storeParts(document: XmlDocument, span: ElementSpan): StoredParts | undefined {
+    const prefixLength = span.firstStart - span.start;
+    const middleLength = span.secondStart - span.firstEnd;
+    const suffixLength = span.end - span.secondEnd;
     const at = this.store.used;
     if (at + prefixLength + middleLength + suffixLength > this.#bytesMax) return undefined;
-    this.store.add(document.bytes, place.start, place.firstStart);
-    this.store.add(document.bytes, place.firstEnd, place.secondStart);
-    this.store.add(document.bytes, place.secondEnd, place.end);
+    this.store.add(document.bytes, span.start, span.firstStart);
+    this.store.add(document.bytes, span.firstEnd, span.secondStart);
+    this.store.add(document.bytes, span.secondEnd, span.end);
     return { at, prefixLength, middleLength, suffixLength };
   }
 
-  /** Removes hosts that were missing in this many documents, and clears the store if too much of it is unused. */
-  tidy(documentNumber: number, absentMax: number): void {
+  /**
+   * Removes hosts that have been missing from more than `absentMax` documents, and clears the store if too much of it
+   * is unused.
+   */
+  prune(documentNumber: number, absentMax: number): void {
     if (this.hosts.size > this.hostsSeen) {
       for (const [name, host] of this.hosts) {
         if (documentNumber - host.seenIn <= absentMax) continue;
         this.hosts.delete(name);
-        // The `next` of another host may still refer to this one, so its expectations are cleared.
-        host.forget();
+        // Clear the host's cached state, because another host's `next` pointer may still refer to it.
+        host.clearCachedParts();
         host.row = NONE;
-        host.known = undefined;
+        host.indexedFacts = undefined;
       }
     }
-    if (this.#learntBytes === 0) this.#learntBytes = this.store.used;
-    else if (this.store.used > 2 * this.#learntBytes + FORGET_BYTES_MIN) this.#forgetBytes();
+    if (this.#baselineBytes === 0) this.#baselineBytes = this.store.used;
+    else if (this.store.used > 2 * this.#baselineBytes + RECLAIM_BYTES_MIN) this.#clearStore();
   }
 
-  /** Templates refer to columns by number. Call before the frame is begun. */
-  forgetColumns(): void {
-    if (this.frame.releases !== this.index.releases) this.#forgetBytes();
+  /**
+   * Discards the templates if the index has freed any columns, because templates refer to columns by number. Call this
+   * before starting the frame.
+   */
+  invalidateIfColumnsFreed(): void {
+    if (this.frame.releases !== this.index.releases) this.#clearStore();
   }
 
-  #forgetBytes(): void {
+  #clearStore(): void {
     this.store.clear();
     this.#byName.clear();
     this.#byContent.clear();
-    this.#learntBytes = 0;
+    this.#baselineBytes = 0;
     this.lastTemplates = [];
-    for (const host of this.hosts.values()) host.forget();
+    for (const host of this.hosts.values()) host.clearCachedParts();
   }
 
-  /** Whether the element consists of exactly these pieces, apart from its two values. */
-  isSame(document: XmlDocument, place: ElementPlace, kept: Pieces): boolean {
+  /** Whether the element consists of exactly these parts, apart from its two values. */
+  matches(document: XmlDocument, span: ElementSpan, stored: StoredParts): boolean {
     const { view } = document;
     const store = this.store.view;
-    const middleAt = kept.at + kept.prefixLength;
-    const suffixAt = middleAt + kept.middleLength;
+    const middleAt = stored.at + stored.prefixLength;
+    const suffixAt = middleAt + stored.middleLength;
     return (
-      kept.prefixLength === place.firstStart - place.start &&
-      kept.middleLength === place.secondStart - place.firstEnd &&
-      kept.suffixLength === place.end - place.secondEnd &&
-      sameBytes(view, place.start, store, kept.at, kept.prefixLength) &&
-      sameBytes(view, place.firstEnd, store, middleAt, kept.middleLength) &&
-      sameBytes(view, place.secondEnd, store, suffixAt, kept.suffixLength)
+      stored.prefixLength === span.firstStart - span.start &&
+      stored.middleLength === span.secondStart - span.firstEnd &&
+      stored.suffixLength === span.end - span.secondEnd &&
+      areBytesEqual(view, span.start, store, stored.at, stored.prefixLength) &&
+      areBytesEqual(view, span.firstEnd, store, middleAt, stored.middleLength) &&
+      areBytesEqual(view, span.secondEnd, store, suffixAt, stored.suffixLength)
     );
   }
 }
 
-/** Position of the name in documents of gmond and gmetad. For other writers the hash also works, but is less distinct. */
-const NAME_AT = '<METRIC NAME="'.length;
+/**
+ * Offset of the name in documents from gmond and gmetad. For documents from other programs, the hash still works but
+ * collides more often.
+ */
+const NAME_OFFSET = '<METRIC NAME="'.length;
 const KEY_BYTES_MAX = 64;
 
-function nameKey(bytes: Uint8Array, at: number): number {
-  const start = at + NAME_AT;
+function hashName(bytes: Uint8Array, at: number): number {
+  const start = at + NAME_OFFSET;
   let end = start;
   while (end < start + KEY_BYTES_MAX && end < bytes.length && bytes[end] !== QUOTE) end++;
   return hash(bytes, start, end);
 }
 
-function contentKey(bytes: Uint8Array, place: ElementPlace): number {
-  const prefix = hash(bytes, place.start, place.firstStart);
-  const middle = hash(bytes, place.firstEnd, place.secondStart, prefix);
-  return hash(bytes, place.secondEnd, place.end, middle);
+function hashContent(bytes: Uint8Array, span: ElementSpan): number {
+  const prefix = hash(bytes, span.start, span.firstStart);
+  const middle = hash(bytes, span.firstEnd, span.secondStart, prefix);
+  return hash(bytes, span.secondEnd, span.end, middle);
 }
 
 function addTo(map: Map<number, MetricTemplate[]>, key: number, template: MetricTemplate): void {

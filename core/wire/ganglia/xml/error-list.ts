@@ -1,15 +1,15 @@
-/** The faults of a document: all are counted, the first few are listed. */
-export class FaultList {
+/** Collects the errors in a document. All errors are counted, but only the first few messages are kept. */
+export class ErrorList {
   count = 0;
-  readonly texts: string[] = [];
-  readonly #textsMax: number;
+  readonly messages: string[] = [];
+  readonly #messagesMax: number;
 
-  constructor(textsMax: number) {
-    this.#textsMax = textsMax;
+  constructor(messagesMax: number) {
+    this.#messagesMax = messagesMax;
   }
 
-  add(text: string): void {
+  add(message: string): void {
     this.count++;
-    if (this.texts.length < this.#textsMax) this.texts.push(text);
+    if (this.messages.length < this.#messagesMax) this.messages.push(message);
   }
 }

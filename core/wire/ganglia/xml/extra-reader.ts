@@ -4,26 +4,30 @@
  *   <EXTRA_DATA> <EXTRA_ELEMENT NAME VAL/>* </EXTRA_DATA>
  */
 import type { ExtraPair } from "../../../model/hosts/metric.js";
-import { CUT, FAULT, isTagAt, LESS, skipSpace } from "./characters.js";
+import { isTagAt, LESS_THAN, MALFORMED, skipSpace, TRUNCATED } from "./characters.js";
 import type { ReaderLimits } from "./limits.js";
 import { TagScanner } from "./tag-scanner.js";
 
-const ELEMENT = "<EXTRA_ELEMENT";
-const OTHERS = ["<EXTRA_DATA", "</EXTRA_DATA", "</EXTRA_ELEMENT"];
-const LONGEST = "</EXTRA_ELEMENT".length;
+const EXTRA_ELEMENT_TAG = "<EXTRA_ELEMENT";
+const IGNORED_TAGS = ["<EXTRA_DATA", "</EXTRA_DATA", "</EXTRA_ELEMENT"];
+const TAG_LENGTH_MAX = "</EXTRA_ELEMENT".length;
 
+/** Parses the extra key-value pairs of a METRIC or METRICS element. */
 export class ExtraReader {
-  /** Describes the error after read() has returned FAULT. */
-  fault = "";
-  readonly #content: readonly string[];
+  /** Describes the error after read() has returned MALFORMED. */
+  error = "";
+  readonly #allowedTags: readonly string[];
   readonly #closing: string;
   readonly #pairsMax: number;
   readonly #tag: TagScanner;
 
-  /** @param closing the beginning of the element's end tag: "</METRIC" */
+  /**
+   * Creates a reader for one kind of element.
+   * @param closing the beginning of the element's end tag, such as "</METRIC"
+   */
   constructor(closing: string, limits: ReaderLimits) {
     this.#closing = closing;
-    this.#content = [closing, ELEMENT, ...OTHERS];
+    this.#allowedTags = [closing, EXTRA_ELEMENT_TAG, ...IGNORED_TAGS];
     this.#pairsMax = limits.extraPairsMax;
     this.#tag = new TagScanner(limits.attributeBytesMax);
   }
@@ -33,26 +37,27 @@ export class ExtraReader {
   }
 
   /**
+   * Reads the content of an element, up to and including its end tag.
    * @param start first position after the start tag
    * @param extra receives the pairs
-   * @returns the position after the end tag, or CUT, or FAULT
+   * @returns the position after the end tag, TRUNCATED, or MALFORMED
    */
   read(bytes: Uint8Array, start: number, extra: ExtraPair[]): number {
     const tag = this.#tag;
     let at = start;
     for (;;) {
       at = skipSpace(bytes, at);
-      if (at >= bytes.length) return CUT;
-      if (bytes[at] !== LESS) return this.#fail(FAULT, "text between the tags of a metric");
-      const word = this.#content.find((candidate) => isTagAt(bytes, at, candidate));
+      if (at >= bytes.length) return TRUNCATED;
+      if (bytes[at] !== LESS_THAN) return this.#fail(MALFORMED, "unexpected text inside a METRIC element");
+      const word = this.#allowedTags.find((candidate) => isTagAt(bytes, at, candidate));
       if (word === undefined) {
-        // An incomplete document may end within a tag.
-        return bytes.length - at <= LONGEST ? CUT : this.#fail(FAULT, "a metric is not closed");
+        // An incomplete document may end in the middle of a tag.
+        return bytes.length - at <= TAG_LENGTH_MAX ? TRUNCATED : this.#fail(MALFORMED, "unclosed METRIC element");
       }
       const next = tag.scan(bytes, at + word.length);
-      if (next < 0) return this.#fail(next, tag.fault);
+      if (next < 0) return this.#fail(next, tag.error);
       if (word === this.#closing) return next;
-      if (word === ELEMENT && tag.has("NAME") && tag.has("VAL") && extra.length < this.#pairsMax) {
+      if (word === EXTRA_ELEMENT_TAG && tag.has("NAME") && tag.has("VAL") && extra.length < this.#pairsMax) {
         extra.push([tag.text("NAME", ""), tag.text("VAL", "")]);
       }
       at = next;
@@ -60,7 +65,7 @@ export class ExtraReader {
   }
 
   #fail(result: number, reason: string): number {
-    this.fault = reason;
+    this.error = reason;
     return result;
   }
 }

@@ -16,96 +16,100 @@
 import type { ClusterFacts } from "../../../model/hosts/host.js";
 
 /** A GRID or CLUSTER, and the position of its summaries. */
-export interface SummariesPlace {
+export interface SummaryLocation {
   readonly kind: "grid" | "cluster";
   readonly name: string;
-  /** "" for a cluster. */
+  /** URL of the grid's web front end; "" for a cluster. */
   readonly authority: string;
   readonly facts: ClusterFacts;
-  /** LOCALTIME, epoch seconds; 0 = none. */
+  /** LOCALTIME as Unix time in seconds; 0 if absent. */
   readonly localtimeS: number;
   /**
-   * Position of the first HOSTS or METRICS; 0 if there is none yet, -1 if they must be skipped because the tag is
-   * malformed.
+   * Position of the first HOSTS or METRICS element. It is 0 if none has been seen yet, and -1 if the enclosing tag is
+   * malformed and its summaries must be skipped.
    */
   at: number;
 }
 
 interface OpenGrid {
-  readonly place: SummariesPlace;
-  /** Number of places when it was opened. */
+  readonly location: SummaryLocation;
+  /** Number of locations that had been collected when the grid was opened. */
   readonly mark: number;
-  /** Whether it contains hosts, at any depth. */
+  /** Whether the grid contains hosts at any depth. */
   hasHosts: boolean;
 }
 
+/** Tracks the open GRID elements of a document, and collects the locations of the summaries to use. */
 export class GridStack {
   /** The outermost summaries of all complete grids and clusters so far. */
-  readonly places: SummariesPlace[] = [];
+  readonly locations: SummaryLocation[] = [];
   /** Number of open GRID elements, including those beyond the limit. */
   depth = 0;
-  /** Number of places beyond the limit. */
+  /** Number of locations dropped because the limit was reached. */
   rejected = 0;
   readonly #open: OpenGrid[] = [];
   readonly #depthMax: number;
-  readonly #placesMax: number;
+  readonly #locationsMax: number;
 
-  /** @param placesMax further summaries are rejected */
-  constructor(depthMax: number, placesMax: number) {
+  /** Creates an empty stack. Summaries beyond `locationsMax` are rejected. */
+  constructor(depthMax: number, locationsMax: number) {
     this.#depthMax = depthMax;
-    this.#placesMax = placesMax;
+    this.#locationsMax = locationsMax;
   }
 
   /**
-   * Call at the start of a GRID.
-   * @param place its `at` is 0, or -1
-   * @returns false if it exceeds the maximum depth
+   * Records the start of a GRID.
+   * @param location the grid's location, whose `at` must be 0 or -1
+   * @returns false if the grid exceeds the maximum depth
    */
-  enter(place: SummariesPlace): boolean {
+  enter(location: SummaryLocation): boolean {
     if (++this.depth > this.#depthMax) return false;
-    this.#open.push({ place, mark: this.places.length, hasHosts: false });
+    this.#open.push({ location, mark: this.locations.length, hasHosts: false });
     return true;
   }
 
-  /** Call for HOSTS or METRICS directly inside the current grid. */
-  summariesAt(at: number): void {
+  /** Records a HOSTS or METRICS element directly inside the current grid. */
+  markSummaries(at: number): void {
     if (this.depth > this.#depthMax) return;
     const grid = this.#open.at(-1);
-    if (grid !== undefined && grid.place.at === 0) grid.place.at = at;
+    if (grid !== undefined && grid.location.at === 0) grid.location.at = at;
   }
 
-  /** Call for a CLUSTER that has hosts, or may have some. */
-  hosts(): void {
+  /** Records that the current grid contains a CLUSTER that has, or may have, hosts. */
+  markHosts(): void {
     const grid = this.#open.at(-1);
     if (grid !== undefined) grid.hasHosts = true;
   }
 
-  /** Call at the end of a GRID; superfluous end tags are ignored. */
+  /** Records the end of a GRID. Unmatched end tags are ignored. */
   leave(): void {
     if (this.depth === 0) return;
     if (this.depth-- > this.#depthMax) return;
     this.#close(true);
   }
 
-  /** @param complete whether the document is complete; otherwise, grids that are still open are omitted */
+  /**
+   * Closes all open grids at the end of the document. If the document is incomplete, the open grids are discarded
+   * instead.
+   */
   finish(complete: boolean): void {
     while (this.#open.length > 0) this.#close(complete);
     this.depth = 0;
   }
 
-  #close(whole: boolean): void {
+  #close(isComplete: boolean): void {
     const grid = this.#open.pop();
     if (grid === undefined) return;
     const outer = this.#open.at(-1);
     if (outer !== undefined && grid.hasHosts) outer.hasHosts = true;
-    if (grid.place.at <= 0 || grid.hasHosts) return;
-    this.places.length = grid.mark;
-    if (whole) this.add(grid.place);
+    if (grid.location.at <= 0 || grid.hasHosts) return;
+    this.locations.length = grid.mark;
+    if (isComplete) this.add(grid.location);
   }
 
-  /** Call for a complete CLUSTER with only a summary. Grids are added when they end. */
-  add(place: SummariesPlace): void {
-    if (this.places.length < this.#placesMax) this.places.push(place);
+  /** Adds a complete CLUSTER that has only a summary. Grids are added when they end. */
+  add(location: SummaryLocation): void {
+    if (this.locations.length < this.#locationsMax) this.locations.push(location);
     else this.rejected++;
   }
 }

@@ -1,41 +1,50 @@
-/**
- * Reads a HOST element into a frame. It is first compared byte by byte with the host at this place in the previous
- * document. Only if it differs, it is parsed, and the difference is remembered.
- *
- * A host is used when "</HOST>" has been read. If it is malformed before that, its values are removed; a single malformed
- * metric is only skipped (see metric-reader.ts). A malformed but known host still counts as seen, because its tag was
- * valid, and it must not look dead.
- */
 import { NONE } from "../../../model/hosts/cluster-index.js";
-import { type HostFacts, sameHostFacts, UNSPECIFIED } from "../../../model/hosts/host.js";
-import { nameFault, quoteName } from "../../../model/hosts/names.js";
-import { CUT, EMPTY_DOCUMENT, FAULT, isTagAt, LESS, sameBytes, skipSpace, type XmlDocument } from "./characters.js";
-import { type ClusterMemory, type ElementPlace, HostMemory } from "./cluster-memory.js";
-import type { FaultList } from "./error-list.js";
+import { type HostFacts, isSameHostFacts, UNSPECIFIED } from "../../../model/hosts/host.js";
+import { findNameProblem, quoteName } from "../../../model/hosts/names.js";
+import {
+  areBytesEqual,
+  EMPTY_DOCUMENT,
+  isTagAt,
+  LESS_THAN,
+  MALFORMED,
+  skipSpace,
+  TRUNCATED,
+  type XmlDocument,
+} from "./characters.js";
+import { type ClusterMemory, type ElementSpan, HostMemory } from "./cluster-memory.js";
+import type { ErrorList } from "./error-list.js";
 import type { ReaderLimits } from "./limits.js";
 import { MetricReader } from "./metric-reader.js";
-import { NumberScan } from "./number-scan.js";
+import { NumberScanner } from "./number-scan.js";
 import type { SourceClock } from "./source-clock.js";
 import { TagScanner } from "./tag-scanner.js";
 
-const OPENING = "<HOST";
-const CLOSING = "</HOST";
-/** Length of the longest tag that may follow. */
-const LONGEST = "<METRIC".length;
-/** The element is not the expected one. */
-const MISS = -3;
+const OPENING_TAG = "<HOST";
+const CLOSING_TAG = "</HOST";
+/** Length of the longest tag that is expected inside a HOST element. */
+const TAG_LENGTH_MAX = "<METRIC".length;
+/** Sentinel result for an element that differs from the expected element. */
+const MISMATCH = -3;
+/**
+ * Reads a HOST element into a frame. The element is first compared byte by byte with the host at the same position in
+ * the previous document. It is parsed only if it differs, and the new version is then cached.
+ *
+ * A host is committed once "</HOST>" has been read. If it turns out to be malformed before that, its values are
+ * removed, whereas a single malformed metric is just skipped (see metric-reader.ts). A known host that is malformed
+ * still counts as seen, because its tag was valid and it must not appear to be down.
+ */
 export class HostReader {
-  /** Describes the error after read() has returned FAULT. */
-  fault = "";
-  /** The host whose element was read, valid or not; undefined if unknown. */
+  /** Describes the error after read() has returned MALFORMED. */
+  error = "";
+  /** The host whose element was last read, whether or not it was valid; undefined if unknown. */
   host: HostMemory | undefined;
-  /** The host has already appeared in this document, and replaces the earlier element. */
-  again = false;
+  /** Whether the host has already appeared in this document, in which case this element replaces the earlier one. */
+  isDuplicate = false;
 
   readonly #tag: TagScanner;
   readonly #metrics: MetricReader;
-  readonly #number = new NumberScan();
-  #faults: FaultList;
+  readonly #number = new NumberScanner();
+  #errors: ErrorList;
   #document: XmlDocument = EMPTY_DOCUMENT;
   #documentNumber = 0;
 
@@ -43,22 +52,22 @@ export class HostReader {
   #reportedS = 0;
   #tnS = 0;
   #selfClosing = false;
-  /** Whether the tag is the remembered one. */
+  /** Whether the tag matches the cached tag. */
   #isExpected = false;
-  /** Position of the tag; undefined if it has an unusual form and cannot be compared next time. */
-  #tagPlace: ElementPlace | undefined;
+  /** Position of the HOST tag; undefined if the tag has a nonstandard layout and cannot be cached. */
+  #tagSpan: ElementSpan | undefined;
 
-  constructor(limits: ReaderLimits, faults: FaultList) {
+  constructor(limits: ReaderLimits, errors: ErrorList) {
     this.#tag = new TagScanner(limits.attributeBytesMax);
-    this.#faults = faults;
-    this.#metrics = new MetricReader(limits, faults);
+    this.#errors = errors;
+    this.#metrics = new MetricReader(limits, errors);
   }
 
-  begin(document: XmlDocument, documentNumber: number, faults: FaultList): void {
+  begin(document: XmlDocument, documentNumber: number, errors: ErrorList): void {
     this.#document = document;
     this.#documentNumber = documentNumber;
-    this.#faults = faults;
-    this.#metrics.begin(document, faults);
+    this.#errors = errors;
+    this.#metrics.begin(document, errors);
   }
 
   release(): void {
@@ -69,72 +78,74 @@ export class HostReader {
   }
 
   /**
+   * Reads one host and adds its values to the cluster's frame.
    * @param at position of "<HOST"
-   * @param expected the host at this place in the previous document
-   * @returns the position after the element, or CUT, or FAULT
+   * @param expected the host at this position in the previous document
+   * @returns the position after the element, TRUNCATED, or MALFORMED
    */
   read(memory: ClusterMemory, expected: HostMemory | undefined, at: number, clock: SourceClock): number {
     const { frame } = memory;
     const cells = frame.count;
     const texts = frame.texts.length;
     this.host = undefined;
-    let next = this.#expectTag(memory, expected, at);
-    if (next === MISS) next = this.#readTag(memory, at);
+    let next = this.#matchTag(memory, expected, at);
+    if (next === MISMATCH) next = this.#readTag(memory, at);
     const host = this.host as HostMemory | undefined;
     if (next < 0 || host === undefined) return next;
-    const seenMs = clock.seenMs(this.#reportedS, this.#tnS);
-    this.again = host.seenIn === this.#documentNumber;
-    if (this.again) {
+    const seenMs = clock.computeSeenMs(this.#reportedS, this.#tnS);
+    this.isDuplicate = host.seenIn === this.#documentNumber;
+    if (this.isDuplicate) {
       // gmond identifies hosts by address, so a host whose address has changed appears twice, in any order.
-      const reason = `host ${quoteName(host.name)} appears twice, the one seen last is kept`;
+      const reason = `host ${quoteName(host.name)} appears twice; keeping the most recently seen entry`;
       if (seenMs <= host.seenMs) {
         this.host = undefined;
         return this.#fail(reason);
       }
-      this.#faults.add(reason);
+      this.#errors.add(reason);
     }
     if (this.#selfClosing) this.#metrics.clear();
     else next = this.#readContent(memory, host, next, clock.referenceMs);
     if (next >= 0 && this.#commit(memory, host, cells, seenMs)) return next;
     frame.count = cells;
     frame.texts.length = texts;
-    if (next === CUT) return CUT;
+    if (next === TRUNCATED) return TRUNCATED;
     const knownRow = memory.index.findRow(host.name);
-    if (knownRow !== NONE && seenMs > 0) frame.seen(knownRow, seenMs);
-    return FAULT;
+    if (knownRow !== NONE && seenMs > 0) frame.markSeen(knownRow, seenMs);
+    return MALFORMED;
   }
 
-  #expectTag(memory: ClusterMemory, expected: HostMemory | undefined, at: number): number {
-    const kept = expected?.tag;
-    if (kept === undefined) return MISS;
+  #matchTag(memory: ClusterMemory, expected: HostMemory | undefined, at: number): number {
+    const stored = expected?.tag;
+    if (stored === undefined) return MISMATCH;
     const { bytes, view } = this.#document;
     const store = memory.store.view;
     const number = this.#number;
-    const middleAt = kept.at + kept.prefixLength;
-    if (!sameBytes(view, at, store, kept.at, kept.prefixLength)) return MISS;
-    if (!number.scanCount(bytes, at + kept.prefixLength)) return MISS;
+    const middleAt = stored.at + stored.prefixLength;
+    if (!areBytesEqual(view, at, store, stored.at, stored.prefixLength)) return MISMATCH;
+    if (!number.scanCount(bytes, at + stored.prefixLength)) return MISMATCH;
     const reportedS = number.value;
-    if (!sameBytes(view, number.end, store, middleAt, kept.middleLength)) return MISS;
-    if (!number.scanCount(bytes, number.end + kept.middleLength)) return MISS;
-    if (!sameBytes(view, number.end, store, middleAt + kept.middleLength, kept.suffixLength)) return MISS;
+    if (!areBytesEqual(view, number.end, store, middleAt, stored.middleLength)) return MISMATCH;
+    if (!number.scanCount(bytes, number.end + stored.middleLength)) return MISMATCH;
+    if (!areBytesEqual(view, number.end, store, middleAt + stored.middleLength, stored.suffixLength)) return MISMATCH;
     this.#reportedS = reportedS;
     this.#tnS = number.value;
     this.#selfClosing = false;
     this.#isExpected = true;
     this.host = expected;
-    return number.end + kept.suffixLength;
+    return number.end + stored.suffixLength;
   }
 
   #readTag(memory: ClusterMemory, at: number): number {
     const tag = this.#tag;
     const { bytes } = this.#document;
-    const behind = tag.scan(bytes, at + OPENING.length);
-    if (behind === CUT) return CUT;
+    const tagEnd = tag.scan(bytes, at + OPENING_TAG.length);
+    if (tagEnd === TRUNCATED) return TRUNCATED;
     // A tag that is malformed after the name still identifies the host.
     const name = tag.text("NAME", "");
-    const reason = behind === FAULT ? tag.fault : tag.has("NAME") ? nameFault(name) : "there is no NAME";
+    const reason =
+      tagEnd === MALFORMED ? tag.error : tag.has("NAME") ? findNameProblem(name) : "missing NAME attribute";
     if (reason !== undefined) return this.#fail(`host ${quoteName(name)}: ${reason}`);
-    const next = skipSpace(bytes, behind);
+    const next = skipSpace(bytes, tagEnd);
     const facts: HostFacts = {
       name,
       ip: tag.text("IP", ""),
@@ -149,78 +160,81 @@ export class HostReader {
     this.#tnS = tag.has("TN") ? Math.max(0, tag.integer("TN", 0)) || 0 : -1;
     this.#selfClosing = tag.selfClosing;
     this.#isExpected = false;
-    this.#tagPlace = tag.selfClosing ? undefined : tag.place(at, next, "REPORTED", "TN");
-    this.host = this.#remembered(memory, facts);
+    this.#tagSpan = tag.selfClosing ? undefined : tag.getSpan(at, next, "REPORTED", "TN");
+    this.host = this.#getHostMemory(memory, facts);
     return next;
   }
 
-  #remembered(memory: ClusterMemory, facts: HostFacts): HostMemory {
-    const known = memory.hosts.get(facts.name);
-    if (known === undefined) {
+  #getHostMemory(memory: ClusterMemory, facts: HostFacts): HostMemory {
+    const existing = memory.hosts.get(facts.name);
+    if (existing === undefined) {
       const host = new HostMemory(facts);
       host.templates = memory.lastTemplates;
       return host;
     }
-    if (!sameHostFacts(known.facts, facts)) {
-      known.facts = facts;
-      // The host must be described again, and the remembered tag is outdated.
-      known.known = undefined;
-      known.tag = undefined;
+    if (!isSameHostFacts(existing.facts, facts)) {
+      existing.facts = facts;
+      // The host's facts must be updated in the index, and the cached tag is outdated.
+      existing.indexedFacts = undefined;
+      existing.tag = undefined;
     }
-    return known;
+    return existing;
   }
 
-  /** @returns the position after "</HOST>", or CUT, or FAULT */
+  /** Reads the metrics and the end tag. Returns the position after "</HOST>", TRUNCATED, or MALFORMED. */
   #readContent(memory: ClusterMemory, host: HostMemory, start: number, referenceMs: number): number {
     const next = this.#metrics.read(memory, host, start, referenceMs);
-    if (next === FAULT) return this.#failHost(host, this.#metrics.fault);
-    return next === CUT ? CUT : this.#readEnd(host, next);
+    if (next === MALFORMED) return this.#failHost(host, this.#metrics.error);
+    return next === TRUNCATED ? TRUNCATED : this.#readEnd(host, next);
   }
 
   #readEnd(host: HostMemory, at: number): number {
     const { bytes } = this.#document;
-    if (isTagAt(bytes, at, CLOSING)) {
-      const next = this.#tag.scan(bytes, at + CLOSING.length);
-      return next === FAULT ? this.#failHost(host, "a broken end tag") : next;
+    if (isTagAt(bytes, at, CLOSING_TAG)) {
+      const next = this.#tag.scan(bytes, at + CLOSING_TAG.length);
+      return next === MALFORMED ? this.#failHost(host, "malformed end tag") : next;
     }
-    // An incomplete document may end within a tag.
-    if (bytes.length - at <= LONGEST) return CUT;
-    return this.#failHost(host, bytes[at] === LESS ? "it is not closed" : "text between the tags of a host");
+    // An incomplete document may end in the middle of a tag.
+    if (bytes.length - at <= TAG_LENGTH_MAX) return TRUNCATED;
+    return this.#failHost(
+      host,
+      bytes[at] === LESS_THAN ? "unclosed HOST element" : "unexpected text inside a HOST element",
+    );
   }
 
   /** Adds a complete host: finds its row, updates its metadata, and records when it was seen. */
   #commit(memory: ClusterMemory, host: HostMemory, firstCell: number, seenMs: number): boolean {
     const { index, frame } = memory;
     host.templates = this.#metrics.templates;
-    // If the record differs, the row was released, or another source has described the host.
-    const described = host.known !== undefined && index.host(host.row) === host.known;
-    if (!described) {
+    // If the facts object differs, either the row was freed or another source has updated the host.
+    const isIndexCurrent = host.indexedFacts !== undefined && index.host(host.row) === host.indexedFacts;
+    if (!isIndexCurrent) {
       const row = index.row(host.name, frame.source);
       if (row === NONE) {
         this.#failHost(host, "the cluster has too many hosts");
         return false;
       }
-      index.describeHost(row, host.facts);
-      host.known = index.host(row);
+      index.setHostFacts(row, host.facts);
+      host.indexedFacts = index.host(row);
       host.row = row;
       frame.rows.fill(row, firstCell, frame.count);
-      for (const { column, meta } of host.templates) index.describeMetric(row, column, meta);
+      for (const { column, meta } of host.templates) index.setMetricMeta(row, column, meta);
       memory.hosts.set(host.name, host);
     }
-    for (const { column, meta } of this.#metrics.newMetas) index.describeMetric(host.row, column, meta);
-    this.#keepTag(memory, host);
+    for (const { column, meta } of this.#metrics.newMetas) index.setMetricMeta(host.row, column, meta);
+    this.#storeTag(memory, host);
     host.seenIn = this.#documentNumber;
     host.seenMs = seenMs;
     memory.lastTemplates = host.templates;
-    if (seenMs > 0) frame.seen(host.row, seenMs);
+    if (seenMs > 0) frame.markSeen(host.row, seenMs);
     return true;
   }
 
-  #keepTag(memory: ClusterMemory, host: HostMemory): void {
+  #storeTag(memory: ClusterMemory, host: HostMemory): void {
     if (this.#isExpected) return;
-    const place = this.#tagPlace;
-    const same = place !== undefined && host.tag !== undefined && memory.isSame(this.#document, place, host.tag);
-    if (!same) host.tag = place === undefined ? undefined : memory.keep(this.#document, place);
+    const span = this.#tagSpan;
+    const same = span !== undefined && host.tag !== undefined && memory.matches(this.#document, span, host.tag);
+    if (!same) host.tag = span === undefined ? undefined : memory.storeParts(this.#document, span);
   }
 
   #failHost(host: HostMemory, reason: string): number {
@@ -228,7 +242,7 @@ export class HostReader {
   }
 
   #fail(reason: string): number {
-    this.fault = reason;
-    return FAULT;
+    this.error = reason;
+    return MALFORMED;
   }
 }

@@ -1,42 +1,45 @@
 /** Limits for the contents of one document. */
 
 export interface ReaderLimits {
-  /** Hosts in a document; further ones are skipped and counted. */
+  /** Maximum number of hosts in a document; additional hosts are skipped and counted. */
   readonly hostsMax: number;
-  /** METRIC elements of a host; a host with more is malformed. */
+  /** Maximum number of METRIC elements per host; a host that exceeds it is treated as malformed. */
   readonly metricsPerHostMax: number;
-  /** Size of an attribute; an element with a longer one is malformed. */
+  /** Maximum size of an attribute; an element with a longer attribute is treated as malformed. */
   readonly attributeBytesMax: number;
-  /** EXTRA_ELEMENTs of a metric; further ones are omitted. */
+  /** Maximum number of EXTRA_ELEMENTs per metric; additional elements are ignored. */
   readonly extraPairsMax: number;
-  /** Depth of nested GRIDs; deeper ones are counted, and their own summaries skipped. */
+  /** Maximum nesting depth of GRIDs; deeper grids are counted, but their own summaries are skipped. */
   readonly gridDepthMax: number;
-  /** Summaries of grids and clusters in a document; further ones are skipped and counted. */
+  /** Maximum number of grid and cluster summaries in a document; additional summaries are skipped and counted. */
   readonly summariesMax: number;
-  /** METRICS elements in a document; further ones are skipped and counted. */
+  /** Maximum number of METRICS elements in a document; additional elements are skipped and counted. */
   readonly summaryMetricsMax: number;
-  /** Faults listed in a report; further ones are only counted. */
-  readonly faultsMax: number;
-  /** Size of the remembered text of each cluster. Anything beyond it is still read, but more slowly. */
+  /** Maximum number of errors listed in a report; additional errors are counted but not listed. */
+  readonly errorsMax: number;
+  /**
+   * Maximum size of the cached text per cluster. Elements that do not fit in the cache are parsed in full each time,
+   * which is slower.
+   */
   readonly rememberedBytesMax: number;
 }
 
 export const DEFAULT_READER_LIMITS: ReaderLimits = Object.freeze({
-  // The limit of a cluster's index.
+  // Matches the host limit of a cluster's index.
   hostsMax: 65_536,
   // The largest known sites have about 1,000 metrics per host.
   metricsPerHostMax: 8_192,
-  // gmond's buffer has 1,024 bytes, gmetad's 4,096, of the 16 KiB that it composes.
+  // gmond's buffer holds 1,024 bytes. gmetad formats up to 16 KiB, but its buffer holds only 4,096 bytes.
   attributeBytesMax: 16_384,
-  // gmetad keeps 32.
+  // gmetad stores at most 32 pairs.
   extraPairsMax: 64,
   // No known federation has more than three levels.
   gridDepthMax: 64,
   // Ten times a collector's default limit.
   summariesMax: 10_000,
-  // The summaries of 1,000 clusters with 250 metrics each, about 80 MB of objects.
+  // Enough for the summaries of 1,000 clusters with 250 metrics each, or about 80 MB of objects.
   summaryMetricsMax: 262_144,
-  faultsMax: 10,
-  // Enough for 200,000 different metrics of about 330 bytes.
+  errorsMax: 10,
+  // Enough for 200,000 distinct metrics of about 330 bytes each.
   rememberedBytesMax: 64 * 1_024 * 1_024,
 });

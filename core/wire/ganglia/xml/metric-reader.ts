@@ -1,38 +1,34 @@
-/**
- * Reads the METRIC elements of a host into a frame. Each is first compared with the metric at this place in the previous
- * document, then with those that other hosts have under this name. Only otherwise it is parsed and remembered.
- *
- * A malformed metric is skipped up to the next one of its host: gmond truncates the line of any value with about 900 bytes,
- * and otherwise anyone who can run gmetric could hide a whole host with one.
- */
 import { NONE } from "../../../model/hosts/cluster-index.js";
-import { kindOf, type MetricMeta } from "../../../model/hosts/metric.js";
+import { getValueKind, type MetricMeta } from "../../../model/hosts/metric.js";
 import { quoteName } from "../../../model/hosts/names.js";
-import { isText } from "../text.js";
+import { equalsText } from "../text.js";
 import {
-  CUT,
+  areBytesEqual,
   EMPTY_DOCUMENT,
-  endOfPlainText,
-  FAULT,
+  findPlainTextEnd,
   isTagAt,
-  LESS,
-  sameBytes,
+  LESS_THAN,
+  MALFORMED,
   skipSpace,
+  TRUNCATED,
   type XmlDocument,
 } from "./characters.js";
 import type { ClusterMemory, HostMemory, MetricTemplate } from "./cluster-memory.js";
-import type { FaultList } from "./error-list.js";
+import type { ErrorList } from "./error-list.js";
 import type { ReaderLimits } from "./limits.js";
 import { MetricScanner } from "./metric-scanner.js";
-import { NumberScan } from "./number-scan.js";
+import { NumberScanner } from "./number-scan.js";
 import { decodeValue } from "./value-text.js";
 
 const METRIC = "<METRIC";
 const HOST_END = "</HOST";
-/** After these tags, a metric belongs to another host. */
-const OTHERS = ["<HOST", "</CLUSTER", "<CLUSTER", "</GRID", "<GRID", "</GANGLIA_XML"];
+/** Tags that mark a host boundary: any metric that follows belongs to another host. */
+const HOST_BOUNDARIES = ["<HOST", "</CLUSTER", "<CLUSTER", "</GRID", "<GRID", "</GANGLIA_XML"];
 
-/** If the metadata of a name differ between hosts, there are many templates. Only the newest are tried. */
+/**
+ * Maximum number of templates to try per metric name, newest first. A name has many templates if its metadata differs
+ * between hosts.
+ */
 const CANDIDATES_MAX = 8;
 
 /** Metadata that the index may not have for this host yet. */
@@ -41,18 +37,26 @@ export interface NewMeta {
   readonly meta: MetricMeta;
 }
 
+/**
+ * Reads the METRIC elements of a host into a frame. Each element is first compared with the metric at the same position
+ * in the previous document, then with other hosts' metrics of the same name. It is parsed and cached only if none of
+ * them matches.
+ *
+ * After a malformed metric, reading resumes at the host's next metric. gmond truncates the line if a value reaches
+ * about 900 bytes, so without this recovery anyone who can run gmetric could hide an entire host.
+ */
 export class MetricReader {
-  /** Describes the error after read() has returned FAULT. */
-  fault = "";
-  /** The host's metrics, in order, to compare with next time. */
+  /** Describes the error after read() has returned MALFORMED. */
+  error = "";
+  /** The templates of the host's metrics, in order, for comparison with the next document. */
   templates: readonly MetricTemplate[] = [];
   readonly newMetas: NewMeta[] = [];
 
   readonly #limits: ReaderLimits;
   readonly #scanner: MetricScanner;
-  readonly #number = new NumberScan();
+  readonly #number = new NumberScanner();
   #document: XmlDocument = EMPTY_DOCUMENT;
-  #faults: FaultList;
+  #errors: ErrorList;
 
   // State of the current host.
   #texts: string[] = [];
@@ -60,17 +64,17 @@ export class MetricReader {
   #row = NONE;
   #referenceMs = 0;
   /** The position after the last metric. */
-  #behind = 0;
+  #metricEnd = 0;
 
-  constructor(limits: ReaderLimits, faults: FaultList) {
+  constructor(limits: ReaderLimits, errors: ErrorList) {
     this.#limits = limits;
-    this.#faults = faults;
+    this.#errors = errors;
     this.#scanner = new MetricScanner(limits);
   }
 
-  begin(document: XmlDocument, faults: FaultList): void {
+  begin(document: XmlDocument, errors: ErrorList): void {
     this.#document = document;
-    this.#faults = faults;
+    this.#errors = errors;
   }
 
   release(): void {
@@ -78,18 +82,18 @@ export class MetricReader {
     this.#scanner.release();
   }
 
-  /** Call before the metrics of a host, or if it has none. */
+  /** Resets the state. Call this before reading a host's metrics, or if the host has no metrics. */
   clear(): void {
     this.templates = [];
     this.newMetas.length = 0;
   }
 
   /**
-   * Cells get the remembered row of the host. The caller corrects it if the row is not known yet.
-   *
-   * @param start first position within the host
-   * @param referenceMs the time to which ages are relative
-   * @returns the position of the first element that is not a METRIC, or CUT, or FAULT
+   * Reads the metrics of one host. Cells are assigned the host's cached row; the caller corrects it if the row is not
+   * known yet.
+   * @param start the first position inside the HOST element
+   * @param referenceMs the reference time for ages
+   * @returns the position of the first element that is not a METRIC, or TRUNCATED or MALFORMED
    */
   read(memory: ClusterMemory, host: HostMemory, start: number, referenceMs: number): number {
     this.clear();
@@ -99,100 +103,100 @@ export class MetricReader {
     this.#referenceMs = referenceMs;
     const { bytes } = this.#document;
     const expected = host.templates;
-    // Set only if an unexpected metric appeared: the new order.
-    let changed: MetricTemplate[] | undefined;
-    let place = 0;
+    // The new order of the templates, set only once an unexpected metric has appeared.
+    let newOrder: MetricTemplate[] | undefined;
+    let position = 0;
     let at = start;
     for (let count = 1; ; count++) {
-      const template = expected[place];
-      if (template !== undefined && this.#expect(memory, template, at)) {
-        at = this.#behind;
-        place++;
-        changed?.push(template);
+      const template = expected[position];
+      if (template !== undefined && this.#match(memory, template, at)) {
+        at = this.#metricEnd;
+        position++;
+        newOrder?.push(template);
         continue;
       }
       at = skipSpace(bytes, at);
       if (!isTagAt(bytes, at, METRIC)) break;
       if (count > this.#limits.metricsPerHostMax) {
-        this.fault = `more than ${this.#limits.metricsPerHostMax} metrics`;
-        return FAULT;
+        this.error = `more than ${this.#limits.metricsPerHostMax} metrics`;
+        return MALFORMED;
       }
-      changed ??= expected.slice(0, place);
-      const result = this.#readOther(memory, host, at);
+      newOrder ??= expected.slice(0, position);
+      const result = this.#readUnexpected(memory, host, at);
       if (typeof result === "number") {
-        const next = result === FAULT ? findMetricOrEnd(bytes, at + METRIC.length) : CUT;
+        const next = result === MALFORMED ? findMetricOrEnd(bytes, at + METRIC.length) : TRUNCATED;
         if (next < 0) return result;
-        this.#reject(host, this.fault);
+        this.#reject(host, this.error);
         at = next;
         continue;
       }
-      at = this.#behind;
+      at = this.#metricEnd;
       if (result === undefined) continue;
-      changed.push(result);
-      place = behindNear(expected, result, place);
+      newOrder.push(result);
+      position = resynchronize(expected, result, position);
     }
-    if (place < expected.length) changed ??= expected.slice(0, place);
-    this.templates = changed === undefined ? expected : shared(changed, memory.lastTemplates);
+    if (position < expected.length) newOrder ??= expected.slice(0, position);
+    this.templates = newOrder === undefined ? expected : reuseIfEqual(newOrder, memory.lastTemplates);
     return at;
   }
 
-  /** @returns whether it is this metric, whose value was then added */
-  #expect(memory: ClusterMemory, template: MetricTemplate, at: number): boolean {
+  /** Compares the element with a template and adds its value if it matches. Returns true on a match. */
+  #match(memory: ClusterMemory, template: MetricTemplate, at: number): boolean {
     const { bytes, view } = this.#document;
     const store = memory.store.view;
     const number = this.#number;
-    if (!sameBytes(view, at, store, template.at, template.prefixLength)) return false;
+    if (!areBytesEqual(view, at, store, template.at, template.prefixLength)) return false;
     const valueAt = at + template.prefixLength;
     const middleAt = template.at + template.prefixLength;
     let end: number;
     if (template.isText) {
-      end = endOfPlainText(bytes, valueAt, this.#limits.attributeBytesMax);
+      end = findPlainTextEnd(bytes, valueAt, this.#limits.attributeBytesMax);
       if (end < 0) return false;
     } else {
-      if (!number.scan(bytes, valueAt) && !number.scanOther(bytes, valueAt)) return false;
+      if (!number.scan(bytes, valueAt) && !number.scanSlowPath(bytes, valueAt)) return false;
       end = number.end;
     }
     const value = number.value;
     const decimals = number.decimals;
-    if (!sameBytes(view, end, store, middleAt, template.middleLength)) return false;
+    if (!areBytesEqual(view, end, store, middleAt, template.middleLength)) return false;
     if (!number.scanCount(bytes, end + template.middleLength)) return false;
-    if (!sameBytes(view, number.end, store, middleAt + template.middleLength, template.suffixLength)) return false;
-    this.#behind = number.end + template.suffixLength;
+    if (!areBytesEqual(view, number.end, store, middleAt + template.middleLength, template.suffixLength)) return false;
+    this.#metricEnd = number.end + template.suffixLength;
     const timeMs = this.#referenceMs - number.value * 1_000;
     if (template.isText) this.#pushText(memory, template, valueAt, end, timeMs);
     else if (timeMs > 0) memory.frame.pushNumber(this.#row, template.column, value, timeMs, decimals);
     return true;
   }
 
-  /** Uses the same string object as long as the text does not change. */
+  /** Adds a text value, reusing the same string object as long as the text does not change. */
   #pushText(memory: ClusterMemory, template: MetricTemplate, start: number, end: number, timeMs: number): void {
     const { bytes } = this.#document;
-    const place = this.#textsRead++;
-    let text = this.#texts[place];
-    if (text === undefined || !isText(bytes, start, end, text)) {
-      text = isText(bytes, start, end, template.lastText) ? template.lastText : decodeValue(bytes, start, end);
-      this.#texts[place] = text;
+    const position = this.#textsRead++;
+    let text = this.#texts[position];
+    if (text === undefined || !equalsText(bytes, start, end, text)) {
+      text = equalsText(bytes, start, end, template.lastText) ? template.lastText : decodeValue(bytes, start, end);
+      this.#texts[position] = text;
     }
     template.lastText = text;
     if (timeMs > 0) memory.frame.pushText(this.#row, template.column, text, timeMs);
   }
 
-  /** @returns its template; undefined if it has none; or CUT, or FAULT */
-  #readOther(memory: ClusterMemory, host: HostMemory, at: number): MetricTemplate | undefined | number {
-    const known = this.#recognise(memory, at);
-    if (known !== undefined) return known;
-    this.#behind = this.#scanner.scan(this.#document.bytes, at);
-    if (this.#behind === FAULT) this.fault = this.#scanner.fault;
-    return this.#behind < 0 ? this.#behind : this.#take(memory, host);
+  /** Reads an unexpected metric. Returns its template (undefined if it has none), or TRUNCATED or MALFORMED. */
+  #readUnexpected(memory: ClusterMemory, host: HostMemory, at: number): MetricTemplate | undefined | number {
+    const matched = this.#matchCandidates(memory, at);
+    if (matched !== undefined) return matched;
+    this.#metricEnd = this.#scanner.scan(this.#document.bytes, at);
+    if (this.#metricEnd === MALFORMED) this.error = this.#scanner.error;
+    return this.#metricEnd < 0 ? this.#metricEnd : this.#addScanned(memory, host);
   }
 
-  /** @returns the matching template of another host, if there is one; the value was then added */
-  #recognise(memory: ClusterMemory, at: number): MetricTemplate | undefined {
-    const candidates = memory.candidates(this.#document.bytes, at);
+  /** Tries the templates of other hosts. If one matches, adds the value and returns that template. */
+  #matchCandidates(memory: ClusterMemory, at: number): MetricTemplate | undefined {
+    const candidates = memory.findCandidates(this.#document.bytes, at);
     if (candidates === undefined) return undefined;
     for (let i = candidates.length - 1; i >= Math.max(0, candidates.length - CANDIDATES_MAX); i--) {
       const candidate = candidates[i] as MetricTemplate;
-      if (!this.#expect(memory, candidate, at)) continue;
+      if (!this.#match(memory, candidate, at)) continue;
       this.newMetas.push(candidate);
       return candidate;
     }
@@ -200,61 +204,70 @@ export class MetricReader {
   }
 
   /**
-   * Adds the metric just scanned.
-   * @returns its template; undefined if it was rejected, or cannot be compared next time
+   * Adds the metric that was just scanned.
+   * @returns its template, or undefined if the metric was rejected or cannot be used as a template
    */
-  #take(memory: ClusterMemory, host: HostMemory): MetricTemplate | undefined {
+  #addScanned(memory: ClusterMemory, host: HostMemory): MetricTemplate | undefined {
     const { meta, isText: asText, text, value, decimals, tnS } = this.#scanner;
     if (meta === undefined) return this.#reject(host, this.#scanner.rejection);
-    const column = memory.index.column(meta.name, kindOf(meta.type), memory.frame.source);
+    const column = memory.index.column(meta.name, getValueKind(meta.type), memory.frame.source);
     if (column === NONE) return this.#reject(host, `metric ${quoteName(meta.name)}: the cluster has too many metrics`);
     const timeMs = this.#referenceMs - tnS * 1_000;
     if (asText) this.#texts[this.#textsRead++] = text;
     if (timeMs > 0 && asText) memory.frame.pushText(this.#row, column, text, timeMs);
     if (timeMs > 0 && !asText) memory.frame.pushNumber(this.#row, column, value, timeMs, decimals);
-    const template = this.#learn(memory, column, meta);
+    const template = this.#cacheTemplate(memory, column, meta);
     this.newMetas.push(template ?? { column, meta });
     return template;
   }
 
-  #learn(memory: ClusterMemory, column: number, meta: MetricMeta): MetricTemplate | undefined {
-    const { place, text } = this.#scanner;
-    // At the end of an incomplete document, the white space after the element may be missing.
-    if (place === undefined || place.end >= this.#document.bytes.length) return undefined;
-    const template = memory.learn(this.#document, place, column, meta);
+  #cacheTemplate(memory: ClusterMemory, column: number, meta: MetricMeta): MetricTemplate | undefined {
+    const { span, text } = this.#scanner;
+    // At the end of an incomplete document, the whitespace after the element may be missing.
+    if (span === undefined || span.end >= this.#document.bytes.length) return undefined;
+    const template = memory.getOrCreateTemplate(this.#document, span, column, meta);
     if (template !== undefined) template.lastText = text;
     return template;
   }
 
   #reject(host: HostMemory, reason: string): undefined {
-    this.#faults.add(`host ${quoteName(host.name)}: ${reason}`);
+    this.#errors.add(`host ${quoteName(host.name)}: ${reason}`);
     return undefined;
   }
 }
 
-/** @returns where the host continues or ends after a malformed metric; FAULT if another tag, or none, follows */
+/**
+ * Returns the position of the next metric or the host's closing tag after a malformed metric. Returns MALFORMED if a
+ * host boundary or the end of the document comes first.
+ */
 function findMetricOrEnd(bytes: Uint8Array, at: number): number {
-  for (let next = bytes.indexOf(LESS, at); next >= 0; next = bytes.indexOf(LESS, next + 1)) {
+  for (let next = bytes.indexOf(LESS_THAN, at); next >= 0; next = bytes.indexOf(LESS_THAN, next + 1)) {
     if (isTagAt(bytes, next, METRIC) || isTagAt(bytes, next, HOST_END)) return next;
-    if (OTHERS.some((word) => isTagAt(bytes, next, word))) return FAULT;
+    if (HOST_BOUNDARIES.some((word) => isTagAt(bytes, next, word))) return MALFORMED;
   }
-  return FAULT;
+  return MALFORMED;
 }
 
-/** How many consecutive metrics may be missing before the rest of the host is looked up individually. */
-const AHEAD_MAX = 64;
+/**
+ * How far to search ahead in the expected metric list after a mismatch. If more consecutive metrics are missing, the
+ * host's remaining metrics are looked up individually.
+ */
+const LOOKAHEAD_MAX = 64;
 
-/** @returns the index after this template if it is among the next ones, otherwise the current index */
-function behindNear(expected: readonly MetricTemplate[], template: MetricTemplate, place: number): number {
-  const end = Math.min(expected.length, place + AHEAD_MAX);
-  for (let at = place; at < end; at++) {
+/**
+ * Searches the next few expected templates for `template`. Returns the index after the match, or `position` if there is
+ * no match.
+ */
+function resynchronize(expected: readonly MetricTemplate[], template: MetricTemplate, position: number): number {
+  const end = Math.min(expected.length, position + LOOKAHEAD_MAX);
+  for (let at = position; at < end; at++) {
     if (expected[at] === template) return at + 1;
   }
-  return place;
+  return position;
 }
 
-/** Returns the shared list if both are equal. */
-function shared(list: readonly MetricTemplate[], others: readonly MetricTemplate[]): readonly MetricTemplate[] {
-  const same = list.length === others.length && list.every((template, place) => template === others[place]);
+/** Returns `others` if the two lists are equal, so that hosts can share one array; otherwise returns `list`. */
+function reuseIfEqual(list: readonly MetricTemplate[], others: readonly MetricTemplate[]): readonly MetricTemplate[] {
+  const same = list.length === others.length && list.every((template, position) => template === others[position]);
   return same ? others : list;
 }

@@ -5,22 +5,23 @@
  *     <EXTRA_DATA> <EXTRA_ELEMENT NAME VAL/>* </EXTRA_DATA>
  *   </METRIC>
  */
-import { type ExtraPair, isMetricType, isSlope, kindOf, type MetricMeta } from "../../../model/hosts/metric.js";
-import { nameFault, quoteName } from "../../../model/hosts/names.js";
-import { decimalsOf, parseNumber } from "../../../model/hosts/number-text.js";
+import { type ExtraPair, getValueKind, isMetricType, isSlope, type MetricMeta } from "../../../model/hosts/metric.js";
+import { findNameProblem, quoteName } from "../../../model/hosts/names.js";
+import { countDecimals, parseNumber } from "../../../model/hosts/number-text.js";
 import { skipSpace } from "./characters.js";
-import type { ElementPlace } from "./cluster-memory.js";
+import type { ElementSpan } from "./cluster-memory.js";
 import { ExtraReader } from "./extra-reader.js";
 import type { ReaderLimits } from "./limits.js";
 import { TagScanner } from "./tag-scanner.js";
 
-const OPENING = "<METRIC";
-const CLOSING = "</METRIC";
+const OPEN_TAG = "<METRIC";
+const CLOSE_TAG = "</METRIC";
 
+/** Parses one METRIC element at a time, and exposes the result in its fields. */
 export class MetricScanner {
-  /** Describes the error after scan() has returned FAULT. */
-  fault = "";
-  /** Why only this metric must be skipped; "" if it is valid. */
+  /** Describes the error after scan() has returned MALFORMED. */
+  error = "";
+  /** The reason for skipping this metric (the rest of the host is still read); "" if the metric is valid. */
   rejection = "";
   meta: MetricMeta | undefined;
   isText = false;
@@ -30,33 +31,34 @@ export class MetricScanner {
   decimals = 0;
   /** Seconds since the value was measured. */
   tnS = 0;
-  /** Of the element with VAL and TN, see TagScanner. */
-  place: ElementPlace | undefined;
+  /** Positions of the element and of its VAL and TN values; see TagScanner. */
+  span: ElementSpan | undefined;
 
   readonly #tag: TagScanner;
   readonly #extra: ExtraReader;
 
   constructor(limits: ReaderLimits) {
     this.#tag = new TagScanner(limits.attributeBytesMax);
-    this.#extra = new ExtraReader(CLOSING, limits);
+    this.#extra = new ExtraReader(CLOSE_TAG, limits);
   }
 
   /**
+   * Parses the element at this position.
    * @param at position of "<METRIC"
-   * @returns the position after the element and its white space, or CUT, or FAULT
+   * @returns the position after the element and its trailing whitespace, TRUNCATED, or MALFORMED
    */
   scan(bytes: Uint8Array, at: number): number {
     const tag = this.#tag;
-    let next = tag.scan(bytes, at + OPENING.length);
-    if (next < 0) return this.#fail(next, tag.fault);
+    let next = tag.scan(bytes, at + OPEN_TAG.length);
+    if (next < 0) return this.#fail(next, tag.error);
     const extra: ExtraPair[] = [];
     if (!tag.selfClosing) {
       next = this.#extra.read(bytes, next, extra);
-      if (next < 0) return this.#fail(next, this.#extra.fault);
+      if (next < 0) return this.#fail(next, this.#extra.error);
     }
     this.#interpret(extra);
     const end = skipSpace(bytes, next);
-    this.place = tag.place(at, end, "VAL", "TN");
+    this.span = tag.getSpan(at, end, "VAL", "TN");
     return end;
   }
 
@@ -71,7 +73,7 @@ export class MetricScanner {
     const type = tag.text("TYPE", "");
     const slope = tag.text("SLOPE", "");
     this.meta = undefined;
-    this.rejection = metricFault(tag, name, type);
+    this.rejection = validateMetric(tag, name, type);
     if (this.rejection !== "" || !isMetricType(type)) return;
     this.meta = {
       name,
@@ -82,28 +84,27 @@ export class MetricScanner {
       dmaxS: tag.seconds("DMAX"),
       extra,
     };
-    this.isText = kindOf(type) === "text";
+    this.isText = getValueKind(type) === "text";
     this.text = tag.text("VAL", "");
     this.value = this.isText ? Number.NaN : parseNumber(this.text);
-    this.decimals = this.isText ? 0 : decimalsOf(this.text);
+    this.decimals = this.isText ? 0 : countDecimals(this.text);
     // TN is negative if the clock was set back.
     this.tnS = Math.max(0, tag.integer("TN", 0));
   }
 
   #fail(result: number, reason: string): number {
-    // A tag that is malformed after the name still identifies the metric.
-    this.fault = `metric ${quoteName(this.#tag.text("NAME", ""))}: ${reason}`;
+    // Even a malformed tag identifies the metric, provided that the error comes after the name.
+    this.error = `metric ${quoteName(this.#tag.text("NAME", ""))}: ${reason}`;
     return result;
   }
 }
 
-function metricFault(tag: TagScanner, name: string, type: string): string {
+function validateMetric(tag: TagScanner, name: string, type: string): string {
   if (!tag.has("NAME") || !tag.has("VAL") || !tag.has("TYPE"))
-    return `metric ${quoteName(name)} lacks NAME, VAL or TYPE`;
-  const fault = nameFault(name);
-  if (fault !== undefined) return `the metric name ${quoteName(name)} is rejected: ${fault}`;
-  if (!isMetricType(type))
-    return `metric ${quoteName(name)} has TYPE ${quoteName(type)}, which is not one of Ganglia's`;
-  if (Number.isNaN(tag.integer("TN", 0))) return `metric ${quoteName(name)} has a TN that is not a number`;
+    return `metric ${quoteName(name)} is missing NAME, VAL or TYPE`;
+  const error = findNameProblem(name);
+  if (error !== undefined) return `invalid metric name ${quoteName(name)}: ${error}`;
+  if (!isMetricType(type)) return `metric ${quoteName(name)} has unknown TYPE ${quoteName(type)}`;
+  if (Number.isNaN(tag.integer("TN", 0))) return `metric ${quoteName(name)} has a non-numeric TN`;
   return "";
 }

@@ -1,31 +1,30 @@
-/**
- * Parses numbers directly from bytes. The result has exactly the double and the decimals of number-text, or the number is
- * left to the slow path.
- */
-import { decimalsOf, parseNumber } from "../../../model/hosts/number-text.js";
+import { countDecimals, parseNumber } from "../../../model/hosts/number-text.js";
 import { POWERS_OF_TEN } from "../powers.js";
 import { decodeText } from "../text.js";
-import { endOfPlainText, MINUS, NINE, POINT, QUOTE, ZERO } from "./characters.js";
+import { findPlainTextEnd, MINUS, NINE, POINT, QUOTE, ZERO } from "./characters.js";
 
-/** 10^15 < 2^53: an integer with this many digits is exact as a double. */
+/** Maximum number of digits on the fast path. Such an integer is exact as a double, because 10^15 < 2^53. */
 const DIGITS_MAX = 15;
 
-/** Longer than any valid number. */
+/** Maximum length of a number's text. No valid number is this long. */
 const TEXT_BYTES_MAX = 64;
 
-/** Results are stored in fields, so that no objects are created. */
-export class NumberScan {
-  // NaN, so that V8 stores the field as a double from the start.
+/**
+ * Parses numbers directly from bytes. The fast path produces exactly the same value and decimals as number-text.ts; any
+ * other input falls back to the slow path. Results are stored in fields to avoid allocations.
+ */
+export class NumberScanner {
+  // Initializing this field to NaN makes V8 store it as a double from the start.
   value = Number.NaN;
   decimals = 0;
   /** Position after the number. */
   end = 0;
 
   /**
-   * Parses a plain number that ends at a double quote, or another character: -0.50, 96, 1795288274.
-   * @returns false for other texts, such as "007", "1e5", "nan", " 5", or 16 digits
+   * Parses a plain number followed by `terminator`, a double quote by default: -0.50, 96, 1795288274.
+   * @returns false for anything else, such as "007", "1e5", "nan", " 5", or 16 digits
    */
-  scan(bytes: Uint8Array, start: number, ending = QUOTE): boolean {
+  scan(bytes: Uint8Array, start: number, terminator = QUOTE): boolean {
     let at = start;
     let byte = bytes[at] as number;
     const negative = byte === MINUS;
@@ -51,8 +50,8 @@ export class NumberScan {
       if (decimals === 0) return false;
       digits += decimals;
     }
-    if (byte !== ending || digits > DIGITS_MAX) return false;
-    // Dividing two exact numbers rounds once, like Number().
+    if (byte !== terminator || digits > DIGITS_MAX) return false;
+    // Dividing two exact numbers rounds only once, so the result matches Number().
     const magnitude = decimals === 0 ? mantissa : mantissa / (POWERS_OF_TEN[decimals] as number);
     this.value = negative ? -magnitude : magnitude;
     this.decimals = decimals;
@@ -61,21 +60,21 @@ export class NumberScan {
   }
 
   /**
-   * Parses other texts in the place of a number, up to a double quote: "nan", "1e5", " 5". The value is NaN if it is not a
-   * finite number.
-   * @returns false if it is not plain text
+   * Parses a value that scan() does not accept, such as "nan", "1e5" or " 5", up to the next double quote. The value is
+   * NaN if the text is not a finite number.
+   * @returns false if the value is not plain text
    */
-  scanOther(bytes: Uint8Array, start: number): boolean {
-    const end = endOfPlainText(bytes, start, TEXT_BYTES_MAX);
+  scanSlowPath(bytes: Uint8Array, start: number): boolean {
+    const end = findPlainTextEnd(bytes, start, TEXT_BYTES_MAX);
     if (end < 0) return false;
     const text = decodeText(bytes, start, end);
     this.value = parseNumber(text);
-    this.decimals = decimalsOf(text);
+    this.decimals = countDecimals(text);
     this.end = end;
     return true;
   }
 
-  /** Parses a number of seconds: only digits, up to a double quote. */
+  /** Parses a number of seconds, which must consist only of digits followed by a double quote. */
   scanCount(bytes: Uint8Array, start: number): boolean {
     let at = start;
     let byte = bytes[at] as number;

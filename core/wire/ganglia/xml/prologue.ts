@@ -1,11 +1,10 @@
-/** Skips everything before the root element: declaration, comments, the DTD with its 3 KB. */
-import { CUT, find, GREATER, isAt, isTagAt, skipSpace } from "./characters.js";
+import { find, GREATER_THAN, isAt, isTagAt, skipSpace, TRUNCATED } from "./characters.js";
 
-export interface RootPlace {
+export interface RootLocation {
   /** First position after "<GANGLIA_XML". */
   readonly at: number;
-  /** Set if there is no such element. */
-  readonly fault?: string;
+  /** The error message if the root element was not found. */
+  readonly error?: string;
 }
 
 const ROOT = "<GANGLIA_XML";
@@ -13,46 +12,47 @@ const BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 const OPEN_BRACKET = 0x5b;
 const SAMPLE_BYTES = 60;
 
-export function findRoot(bytes: Uint8Array): RootPlace {
+/** Finds the root element, skipping everything before it: the declaration, comments, and the 3 KB DTD. */
+export function findRoot(bytes: Uint8Array): RootLocation {
   let at = isAt(bytes, 0, BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0;
   for (;;) {
     at = skipSpace(bytes, at);
     if (isTagAt(bytes, at, ROOT)) return { at: at + ROOT.length };
-    if (isAt(bytes, at, "<?")) at = behind(bytes, at, "?>");
-    else if (isAt(bytes, at, "<!--")) at = behind(bytes, at, "-->");
-    else if (isAt(bytes, at, "<!DOCTYPE GANGLIA_XML")) at = behindDoctype(bytes, at);
-    else return { at, fault: notGanglia(bytes, at) };
-    if (at === CUT) return { at, fault: "the document ends before its first element" };
+    if (isAt(bytes, at, "<?")) at = skipPast(bytes, at, "?>");
+    else if (isAt(bytes, at, "<!--")) at = skipPast(bytes, at, "-->");
+    else if (isAt(bytes, at, "<!DOCTYPE GANGLIA_XML")) at = skipDoctype(bytes, at);
+    else return { at, error: describeWrongDocument(bytes, at) };
+    if (at === TRUNCATED) return { at, error: "the document ends before its first element" };
   }
 }
 
-function behind(bytes: Uint8Array, at: number, word: string): number {
+function skipPast(bytes: Uint8Array, at: number, word: string): number {
   const found = find(bytes, at, word);
-  return found === CUT ? CUT : found + word.length;
+  return found === TRUNCATED ? TRUNCATED : found + word.length;
 }
 
-function behindDoctype(bytes: Uint8Array, start: number): number {
+function skipDoctype(bytes: Uint8Array, start: number): number {
   let at = start;
-  while (at < bytes.length && bytes[at] !== OPEN_BRACKET && bytes[at] !== GREATER) at++;
-  if (bytes[at] === GREATER) return at + 1;
-  for (at = find(bytes, at, "]"); at !== CUT; at = find(bytes, at + 1, "]")) {
+  while (at < bytes.length && bytes[at] !== OPEN_BRACKET && bytes[at] !== GREATER_THAN) at++;
+  if (bytes[at] === GREATER_THAN) return at + 1;
+  for (at = find(bytes, at, "]"); at !== TRUNCATED; at = find(bytes, at + 1, "]")) {
     const close = skipSpace(bytes, at + 1);
-    if (bytes[close] === GREATER) return close + 1;
+    if (bytes[close] === GREATER_THAN) return close + 1;
   }
-  return CUT;
+  return TRUNCATED;
 }
 
-function notGanglia(bytes: Uint8Array, at: number): string {
+function describeWrongDocument(bytes: Uint8Array, at: number): string {
   if (at >= bytes.length) {
     return bytes.length === 0
       ? "expected a Ganglia XML document, got nothing"
       : "the document ends before its first element";
   }
-  return `expected a Ganglia XML document, got ${sample(bytes, at)}`;
+  return `expected a Ganglia XML document, got ${quoteSample(bytes, at)}`;
 }
 
-/** Returns the beginning, quoted, with other characters than printable ASCII as \xNN. */
-function sample(bytes: Uint8Array, at: number): string {
+/** Quotes the first few bytes, writing anything other than printable ASCII as \xNN. */
+function quoteSample(bytes: Uint8Array, at: number): string {
   let text = "";
   const end = Math.min(bytes.length, at + SAMPLE_BYTES);
   for (let i = at; i < end; i++) {

@@ -1,31 +1,31 @@
-/** The reader's report on a document. */
+/** The result of reading a document. */
 
-/** The contents and faults of one document. */
+/** Statistics and errors for one document. */
 export interface ReadReport {
-  /** VERSION of GANGLIA_XML, "" if there is none. */
+  /** The VERSION attribute of GANGLIA_XML; "" if it is missing. */
   readonly version: string;
-  /** "gmond" is a leaf, "gmetad" an aggregator, "" anything else. */
+  /** The kind of source: "gmond" for a leaf, "gmetad" for an aggregator, and "" for anything else. */
   readonly sourceKind: "gmond" | "gmetad" | "";
-  /** Number of clusters with hosts, passed on as frames. */
+  /** Number of clusters with hosts, which were emitted as frames. */
   readonly clusters: number;
-  /** Number of grids and clusters with only summaries, without those included in others. */
+  /** Number of summary-only grids and clusters, excluding those already included in another summary. */
   readonly summaries: number;
   readonly hosts: number;
   /** Number of values. */
   readonly metrics: number;
   /** Number of clusters, hosts, metrics and summaries skipped because they were malformed, rejected, or beyond a limit. */
   readonly malformed: number;
-  /** The first few reasons, one line each. */
-  readonly faults: readonly string[];
-  /** The writer's clock minus ours, ms; 0 if it is tolerated or unknown. */
+  /** The first few error messages, one line each. */
+  readonly errors: readonly string[];
+  /** Clock skew in ms (the writer's clock minus ours); 0 if it is within tolerance or unknown. */
   readonly skewMs: number;
   /** Whether the document is complete. */
   readonly complete: boolean;
-  /** Why nothing could be read: it is not a Ganglia document. */
-  readonly fault?: string;
+  /** Set if the input could not be read at all because it is not a Ganglia document. */
+  readonly error?: string;
 }
 
-/** The report for anything that is not a document. */
+/** The report for input that is not a Ganglia document. */
 export const EMPTY_REPORT: ReadReport = Object.freeze({
   version: "",
   sourceKind: "",
@@ -34,7 +34,7 @@ export const EMPTY_REPORT: ReadReport = Object.freeze({
   hosts: 0,
   metrics: 0,
   malformed: 0,
-  faults: Object.freeze([]),
+  errors: Object.freeze([]),
   skewMs: 0,
   complete: false,
 });

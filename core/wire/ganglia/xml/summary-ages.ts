@@ -1,46 +1,46 @@
 /**
- * Detects summaries that are no longer updated. gmetad repeats the summaries of a child grid forever after the child has
- * died, with its hosts up. The only indication is that the child's LOCALTIME does not change.
+ * How long LOCALTIME may stay unchanged before a summary is considered stale. A child grid's LOCALTIME changes only
+ * when gmetad polls that child, and gmetad may poll less often than we do. The value is twice the longest commonly used
+ * polling interval (five minutes).
  */
+const STALE_AFTER_MS = 600_000;
 
-/**
- * A gmetad may poll its children less often than we poll it, and the child's LOCALTIME changes only then. Twice the longest
- * interval in common use, five minutes.
- */
-const STALLED_MS = 600_000;
-
-interface Known {
+interface Observation {
   readonly localtimeS: number;
   /** When this LOCALTIME was first seen, epoch ms on our clock. */
   readonly sinceMs: number;
 }
 
-export class SummariesAges {
-  #known = new Map<string, Known>();
-  #next = new Map<string, Known>();
+/**
+ * Detects summaries that are no longer being updated. After a child grid has died, gmetad repeats its summaries forever
+ * and still reports its hosts as up. The only indication is that the child's LOCALTIME stops changing.
+ */
+export class SummaryAges {
+  #previous = new Map<string, Observation>();
+  #current = new Map<string, Observation>();
 
   /**
+   * Estimates when the summaries of a grid or cluster were created, in epoch ms on our clock.
    * @param key identifies the grid or cluster
    * @param localtimeS its LOCALTIME, epoch seconds; 0 if there is none
-   * @returns when its summaries were probably created, epoch ms on our clock
    */
-  timeMs(key: string, localtimeS: number, receivedMs: number): number {
+  estimateTimeMs(key: string, localtimeS: number, receivedMs: number): number {
     if (localtimeS === 0) return receivedMs;
-    const known = this.#known.get(key);
-    const same = known?.localtimeS === localtimeS;
-    const sinceMs = same ? known.sinceMs : receivedMs;
-    this.#next.set(key, { localtimeS, sinceMs });
-    return receivedMs - sinceMs > STALLED_MS ? sinceMs : receivedMs;
+    const observation = this.#previous.get(key);
+    const same = observation?.localtimeS === localtimeS;
+    const sinceMs = same ? observation.sinceMs : receivedMs;
+    this.#current.set(key, { localtimeS, sinceMs });
+    return receivedMs - sinceMs > STALE_AFTER_MS ? sinceMs : receivedMs;
   }
 
-  /** Call after a document. Forgets everything that it did not contain, unless it was incomplete. */
-  turn(complete: boolean): void {
+  /** Finishes a document. If it was complete, entries that did not appear in it are discarded. */
+  endDocument(complete: boolean): void {
     if (complete) {
-      this.#known = this.#next;
-      this.#next = new Map();
+      this.#previous = this.#current;
+      this.#current = new Map();
     } else {
-      for (const [key, known] of this.#next) this.#known.set(key, known);
-      this.#next.clear();
+      for (const [key, observation] of this.#current) this.#previous.set(key, observation);
+      this.#current.clear();
     }
   }
 }

@@ -1,27 +1,20 @@
-/**
- * Parses a start tag with attributes in any order. Elements that have not changed since the last document are never parsed.
- *
- * gmond escapes only string values, so names, units and extra data may contain "&", "<" and quotes. A quote ends a value
- * only if a tag can continue after it. Only the beginning of another Ganglia tag is never treated as text: the line was
- * truncated there, which gmond does after 1,023 bytes and gmetad after 4,095.
- */
 import {
   APOSTROPHE,
-  CUT,
   EMPTY_DOCUMENT,
   EQUALS,
-  FAULT,
-  GREATER,
+  GREATER_THAN,
   isAt,
-  LESS,
+  LESS_THAN,
+  MALFORMED,
   QUOTE,
   SLASH,
   skipSpace,
+  TRUNCATED,
 } from "./characters.js";
-import type { ElementPlace } from "./cluster-memory.js";
+import type { ElementSpan } from "./cluster-memory.js";
 import { decodeValue } from "./value-text.js";
 
-const NAMES = [
+const ATTRIBUTE_NAMES = [
   "NAME",
   "VAL",
   "TYPE",
@@ -48,40 +41,53 @@ const NAMES = [
   "NUM",
 ] as const;
 /** Attributes that Grate uses; others are ignored. */
-export type AttributeName = (typeof NAMES)[number];
+export type AttributeName = (typeof ATTRIBUTE_NAMES)[number];
 
-const PLACE = Object.freeze(Object.fromEntries(NAMES.map((name, place) => [name, place]))) as Readonly<
-  Record<AttributeName, number>
->;
+const INDEX_BY_NAME = Object.freeze(
+  Object.fromEntries(ATTRIBUTE_NAMES.map((name, index) => [name, index])),
+) as Readonly<Record<AttributeName, number>>;
 
-/** Fifteen digits are exact, and %d and %u never print more than eleven characters. */
+/** Matches an integer of up to 15 digits, which is exact as a double. %d and %u print at most 11 characters. */
 const INTEGER = /^-?\d{1,15}$/;
-/** Ganglia's longest attribute name has 13 letters. */
+/** Maximum length of an attribute name. Ganglia's longest has 13 letters. */
 const NAME_BYTES_MAX = 64;
-/** If one of these elements begins within a value, the line was truncated. */
-const OWN_ELEMENTS = ["METRIC", "EXTRA_", "HOST", "CLUSTER", "GRID", "GANGLIA_XML"];
-/** gmond prints unsigned 32-bit numbers with %d. */
-const WRAP = 2 ** 32;
+/**
+ * Names of Ganglia's elements. If one of these tags starts inside an attribute value, the sender must have truncated
+ * the line.
+ */
+const GANGLIA_ELEMENTS = ["METRIC", "EXTRA_", "HOST", "CLUSTER", "GRID", "GANGLIA_XML"];
+/** Offset for correcting negative values, because gmond prints unsigned 32-bit numbers with %d. */
+const UINT32_RANGE = 2 ** 32;
 
+/**
+ * Parses a start tag with attributes in any order. Elements that have not changed since the last document are never
+ * parsed.
+ *
+ * gmond escapes only string values, so names, units and extra data may contain "&", "<" and quotes. A quote therefore
+ * ends a value only if it is followed by another attribute or the end of the tag. Only the start of another Ganglia tag
+ * is never treated as text: it means that the line was truncated, which gmond does after 1,023 bytes and gmetad after
+ * 4,095.
+ */
 export class TagScanner {
-  /** Describes the error for the log, after scan() has returned FAULT. */
-  fault = "";
-  /** The tag ended with "/>". */
+  /** Describes the error for the log, after scan() has returned MALFORMED. */
+  error = "";
+  /** Whether the tag ended with "/>". */
   selfClosing = false;
 
   readonly #bytesMax: number;
-  readonly #starts = new Int32Array(NAMES.length);
-  readonly #ends = new Int32Array(NAMES.length);
+  readonly #starts = new Int32Array(ATTRIBUTE_NAMES.length);
+  readonly #ends = new Int32Array(ATTRIBUTE_NAMES.length);
   #bytes: Uint8Array = EMPTY_DOCUMENT.bytes;
 
-  /** @param bytesMax maximum size of an attribute's value */
+  /** Creates a scanner that rejects attribute values longer than `bytesMax`. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 
   /**
+   * Scans the attributes of a tag and records their positions.
    * @param at first position after the element's name
-   * @returns the first position after the tag, CUT if the document ends before that, or FAULT
+   * @returns the first position after the tag, TRUNCATED if the document ends before that, or MALFORMED
    */
   scan(bytes: Uint8Array, at: number): number {
     this.#bytes = bytes;
@@ -90,18 +96,18 @@ export class TagScanner {
     let next = skipSpace(bytes, at);
     while (next < bytes.length) {
       const byte = bytes[next];
-      if (byte === GREATER) return next + 1;
+      if (byte === GREATER_THAN) return next + 1;
       if (byte === SLASH) {
-        if (next + 1 >= bytes.length) return CUT;
-        if (bytes[next + 1] !== GREATER) return this.#faulty('"/" inside the tag');
+        if (next + 1 >= bytes.length) return TRUNCATED;
+        if (bytes[next + 1] !== GREATER_THAN) return this.#fail('unexpected "/" inside the tag');
         this.selfClosing = true;
         return next + 2;
       }
-      next = this.#attribute(next);
+      next = this.#scanAttribute(next);
       if (next < 0) return next;
       next = skipSpace(bytes, next);
     }
-    return CUT;
+    return TRUNCATED;
   }
 
   /** Releases the document; attributes can no longer be read. */
@@ -114,22 +120,21 @@ export class TagScanner {
     return this.start(name) >= 0;
   }
 
-  /** @returns the first position of the value, -1 if there is no such attribute */
+  /** Returns the start position of the attribute's value, or -1 if there is no such attribute. */
   start(name: AttributeName): number {
-    return this.#starts[PLACE[name]] as number;
+    return this.#starts[INDEX_BY_NAME[name]] as number;
   }
 
-  /** @returns the position of the closing quote */
+  /** Returns the position of the attribute's closing quote. */
   end(name: AttributeName): number {
-    return this.#ends[PLACE[name]] as number;
+    return this.#ends[INDEX_BY_NAME[name]] as number;
   }
 
   /**
-   * @param start of the element, which ends at `end`
-   * @returns the places of the only two values that change in it; undefined if they are in another order, or not in double
-   *   quotes
+   * Returns the positions of the element's two variable attribute values, along with its `start` and `end`. Returns
+   * undefined if the attributes are in a different order or are not double-quoted.
    */
-  place(start: number, end: number, first: AttributeName, second: AttributeName): ElementPlace | undefined {
+  getSpan(start: number, end: number, first: AttributeName, second: AttributeName): ElementSpan | undefined {
     const [firstStart, firstEnd] = [this.start(first), this.end(first)];
     const [secondStart, secondEnd] = [this.start(second), this.end(second)];
     const isUsual =
@@ -140,15 +145,15 @@ export class TagScanner {
     return isUsual ? { start, firstStart, firstEnd, secondStart, secondEnd, end } : undefined;
   }
 
-  /** @returns the value with references resolved; the fallback if there is no such attribute */
+  /** Returns the attribute's value with references resolved, or the fallback if there is no such attribute. */
   text(name: AttributeName, fallback: string): string {
     const start = this.start(name);
     return start < 0 ? fallback : decodeValue(this.#bytes, start, this.end(name));
   }
 
   /**
-   * Returns an integer written by %d or %u.
-   * @returns NaN if it is invalid, the fallback if there is no such attribute
+   * Parses an integer attribute that was printed with %d or %u.
+   * @returns NaN if it is invalid, or the fallback if there is no such attribute
    */
   integer(name: AttributeName, fallback: number): number {
     const text = this.text(name, "");
@@ -156,83 +161,81 @@ export class TagScanner {
     return INTEGER.test(text) ? Number(text) : Number.NaN;
   }
 
-  /**
-   * Returns the seconds of TMAX or DMAX, which are unsigned 32-bit numbers, however they were printed; 0 if invalid or
-   * missing.
-   */
+  /** Parses TMAX or DMAX as unsigned 32-bit seconds, even if printed as signed. Returns 0 if invalid or missing. */
   seconds(name: AttributeName): number {
     const value = this.integer(name, 0);
-    const unsigned = value < 0 ? value + WRAP : value;
-    return unsigned >= 0 && unsigned < WRAP ? unsigned : 0;
+    const unsigned = value < 0 ? value + UINT32_RANGE : value;
+    return unsigned >= 0 && unsigned < UINT32_RANGE ? unsigned : 0;
   }
 
-  /** @returns the position after the closing quote, CUT, or FAULT */
-  #attribute(at: number): number {
+  /** Scans one attribute. Returns the position after its closing quote, TRUNCATED, or MALFORMED. */
+  #scanAttribute(at: number): number {
     const bytes = this.#bytes;
-    const nameEnd = endOfName(bytes, at);
-    if (nameEnd === at || nameEnd - at > NAME_BYTES_MAX) return this.#faulty("an invalid attribute");
+    const nameEnd = findNameEnd(bytes, at);
+    if (nameEnd === at || nameEnd - at > NAME_BYTES_MAX) return this.#fail("invalid attribute");
     const equals = skipSpace(bytes, nameEnd);
     const open = skipSpace(bytes, equals + 1);
-    if (open >= bytes.length) return CUT;
+    if (open >= bytes.length) return TRUNCATED;
     const quote = bytes[open] as number;
     if (bytes[equals] !== EQUALS || (quote !== QUOTE && quote !== APOSTROPHE)) {
-      return this.#faulty("an attribute without a quoted value");
+      return this.#fail("attribute value is missing or unquoted");
     }
     const start = open + 1;
-    const end = this.#endOfValue(start, quote);
+    const end = this.#findValueEnd(start, quote);
     if (end < 0) return end;
-    const place = NAMES.findIndex((name) => name.length === nameEnd - at && isAt(bytes, at, name));
-    if (place >= 0) {
-      if ((this.#starts[place] as number) >= 0) return this.#faulty(`attribute ${NAMES[place]} twice`);
-      this.#starts[place] = start;
-      this.#ends[place] = end;
+    const index = ATTRIBUTE_NAMES.findIndex((name) => name.length === nameEnd - at && isAt(bytes, at, name));
+    if (index >= 0) {
+      if ((this.#starts[index] as number) >= 0) return this.#fail(`duplicate attribute ${ATTRIBUTE_NAMES[index]}`);
+      this.#starts[index] = start;
+      this.#ends[index] = end;
     }
     return end + 1;
   }
 
-  #endOfValue(start: number, quote: number): number {
+  #findValueEnd(start: number, quote: number): number {
     const bytes = this.#bytes;
     for (let at = start; at < bytes.length; at++) {
       const byte = bytes[at];
       if (byte === quote && endsValue(bytes, at + 1)) return at;
-      if (byte === LESS && isOwnTag(bytes, at)) return this.#faulty("a value that is cut off by the next tag");
-      if (at - start >= this.#bytesMax) return this.#faulty(`a value of more than ${this.#bytesMax} bytes`);
+      if (byte === LESS_THAN && isGangliaTag(bytes, at)) return this.#fail("unterminated attribute value");
+      if (at - start >= this.#bytesMax) return this.#fail(`attribute value exceeds ${this.#bytesMax} bytes`);
     }
-    return CUT;
+    return TRUNCATED;
   }
 
-  #faulty(reason: string): number {
-    this.fault = reason;
-    return FAULT;
+  #fail(reason: string): number {
+    this.error = reason;
+    return MALFORMED;
   }
 }
 
 /**
- * Whether a tag can continue after this quote: with its end or another attribute, even a malformed one. Words and further
- * quotes are text. At the end of the document, the answer is irrelevant.
+ * Checks whether this quote closes an attribute value. It does if it is followed by the end of the tag or by another
+ * attribute (even a malformed one). If it is followed by plain words or more quotes, it is part of the value. The
+ * result is unspecified at the end of the document.
  */
 function endsValue(bytes: Uint8Array, at: number): boolean {
   const next = skipSpace(bytes, at);
   const byte = bytes[next];
-  if (byte === undefined || byte === GREATER) return true;
-  if (byte === SLASH) return bytes[next + 1] === GREATER || next + 1 === bytes.length;
-  const nameEnd = endOfName(bytes, next);
+  if (byte === undefined || byte === GREATER_THAN) return true;
+  if (byte === SLASH) return bytes[next + 1] === GREATER_THAN || next + 1 === bytes.length;
+  const nameEnd = findNameEnd(bytes, next);
   if (next === at || nameEnd === next) return false;
-  const behindName = skipSpace(bytes, nameEnd);
-  const behind = bytes[behindName];
-  if (behind === undefined || behind === GREATER || behind === LESS) return true;
-  if (behind !== EQUALS) return false;
-  const quote = bytes[skipSpace(bytes, behindName + 1)];
+  const afterName = skipSpace(bytes, nameEnd);
+  const following = bytes[afterName];
+  if (following === undefined || following === GREATER_THAN || following === LESS_THAN) return true;
+  if (following !== EQUALS) return false;
+  const quote = bytes[skipSpace(bytes, afterName + 1)];
   return quote === QUOTE || quote === APOSTROPHE || quote === undefined;
 }
 
-function endOfName(bytes: Uint8Array, at: number): number {
+function findNameEnd(bytes: Uint8Array, at: number): number {
   let end = at;
   while (isNameByte(bytes[end])) end++;
   return end;
 }
 
-/** Ganglia's attribute names consist of letters, digits and "_". */
+/** Whether the byte can be part of a Ganglia attribute name: a letter, a digit or "_". */
 function isNameByte(byte: number | undefined): boolean {
   if (byte === undefined) return false;
   return (
@@ -240,7 +243,7 @@ function isNameByte(byte: number | undefined): boolean {
   );
 }
 
-function isOwnTag(bytes: Uint8Array, at: number): boolean {
+function isGangliaTag(bytes: Uint8Array, at: number): boolean {
   const name = bytes[at + 1] === SLASH ? at + 2 : at + 1;
-  return OWN_ELEMENTS.some((element) => isAt(bytes, name, element));
+  return GANGLIA_ELEMENTS.some((element) => isAt(bytes, name, element));
 }

@@ -1,11 +1,11 @@
 apiVersion: 1
 datasources:
   - name: Grate
-    # The dashboards refer to it.
+    # The dashboards refer to this ID.
     uid: grate
     type: prometheus
     access: proxy
-    # The viewer. Unless this is the name of its machine, add it to viewer.names.
+    # The viewer's URL. Unless the host name is that of the viewer's machine, add it to viewer.names.
     url: http://localhost:8660/prometheus
     jsonData:
       httpMethod: POST

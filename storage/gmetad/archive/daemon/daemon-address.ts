@@ -1,4 +1,4 @@
-/** The address of rrdcached, in the format of its option -l and rrdtool's --daemon. */
+/** Parses rrdcached addresses, in the format of its -l option and of rrdtool's --daemon option. */
 
 const DEFAULT_PORT = 42_217;
 
@@ -7,7 +7,7 @@ export const DAEMON_ADDRESS_EXPECTED =
 
 export type DaemonAddress = { readonly path: string } | { readonly host: string; readonly port: number };
 
-/** @returns undefined if the text is not an address */
+/** Parses a socket path, or a host with an optional port. Returns undefined if the string is neither. */
 export function parseDaemonAddress(text: string): DaemonAddress | undefined {
   const path = text.startsWith("unix:") ? text.slice("unix:".length) : text;
   if (path.startsWith("/")) return { path };

@@ -1,41 +1,44 @@
-/** Formats updates as lines for rrdcached. Pure. */
-import { type RrdDefinition, readingText } from "rrd-ts";
+/** Pure functions that format updates as lines for rrdcached. */
+import { formatReading, type RrdDefinition } from "rrd-ts";
 
-/** The daemon's journal stores only the first 4,095 bytes of a line. */
+/** Maximum line length. The daemon's journal stores only the first 4,095 bytes of a line. */
 const LINE_BYTES_MAX = 4_000;
 
 /**
- * @param rows values row by row, one for each data source
- * @returns lines with line ends
+ * Formats a file's updates as UPDATE commands, each ending in a newline and short enough for the daemon's journal.
+ * @param rows values in row-major order, one for each data source
  */
-export function updateLines(
+export function formatUpdateLines(
   path: string,
   { dataSources }: RrdDefinition,
   timesS: ArrayLike<number>,
   rows: ArrayLike<number>,
 ): string[] {
-  const begin = `UPDATE ${escaped(path)}`;
-  const beginBytes = Buffer.byteLength(begin);
+  const prefix = `UPDATE ${escapePath(path)}`;
+  const prefixBytes = Buffer.byteLength(prefix);
   const lines: string[] = [];
-  let line = begin;
-  let bytes = beginBytes;
+  let line = prefix;
+  let bytes = prefixBytes;
   for (let i = 0; i < timesS.length; i++) {
-    const values = dataSources.map(({ type }, ds) => readingText(rows[i * dataSources.length + ds] as number, type));
+    const values = dataSources.map(({ type }, ds) => formatReading(rows[i * dataSources.length + ds] as number, type));
     const update = ` ${timesS[i]}:${values.join(":")}`;
-    // Only ASCII characters, one byte each.
-    if (bytes + update.length > LINE_BYTES_MAX && bytes > beginBytes) {
+    // An update contains only ASCII characters, which take one byte each.
+    if (bytes + update.length > LINE_BYTES_MAX && bytes > prefixBytes) {
       lines.push(`${line}\n`);
-      line = begin;
-      bytes = beginBytes;
+      line = prefix;
+      bytes = prefixBytes;
     }
     line += update;
     bytes += update.length;
   }
-  if (bytes > beginBytes) lines.push(`${line}\n`);
+  if (bytes > prefixBytes) lines.push(`${line}\n`);
   return lines;
 }
 
-/** Fields are separated by spaces. Names contain no line ends, see nameFault. */
-export function escaped(path: string): string {
+/**
+ * Escapes a path for use in a command, where spaces separate fields. Newlines need no escaping, because findNameProblem
+ * rejects them.
+ */
+export function escapePath(path: string): string {
   return path.replaceAll(/[\\ ]/g, "\\$&");
 }

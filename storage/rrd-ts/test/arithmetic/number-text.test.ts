@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { counterDifference } from "../../arithmetic/counter-text.js";
+import { subtractCounters } from "../../arithmetic/counter-text.js";
 import { parseNumber } from "../../arithmetic/number-text.js";
 
-/** Recorded from files that rrdtool created. */
+/** Input strings and the bit patterns of the resulting doubles, recorded from files that rrdtool created. */
 const VECTORS: [text: string, bits: string][] = [
   ["0.1", "3fb999999999999a"],
   ["0.3", "3fd3333333333333"],
@@ -32,8 +32,8 @@ const VECTORS: [text: string, bits: string][] = [
   ["+2.5e+3", "40a3880000000000"],
 ];
 
-describe("conversion of text to doubles, as in RRD files", () => {
-  test.each(VECTORS)("%s", (text, bits) => {
+describe("string-to-double conversion for RRD files", () => {
+  test.each(VECTORS)("parses %s to the same bits as rrdtool", (text, bits) => {
     const words = new BigUint64Array(Float64Array.of(parseNumber(text, "")).buffer);
     expect((words[0] as bigint).toString(16).padStart(16, "0")).toBe(bits);
   });
@@ -45,7 +45,7 @@ describe("conversion of text to doubles, as in RRD files", () => {
     ["-Infinity", Number.NEGATIVE_INFINITY],
     ["0e999", Number.NaN],
     ["  12", 12],
-  ])("%s is %d", (text, value) => expect(parseNumber(text, "")).toBe(value));
+  ])("parses %s as %d", (text, value) => expect(parseNumber(text, "")).toBe(value));
 
   test.each([
     ["", "where - Cannot convert '' to float"],
@@ -56,10 +56,10 @@ describe("conversion of text to doubles, as in RRD files", () => {
     ["1.5x", "where - Converted '1.5x' to 1.500000, but cannot convert 'x'"],
     ["0x10", "where - Converted '0x10' to 0.000000, but cannot convert 'x10'"],
     ["1e22x", "where - Converted '1e22x' to 10000000000000000000000.000000, but cannot convert 'x'"],
-  ])("%s is rejected", (text, message) => expect(() => parseNumber(text, "where")).toThrow(message));
+  ])("rejects %s", (text, message) => expect(() => parseNumber(text, "where")).toThrow(message));
 });
 
-describe("differences of counters", () => {
+describe("counter differences", () => {
   test.each([
     ["5", "3", 2],
     ["3", "5", -2],
@@ -72,10 +72,10 @@ describe("differences of counters", () => {
     ["7", "a5b9", 2],
     ["0000000000000000000000000000017", "5", Number.NaN],
     ["999999999999999999999999999999", "999999999999999999999999999998", 1],
-  ])("%s - %s = %d", (a, b, difference) => expect(counterDifference(a, b)).toBe(difference));
+  ])("computes %s - %s as %d", (a, b, difference) => expect(subtractCounters(a, b)).toBe(difference));
 
   test.each([
     ["-5", "-5"],
     ["-12345678901234567890", "-12345678901234567890"],
-  ])("%s - %s is a negative zero", (a, b) => expect(Object.is(counterDifference(a, b), -0)).toBe(true));
+  ])("computes %s - %s as negative zero", (a, b) => expect(Object.is(subtractCounters(a, b), -0)).toBe(true));
 });

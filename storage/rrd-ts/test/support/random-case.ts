@@ -1,13 +1,12 @@
-/** Random files and updates with many edge cases. The same seed gives the same case. */
 import { SeededRandom } from "../../../../test/support/seeded-random.js";
 
 export interface RandomCase {
-  /** Arguments of create after the file name. */
+  /** The `create` arguments that follow the file name. */
   readonly create: string;
   /** Complete commands for a file named x.rrd. */
   readonly commands: readonly string[];
-  /** Commands that read the file at the end. */
-  readonly questions: readonly string[];
+  /** Read-only commands that are run after all updates. */
+  readonly queries: readonly string[];
 }
 
 const STEPS = [1, 1, 2, 5, 10, 15, 15, 15, 60, 300];
@@ -53,7 +52,11 @@ const BAD_COUNTERS = [
   "99999999999999999999999999999999999999",
 ];
 
-export function randomCase(seed: number, updates: number): RandomCase {
+/**
+ * Generates a random file definition and a sequence of updates that covers many edge cases. The same seed always
+ * produces the same case.
+ */
+export function generateCase(seed: number, updates: number): RandomCase {
   const random = new SeededRandom(seed);
   const step = random.pick(STEPS);
   const startS = 1_000_000_000 + random.below(100_000);
@@ -64,7 +67,7 @@ export function randomCase(seed: number, updates: number): RandomCase {
     const min = random.pick(LIMITS_MIN);
     return { name: `d${i}`, type, definition: `DS:d${i}:${type}:${heartbeat}:${min}:${random.pick(LIMITS_MAX)}` };
   });
-  // create rejects a minimum above the maximum, which words.test.ts covers.
+  // `create` rejects a minimum that exceeds the maximum. That case is covered by words.test.ts.
   for (const source of sources) source.definition = source.definition.replace(/:1\.5:1\.7$/, ":1.5:1.75");
   const archives = Array.from(
     { length: random.pick([1, 1, 2, 3, 4, 6]) },
@@ -72,46 +75,49 @@ export function randomCase(seed: number, updates: number): RandomCase {
   );
   const create = `--start ${startS} --step ${step} ${sources.map(({ definition }) => definition).join(" ")} ${archives.join(" ")}`;
 
-  const counters = sources.map(() => big(random));
+  const counters = sources.map(() => randomUint64(random));
   const hasFractions = random.chance(0.4);
   let timeS = startS;
-  const reading = () => {
-    timeS += gap(random, step, timeS);
+  const nextReading = () => {
+    timeS += randomGap(random, step, timeS);
     const shownS = random.chance(0.03) ? timeS - random.below(3 * step + 1) : timeS;
     const fraction = hasFractions && random.chance(0.8) ? `.${random.pick(FRACTIONS)}` : "";
     return `${shownS}${fraction}`;
   };
-  const value = (i: number) => {
+  const generateValue = (i: number) => {
     const { type } = sources[i] as (typeof sources)[number];
-    if (type !== "COUNTER" && type !== "DERIVE") return number(random);
+    if (type !== "COUNTER" && type !== "DERIVE") return randomNumber(random);
     counters[i] = nextCounter(random, counters[i] as string, type === "DERIVE");
     if (random.chance(0.01)) return random.pick(BAD_COUNTERS);
     return random.chance(0.06) ? "U" : (counters[i] as string);
   };
-  const all = sources.map((_, i) => i);
-  const argument = (positions: readonly number[]) => {
-    const values = positions.map(value);
+  const allIndexes = sources.map((_, i) => i);
+  const formatArgument = (positions: readonly number[]) => {
+    const values = positions.map(generateValue);
     if (random.chance(0.01)) values.push("1");
     if (random.chance(0.01)) values.pop();
-    return [reading(), ...values].join(":");
+    return [nextReading(), ...values].join(":");
   };
   const commands = Array.from({ length: updates }, () => {
     if (random.chance(0.05)) {
-      const some = all.filter(() => random.chance(0.6));
-      const order = some.length === 0 ? [0] : random.chance(0.5) ? some.toReversed() : some;
+      const subset = allIndexes.filter(() => random.chance(0.6));
+      const order = subset.length === 0 ? [0] : random.chance(0.5) ? subset.toReversed() : subset;
       const names = order.map((i) => `d${i}`).join(":");
-      return `update ${random.pick(["--template", "-t"])} ${names} x.rrd ${argument(order)}`;
+      return `update ${random.pick(["--template", "-t"])} ${names} x.rrd ${formatArgument(order)}`;
     }
     const skip = random.chance(0.05) ? "--skip-past-updates " : "";
     const count = random.chance(0.1) ? 2 + random.below(8) : 1;
     // An empty value at the end of an argument must not swallow the next one.
-    return `update ${skip}x.rrd ${Array.from({ length: count }, () => argument(all)).join(" ")}`;
+    return `update ${skip}x.rrd ${Array.from({ length: count }, () => formatArgument(allIndexes)).join(" ")}`;
   });
-  return { create, commands, questions: questions(random, startS, timeS, step) };
+  return { create, commands, queries: generateQueries(random, startS, timeS, step) };
 }
 
-/** Seconds to the next update: usually about a step, sometimes on, just before or just after a boundary, or far away. */
-function gap(random: SeededRandom, step: number, timeS: number): number {
+/**
+ * Returns the number of seconds until the next update. The gap is usually about one step, but some updates land on or
+ * next to a step boundary, and some come much later.
+ */
+function randomGap(random: SeededRandom, step: number, timeS: number): number {
   const toBoundary = step - (timeS % step);
   switch (random.below(20)) {
     case 0:
@@ -140,9 +146,9 @@ function gap(random: SeededRandom, step: number, timeS: number): number {
   }
 }
 
-function number(random: SeededRandom): string {
+function randomNumber(random: SeededRandom): string {
   if (random.chance(0.01)) return random.pick(BAD_NUMBERS);
-  const digits = (count: number) => Array.from({ length: count }, () => random.below(10)).join("");
+  const randomDigits = (count: number) => Array.from({ length: count }, () => random.below(10)).join("");
   switch (random.below(12)) {
     case 0:
       return random.pick(["U", "U", "Unknown", "UNKN"]);
@@ -152,15 +158,15 @@ function number(random: SeededRandom): string {
     case 3:
     case 4:
     case 5:
-      return `${random.below(1_000_000)}.${digits(1 + random.below(9))}`;
+      return `${random.below(1_000_000)}.${randomDigits(1 + random.below(9))}`;
     case 6:
       return `${random.below(1e9)}e${random.below(50) - 25}`;
     case 7:
-      return `-${1 + random.below(9)}.${digits(9)}E${random.below(40) - 20}`;
+      return `-${1 + random.below(9)}.${randomDigits(9)}E${random.below(40) - 20}`;
     case 8:
-      return `${random.below(2)}.${digits(10 + random.below(20))}`;
+      return `${random.below(2)}.${randomDigits(10 + random.below(20))}`;
     case 9:
-      return `${digits(12 + random.below(20))}.5`;
+      return `${randomDigits(12 + random.below(20))}.5`;
     case 10:
       return random.pick(ODD_NUMBERS);
     default:
@@ -169,35 +175,35 @@ function number(random: SeededRandom): string {
 }
 
 /** Returns an unsigned number of up to 64 bits. */
-function big(random: SeededRandom): string {
-  const word = () => BigInt(random.below(2 ** 32));
+function randomUint64(random: SeededRandom): string {
+  const randomWord = () => BigInt(random.below(2 ** 32));
   switch (random.below(5)) {
     case 0:
       return String(random.below(1_000));
     case 1:
     case 2:
-      return String(word());
+      return String(randomWord());
     case 3:
-      return String((word() << 20n) + word());
+      return String((randomWord() << 20n) + randomWord());
     default:
-      return String((word() << 32n) + word());
+      return String((randomWord() << 32n) + randomWord());
   }
 }
 
-function nextCounter(random: SeededRandom, held: string, mayFall: boolean): string {
-  const value = BigInt(held);
-  if (mayFall) return String(value + BigInt(random.below(2_000_000) - 1_000_000));
-  if (random.chance(0.1)) return big(random);
+function nextCounter(random: SeededRandom, previous: string, mayDecrease: boolean): string {
+  const value = BigInt(previous);
+  if (mayDecrease) return String(value + BigInt(random.below(2_000_000) - 1_000_000));
+  if (random.chance(0.1)) return randomUint64(random);
   if (random.chance(0.03)) return `0000${value}`;
   return String((value < 0n ? 0n : value) + BigInt(random.below(10_000_000)));
 }
 
-function questions(random: SeededRandom, startS: number, endS: number, step: number): string[] {
-  const some = Array.from({ length: 8 }, () => {
+function generateQueries(random: SeededRandom, startS: number, endS: number, step: number): string[] {
+  const subset = Array.from({ length: 8 }, () => {
     const from = startS - 5 * step + random.below(Math.max(1, endS - startS));
     const to = from + random.below(random.pick([1, 10, 100, 1_000]) * step);
     const resolution = random.pick(["", "-r 1", `-r ${4 * step}`, `-r ${30 * step}`, `-a -r ${7 * step}`]);
     return `fetch x.rrd ${random.pick(CFS)} -s ${from} -e ${to} ${resolution}`;
   });
-  return ["info x.rrd", "last x.rrd", "lastupdate x.rrd", "first x.rrd", "dump x.rrd", ...some];
+  return ["info x.rrd", "last x.rrd", "lastupdate x.rrd", "first x.rrd", "dump x.rrd", ...subset];
 }

@@ -1,20 +1,23 @@
-/** Helpers for whole RRD files, which calculate offsets independently. */
+/** Helpers for inspecting RRD files. They calculate offsets independently of rrd-ts. */
 import { readFileSync, writeFileSync } from "node:fs";
 
-const u64 = (bytes: Buffer, offset: number) => Number(bytes.readBigUInt64LE(offset));
+const readUint64 = (bytes: Buffer, offset: number) => Number(bytes.readBigUInt64LE(offset));
 
-/** rrdtool begins each archive at a random row. To compare files, all archives are set to row 0. */
+/**
+ * Sets the current row of all archives to 0 so that files can be compared, since rrdtool begins each archive at a
+ * random row.
+ */
 export function zeroCurrentRows(file: string): void {
   const bytes = readFileSync(file);
-  const [dsCount, rraCount] = [u64(bytes, 24), u64(bytes, 32)];
+  const [dsCount, rraCount] = [readUint64(bytes, 24), readUint64(bytes, 32)];
   const headerBytes = 144 + 232 * dsCount + 128 * rraCount + 80 * dsCount * rraCount;
   bytes.fill(0, headerBytes - 8 * rraCount, headerBytes);
   writeFileSync(file, bytes);
 }
 
-/** Returns the name of the field at an offset, for messages. */
-export function fieldAt(bytes: Buffer, offset: number): string {
-  const [dsCount, rraCount] = [u64(bytes, 24), u64(bytes, 32)];
+/** Returns the name of the field at an offset, for use in failure messages. */
+export function getFieldName(bytes: Buffer, offset: number): string {
+  const [dsCount, rraCount] = [readUint64(bytes, 24), readUint64(bytes, 32)];
   const parts: [name: string, count: number, size: number][] = [
     ["stat_head", 1, 128],
     ["ds_def", dsCount, 120],
@@ -32,12 +35,12 @@ export function fieldAt(bytes: Buffer, offset: number): string {
   return `value ${Math.floor(rest / 8)} of the rows`;
 }
 
-/** @returns the first difference; undefined if there is none */
-export function difference(ours: Buffer, theirs: Buffer): string | undefined {
+/** Describes the first difference between two RRD files. Returns undefined if they are identical. */
+export function findDifference(ours: Buffer, theirs: Buffer): string | undefined {
   if (ours.equals(theirs)) return undefined;
   if (ours.length !== theirs.length) return `${ours.length} bytes, expected ${theirs.length}`;
   const at = ours.findIndex((byte, i) => byte !== theirs[i]);
   const word = at - (at % 8);
-  const hex = (bytes: Buffer) => bytes.toString("hex", word, word + 8);
-  return `${fieldAt(theirs, at)} (offset ${at}): word ${hex(ours)}, expected ${hex(theirs)}`;
+  const formatHex = (bytes: Buffer) => bytes.toString("hex", word, word + 8);
+  return `${getFieldName(theirs, at)} (offset ${at}): word ${formatHex(ours)}, expected ${formatHex(theirs)}`;
 }

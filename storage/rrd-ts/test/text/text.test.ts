@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { splitWords } from "../../commands/pipe.js";
 import { parseCount } from "../../text/duration.js";
-import { parseMoment } from "../../text/moment.js";
-import { formatDouble, formatDumped } from "../../text/number-format.js";
+import { parseTimeExpression } from "../../text/moment.js";
+import { formatDouble, formatForDump } from "../../text/number-format.js";
 
-describe("numbers formatted as in C", () => {
+describe("C-style number formatting", () => {
   test.each([
     [0, "0.0000000000e+00"],
     [-0, "-0.0000000000e+00"],
@@ -17,7 +17,7 @@ describe("numbers formatted as in C", () => {
     [Number.POSITIVE_INFINITY, "inf"],
     [Number.NEGATIVE_INFINITY, "-inf"],
     [Number.NaN, "-nan"],
-  ])("%d", (value, text) => expect(formatDouble(value, "-nan")).toBe(text));
+  ])("formats %d", (value, text) => expect(formatDouble(value, "-nan")).toBe(text));
 
   test.each([
     [-0, "0.0000000000e+00"],
@@ -26,7 +26,7 @@ describe("numbers formatted as in C", () => {
     [-1e-310, "-0.0100000000e-308"],
     [1e-307, "1.0000000000e-307"],
     [Number.NaN, "NaN"],
-  ])("%d in a dump", (value, text) => expect(formatDumped(value)).toBe(text));
+  ])("formats %d for a dump", (value, text) => expect(formatForDump(value)).toBe(text));
 });
 
 describe("durations", () => {
@@ -36,7 +36,7 @@ describe("durations", () => {
     ["1h", 15, 240],
     ["1M", 86_400, 31],
     ["1y", 86_400, 366],
-  ])("%s in units of %d s", (text, unitS, count) => expect(parseCount(text, unitS)).toBe(count));
+  ])("parses %s in units of %d s", (text, unitS, count) => expect(parseCount(text, unitS)).toBe(count));
 
   test.each([
     ["0", "value must be positive"],
@@ -45,10 +45,10 @@ describe("durations", () => {
     ["5toString", "value has trailing garbage"],
     ["7m", "value would truncate when scaled"],
     ["99999999999", "value is 99999999999, expected at most 2^32"],
-  ])("%s is rejected", (text, message) => expect(() => parseCount(text, 300)).toThrow(message));
+  ])("rejects %s", (text, message) => expect(() => parseCount(text, 300)).toThrow(message));
 });
 
-describe("moments", () => {
+describe("time specifications", () => {
   const NOW = 1_700_000_000;
   test.each([
     ["1000000000", 1_000_000_000],
@@ -59,11 +59,11 @@ describe("moments", () => {
     ["end-1d+2h", 1_600_000_000 - 86_400 + 7_200],
     ["e - 30", 1_600_000_000 - 30],
     ["now-2weeks", NOW - 14 * 86_400],
-  ])("%s", (text, timeS) => expect(parseMoment(text, { nowS: NOW, end: 1_600_000_000 })).toBe(timeS));
+  ])("parses %s", (text, timeS) => expect(parseTimeExpression(text, { nowS: NOW, end: 1_600_000_000 })).toBe(timeS));
 
   test.each(["", "abc", "noon", "12", "315360000", "now-1m", "start-1h", "end", "now-999999999999y"])(
-    "%j is rejected",
-    (text) => expect(() => parseMoment(text, { nowS: NOW })).toThrow(),
+    "rejects %j",
+    (text) => expect(() => parseTimeExpression(text, { nowS: NOW })).toThrow(),
   );
 });
 
@@ -76,5 +76,5 @@ describe("splitting a line into words", () => {
     ['a"b c"d', ["ab cd"]],
     ['update ""', ["update", ""]],
     ['last "x', undefined],
-  ])("%j", (line, words) => expect(splitWords(line)).toEqual(words));
+  ])("splits %j", (line, words) => expect(splitWords(line)).toEqual(words));
 });

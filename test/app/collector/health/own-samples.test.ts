@@ -1,37 +1,37 @@
 import { expect, test } from "vitest";
 import {
-  collectorSamples,
-  missingSamples,
-  sourceSamples,
-  summarySamples,
+  createCollectorSamples,
+  createMissingHostSamples,
+  createSourceSamples,
+  createSummarySamples,
 } from "../../../../app/collector/health/own-samples.js";
 import type { OwnSample } from "../../../../collector/ingest/own-series.js";
 import type { SourceHealth } from "../../../../core/model/hosts/source.js";
 import { sourcesSchema } from "../../../../sensors/config.js";
 import type { StoreHealth } from "../../../../storage/health.js";
-import { madeSummaries } from "../../../support/fake-summaries.js";
+import { createFakeSummaries } from "../../../support/fake-summaries.js";
 import { TestTable } from "../../../triggers/support/table.js";
 
-/** "khab n1 up 0" */
-const words = (samples: readonly OwnSample[]) =>
+/** Formats each sample like "khab n1 up 0". */
+const formatSamples = (samples: readonly OwnSample[]) =>
   samples.map(({ labels, metric, value }) => [...Object.values(labels), metric, value].join(" "));
 
-const LISTED = { khab: ["n1", "n2"], gpu: ["g1"] };
+const HOSTS_BY_CLUSTER = { khab: ["n1", "n2"], gpu: ["g1"] };
 
-test.each<[expected: string, clusters: (keyof typeof LISTED | "new")[], missing: string[]]>([
+test.each<[expected: string, clusters: (keyof typeof HOSTS_BY_CLUSTER | "new")[], missing: string[]]>([
   ["n[1-2]", ["khab"], []],
   ["n[1-4]", ["khab"], ["khab n3 up 0", "khab n4 up 0"]],
   ["n1,g1", ["khab"], ["khab g1 up 0"]],
   ["n[1-3],g1", ["khab", "gpu"], ["ganglia n3 up 0"]],
   ["n1", ["new"], ["new n1 up 0"]],
-  // It has not answered yet.
+  // The source has not responded yet.
   ["n1", [], []],
-])("of the expected hosts %s, clusters %j lack %j", (expected, clusters, missing) => {
-  const views = Object.entries(LISTED).map(([name, hosts]) => {
+])("given expected hosts %s and clusters %j, reports %j as missing", (expected, clusters, missing) => {
+  const views = Object.entries(HOSTS_BY_CLUSTER).map(([name, hosts]) => {
     const table = new TestTable(name);
-    for (const host of hosts) table.seen(host, 1_000);
-    // Named once, but never seen.
-    table.seen("n4", 0);
+    for (const host of hosts) table.markSeen(host, 1_000);
+    // This host has an entry in the table but has never reported.
+    table.markSeen("n4", 0);
     return table;
   });
   const sources = sourcesSchema.parse([
@@ -39,24 +39,24 @@ test.each<[expected: string, clusters: (keyof typeof LISTED | "new")[], missing:
     { name: "others", type: "ganglia-xml", address: "h:8650" },
     { name: "self", type: "sensor", cluster: "khab" },
   ]);
-  const clustersOf = (source: string) => (source === "ganglia" ? clusters : ["khab"]);
-  expect(words(missingSamples(sources, clustersOf, views))).toEqual(missing);
+  const getClusters = (source: string) => (source === "ganglia" ? clusters : ["khab"]);
+  expect(formatSamples(createMissingHostSamples(sources, getClusters, views))).toEqual(missing);
 });
 
-test("exporters are expected if no other source knows the cluster, except those behind a BMC", () => {
+test("expects exporter hosts (except BMC targets) to be present when no other source reports their cluster", () => {
   const table = new TestTable("khab");
-  for (const host of ["n1.khab.local", "n2"]) table.seen(host, 1_000);
-  const common = { type: "openmetrics", cluster: "khab" };
+  for (const host of ["n1.khab.local", "n2"]) table.markSeen(host, 1_000);
+  const sharedSettings = { type: "openmetrics", cluster: "khab" };
   const exporters = [
-    { ...common, name: "nodes", targets: ["n[1-3]:9100", "n2-ib:9100"] },
-    { ...common, name: "bmc", url: "http://gw/ipmi?target={{ host }}", hosts: "n[1-9]" },
+    { ...sharedSettings, name: "nodes", targets: ["n[1-3]:9100", "n2-ib:9100"] },
+    { ...sharedSettings, name: "bmc", url: "http://gw/ipmi?target={{ host }}", hosts: "n[1-9]" },
   ];
-  const missing = (...more: object[]) => {
-    const sources = sourcesSchema.parse([...exporters, ...more]);
-    return words(missingSamples(sources, () => ["khab"], [table], { endings: ["-ib"], aliases: {} }));
+  const listMissingHosts = (...extras: object[]) => {
+    const sources = sourcesSchema.parse([...exporters, ...extras]);
+    return formatSamples(createMissingHostSamples(sources, () => ["khab"], [table], { endings: ["-ib"], aliases: {} }));
   };
-  expect(missing()).toEqual(["khab n3 up 0"]);
-  expect(missing({ name: "gmond", type: "ganglia-xml", address: "n1:8649" })).toEqual([]);
+  expect(listMissingHosts()).toEqual(["khab n3 up 0"]);
+  expect(listMissingHosts({ name: "gmond", type: "ganglia-xml", address: "n1:8649" })).toEqual([]);
 });
 
 test.each<[state: SourceHealth["state"], message: string, samples: string[]]>([
@@ -65,19 +65,23 @@ test.each<[state: SourceHealth["state"], message: string, samples: string[]]>([
   ["stopped", "", ["a source_up 1", "a source_error "]],
   ["ok", "an old word", ["a source_up 1", "a source_error "]],
   ["failing", "refused", ["a source_up 0", "a source_error refused"]],
-  ["failing", "", ["a source_up 0", "a source_error it is failing"]],
-])("a source that is %s: %j", (state, message, samples) => {
-  const counts = { lastFrameMs: 0, frames: 0, failures: 0, malformed: 0, skewMs: 0, address: "" };
-  const found = sourceSamples([{ name: "a", type: "ganglia-xml", state, message, ...counts }]);
-  expect(words(found)).toEqual(samples);
-  expect(found.every(({ isAssumed }) => isAssumed === (state === "starting" || state === "stopped"))).toBe(true);
+  ["failing", "", ["a source_up 0", "a source_error the source is failing"]],
+])("a source in state %s produces the samples %j", (state, message, samples) => {
+  const counters = { lastFrameMs: 0, frames: 0, failures: 0, malformed: 0, skewMs: 0, address: "" };
+  const sourceSamples = createSourceSamples([{ name: "a", type: "ganglia-xml", state, message, ...counters }]);
+  expect(formatSamples(sourceSamples)).toEqual(samples);
+  expect(sourceSamples.every(({ isAssumed }) => isAssumed === (state === "starting" || state === "stopped"))).toBe(
+    true,
+  );
 });
 
-test("problems of the collector have values above 0", () => {
-  const well = { logFailing: false, archiveFailing: false, framesLost: 0, stores: [], isJournalOk: true };
-  expect(collectorSamples("head", well).map(({ value }) => value)).toEqual([0, 0, 0, 0, 0, 0, 0]);
-  const ill = { logFailing: true, archiveFailing: true, framesLost: 7, stores: [], isJournalOk: false };
-  expect(words(collectorSamples("head", { ...ill, unreadableFiles: 2, hasUpgradeFailed: true }))).toEqual([
+test("reports collector problems as values above 0", () => {
+  const healthy = { logFailing: false, archiveFailing: false, framesLost: 0, stores: [], isJournalOk: true };
+  expect(createCollectorSamples("head", healthy).map(({ value }) => value)).toEqual([0, 0, 0, 0, 0, 0, 0]);
+  const unhealthy = { logFailing: true, archiveFailing: true, framesLost: 7, stores: [], isJournalOk: false };
+  expect(
+    formatSamples(createCollectorSamples("head", { ...unhealthy, unreadableFiles: 2, hasUpgradeFailed: true })),
+  ).toEqual([
     "head frame_log_failing 1",
     "head archive_failing 1",
     "head frames_lost 7",
@@ -93,18 +97,18 @@ test.each<[stores: object, value: number, isAssumed: boolean]>([
   [{ store: "rrd", counters: {} }, 0, true],
   [{ store: "rrd", counters: { gmetadSilent: 0 } }, 0, false],
   [{ store: "rrd", counters: { gmetadSilent: 1 } }, 1, false],
-])("whether gmetad is silent, by %j", (store, value, isAssumed) => {
+])("reports whether gmetad is silent, given %j", (store, value, isAssumed) => {
   const stores = [{ message: "", ...store } as StoreHealth];
   const state = { logFailing: false, archiveFailing: false, framesLost: 0, stores, isJournalOk: true };
-  const sample = collectorSamples("head", state).find(({ metric }) => metric === "gmetad_silent");
+  const sample = createCollectorSamples("head", state).find(({ metric }) => metric === "gmetad_silent");
   expect(sample).toMatchObject({ value, isAssumed });
 });
 
 test.each<[what: string, nowMs: number, summary: object, samples: string[]]>([
-  ["with a host up", 1_000_000, {}, ["far up 1"]],
+  ["with at least one host up", 1_000_000, {}, ["far up 1"]],
   ["whose hosts are all down", 1_000_000, { summary: { hostsUp: 0, hostsDown: 3, metrics: [] } }, ["far up 0"]],
-  ["that was not renewed", 1_060_000, {}, ["far up 0"]],
+  ["whose summary is stale", 1_060_000, {}, ["far up 0"]],
   ["without hosts", 1_000_000, { summary: { hostsUp: 0, hostsDown: 0, metrics: [] } }, []],
-])("a cluster of which only a summary is known, %s", (_what, nowMs, more, samples) => {
-  expect(words(summarySamples([madeSummaries("cluster", "far", more)], nowMs))).toEqual(samples);
+])("reports the state of a summary-only cluster %s", (_what, nowMs, extras, samples) => {
+  expect(formatSamples(createSummarySamples([createFakeSummaries("cluster", "far", extras)], nowMs))).toEqual(samples);
 });

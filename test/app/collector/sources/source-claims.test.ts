@@ -1,29 +1,38 @@
-/** Which clusters the sources of a configuration report. */
+/** Tests which clusters each configured source reports. */
 import { expect, test } from "vitest";
-import { claimsOf } from "../../../../app/collector/sources/source-claims.js";
+import { toSourceClaims } from "../../../../app/collector/sources/source-claims.js";
 import { sourcesSchema } from "../../../../sensors/config.js";
 
-const claim = (source: object) => claimsOf(sourcesSchema.parse([{ name: "s", ...source }]))[0];
-const xml = (more: object = {}) => claim({ type: "ganglia-xml", address: "10.0.0.1:8649", ...more });
+const getClaim = (source: object) => toSourceClaims(sourcesSchema.parse([{ name: "s", ...source }]))[0];
+const getXmlClaim = (overrides: object = {}) =>
+  getClaim({ type: "ganglia-xml", address: "10.0.0.1:8649", ...overrides });
 
 test.each([
-  ["a poller learns its clusters", xml(), undefined],
-  ["a poller may have configured ones", xml({ clusters: ["a"] }), ["a"]],
-  ["a channel has its own", claim({ type: "ganglia-udp", cluster: "x", listen: "239.2.11.71:8649" }), ["x"]],
-  ["a sensor has its own", claim({ type: "sensor", cluster: "y" }), ["y"]],
-  ["exporters have the configured one", claim({ type: "openmetrics", cluster: "w", targets: "n1:9100" }), ["w"]],
-  ["emulated hosts have the configured one", claim({ type: "emulated", cluster: "z" }), ["z"]],
-  ["files contain theirs", claim({ type: "ganglia-files", files: ["a.xml"] }), undefined],
-])("%s", (_what, found, expected) => {
-  expect(found?.clusters).toEqual(expected);
+  ["a poller discovers its clusters at run time", getXmlClaim(), undefined],
+  ["a poller claims its configured clusters", getXmlClaim({ clusters: ["a"] }), ["a"]],
+  [
+    "a channel claims its configured cluster",
+    getClaim({ type: "ganglia-udp", cluster: "x", listen: "239.2.11.71:8649" }),
+    ["x"],
+  ],
+  ["a sensor claims its configured cluster", getClaim({ type: "sensor", cluster: "y" }), ["y"]],
+  [
+    "an exporter source claims its configured cluster",
+    getClaim({ type: "openmetrics", cluster: "w", targets: "n1:9100" }),
+    ["w"],
+  ],
+  ["an emulated source claims its configured cluster", getClaim({ type: "emulated", cluster: "z" }), ["z"]],
+  ["a file source takes its clusters from the files", getClaim({ type: "ganglia-files", files: ["a.xml"] }), undefined],
+])("%s", (_what, claim, expected) => {
+  expect(claim?.clusters).toEqual(expected);
 });
 
 test.each<[string, object, boolean]>([
-  ["at another interval, with other limits", { every: "1m", timeout: "5s", "size-limit": "1M" }, true],
+  ["at a different interval and with different limits", { every: "1m", timeout: "5s", "size-limit": "1M" }, true],
   ["from an additional address", { address: ["10.0.0.1:8649", "10.0.0.2:8649"] }, false],
-  ["with another rename", { rename: { a: "c" } }, false],
+  ["with a different rename map", { rename: { a: "c" } }, false],
   ["only summaries", { take: "summary" }, false],
-])("a source reads the same %s: %s, %s", (_what, more, expected) => {
+])("a source that reads %s (%j) counts as unchanged: %s", (_what, overrides, expected) => {
   const rename = { a: "b" };
-  expect(xml({ rename, ...more })?.reads === xml({ rename })?.reads).toBe(expected);
+  expect(getXmlClaim({ rename, ...overrides })?.reads === getXmlClaim({ rename })?.reads).toBe(expected);
 });

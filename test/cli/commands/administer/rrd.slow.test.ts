@@ -1,4 +1,4 @@
-/** `grate rrd` as a process: exit codes, output streams and the pipe. */
+/** Tests `grate rrd` as a process: exit codes, output streams and pipe mode. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { COMMANDS } from "rrd-ts";
 import { afterAll, describe, expect, test } from "vitest";
-import { rrdHelp } from "../../../../cli/commands/administer/rrd-help.js";
+import { formatRrdHelp } from "../../../../cli/commands/administer/rrd-help.js";
 import { grate } from "../../in-process.js";
 
 const directory = mkdtempSync(join(tmpdir(), "grate-rrd-cli-"));
@@ -14,11 +14,11 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const FILE = join(directory, "x.rrd");
 const ENTRY_POINT = resolve(import.meta.dirname, "../../../../dist/cli/grate.js");
-const pipe = (input: string) =>
+const runPipe = (input: string) =>
   spawnSync(process.execPath, [ENTRY_POINT, "rrd", "-"], { input, cwd: directory, encoding: "utf8" });
 
 describe("grate rrd", () => {
-  test("creates, updates, tunes and prints, even with options that grate itself has", async () => {
+  test("creates, updates, tunes and prints a file, even when its options clash with grate's own", async () => {
     const steps = [
       ["create", FILE, "--start", "1000000000", "--step", "15", "DS:a:GAUGE:120:U:U", "RRA:AVERAGE:0.5:1:5"],
       ["update", FILE, "-t", "a", "1000000015:1.5"],
@@ -31,8 +31,8 @@ describe("grate rrd", () => {
   });
 
   const commands = [...COMMANDS.keys(), "-"];
-  test.each(commands)("%s: the examples in its help work", (name) => {
-    const examples = [...rrdHelp(name).matchAll(/^ {2}grate rrd (.*)$/gm)].map(([, words]) => words as string);
+  test.each(commands)("the examples in the help for %s work", (name) => {
+    const examples = [...formatRrdHelp(name).matchAll(/^ {2}grate rrd (.*)$/gm)].map(([, words]) => words as string);
     expect(examples.length).toBeGreaterThan(0);
     const sources = ["--start", "1600000000", "--step", "15", "DS:sum:GAUGE:120:U:U"];
     const archives = ["RRA:AVERAGE:0.5:1:5856", "RRA:AVERAGE:0.5:4:10", "RRA:AVERAGE:0.5:40:10"];
@@ -46,12 +46,12 @@ describe("grate rrd", () => {
       }
       writeFileSync(join(directory, "commands.txt"), "last load.rrd\n");
       const [, input] = example.split(" < ");
-      const ended = spawnSync(process.execPath, [ENTRY_POINT, "rrd", ...example.replace(/ <.*/, "").split(" ")], {
+      const outcome = spawnSync(process.execPath, [ENTRY_POINT, "rrd", ...example.replace(/ <.*/, "").split(" ")], {
         cwd: directory,
         encoding: "utf8",
         input: input === undefined ? "" : readFileSync(join(directory, input)),
       });
-      expect([example, ended.status, ended.stderr]).toEqual([example, 0, ""]);
+      expect([example, outcome.status, outcome.stderr]).toEqual([example, 0, ""]);
     }
   });
 
@@ -59,14 +59,14 @@ describe("grate rrd", () => {
     ["no command", [], 2, /^$/, /^Usage: grate rrd/],
     ["--help", ["--help"], 0, /^Usage: grate rrd/, /^$/],
     [
-      "--help of a command",
+      "--help after a command",
       ["update", "--help"],
       0,
       /^Usage: grate rrd update FILE [\s\S]*Examples:\n {2}grate rrd update /,
       /^$/,
     ],
-    ["help of a command", ["help", "tune"], 0, /^Usage: grate rrd tune FILE /, /^$/],
-    ["--help of the pipe", ["-", "--help"], 0, /^Usage: grate rrd -\n/, /^$/],
+    ["help for a command", ["help", "tune"], 0, /^Usage: grate rrd tune FILE /, /^$/],
+    ["--help in pipe mode", ["-", "--help"], 0, /^Usage: grate rrd -\n/, /^$/],
     ["an unknown command", ["graph"], 2, /^$/, /^grate: unknown command 'rrd graph', expected one of create, update, /],
     [
       "a missing file",
@@ -75,15 +75,21 @@ describe("grate rrd", () => {
       /^$/,
       /^ERROR: opening '\/nonexistent': No such file or directory\n$/,
     ],
-    ["the last time in a missing file", ["last", "/nonexistent"], 1, /^-1\n$/, /^ERROR: opening/],
-    ["help of a takeover", ["takeover", "--help"], 0, /^Usage: grate rrd takeover DIR[\s\S]*--rrdcached/, /^$/],
-    ["a takeover of nothing", ["takeover"], 2, /^$/, /^grate: rrd takeover: expected one directory\n$/],
+    ["the last update time of a missing file", ["last", "/nonexistent"], 1, /^-1\n$/, /^ERROR: opening/],
+    ["help for takeover", ["takeover", "--help"], 0, /^Usage: grate rrd takeover DIR[\s\S]*--rrdcached/, /^$/],
     [
-      "a takeover with a bad wait",
+      "a takeover without arguments",
+      ["takeover"],
+      2,
+      /^$/,
+      /^grate: rrd takeover: exactly one directory is required\n$/,
+    ],
+    [
+      "a takeover with an invalid wait time",
       ["takeover", "/", "--wait", "x"],
       2,
       /^$/,
-      /^grate: rrd takeover: --wait 'x', expected/,
+      /^grate: rrd takeover: invalid --wait 'x', expected/,
     ],
     [
       "a takeover with an unknown option",
@@ -97,18 +103,18 @@ describe("grate rrd", () => {
       ["takeover", "/nonexistent"],
       1,
       /^$/,
-      /^grate: looking at '\/nonexistent': ENOENT/,
+      /^grate: cannot examine '\/nonexistent': ENOENT/,
     ],
     ["an unknown option", ["fetch", FILE, "AVERAGE", "-q"], 1, /^$/, /^ERROR: invalid option -- 'q'\n$/],
-  ])("%s", async (_, words, code, stdout, stderr) => {
-    const ended = await grate(["rrd", ...words]);
-    expect(ended.code).toBe(code);
-    expect(ended.stdout).toMatch(stdout);
-    expect(ended.stderr).toMatch(stderr);
+  ])("produces the expected exit code and output for %s", async (_, words, code, stdout, stderr) => {
+    const outcome = await grate(["rrd", ...words]);
+    expect(outcome.code).toBe(code);
+    expect(outcome.stdout).toMatch(stdout);
+    expect(outcome.stderr).toMatch(stderr);
   });
 
-  test("the pipe answers each line and ends at quit", () => {
-    const { stdout, status } = pipe(
+  test("pipe mode responds to each line and exits on quit", () => {
+    const { stdout, status } = runPipe(
       [
         "create y.rrd --start 1000000000 --step 15 DS:a:GAUGE:120:U:U RRA:AVERAGE:0.5:1:5",
         "update y.rrd 1000000015:1",
@@ -131,27 +137,27 @@ describe("grate rrd", () => {
       "",
     ]);
     expect(status).toBe(0);
-    expect(pipe("last y.rrd").stdout).toMatch(/^1000000015\nOK /);
+    expect(runPipe("last y.rrd").stdout).toMatch(/^1000000015\nOK /);
   });
 
-  test("the pipe answers each line before the next one arrives, as interactive clients expect", async () => {
+  test("pipe mode responds to each line before the next one arrives, as interactive clients expect", async () => {
     const child = spawn(process.execPath, [ENTRY_POINT, "rrd", "-"], {
       cwd: directory,
       stdio: ["pipe", "pipe", "inherit"],
     });
-    const ended = once(child, "exit");
-    const answers: string[] = [];
+    const outcome = once(child, "exit");
+    const responses: string[] = [];
     let text = "";
     child.stdout.setEncoding("utf8");
     for (const line of ["last y.rrd", "update y.rrd 1000000060:4", "last y.rrd", "last nosuch.rrd", "info y.rrd"]) {
       child.stdin.write(`${line}\n`);
       while (!/^(OK|ERROR).*\n$/m.test(text)) text += (await once(child.stdout, "data"))[0];
-      answers.push(text.split("\n")[0] as string);
+      responses.push(text.split("\n")[0] as string);
       text = "";
     }
     child.stdin.end();
-    expect((await ended)[0]).toBe(0);
-    expect(answers).toEqual([
+    expect((await outcome)[0]).toBe(0);
+    expect(responses).toEqual([
       "1000000015",
       expect.stringMatching(/^OK /),
       "1000000060",
@@ -160,8 +166,8 @@ describe("grate rrd", () => {
     ]);
   });
 
-  test("an overlong line is rejected, and the next one is answered", () => {
-    const { stdout } = pipe(`update y.rrd ${"1".repeat(3_000_000)}\nlast y.rrd\n`);
-    expect(stdout).toMatch(/^ERROR: the line has more than 1048576 characters\n1000000060\nOK /);
+  test("pipe mode rejects an overlong line and processes the next one", () => {
+    const { stdout } = runPipe(`update y.rrd ${"1".repeat(3_000_000)}\nlast y.rrd\n`);
+    expect(stdout).toMatch(/^ERROR: the line exceeds 1048576 characters\n1000000060\nOK /);
   });
 });

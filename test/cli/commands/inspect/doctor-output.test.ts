@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Examination, formatDoctor, ownFindings } from "../../../../cli/commands/inspect/doctor-output.js";
+import { type Diagnosis, findGrateProblems, formatDoctor } from "../../../../cli/commands/inspect/doctor-output.js";
 import type { CollectorReport } from "../../../../cli/terminal/collector-report.js";
 import type { Disagreement } from "../../../../core/model/jobs/disagreements.js";
 import { makeStatus } from "../../../support/make-status.js";
@@ -9,7 +9,7 @@ const SOURCE = { type: "ganglia-xml", lastFrameMs: 0, frames: 0, failures: 0, ma
 const REPORT: CollectorReport = { ...makeStatus({}), faults: [], notes: [] };
 const SLURM = { source: "slurm", timeMs: 0, everyMs: 1, nodes: [], unmatched: [] };
 
-const print = (more: Partial<Examination>, options = OPTIONS) =>
+const print = (more: Partial<Diagnosis>, options = OPTIONS) =>
   formatDoctor({ report: REPORT, schedulers: [], disagreements: [], forgery: undefined, ...more }, options);
 
 test.each<[disagreement: Disagreement, expected: string]>([
@@ -21,18 +21,18 @@ test.each<[disagreement: Disagreement, expected: string]>([
     { kind: "allocated-but-dead", source: "slurm", hosts: ["a\u001b[2J{count}"] },
     "slurm has jobs on a host that does not report to Ganglia: a\\x1b[2J{count}",
   ],
-])("a sentence with advice: %j", (disagreement, expected) => {
+])("prints a finding with advice: %j", (disagreement, expected) => {
   const [what, advice, ...others] = print({ disagreements: [disagreement] });
   expect([what, advice?.startsWith("  "), others]).toEqual([expected, true, []]);
 });
 
-test("problems of Grate itself", () => {
+test("lists Grate's own problems", () => {
   const sources: CollectorReport["sources"] = [
     { ...SOURCE, name: "a", state: "ok", message: "", skewMs: -61_000 },
     { ...SOURCE, name: "b", state: "failing", message: "connection\nrefused", skewMs: 60_000 },
   ];
   const report = { ...REPORT, sources, faults: ["log: disk full"], notes: ["receiver ops: no answer"] };
-  expect(ownFindings(report).map(({ what }) => what)).toEqual([
+  expect(findGrateProblems(report).map(({ what }) => what)).toEqual([
     "log: disk full",
     "receiver ops: no answer",
     "the clock of a is 1m 1s behind",
@@ -40,20 +40,22 @@ test("problems of Grate itself", () => {
   ]);
 });
 
-test("all is well", () => {
-  expect(print({ schedulers: [SLURM] })).toEqual(["Grate works, and Ganglia agrees with slurm (0 nodes)."]);
-  expect(print({})).toEqual(["Grate works. No scheduler is configured, so there is nothing to compare Ganglia with."]);
+test("reports that everything is working", () => {
+  expect(print({ schedulers: [SLURM] })).toEqual(["Grate is working, and Ganglia agrees with slurm (0 nodes)."]);
+  expect(print({})).toEqual([
+    "Grate is working. No scheduler is configured, so there is nothing to compare Ganglia with.",
+  ]);
 });
 
-test("what users of nodes could do, though all is well", () => {
+test("warns that users on a node could forge metrics, even when everything is working", () => {
   expect(print({ forgery: { sources: [], triggers: ["hot"] } })).toHaveLength(1);
   const [well, , what, advice] = print({ forgery: { sources: ["live"], triggers: ["hot", "full"] } });
-  expect(well).toMatch(/^Grate works/);
-  expect(what).toContain("to live, and so make hot, full run commands");
+  expect(well).toMatch(/^Grate is working/);
+  expect(what).toContain("to live, causing hot, full to run commands");
   expect(advice).toContain("require-privileged-port: true");
 });
 
-test("as JSON", () => {
+test("prints JSON", () => {
   const disagreements: Disagreement[] = [{ kind: "down-but-up", source: "slurm", hosts: ["n1"] }];
   const parse = (lines: string[]) => JSON.parse(lines.join("\n"));
   expect(parse(print({}, { ...OPTIONS, json: true }))).toEqual({

@@ -1,17 +1,17 @@
-/** The output of `grate query` for each kind of result and for faults. */
+/** Tests the output of `grate query` for each kind of result and for errors. */
 import { describe, expect, test, vi } from "vitest";
-import { explained, inOrder, query } from "../../../../cli/commands/inspect/query.js";
+import { explainError, query, sortResult } from "../../../../cli/commands/inspect/query.js";
 import { formatResult } from "../../../../cli/commands/inspect/query-result.js";
 import { QueryError } from "../../../../core/promql/error.js";
 import { parseQuery } from "../../../../core/promql/parse/parse.js";
 import type { QueryResult, QueryValue, ResultSeries } from "../../../../core/wire/query-port/query.js";
-import { SERVER_NOW_MS, startExtensionServer } from "../../../support/extension-server.js";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
+import { SERVER_NOW_MS, startQueryPort } from "../../../support/query-port-server.js";
 
 const PLAIN = { json: false, header: true, color: false, width: 80 };
 const NONE = Number.NaN;
 
-/** @param values undefined means that there is none */
+/** Creates a result series. An undefined value is a gap. */
 function series(name: string, labels: Record<string, string>, ...values: (number | undefined)[]): ResultSeries {
   return {
     name,
@@ -25,23 +25,23 @@ function result(value: QueryValue, count = 1): QueryResult {
   return { startMs: 1_700_000_000_000, stepMs: 60_000, count, value };
 }
 
-const lines = (value: QueryValue, count?: number, options = {}) =>
+const formatLines = (value: QueryValue, count?: number, options = {}) =>
   formatResult(result(value, count), count !== undefined, { ...PLAIN, ...options });
 
-test("if nothing is found, metrics that no host sends are named", async () => {
-  const collector = await startExtensionServer();
-  const khab = new MadeCluster("khab").frame(1, SERVER_NOW_MS);
+test("lists the metrics that no host sends when the result is empty", async () => {
+  const collector = await startQueryPort();
+  const khab = new FakeCluster("khab").frame(1, SERVER_NOW_MS);
   khab.host("node1");
-  khab.set("node1", metaOf("load_one"), 0.5);
+  khab.set("node1", createMeta("load_one"), 0.5);
   collector.current.clusters.push(khab);
-  const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const stderrSpy = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   const address = { host: "127.0.0.1", port: collector.port };
   for (const text of ["lod_one > 1", "load_one < 0"]) await query(text, { query: address, header: true });
-  expect(said.mock.calls.map(([text]) => text)).toEqual([
-    'grate: no metric called "lod_one"; did you mean load_one?\n',
-    "grate: no series has a value\n",
+  expect(stderrSpy.mock.calls.map(([text]) => text)).toEqual([
+    'grate: no metric named "lod_one"; did you mean load_one?\n',
+    "grate: the query returned no data\n",
   ]);
-  said.mockRestore();
+  stderrSpy.mockRestore();
   await collector.stop();
 });
 
@@ -50,13 +50,13 @@ test.each([
   ["up > 0", ["node2", "node10", "node11"]],
   ["sort_desc(up)", ["node10", "node2", "node11"]],
   ["topk(3, up)", ["node10", "node2", "node11"]],
-])("series of %s are sorted by name unless it has an order", (text, expected) => {
-  const found = ["node10", "node2", "node11"].map((host) => series("up", { host }, 1));
-  const { value } = inOrder(result({ kind: "vector", series: found }), parseQuery(text));
+])("sorts the result of %s by name unless the query specifies an order", (text, expected) => {
+  const unsorted = ["node10", "node2", "node11"].map((host) => series("up", { host }, 1));
+  const { value } = sortResult(result({ kind: "vector", series: unsorted }), parseQuery(text));
   expect(value.kind === "vector" && value.series.map(({ labels }) => labels.get("host"))).toEqual(expected);
 });
 
-describe("at one time", () => {
+describe("an instant query", () => {
   test.each<[string, QueryValue, string[]]>([
     [
       "series with different labels",
@@ -78,7 +78,7 @@ describe("at one time", () => {
       { kind: "vector", series: [series("", { host: "a" }, -1 / 0)] },
       ["host  VALUE", "a      -Inf"],
     ],
-    ["no series", { kind: "vector", series: [] }, []],
+    ["nothing for an empty vector", { kind: "vector", series: [] }, []],
     [
       "samples",
       {
@@ -105,16 +105,16 @@ describe("at one time", () => {
         "load_one  b     2023-11-14T22:13:20Z    NaN",
       ],
     ],
-    ["no samples", { kind: "matrix", series: [] }, []],
+    ["nothing for an empty matrix", { kind: "matrix", series: [] }, []],
     ["a large number", { kind: "scalar", values: Float64Array.of(131_072_000) }, ["131072000"]],
     ["NaN", { kind: "scalar", values: Float64Array.of(NONE) }, ["NaN"]],
-    ["a text", { kind: "string", text: "a\nb" }, ["a\\x0ab"]],
-  ])("%s", (_what, value, expected) => {
-    expect(lines(value)).toEqual(expected);
+    ["a string", { kind: "string", text: "a\nb" }, ["a\\x0ab"]],
+  ])("prints %s", (_what, value, expected) => {
+    expect(formatLines(value)).toEqual(expected);
   });
 
-  test("JSON in the format of Prometheus", () => {
-    const [json = ""] = lines({ kind: "vector", series: [series("up", { host: "a" }, NONE)] }, undefined, {
+  test("prints JSON in the Prometheus format", () => {
+    const [json = ""] = formatLines({ kind: "vector", series: [series("up", { host: "a" }, NONE)] }, undefined, {
       json: true,
     });
     expect(JSON.parse(json)).toEqual({
@@ -124,11 +124,11 @@ describe("at one time", () => {
   });
 });
 
-describe("over time", () => {
-  const two = [series("", { host: "a" }, 0, 1, undefined, 3, 8), series("", { host: "b" }, 4, 4, NONE, 4, 4)];
+describe("a range query", () => {
+  const twoSeries = [series("", { host: "a" }, 0, 1, undefined, 3, 8), series("", { host: "b" }, 4, 4, NONE, 4, 4)];
 
-  test("a line of blocks for each series, all on the same scale", () => {
-    expect(lines({ kind: "vector", series: two }, 5)).toEqual([
+  test("prints a sparkline for each series, all on the same scale", () => {
+    expect(formatLines({ kind: "vector", series: twoSeries }, 5)).toEqual([
       "2023-11-14T22:13:20Z to 2023-11-14T22:17:20Z",
       "host         MIN  MAX  LAST",
       "a     ▁▂ ▄█    0    8     8",
@@ -136,25 +136,25 @@ describe("over time", () => {
     ]);
   });
 
-  test("if there is no room for all values, the greatest of each interval is shown", () => {
+  test("shows the maximum of each interval when there are more values than columns", () => {
     const values = Array.from({ length: 600 }, (_, i) => (i === 299 ? 100 : 10));
-    const [, , chart = ""] = lines({ kind: "vector", series: [series("up", {}, ...values)] }, 600);
+    const [, , chart = ""] = formatLines({ kind: "vector", series: [series("up", {}, ...values)] }, 600);
     expect(chart.length).toBe(80);
     expect(chart).toMatch(/^up +▁+█▁+ +10 +100 +10$/);
   });
 
-  test("a number, and values below zero", () => {
-    const [, , chart] = lines({ kind: "scalar", values: Float64Array.of(-2, 0, 2) }, 3, {});
+  test("charts a scalar with negative values", () => {
+    const [, , chart] = formatLines({ kind: "scalar", values: Float64Array.of(-2, 0, 2) }, 3, {});
     expect(chart).toBe("▁▅█   -2    2     2");
   });
 });
 
-describe("a fault", () => {
-  const faultOf = (expression: string) => {
+describe("query errors", () => {
+  const getQueryError = (expression: string) => {
     try {
       parseQuery(expression);
     } catch (error) {
-      return explained(error as QueryError, expression);
+      return explainError(error as QueryError, expression);
     }
     throw new Error("there is none");
   };
@@ -163,13 +163,16 @@ describe("a fault", () => {
     ["rat(up[5m])", "rat(up[5m])", 0],
     ["sum(\n  {'узел'} +\n  rat(up))", "  rat(up))", 2],
     ["sum(up", "sum(up", 6],
-  ])("%j has a caret below its position", (expression, line, column) => {
-    const { message, exitCode } = faultOf(expression);
+  ])("marks the error in %j with a caret", (expression, line, column) => {
+    const { message, exitCode } = getQueryError(expression);
     expect(message.split("\n").slice(1)).toEqual([`  ${line}`, `  ${" ".repeat(column)}^`]);
     expect(exitCode).toBe(2);
   });
 
-  test("that is not the user's exits with 1", () => {
-    expect(explained(new QueryError("timeout", "too late"), "up")).toMatchObject({ message: "too late", exitCode: 1 });
+  test("exits with code 1 when the error is not caused by the user", () => {
+    expect(explainError(new QueryError("timeout", "too late"), "up")).toMatchObject({
+      message: "too late",
+      exitCode: 1,
+    });
   });
 });

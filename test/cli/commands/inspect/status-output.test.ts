@@ -1,4 +1,4 @@
-/** The output of `grate status`, and its requests to the control port. */
+/** Tests the output of `grate status` and its requests to the control port. */
 import { describe, expect, test } from "vitest";
 import { formatStatus } from "../../../../cli/commands/inspect/status-output.js";
 import { type CollectorReport, readReport } from "../../../../cli/terminal/collector-report.js";
@@ -6,7 +6,7 @@ import type { OutputOptions } from "../../../../cli/terminal/output.js";
 import { systemClock } from "../../../../core/base/clock.js";
 import { type Address, parseAddress } from "../../../../core/net/address.js";
 import { ControlClient } from "../../../../viewer/client/control-client.js";
-import { httpServer } from "../../../support/http-server.js";
+import { startHttpServer } from "../../../support/http-server.js";
 import { NOW_MS } from "../../../viewer/terminal/changes.js";
 
 const PLAIN: OutputOptions = { json: false, header: true, color: false, width: 80 };
@@ -56,21 +56,21 @@ const REPORT: CollectorReport = {
   receivers: [{ name: "ops", isFailing: true, queued: 3 }],
 };
 
-describe("what is printed", () => {
+describe("status output", () => {
   test.each([
     [7 * 3_600_000, "10.0.0.1:8649; its clock is 7h ahead"],
     [-90_000, "10.0.0.1:8649; its clock is 1m 30s behind"],
     [0, "10.0.0.1:8649"],
-  ])("a source whose clock is off by %d ms", (skewMs, shown) => {
+  ])("describes a source whose clock is off by %d ms", (skewMs, expectedText) => {
     const sources = REPORT.sources.slice(0, 1).map((source) => ({ ...source, skewMs }));
     const lines = formatStatus({ ...REPORT, sources }, { ...PLAIN, width: 120 });
-    expect(lines.find((line) => line.startsWith("khab "))).toContain(`0    0  ${shown}`);
+    expect(lines.find((line) => line.startsWith("khab "))).toContain(`0    0  ${expectedText}`);
   });
 
-  test("facts, sources, clusters", () => {
+  test("shows the overview, sources and clusters", () => {
     expect(formatStatus(REPORT, PLAIN)).toEqual([
       "grate 0.1.0, up 1h 2m, frame 12",
-      "FAULT: the log cannot be written: no space left",
+      "ERROR: the log cannot be written: no space left",
       "NOTE: receiver ops: 3 notifications queued",
       "",
       "SOURCE  STATE     LAST  FRAMES  FAILED  BAD  MESSAGE",
@@ -91,20 +91,20 @@ describe("what is printed", () => {
     ]);
   });
 
-  test("a cluster for which no source answers", () => {
+  test("shows a cluster whose sources are all unresponsive", () => {
     const silent = { hostsUp: 0, hostsUnknown: 3, answeredMs: NOW_MS - 250_000, silentSources: ["khab", "khab2"] };
     const clusters = REPORT.clusters.map((cluster) => ({ ...cluster, ...silent }));
     const lines = formatStatus({ ...REPORT, clusters }, PLAIN).join("\n");
     expect(lines.replace(/\d\d:\d\d/, "TIME")).toContain(
       `CLUSTER  UP  DOWN  UNKNOWN  METRICS  LAST
 khab      0     1        3       35    4s
-khab: no answer from khab, khab2 for 4m 10s; hosts as of TIME
+khab: no response from khab, khab2 for 4m 10s; host data as of TIME
 `,
     );
   });
 
-  test("a collector that has just started", () => {
-    const { faults: _faults, notes: _notes, ...bare } = REPORT;
+  test("shows a collector that has just started", () => {
+    const { faults: _problems, notes: _notes, ...bare } = REPORT;
     const lines = formatStatus(
       { ...bare, faults: [], uptimeMs: 300, sources: [], clusters: [], stores: [], receivers: [] },
       PLAIN,
@@ -112,8 +112,8 @@ khab: no answer from khab, khab2 for 4m 10s; hosts as of TIME
     expect(lines).toEqual(["grate 0.1.0, up 0s, frame 12", "", "no sources", "", "no clusters yet"]);
   });
 
-  test("a collector that does not report its faults does not look healthy", () => {
-    const { faults: _faults, notes: _notes, ...bare } = REPORT;
+  test("does not show a collector as healthy when its problem list is unavailable", () => {
+    const { faults: _problems, notes: _notes, ...bare } = REPORT;
     expect(formatStatus(bare, PLAIN).slice(0, 4)).toEqual([
       "grate 0.1.0, up 1h 2m, frame 12",
       "NOTE: errors are shown only to users who can read the token in the collector's",
@@ -122,11 +122,11 @@ khab: no answer from khab, khab2 for 4m 10s; hosts as of TIME
     ]);
   });
 
-  test("without a header, only the lines of tables", () => {
+  test("prints only table rows when the header is disabled", () => {
     expect(formatStatus({ ...REPORT, sources: [] }, { ...PLAIN, header: false })).toEqual(["khab  3  1  35  4s"]);
   });
 
-  test("JSON", () => {
+  test("prints JSON", () => {
     const parsed = JSON.parse(formatStatus(REPORT, { ...PLAIN, json: true }).join("\n"));
     expect(parsed).toMatchObject({ version: "0.1.0", uptimeSeconds: 3725, started: "2023-11-14T21:11:14Z" });
     expect(parsed.sources.map((source: { lastFrame: string }) => source.lastFrame)).toEqual([
@@ -139,25 +139,25 @@ khab: no answer from khab, khab2 for 4m 10s; hosts as of TIME
 describe("the control port", () => {
   const { faults, notes, ...status } = REPORT;
 
-  async function report(answer: (path: string) => readonly [status: number, answer: unknown], token?: string) {
-    const server = await httpServer((response, { path }) => {
-      const [code, said] = answer(path);
+  async function fetchReport(respond: (path: string) => readonly [status: number, body: unknown], token?: string) {
+    const server = await startHttpServer((response, { path }) => {
+      const [code, said] = respond(path);
       response.writeHead(code).end(JSON.stringify(said));
     });
     return readReport(new ControlClient(parseAddress(server.host) as Address, async () => token, systemClock));
   }
 
-  test.each([200, 503])("returns the status to clients with the token, ready or not (%i)", async (ready) => {
-    const answer = (path: string) =>
+  test.each([200, 503])("returns the status to clients with the token, regardless of readiness (%i)", async (ready) => {
+    const respond = (path: string) =>
       path === "/readyz"
         ? ([ready, { reasons: faults, notes }] as const)
         : ([200, { ...status, more: "of a later version" }] as const);
-    expect(await report(answer, "secret")).toEqual(REPORT);
-    expect(await report(answer)).toBeUndefined();
+    expect(await fetchReport(respond, "secret")).toEqual(REPORT);
+    expect(await fetchReport(respond)).toBeUndefined();
   });
 
-  test("an incomplete answer is rejected", async () => {
-    const answer = report(() => [200, { ...REPORT, sources: [{ name: "x" }] }], "secret");
-    await expect(answer).rejects.toThrow("for /status: the answer is not as expected: sources.0.type:");
+  test("rejects an incomplete response", async () => {
+    const body = fetchReport(() => [200, { ...REPORT, sources: [{ name: "x" }] }], "secret");
+    await expect(body).rejects.toThrow("for /status: unexpected response: sources.0.type:");
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { asMoment, rangeOf } from "../../../../cli/commands/inspect/why.js";
-import { BUSY_HOST, during, FILE_SERVER, whatWasDifferent } from "../../../support/situation.js";
+import { parseMoment, resolveRange } from "../../../../cli/commands/inspect/why.js";
+import { analyzeSituation, BUSY_HOST, during, FILE_SERVER } from "../../../support/situation.js";
 
 /** 16:00 in Berlin. */
 const NOW_MS = Date.parse("2026-03-18T15:00Z");
@@ -13,21 +13,21 @@ test.each([
   ["15:30", "16:30", "18T14:30 18T15:00"],
   ["-2h", undefined, "18T13:00 18T15:00"],
   [undefined, "15:25", "18T13:55 18T14:25"],
-])("--from %s --to %s is %s UTC", (from, to, expected) => {
-  const range = rangeOf(
-    { ...(from && { from: asMoment(from) }), ...(to && { to: asMoment(to) }) },
+])("parses --from %s --to %s as %s UTC", (from, to, expected) => {
+  const range = resolveRange(
+    { ...(from && { from: parseMoment(from) }), ...(to && { to: parseMoment(to) }) },
     NOW_MS,
     "Europe/Berlin",
   );
   expect([range.fromMs, range.toMs].map((ms) => new Date(ms).toISOString().slice(8, 16)).join(" ")).toBe(expected);
 });
 
-test.each(["24:00", "14:5", "tomorrow 14:50", ""])("%j is no time", (text) => {
-  expect(() => asMoment(text)).toThrow('Expected a time such as "14:50"');
+test.each(["24:00", "14:5", "tomorrow 14:50", ""])("rejects %j as a time", (text) => {
+  expect(() => parseMoment(text)).toThrow('Expected a time such as "14:50"');
 });
 
-test("the output has the facts, the changes, the jobs, and what did not change", async () => {
-  const { lines } = await whatWasDifferent({
+test("prints the facts, changes, jobs and unchanged metrics", async () => {
+  const { lines } = await analyzeSituation({
     hosts: {
       "cn[1-4]": BUSY_HOST,
       cn1: { bytes_out: during(1e9, 2e7) },
@@ -47,7 +47,7 @@ test("the output has the facts, the changes, the jobs, and what did not change",
     bytes_in    nfs1   1.7 GB/s  700 MB/s  14:50  15:25
     bytes_out   cn1      1 GB/s   20 MB/s  14:50  15:25
 
-    USED MOST                  HOSTS     NETWORK  BEFORE
+    TOP USAGE                  HOSTS     NETWORK  BEFORE
     job 7 (blast\\x1b[2J, eva)  cn[1-2]  980 MB/s   0 B/s
 
     Not different: cpu_idle, cpu_system, cpu_temp, cpu_user, cpu_wio, fan_speed, io_nread, io_nwrite, load_one, mem_free, net_speed, power, swap_free, up

@@ -3,7 +3,7 @@ import { printWarnings } from "../../../../cli/commands/set-up/check-warnings.js
 
 afterEach(() => vi.restoreAllMocks());
 
-test("only the first warnings are printed, and the others are counted", () => {
+test("prints only the first few warnings and a count of the rest", () => {
   const lines: string[] = [];
   vi.spyOn(process.stderr, "write").mockImplementation((text) => lines.push(String(text)) > 0);
   printWarnings(

@@ -1,52 +1,49 @@
-/** `grate notify-test` against servers that the test starts. */
+/** Tests `grate notify-test` against local test servers. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SMTPServer } from "smtp-server";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { answering, httpServer } from "../../../support/http-server.js";
+import { respondWith, startHttpServer } from "../../../support/http-server.js";
 import { grate } from "../../in-process.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-notify-test-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** @returns the path of a configuration with one receiver, ops */
-function configuration(ops: object): string {
+/** Writes a configuration with a single receiver, ops, and returns its path. */
+function writeConfig(ops: object): string {
   const file = join(folder, "grate.yaml");
   writeFileSync(file, JSON.stringify({ receivers: { ops } }));
   return file;
 }
 
-test("a webhook that accepts it", async () => {
-  const server = await httpServer();
-  const file = configuration({ type: "webhook", url: server.url });
+test("succeeds if the webhook accepts the notification", async () => {
+  const server = await startHttpServer();
+  const file = writeConfig({ type: "webhook", url: server.url });
   const { code, stdout, stderr } = await grate(["notify-test", "ops", "-c", file]);
   expect([code, stderr]).toEqual([0, ""]);
   const steps = stdout.split("\n").map((line) => line.replace(/^ *\d+ ms {2}/, ""));
   expect(steps).toEqual([
     `sending a test notification to ops (webhook): ${server.host}`,
     `connected to 127.0.0.1 port ${server.host.split(":")[1]}`,
-    "answered 200 OK",
+    "received 200 OK",
     `${server.host}: accepted`,
     "",
   ]);
-  expect(JSON.parse(server.received[0]?.body ?? "")).toMatchObject({ subject: "[grate] Test of the receiver ops" });
+  expect(JSON.parse(server.received[0]?.body ?? "")).toMatchObject({
+    subject: "[grate] Test notification for receiver ops",
+  });
 });
 
-test("a webhook that rejects it", async () => {
-  const server = await httpServer(answering(403, "no \u001b[2J"));
-  const { code, stdout } = await grate([
-    "notify-test",
-    "ops",
-    "-c",
-    configuration({ type: "webhook", url: server.url }),
-  ]);
+test("fails if the webhook rejects the notification", async () => {
+  const server = await startHttpServer(respondWith(403, "no \u001b[2J"));
+  const { code, stdout } = await grate(["notify-test", "ops", "-c", writeConfig({ type: "webhook", url: server.url })]);
   expect(code).toBe(1);
-  expect(stdout).toContain(`${server.host}: failed, the collector would retry: it answered 403: no ?[2J`);
+  expect(stdout).toContain(`${server.host}: failed, the collector would retry: server returned HTTP 403: no ?[2J`);
 });
 
-test("a mail server: shows the dialogue without the password, and the result for each recipient", async () => {
+test("shows the SMTP dialogue without the password, and the result for each recipient", async () => {
   const server = new SMTPServer({
     allowInsecureAuth: true,
     disabledCommands: ["STARTTLS"],
@@ -60,7 +57,7 @@ test("a mail server: shows the dialogue without the password, and the result for
   onTestFinished(() => server.close());
   const password = join(folder, "password");
   writeFileSync(password, "open sesame");
-  const file = configuration({
+  const file = writeConfig({
     type: "email",
     smtp: `smtp://127.0.0.1:${(server.server.address() as AddressInfo).port}`,
     from: "grate@khab.example",
@@ -88,8 +85,8 @@ test("a mail server: shows the dialogue without the password, and the result for
   expect(stdout).not.toContain(Buffer.from("\0grate\0open sesame").toString("base64"));
 });
 
-test("an unknown receiver", async () => {
-  const file = configuration({ type: "webhook", url: "http://127.0.0.1:1" });
+test("rejects an unknown receiver", async () => {
+  const file = writeConfig({ type: "webhook", url: "http://127.0.0.1:1" });
   expect(await grate(["notify-test", "opps", "-c", file])).toEqual({
     code: 2,
     stdout: "",

@@ -2,15 +2,22 @@ import { describe, expect, test } from "vitest";
 import { formatReplay } from "../../../../cli/commands/set-up/replay-output.js";
 import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import { type TriggerConfig, triggersSchema } from "../../../../triggers/config.js";
-import type { Sent } from "../../../../triggers/replay/notifications.js";
+import type { NotificationCounts } from "../../../../triggers/replay/notifications.js";
 import type { ReplayedTrigger } from "../../../../triggers/replay/replay.js";
 
 const START_MS = Date.UTC(2026, 10, 1);
 const RANGE = { fromMs: START_MS, toMs: START_MS + 14 * 24 * HOUR_MS, stepMs: 60_000 };
 const OPTIONS = { json: false, header: true, color: false, width: 80 };
 
-/** @param incidents host, first and last hour */
-function replayed(name: string, incidents: [string, number, number?][], knownFromMs?: number): ReplayedTrigger {
+/**
+ * Creates the replay result of a trigger.
+ * @param incidents the host, first hour and last hour of each incident
+ */
+function createReplayedTrigger(
+  name: string,
+  incidents: [string, number, number?][],
+  knownFromMs?: number,
+): ReplayedTrigger {
   const trigger = triggersSchema.parse([{ name, when: "x > 1", notify: ["ops"] }])[0] as TriggerConfig;
   return {
     trigger,
@@ -25,13 +32,18 @@ function replayed(name: string, incidents: [string, number, number?][], knownFro
   };
 }
 
-const sent = (total: number): Sent => ({ total, byTrigger: new Map([["hot", total]]) });
+const createSentCounts = (total: number): NotificationCounts => ({ total, byTrigger: new Map([["hot", total]]) });
 
-const hot = replayed("hot", [["n1", 1, 3], ["n2", 300]], START_MS); // biome-ignore format: one line
+const hot = createReplayedTrigger("hot", [["n1", 1, 3], ["n2", 300]], START_MS); // biome-ignore format: easier to read on one line
 
-describe("the table", () => {
-  test("of one file", () => {
-    expect(formatReplay({ ...RANGE, triggers: [hot, replayed("blind", [])], sent: sent(3) }, OPTIONS)).toEqual([
+describe("table output", () => {
+  test("lists the incidents for a single configuration", () => {
+    expect(
+      formatReplay(
+        { ...RANGE, triggers: [hot, createReplayedTrigger("blind", [])], sent: createSentCounts(3) },
+        OPTIONS,
+      ),
+    ).toEqual([
       "TRIGGER  ABOUT      FROM                  TO                    LASTED",
       "hot      n1 (khab)  2026-11-01T01:00:00Z  2026-11-01T03:00:00Z      2h",
       "hot      n2 (khab)  2026-11-13T12:00:00Z  still firing          1d 12h",
@@ -44,10 +56,10 @@ describe("the table", () => {
     ]);
   });
 
-  test("of differences from another file", () => {
-    const triggers = [replayed("hot", [["n1", 2, 5], ["n3", 7, 8]], START_MS)]; // biome-ignore format: one line
-    const against = { triggers, sent: sent(4) };
-    expect(formatReplay({ ...RANGE, triggers: [hot], sent: sent(3), against }, OPTIONS)).toEqual([
+  test("lists the differences between two configurations", () => {
+    const triggers = [createReplayedTrigger("hot", [["n1", 2, 5], ["n3", 7, 8]], START_MS)]; // biome-ignore format: easier to read on one line
+    const against = { triggers, sent: createSentCounts(4) };
+    expect(formatReplay({ ...RANGE, triggers: [hot], sent: createSentCounts(3), against }, OPTIONS)).toEqual([
       "   TRIGGER  ABOUT      FROM                  TO                    LASTED",
       "-  hot      n3 (khab)  2026-11-01T07:00:00Z  2026-11-01T08:00:00Z      1h",
       "+  hot      n2 (khab)  2026-11-13T12:00:00Z  still firing          1d 12h",
@@ -60,10 +72,10 @@ describe("the table", () => {
   });
 });
 
-test("JSON", () => {
-  const triggers = [replayed("hot", [["n1", 1, 3]], START_MS)];
+test("prints JSON", () => {
+  const triggers = [createReplayedTrigger("hot", [["n1", 1, 3]], START_MS)];
   expect(
-    JSON.parse(formatReplay({ ...RANGE, triggers, sent: sent(2) }, { ...OPTIONS, json: true }).join("\n")),
+    JSON.parse(formatReplay({ ...RANGE, triggers, sent: createSentCounts(2) }, { ...OPTIONS, json: true }).join("\n")),
   ).toEqual({
     from: "2026-11-01T00:00:00Z",
     to: "2026-11-15T00:00:00Z",

@@ -1,17 +1,17 @@
-/** `grate test`: output and exit codes. */
+/** Tests the output and exit codes of `grate test`. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
-import { test as grateTest } from "../../../../cli/commands/set-up/test.js";
+import { runTests as grateTest } from "../../../../cli/commands/set-up/test.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-test-"));
 const file = join(folder, "t.yml");
-let printed = "";
+let output = "";
 beforeEach(() => {
-  printed = "";
+  output = "";
   vi.spyOn(process.stdout, "write").mockImplementation((text) => {
-    printed += String(text);
+    output += String(text);
     return true;
   });
   writeFileSync(
@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const written = (alerts: string, rules = "rules.yml") =>
+const writeTestFile = (alerts: string, rules = "rules.yml") =>
   writeFileSync(
     file,
     `rule_files: [${rules}]
@@ -37,16 +37,16 @@ tests:
 
 const N2 = "{ exp_labels: { host: n2 }, exp_annotations: { text: n2 } }";
 
-test("all as expected", async () => {
-  written(N2);
+test("exits with code 0 when all checks pass", async () => {
+  writeTestFile(N2);
   expect(await grateTest([file])).toBe(0);
-  expect(printed).toBe(`${file}: good: 2 checks\n`);
+  expect(output).toBe(`${file}: good: 2 checks\n`);
 });
 
-test("differences are shown line by line, with their position", async () => {
-  written(`${N2}, { exp_labels: { host: n1 } }`);
+test("shows differences line by line with their positions", async () => {
+  writeTestFile(`${N2}, { exp_labels: { host: n1 } }`);
   expect(await grateTest([file])).toBe(1);
-  expect(printed).toBe(
+  expect(output).toBe(
     [
       `${file}:5:5: alert Down at 1m30s`,
       '  - {alertname="Down", host="n1"}',
@@ -57,21 +57,21 @@ test("differences are shown line by line, with their position", async () => {
   );
 });
 
-test("an invalid file does not prevent the others from being tested", async () => {
-  written(N2);
+test("continues with the other files when one is invalid", async () => {
+  writeTestFile(N2);
   await expect(grateTest(["none.yml", file])).rejects.toThrow("none.yml:1:1: ");
-  expect(printed).toBe(`${file}: good: 2 checks\n`);
+  expect(output).toBe(`${file}: good: 2 checks\n`);
 });
 
 test.each([
   ["a missing rule file", "none.yml", "none.yml:1:1: "],
-  ["a pattern without files", '"rules/*.yml"', 't.yml:1:14: no file matches "rules/*.yml"'],
-])("%s", async (_, rules, message) => {
-  written(N2, rules);
+  ["a pattern that matches no files", '"rules/*.yml"', 't.yml:1:14: no file matches "rules/*.yml"'],
+])("rejects %s", async (_, rules, message) => {
+  writeTestFile(N2, rules);
   await expect(grateTest([file])).rejects.toThrow(message);
 });
 
-test("labels and offset of a group, and a start time other than 1970", async () => {
+test("supports group labels, a group offset, and a start time other than the Unix epoch", async () => {
   const rules = `
 groups:
 - name: g
@@ -94,5 +94,5 @@ tests:
   writeFileSync(join(folder, "group.yml"), rules);
   writeFileSync(file, tests);
   await grateTest([file]);
-  expect(printed).toBe(`${file}: good: 2 checks\n`);
+  expect(output).toBe(`${file}: good: 2 checks\n`);
 });

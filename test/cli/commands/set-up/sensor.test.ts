@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { formatOnce, readOnce } from "../../../../cli/commands/set-up/sensor-output.js";
+import { formatMeasurement, readOnce } from "../../../../cli/commands/set-up/sensor-output.js";
 import type { MetricSpec, Probe, Reading } from "../../../../sensors/probes/probe.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
 const MACHINE = { hostName: "node1", ip: "10.0.0.1" };
 const PLAIN = { json: false, width: 80, color: false };
 
-const spec = (name: string, change: Partial<MetricSpec> = {}): MetricSpec => ({
+const createSpec = (name: string, overrides: Partial<MetricSpec> = {}): MetricSpec => ({
   name,
   type: "float",
   units: "%",
@@ -16,23 +16,23 @@ const spec = (name: string, change: Partial<MetricSpec> = {}): MetricSpec => ({
   group: "cpu",
   title: "",
   description: "",
-  ...change,
+  ...overrides,
 });
 
-/** Returns the next list at each call; an error is thrown. */
-function probe(name: string, ...answers: readonly (readonly Reading[] | Error)[]): Probe {
+/** Creates a probe that returns the next list of readings on each call, or throws if the next item is an error. */
+function createProbe(name: string, ...outcomes: readonly (readonly Reading[] | Error)[]): Probe {
   let call = 0;
   return {
     name,
     async measure() {
-      const answer = answers[Math.min(call++, answers.length - 1)] ?? [];
-      if (answer instanceof Error) throw answer;
-      return answer;
+      const outcome = outcomes[Math.min(call++, outcomes.length - 1)] ?? [];
+      if (outcome instanceof Error) throw outcome;
+      return outcome;
     },
   };
 }
 
-describe("one reading", () => {
+describe("a single reading", () => {
   async function read(...probes: readonly Probe[]) {
     const clock = new VirtualClock();
     const result = readOnce(probes, clock);
@@ -41,38 +41,41 @@ describe("one reading", () => {
     return result;
   }
 
-  test("is the second measurement, which has rates", async () => {
-    const result = await read(probe("cpu", [], [{ spec: spec("cpu_idle"), value: 99.5 }]));
+  test("measures twice so that rates can be computed", async () => {
+    const result = await read(createProbe("cpu", [], [{ spec: createSpec("cpu_idle"), value: 99.5 }]));
     expect(result.readings.map(({ value }) => value)).toEqual([99.5]);
     expect(result.timeMs).toBe(1_700_000_001_000);
   });
 
-  test("lacks only the values of a probe that fails", async () => {
+  test("omits only the values of a failing probe", async () => {
     const result = await read(
-      probe("cpu", [{ spec: spec("cpu_idle"), value: 1 }]),
-      probe("disk", new Error("/proc/mounts: no such file")),
+      createProbe("cpu", [{ spec: createSpec("cpu_idle"), value: 1 }]),
+      createProbe("disk", new Error("/proc/mounts: no such file")),
     );
     expect(result.readings).toHaveLength(1);
-    expect(result.faults).toEqual(["disk: /proc/mounts: no such file"]);
+    expect(result.errors).toEqual(["disk: /proc/mounts: no such file"]);
   });
 
   test("fails if nothing could be measured", async () => {
-    await expect(read(probe("cpu", new Error("x")), probe("disk", new Error("y")))).rejects.toThrow(
+    await expect(read(createProbe("cpu", new Error("x")), createProbe("disk", new Error("y")))).rejects.toThrow(
       "nothing could be measured: cpu: x; disk: y",
     );
   });
 
   const result = {
     readings: [
-      { spec: spec("cpu_idle"), value: 99.04 },
-      { spec: spec("os_name", { type: "string", units: "", group: "system", decimals: 0 }), value: "Linux\u001b[2J" },
+      { spec: createSpec("cpu_idle"), value: 99.04 },
+      {
+        spec: createSpec("os_name", { type: "string", units: "", group: "system", decimals: 0 }),
+        value: "Linux\u001b[2J",
+      },
     ],
-    faults: [],
+    errors: [],
     timeMs: 1_700_000_000_000,
   };
 
-  test("as a table", () => {
-    expect(formatOnce(result, MACHINE, PLAIN)).toEqual([
+  test("prints the reading as a table", () => {
+    expect(formatMeasurement(result, MACHINE, PLAIN)).toEqual([
       "node1 (10.0.0.1)",
       "GROUP   METRIC           VALUE  UNITS",
       "cpu     cpu_idle          99.0  %",
@@ -80,8 +83,8 @@ describe("one reading", () => {
     ]);
   });
 
-  test("as JSON", () => {
-    expect(JSON.parse(formatOnce(result, MACHINE, { ...PLAIN, json: true }).join("\n"))).toEqual({
+  test("prints the reading as JSON", () => {
+    expect(JSON.parse(formatMeasurement(result, MACHINE, { ...PLAIN, json: true }).join("\n"))).toEqual({
       host: "node1",
       ip: "10.0.0.1",
       time: "2023-11-14T22:13:20.000Z",

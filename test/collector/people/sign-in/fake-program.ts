@@ -1,9 +1,8 @@
-/** A program that prints what a test wants. */
 import type { ProcessJob, ProcessResult, RunProcess } from "../../../../core/process/process-runner.js";
 
 export type Outcome = Partial<ProcessResult> | "hangs";
 
-const DONE: ProcessResult = {
+const SUCCESS_RESULT: ProcessResult = {
   exitCode: 0,
   signal: undefined,
   error: "",
@@ -15,13 +14,17 @@ const DONE: ProcessResult = {
   stderr: "",
 };
 
-/** @param outcome called for each start */
-export function fakeProgram(outcome: (job: ProcessJob) => Outcome): { run: RunProcess; jobs: ProcessJob[] } {
+/**
+ * Creates a fake program that records its invocations and produces the output that the test specifies.
+ * @param outcome called for each invocation
+ */
+export function createFakeProgram(outcome: (job: ProcessJob) => Outcome): { run: RunProcess; jobs: ProcessJob[] } {
   const jobs: ProcessJob[] = [];
   const run: RunProcess = (job) => {
     jobs.push(job);
-    const given = outcome(job);
-    const result = given === "hangs" ? new Promise<ProcessResult>(() => {}) : Promise.resolve({ ...DONE, ...given });
+    const behavior = outcome(job);
+    const result =
+      behavior === "hangs" ? new Promise<ProcessResult>(() => {}) : Promise.resolve({ ...SUCCESS_RESULT, ...behavior });
     return { result, terminate: () => {} };
   };
   return { run, jobs };

@@ -11,7 +11,7 @@ const BATCH: SeriesBatch = {
   series: { kind: "number", timesMs: Float64Array.of(1_000), values: Float64Array.of(1) },
 };
 
-test("a failing archive is reported until it accepts something, even if the rejected samples have left memory", async () => {
+test("keeps reporting an archive failure until an append succeeds, even after the rejected samples are evicted", async () => {
   const clock = new VirtualClock();
   let isFull = true;
   let waiting = [BATCH];
@@ -38,19 +38,19 @@ test("a failing archive is reported until it accepts something, even if the reje
     onSummariesTaken: () => {},
     onArchived: () => {},
   });
-  const minutes = async (count: number) => {
+  const advanceMinutes = async (count: number) => {
     for (let i = 0; i < count; i++) {
       spill.tick(1);
       await clock.advance(60_000);
     }
   };
-  await minutes(11);
+  await advanceMinutes(11);
   expect(spill.failure?.message).toBe("archive sqlite: no space is left");
   waiting = [];
-  await minutes(3);
+  await advanceMinutes(3);
   expect(spill.failure?.message).toBe("archive sqlite: no space is left");
   isFull = false;
   waiting = [BATCH];
-  await minutes(2);
+  await advanceMinutes(2);
   expect([spill.failure, spill.samples]).toEqual([undefined, 1]);
 });

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { SeriesTaker, takeRecent } from "../../../../collector/history/recent.js";
+import { readRecent, SeriesAccumulator } from "../../../../collector/history/recent.js";
 import type { PackedFrame } from "../../../../collector/samples/window/packed-frame.js";
 import { RecentWindow, type WindowOptions } from "../../../../collector/samples/window/recent-window.js";
 import type { FrameChanges } from "../../../../collector/state/frame-changes.js";
@@ -11,22 +11,22 @@ import { type Cell, makeFrame, meta } from "../../support.js";
 
 const T = 1_700_000_000_000;
 const S = 1_000;
-const ALWAYS = { fromMs: 0, toMs: Number.POSITIVE_INFINITY };
+const ALL_TIME = { fromMs: 0, toMs: Number.POSITIVE_INFINITY };
 
 let index: ClusterIndex;
 let window: RecentWindow;
 let number: number;
 beforeEach(() => {
   index = new ClusterIndex("c");
-  window = makeWindow();
+  window = createWindow();
   number = 0;
 });
 
-function makeWindow(options: Partial<WindowOptions> = {}): RecentWindow {
+function createWindow(options: Partial<WindowOptions> = {}): RecentWindow {
   return new RecentWindow({ windowMs: 3_600 * S, bytesMax: 1e9, archiving: true, ...options });
 }
 
-const allOf = (frame: Frame): FrameChanges => ({
+const markAllChanged = (frame: Frame): FrameChanges => ({
   newCells: Uint32Array.from({ length: frame.count }, (_, i) => i),
   newCount: frame.count,
   newSeen: new Uint32Array(0),
@@ -35,24 +35,24 @@ const allOf = (frame: Frame): FrameChanges => ({
 
 function add(timeMs: number, ...cells: Cell[]): void {
   const frame = makeFrame(index, { timeMs, cells });
-  window.add(frame, allOf(frame), ++number);
+  window.add(frame, markAllChanged(frame), ++number);
 }
 
-/** [time - T, value] pairs. */
-function pairs(series: Series | undefined): [number, number | string][] | undefined {
+/** Converts a series to [time - T, value] pairs. */
+function toPairs(series: Series | undefined): [number, number | string][] | undefined {
   if (series === undefined) return undefined;
   const values: ArrayLike<number | string> = series.kind === "number" ? series.values : series.texts;
   return Array.from(series.timesMs, (timeMs, i) => [timeMs - T, values[i] as number | string]);
 }
 
-function read(host: string, metric: string, range: { fromMs: number; toMs: number } = ALWAYS) {
-  const taker = new SeriesTaker(() => {});
-  takeRecent(window, index, { cluster: "c", host, metric }, range, taker);
-  return pairs(taker.finish().get(metric));
+function read(host: string, metric: string, range: { fromMs: number; toMs: number } = ALL_TIME) {
+  const accumulator = new SeriesAccumulator(() => {});
+  readRecent(window, index, { cluster: "c", host, metric }, range, accumulator);
+  return toPairs(accumulator.finish().get(metric));
 }
 
 describe("reading a series", () => {
-  it("gives samples from several frames, in order of time", () => {
+  it("returns samples from several frames, in chronological order", () => {
     add(T, ["a", "m", 1, T - 5], ["b", "m", 10, T], ["a", "n", 100, T]);
     add(T + 15, ["b", "m", 11, T + 15]);
     add(T + 30, ["a", "n", 101, T + 29.5], ["a", "m", 2, T + 30]);
@@ -70,7 +70,7 @@ describe("reading a series", () => {
     ]);
   });
 
-  it("includes the start and excludes the end", () => {
+  it("returns samples in the range (start inclusive, end exclusive)", () => {
     for (let i = 0; i < 5; i++) add(T + i, ["a", "m", i, T + i]);
     expect(read("a", "m", { fromMs: T + 1, toMs: T + 3 })).toEqual([
       [1, 1],
@@ -82,12 +82,12 @@ describe("reading a series", () => {
   it.each<[string, string]>([
     ["another host", "x"],
     ["a host without this metric", "b"],
-  ])("finds nothing for %s", (_name, host) => {
+  ])("returns no samples for %s", (_name, host) => {
     add(T, ["a", "m", 1, T], ["b", "n", 1, T]);
     expect(read(host, "m")).toBeUndefined();
   });
 
-  it("keeps texts, missing values, and distant times", () => {
+  it("preserves strings, missing values, and timestamps far from the frame time", () => {
     add(T, ["a", "t", "x", T], ["a", "m", Number.NaN, T - 5e9], ["b", "t", "ä\u{1f600}", T]);
     add(T + 1, ["a", "t", "", T + 1]);
     expect(read("a", "t")).toEqual([
@@ -98,7 +98,7 @@ describe("reading a series", () => {
     expect(read("a", "m")).toEqual([[-5e9, Number.NaN]]);
   });
 
-  it("keeps only what is new", () => {
+  it("stores only new samples", () => {
     const frame = makeFrame(index, {
       timeMs: T,
       cells: [
@@ -106,11 +106,11 @@ describe("reading a series", () => {
         ["b", "m", 2, T],
       ],
     });
-    window.add(frame, { ...allOf(frame), newCells: Uint32Array.of(1), newCount: 1 }, 1);
+    window.add(frame, { ...markAllChanged(frame), newCells: Uint32Array.of(1), newCount: 1 }, 1);
     expect([read("a", "m"), read("b", "m")]).toEqual([undefined, [[0, 2]]]);
   });
 
-  it("gives several samples of one frame", () => {
+  it("returns several samples from one frame", () => {
     add(T, ["a", "m", 1, T - 2], ["b", "m", 9, T], ["a", "m", 2, T - 1], ["a", "m", 3, T]);
     expect(read("a", "m")).toEqual([
       [-2, 1],
@@ -119,7 +119,7 @@ describe("reading a series", () => {
     ]);
   });
 
-  it("sorts samples after the clock was set back; the last one counts", () => {
+  it("sorts samples after the clock is set back, keeping the last sample written for each timestamp", () => {
     add(T + 10, ["a", "m", 1, T + 9], ["a", "m", 2, T + 10]);
     add(T, ["a", "m", 3, T]);
     add(T + 10, ["a", "m", 4, T + 10]);
@@ -130,13 +130,13 @@ describe("reading a series", () => {
     ]);
   });
 
-  it("gives the kind of the newest sample if a metric changed it", () => {
+  it("uses the type of the newest sample when a metric switches between numbers and strings", () => {
     add(T, ["a", "m", 1, T], ["b", "m", "x", T]);
     add(T + 1, ["a", "m", "one", T + 1], ["b", "m", 2, T + 1]);
     expect([read("a", "m"), read("b", "m")]).toEqual([[[1, "one"]], [[1, 2]]]);
   });
 
-  it("finds any series among many, alone and as a column", () => {
+  it("finds any series among many, both individually and by column", () => {
     const hosts = 210;
     for (let f = 0; f < 5; f++) {
       const cells: Cell[] = [];
@@ -163,7 +163,7 @@ describe("reading a series", () => {
     expect(found.length).toBeGreaterThan(1);
   });
 
-  it("gives a column of texts", () => {
+  it("returns a column of strings", () => {
     add(T, ["a", "t", "x", T], ["b", "t", "y", T]);
     add(T + 1, ["a", "t", "z", T + 1]);
     const found: unknown[] = [];
@@ -176,8 +176,8 @@ describe("reading a series", () => {
     ]);
   });
 
-  it("works with many frames, and loses them one by one", () => {
-    window = makeWindow({ windowMs: 60 * S, archiving: false });
+  it("handles many frames and evicts them one by one", () => {
+    window = createWindow({ windowMs: 60 * S, archiving: false });
     for (let i = 0; i < 100; i++) {
       add(T + i * S, ["a", "m", i, T + i * S], ["b", "t", `t${i >> 3}`, T + i * S]);
       window.trim(T + i * S);
@@ -190,37 +190,37 @@ describe("reading a series", () => {
   });
 });
 
-describe("what leaves", () => {
-  const lone = () => window.frames;
+describe("eviction", () => {
+  const countFrames = () => window.frames;
 
-  it("frames past the window, once they are archived", () => {
+  it("drops frames older than the window once they are archived", () => {
     for (let i = 0; i < 4; i++) add(T + i * S, ["a", "m", i, T + i * S]);
     expect(window.trim(T + 3_602 * S)).toBe(0);
-    expect(lone()).toBe(4);
-    window.archived(1);
+    expect(countFrames()).toBe(4);
+    window.markArchived(1);
     expect(window.trim(T + 3_602 * S)).toBe(1);
-    window.archived(4);
+    window.markArchived(4);
     expect(window.trim(T + 3_602 * S)).toBe(2);
     expect(read("a", "m")?.[0]).toEqual([2 * S, 2]);
     expect(window.oldestTimeMs(index)).toBe(T + 2 * S);
   });
 
-  it("frames past the window at once if there is no archive", () => {
-    window = makeWindow({ archiving: false });
+  it("drops frames older than the window immediately if there is no archive", () => {
+    window = createWindow({ archiving: false });
     add(T, ["a", "m", 1, T]);
     add(T + 1, ["a", "m", 2, T + 1]);
     expect(window.trim(T + 3_600 * S + 1)).toBe(1);
     expect(window.loss).toBeUndefined();
   });
 
-  it("everything, at the end", () => {
+  it("eventually drops all frames", () => {
     add(T, ["a", "m", 1, T]);
-    window.archived(1);
+    window.markArchived(1);
     window.trim(T + 1e9);
-    expect([window.frames, window.bytes, window.oldestNumber()]).toEqual([0, 0, Number.POSITIVE_INFINITY]);
+    expect([window.frames, window.bytes, window.getOldestFrameNumber()]).toEqual([0, 0, Number.POSITIVE_INFINITY]);
   });
 
-  /** Numbers that cannot be compressed: about 10 KB per frame. */
+  /** Adds frames of incompressible numbers, about 10 KB each. */
   const fill = (frames: number) => {
     for (let i = 0; i < frames; i++) {
       add(
@@ -230,10 +230,10 @@ describe("what leaves", () => {
     }
   };
 
-  it("the oldest frames at the memory limit, archived ones without loss", () => {
-    window = makeWindow({ bytesMax: 150_000 });
+  it("evicts the oldest frames at the memory limit, with no data loss if they are already archived", () => {
+    window = createWindow({ bytesMax: 150_000 });
     fill(5);
-    window.archived(5);
+    window.markArchived(5);
     fill(5);
     expect(window.bytes).toBeLessThanOrEqual(150_000);
     expect(window.frames).toBeLessThan(10);
@@ -241,62 +241,62 @@ describe("what leaves", () => {
     expect(window.shortenedFrames).toBe(10 - window.frames);
   });
 
-  it("frames that are not archived, at the memory limit, which is reported until the archive has caught up", () => {
-    window = makeWindow({ bytesMax: 100_000 });
+  it("drops unarchived frames at the memory limit and reports the loss until the archive catches up", () => {
+    window = createWindow({ bytesMax: 100_000 });
     fill(10);
-    const gone = 10 - window.frames;
-    expect(window.loss).toEqual({ frames: gone, samples: gone * 1_000, fromMs: T, toMs: T + (gone - 1) * S });
-    window.archived(10);
+    const evicted = 10 - window.frames;
+    expect(window.loss).toEqual({ frames: evicted, samples: evicted * 1_000, fromMs: T, toMs: T + (evicted - 1) * S });
+    window.markArchived(10);
     expect(window.loss).toBeUndefined();
-    expect([window.lostFrames, window.lostSamples]).toEqual([gone, gone * 1_000]);
+    expect([window.lostFrames, window.lostSamples]).toEqual([evicted, evicted * 1_000]);
   });
 
-  it("asks for a spill when half of the memory is not archived", () => {
-    window = makeWindow({ bytesMax: 150_000 });
+  it("requests a spill when unarchived frames reach half of the memory limit", () => {
+    window = createWindow({ bytesMax: 150_000 });
     fill(2);
     expect(window.needsSpill).toBe(false);
     fill(5);
     expect(window.needsSpill).toBe(true);
     expect(window.loss).toBeUndefined();
-    window.archived(7);
+    window.markArchived(7);
     expect(window.needsSpill).toBe(false);
   });
 
-  it("never the newest frame, however large", () => {
-    window = makeWindow({ bytesMax: 10 });
+  it("never drops the newest frame, however large it is", () => {
+    window = createWindow({ bytesMax: 10 });
     fill(2);
     expect(window.frames).toBe(1);
   });
 
-  it("counts texts as memory", () => {
+  it("counts strings toward the memory limit", () => {
     add(T, ["a", "t", "x".repeat(10_000), T]);
     expect(window.bytes).toBeGreaterThan(20_000);
   });
 });
 
-describe("batches for the archive", () => {
-  const lines = (parts: Iterable<SeriesBatch[]>) =>
-    [...parts].map((part) => part.map(({ key, series }) => `${key.host}/${key.metric}: ${pairs(series)?.join(" ")}`));
+describe("archive batches", () => {
+  const formatParts = (parts: Iterable<SeriesBatch[]>) =>
+    [...parts].map((part) => part.map(({ key, series }) => `${key.host}/${key.metric}: ${toPairs(series)?.join(" ")}`));
 
   beforeEach(() => {
     index.row("a");
-    index.describeMetric(0, index.column("m", "number"), meta("m", { type: "uint8", units: "C" }));
+    index.setMetricMeta(0, index.column("m", "number"), meta("m", { type: "uint8", units: "C" }));
     add(T, ["b", "m", 1, T], ["a", "m", 2, T], ["a", "t", "x", T]);
     add(T + 1, ["a", "m", 3, T + 1]);
     add(T + 2, ["a", "m", 4, T + 2], ["b", "m", 5, T + 2], ["a", "t", "y", T + 2]);
   });
 
-  it("omit job usage, which is a new text each time, but not a number with that name", () => {
+  it("omit the constantly changing job usage strings, but include a numeric metric with the same name", () => {
     add(T + 9, ["z", "jobs", "4711 83.7 512;", T + 9], ["y", "jobs", 3, T + 9]);
-    const all = lines(window.batches(number, 1_000)).flat();
+    const all = formatParts(window.batches(number, 1_000)).flat();
     expect(all.filter((line) => line.includes("jobs"))).toEqual(["y/jobs: 9,3"]);
   });
 
-  it("have complete series, metric by metric", () => {
-    expect(lines(window.batches(3, 1_000))).toEqual([["a/m: 0,2 1,3 2,4", "b/m: 0,1 2,5", "a/t: 0,x 2,y"]]);
+  it("contain complete series, grouped by metric", () => {
+    expect(formatParts(window.batches(3, 1_000))).toEqual([["a/m: 0,2 1,3 2,4", "b/m: 0,1 2,5", "a/t: 0,x 2,y"]]);
   });
 
-  it("carry type and units, or what fits the values", () => {
+  it("include the type and units, or defaults that match the values", () => {
     const [part] = window.batches(3, 1_000);
     expect(part?.map(({ key, type, units }) => [key.cluster, type, units])).toEqual([
       ["c", "uint8", "C"],
@@ -305,28 +305,28 @@ describe("batches for the archive", () => {
     ]);
   });
 
-  it("end at the requested frame and begin after archived ones", () => {
-    expect(lines(window.batches(2, 1_000))).toEqual([["a/m: 0,2 1,3", "b/m: 0,1", "a/t: 0,x"]]);
-    window.archived(1);
-    expect(lines(window.batches(2, 1_000))).toEqual([["a/m: 1,3"]]);
-    window.archived(3);
-    expect(lines(window.batches(3, 1_000))).toEqual([]);
+  it("start after the archived frames and end at the requested frame", () => {
+    expect(formatParts(window.batches(2, 1_000))).toEqual([["a/m: 0,2 1,3", "b/m: 0,1", "a/t: 0,x"]]);
+    window.markArchived(1);
+    expect(formatParts(window.batches(2, 1_000))).toEqual([["a/m: 1,3"]]);
+    window.markArchived(3);
+    expect(formatParts(window.batches(3, 1_000))).toEqual([]);
   });
 
-  it("come in parts of about the requested size, without duplicate series", () => {
-    expect(lines(window.batches(3, 1))).toEqual([["a/m: 0,2 1,3 2,4"], ["b/m: 0,1 2,5"], ["a/t: 0,x 2,y"]]);
-    expect(lines(window.batches(3, 4))).toEqual([["a/m: 0,2 1,3 2,4", "b/m: 0,1 2,5"], ["a/t: 0,x 2,y"]]);
+  it("are split into parts of about the requested size without duplicating series", () => {
+    expect(formatParts(window.batches(3, 1))).toEqual([["a/m: 0,2 1,3 2,4"], ["b/m: 0,1 2,5"], ["a/t: 0,x 2,y"]]);
+    expect(formatParts(window.batches(3, 4))).toEqual([["a/m: 0,2 1,3 2,4", "b/m: 0,1 2,5"], ["a/t: 0,x 2,y"]]);
   });
 
   it("include all clusters", () => {
     const other = new ClusterIndex("d");
     const frame = makeFrame(other, { timeMs: T, cells: [["a", "m", 7, T]] });
-    window.add(frame, allOf(frame), ++number);
+    window.add(frame, markAllChanged(frame), ++number);
     expect([...window.batches(4, 1_000)].flat().map(({ key }) => key.cluster)).toEqual(["c", "c", "c", "d"]);
   });
 
-  it("come for at most a hundred hosts at a time, with each series complete and only once, including texts", () => {
-    window = makeWindow({ windowMs: 60 * S });
+  it("cover at most 100 hosts each and include every numeric or text series exactly once", () => {
+    window = createWindow({ windowMs: 60 * S });
     for (let f = 0; f < 40; f++) {
       const cells = Array.from({ length: 250 }, (_, h): Cell[] => [
         [`h${h}`, "m", f * h, T + f * S],
@@ -334,7 +334,7 @@ describe("batches for the archive", () => {
       ]);
       add(T + f * S, ...cells.flat());
     }
-    window.archived(5);
+    window.markArchived(5);
     const seen = new Set<string>();
     for (const part of window.batches(number - 2, 500)) {
       expect(new Set(part.map(({ key }) => key.host)).size).toBeLessThanOrEqual(100);
@@ -344,16 +344,17 @@ describe("batches for the archive", () => {
         expect(seen.has(name), name).toBe(false);
         seen.add(name);
         const h = Number(key.host.slice(1));
-        // The first three frames exist in every test here; five are archived, and two are not requested.
+        // The first three frames come from the suite's shared setup. Five frames are already archived, and two are
+        // outside the requested range.
         const frames = Array.from({ length: 36 }, (_, i) => i + 2);
-        expect(pairs(series)).toEqual(frames.map((f) => [f * S, key.metric === "m" ? f * h : `text ${(f * h) % 7}`]));
+        expect(toPairs(series)).toEqual(frames.map((f) => [f * S, key.metric === "m" ? f * h : `text ${(f * h) % 7}`]));
       }
     }
     expect(seen.size).toBe(500);
   });
 
-  it("with few frames come in parts of at most a hundred series, however few samples these have", () => {
-    window = makeWindow({ windowMs: 60 * S });
+  it("are limited to 100 series per part when there are few frames, even if the series are short", () => {
+    window = createWindow({ windowMs: 60 * S });
     for (let f = 0; f < 2; f++) {
       const cells = Array.from({ length: 250 }, (_, h): Cell[] =>
         Array.from({ length: 6 }, (_, m): Cell => [`h${h}`, `m${m}`, f + h + m, T + f * S]),
@@ -365,8 +366,8 @@ describe("batches for the archive", () => {
     expect(lengths.reduce((sum, length) => sum + length, 0)).toBe(250 * 6);
   });
 
-  it("omit frames that leave between two parts", () => {
-    const small = makeWindow({ bytesMax: 4_000 });
+  it("omit frames that are evicted between two parts", () => {
+    const small = createWindow({ bytesMax: 4_000 });
     window = small;
     for (let i = 0; i < 3; i++) add(T + i, ["a", "m", i, T + i], ["a", "n", i, T + i]);
     const parts = small.batches(number, 1);
@@ -375,23 +376,23 @@ describe("batches for the archive", () => {
     expect(parts.next().value).toBeUndefined();
   });
 
-  it("are in order of time even after the clock was set back", () => {
+  it("are in chronological order even after the clock was set back", () => {
     add(T + 1, ["b", "m", 6, T + 1], ["b", "m", 7, T + 2]);
-    expect(lines(window.batches(4, 1_000)).flat()).toContain("b/m: 0,1 1,6 2,7");
+    expect(formatParts(window.batches(4, 1_000)).flat()).toContain("b/m: 0,1 1,6 2,7");
   });
 });
 
 describe("frames for the log", () => {
-  it("come oldest first from all clusters, without archived ones", () => {
+  it("are returned oldest first across all clusters, excluding archived frames", () => {
     const other = new ClusterIndex("d");
     add(T, ["a", "m", 1, T]);
     add(T + 1, ["b", "m", 2, T + 1], ["a", "t", "x", T + 0.5], ["a", "m", 3, T + 1]);
     const frame = makeFrame(other, { timeMs: T + 2, cells: [["a", "m", 7, T + 2]] });
-    window.add(frame, allOf(frame), ++number);
+    window.add(frame, markAllChanged(frame), ++number);
     add(T + 3);
-    window.archived(1);
+    window.markArchived(1);
     const seen: unknown[] = [];
-    for (const { index, frame } of framesAfter(window, 0)) {
+    for (const { index, frame } of iterateFramesAfter(window, 0)) {
       const cells: string[] = [];
       for (const column of frame.columns()) {
         const { name, kind } = index.columnFacts(column);
@@ -406,38 +407,41 @@ describe("frames for the log", () => {
       [3, "d", 2, "a/m=7@2"],
       [4, "c", 3, ""],
     ]);
-    expect(numbers(window, 3)).toEqual([4]);
+    expect(listFrameNumbers(window, 3)).toEqual([4]);
   });
 
-  it("continue with those that arrived meanwhile, even after others have left, and with new clusters", () => {
+  it("include frames and clusters added during iteration, even if other frames are evicted meanwhile", () => {
     const small = new RecentWindow({ windowMs: 60_000, bytesMax: 1e9, archiving: true });
     const fill = (index: ClusterIndex, timeMs: number) => {
       const frame = makeFrame(index, { timeMs, cells: [["a", "m", timeMs, timeMs]] });
-      small.add(frame, allOf(frame), ++number);
+      small.add(frame, markAllChanged(frame), ++number);
     };
     const indexes = ["c", "d", "e"].map((name) => new ClusterIndex(name));
-    // One frame per second.
+    // There is one frame per second.
     for (let i = 0; i < 40; i++) fill(indexes[i % 2] as ClusterIndex, T + i * 1_000);
-    expect(numbers(small, 3, 4)).toEqual([4, 5, 6, 7]);
-    small.archived(12);
-    expect(numbers(small, 7, 1)).toEqual([13]);
-    small.archived(25);
+    expect(listFrameNumbers(small, 3, 4)).toEqual([4, 5, 6, 7]);
+    small.markArchived(12);
+    expect(listFrameNumbers(small, 7, 1)).toEqual([13]);
+    small.markArchived(25);
     small.trim(T + 1e6);
-    expect(numbers(small, 13, 2)).toEqual([26, 27]);
+    expect(listFrameNumbers(small, 13, 2)).toEqual([26, 27]);
     for (let i = 40; i < 45; i++) fill(indexes[i % 3] as ClusterIndex, T + i * 1_000);
-    expect(numbers(small, 27)).toEqual(Array.from({ length: 18 }, (_, i) => 28 + i));
+    expect(listFrameNumbers(small, 27)).toEqual(Array.from({ length: 18 }, (_, i) => 28 + i));
     expect(small.nextFrame(45)).toBeUndefined();
     fill(indexes[0] as ClusterIndex, T + 50_000);
-    expect(numbers(small, 45)).toEqual([46]);
+    expect(listFrameNumbers(small, 45)).toEqual([46]);
   });
 });
 
-function* framesAfter(window: RecentWindow, number: number): Generator<{ index: ClusterIndex; frame: PackedFrame }> {
+function* iterateFramesAfter(
+  window: RecentWindow,
+  number: number,
+): Generator<{ index: ClusterIndex; frame: PackedFrame }> {
   for (let next = window.nextFrame(number); next !== undefined; next = window.nextFrame(next.frame.number)) yield next;
 }
 
-function numbers(window: RecentWindow, after: number, max = Number.POSITIVE_INFINITY): number[] {
+function listFrameNumbers(window: RecentWindow, after: number, max = Number.POSITIVE_INFINITY): number[] {
   const found: number[] = [];
-  for (const { frame } of framesAfter(window, after)) if (found.push(frame.number) >= max) break;
+  for (const { frame } of iterateFramesAfter(window, after)) if (found.push(frame.number) >= max) break;
   return found;
 }

@@ -5,25 +5,25 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { AuditLog } from "../../../../collector/people/audit-log.js";
-import { actionsOf } from "../../../../collector/serve/control-port/actions.js";
+import { createActions } from "../../../../collector/serve/control-port/actions.js";
 import {
   type ControlOptions,
   ControlServer,
-  USERS_BODY_BYTES_MAX,
-  USERS_CHANGES_PER_MINUTE,
+  USER_BODY_BYTES_MAX,
+  USER_CHANGES_PER_MINUTE,
 } from "../../../../collector/serve/control-port/control-server.js";
 import { writeMetrics } from "../../../../collector/serve/control-port/prometheus.js";
-import { readiness } from "../../../../collector/serve/control-port/readiness.js";
-import { selfMetrics } from "../../../../collector/serve/control-port/self-metrics.js";
+import { checkReadiness } from "../../../../collector/serve/control-port/readiness.js";
+import { collectSelfMetrics } from "../../../../collector/serve/control-port/self-metrics.js";
 import type { OperationsPort } from "../../../../collector/serve/ports.js";
 import { silentLogger } from "../../../../core/base/log.js";
 import { Rejection, type RejectionKind } from "../../../../core/base/rejection.js";
 import type { SourceHealth } from "../../../../core/model/hosts/source.js";
-import { permissionsOf } from "../../../../core/model/people/people.js";
-import { newPortCounters } from "../../../../core/net/counters.js";
+import { getRolePermissions } from "../../../../core/model/people/people.js";
+import { createPortCounters } from "../../../../core/net/counters.js";
 import { NO_ALERTS } from "../../../support/alerts.js";
-import { madeCallers } from "../../../support/fake-people.js";
-import { ask, connected } from "../../../support/loopback.js";
+import { createFakeCallers } from "../../../support/fake-people.js";
+import { openConnection, sendRequest } from "../../../support/loopback.js";
 import { makeStatus } from "../../../support/make-status.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
@@ -34,10 +34,10 @@ const NOT_READY = { ready: false, reasons: ["the log cannot be written: ENOSPC"]
 let stop: (() => Promise<void>) | undefined;
 afterEach(() => stop?.());
 
-async function started(options: Partial<ControlOptions> = {}): Promise<ControlServer> {
+async function startServer(options: Partial<ControlOptions> = {}): Promise<ControlServer> {
   const server = new ControlServer({
     address: { host: "127.0.0.1", port: 0 },
-    callers: madeCallers(TOKEN),
+    callers: createFakeCallers(TOKEN),
     readiness: () => READY,
     metrics: () => "grate_x 1\n",
     status: () => ({ frame: 7 }),
@@ -61,21 +61,21 @@ describe("without a token", () => {
     ["/livez", 200, "ok\n"],
     ["/livez?verbose", 200, "ok\n"],
     ["/readyz", 200, "ready\n"],
-    ["/metrics", 401, "the control token is missing or wrong\n"],
-    ["/status", 401, "the control token is missing or wrong\n"],
-    ["/", 401, "the control token is missing or wrong\n"],
-    ["/nosuch", 401, "the control token is missing or wrong\n"],
-    ["/livez/", 401, "the control token is missing or wrong\n"],
-    ["//livez", 401, "the control token is missing or wrong\n"],
-  ])("%s gives %i", async (path, status, body) => {
-    const response = await get(await started(), path);
+    ["/metrics", 401, "the control token is missing or invalid\n"],
+    ["/status", 401, "the control token is missing or invalid\n"],
+    ["/", 401, "the control token is missing or invalid\n"],
+    ["/nosuch", 401, "the control token is missing or invalid\n"],
+    ["/livez/", 401, "the control token is missing or invalid\n"],
+    ["//livez", 401, "the control token is missing or invalid\n"],
+  ])("%s returns %i", async (path, status, body) => {
+    const response = await get(await startServer(), path);
     expect(response.status).toBe(status);
     expect(await response.text()).toBe(body);
     expect(response.headers.get("cache-control")).toBe("no-store");
   });
 
-  test("nobody learns why the collector is not ready", async () => {
-    const response = await get(await started({ readiness: () => NOT_READY }), "/readyz");
+  test("does not reveal why the collector is not ready", async () => {
+    const response = await get(await startServer({ readiness: () => NOT_READY }), "/readyz");
     expect(response.status).toBe(503);
     expect(await response.text()).toBe("not ready\n");
   });
@@ -83,7 +83,7 @@ describe("without a token", () => {
 
 describe("a wrong token is rejected everywhere except at /livez", () => {
   test.each(["wrong", "", TOKEN.slice(1), `${TOKEN}t`, "\u00fc"])("%j", async (token) => {
-    const server = await started();
+    const server = await startServer();
     for (const path of ["/readyz", "/metrics", "/status"]) {
       const response = await get(server, path, token);
       expect(response.status).toBe(401);
@@ -92,8 +92,8 @@ describe("a wrong token is rejected everywhere except at /livez", () => {
     expect((await get(server, "/livez", token)).status).toBe(200);
   });
 
-  test("and so is another scheme", async () => {
-    const server = await started();
+  test("a different authorization scheme is rejected too", async () => {
+    const server = await startServer();
     const authorization = `Basic ${Buffer.from(`grate:${TOKEN}`).toString("base64")}`;
     const response = await fetch(`http://127.0.0.1:${server.port}/status`, { headers: { authorization } });
     expect(response.status).toBe(401);
@@ -106,15 +106,15 @@ describe("with the token", () => {
     ["/metrics", 200, "text/plain; version=0.0.4; charset=utf-8", "grate_x 1\n"],
     ["/status", 200, "application/json", '{"frame":7}\n'],
     ["/nosuch", 404, "text/plain; charset=utf-8", "not found, expected one of /livez, /readyz, /metrics, /status\n"],
-  ])("%s gives %i", async (path, status, type, body) => {
-    const response = await get(await started(), path, TOKEN);
+  ])("%s returns %i", async (path, status, type, body) => {
+    const response = await get(await startServer(), path, TOKEN);
     expect(response.status).toBe(status);
     expect(response.headers.get("content-type")).toBe(type);
     expect(await response.text()).toBe(body);
   });
 
-  test("the reasons are given if the collector is not ready", async () => {
-    const response = await get(await started({ readiness: () => NOT_READY }), "/readyz", TOKEN);
+  test("reports why the collector is not ready", async () => {
+    const response = await get(await startServer({ readiness: () => NOT_READY }), "/readyz", TOKEN);
     expect(response.status).toBe(503);
     expect(await response.json()).toEqual(NOT_READY);
   });
@@ -132,17 +132,17 @@ describe("POST", () => {
   const operations: OperationsPort = {
     preview: () => ({ hosts: [] }),
     silence: (body, by) => ({ body, by }),
-    endSilence: (body) => {
+    cancelSilence: (body) => {
       throw new Rejection(kinds[String(body)] ?? "invalid", `not ${body}`);
     },
     acknowledge: () => {
       throw new Error("BUG");
     },
-    endAcknowledgement: (body) => body,
+    withdrawAcknowledgement: (body) => body,
     resume: (body, by) => ({ body, by }),
     notes: { add: (_body, _by, requestId) => requestId, end: (body) => body },
   };
-  const actions = actionsOf({ forget, operations: () => operations });
+  const actions = createActions({ forget, operations: () => operations });
   const post = (server: ControlServer, path: string, body: string, headers: Record<string, string> = {}) =>
     fetch(`http://127.0.0.1:${server.port}${path}`, {
       method: "POST",
@@ -151,7 +151,7 @@ describe("POST", () => {
     });
   const TYPE = "application/json";
 
-  test.each<[status: number, answer: string, body: string, path?: string, type?: string, token?: string]>([
+  test.each<[status: number, expectedText: string, body: string, path?: string, type?: string, token?: string]>([
     [200, '{"forgotten":[{"cluster":"c","host":"n1"},{"cluster":"d","host":"n1"}],"up":[]}', '{"hosts":["n1","n3"]}'],
     [
       200,
@@ -159,24 +159,27 @@ describe("POST", () => {
       '{"hosts":["n[1-2]"],"cluster":"c"}',
     ],
     [200, '{"forgotten":[]', '{"hosts":["n3"]}', "/forget", `${TYPE}; charset=utf-8`],
-    [400, "the body is not JSON", '{"hosts":'],
-    [400, "the body is not JSON", ""],
+    [400, "the request body is not valid JSON", '{"hosts":'],
+    [400, "the request body is not valid JSON", ""],
     [400, "hosts: expected at least 1 entry", '{"hosts":[]}'],
     [400, "hosts: expected a list", '{"cluster":"c"}'],
     [400, 'Unrecognized key: "host"', '{"hosts":["n1"],"host":"n1"}'],
-    [401, "the control token is missing or wrong", "{}", "/forget", TYPE, "wrong"],
-    [401, "the control token is missing or wrong", "{}", "/nosuch", TYPE, "wrong"],
-    [404, "there is no such action", "{}", "/status"],
-    [404, "there is no such action", "{}", "/toString"],
-    [413, "the body is too large", JSON.stringify({ hosts: ["n".repeat(5_000_000)] })],
+    [401, "the control token is missing or invalid", "{}", "/forget", TYPE, "wrong"],
+    [401, "the control token is missing or invalid", "{}", "/nosuch", TYPE, "wrong"],
+    [404, "unknown action", "{}", "/status"],
+    [404, "unknown action", "{}", "/toString"],
+    [413, "the request body is too large", JSON.stringify({ hosts: ["n".repeat(5_000_000)] })],
     [415, "expected content-type: application/json", '{"hosts":["n1"]}', "/forget", "text/plain"],
     [415, "expected content-type: application/json", "hosts=n1", "/forget", "application/x-www-form-urlencoded"],
-  ])("gets %i %j for %.40j to %s as %s", async (status, answer, body, path = "/forget", type = TYPE, token = TOKEN) => {
-    const server = await started({ actions });
-    const response = await post(server, path, body, { authorization: `Bearer ${token}`, "content-type": type });
-    expect(response.status).toBe(status);
-    expect(await response.text()).toContain(answer);
-  });
+  ])(
+    "returns %i %j for %.40j sent to %s as %s",
+    async (status, expectedText, body, path = "/forget", type = TYPE, token = TOKEN) => {
+      const server = await startServer({ actions });
+      const response = await post(server, path, body, { authorization: `Bearer ${token}`, "content-type": type });
+      expect(response.status).toBe(status);
+      expect(await response.text()).toContain(expectedText);
+    },
+  );
 
   test.each<[status: number, header: string, by?: string]>([
     [200, "eva", "eva"],
@@ -186,20 +189,20 @@ describe("POST", () => {
     [400, "eva%0Aroot"],
     [400, "eva%E2%80%AE"],
     [400, "e".repeat(101)],
-  ])("gets %i for a change by %j", async (status, header, by) => {
-    const server = await started({ actions });
+  ])("returns %i for a change made by user %j", async (status, header, by) => {
+    const server = await startServer({ actions });
     const response = await post(server, "/silence", "7", { "x-grate-user": header });
     expect(response.status).toBe(status);
     if (by !== undefined) expect(await response.json()).toEqual({ body: 7, by });
-    else expect(await response.text()).toContain("expected the header x-grate-user with the name of the person");
+    else expect(await response.text()).toContain("the x-grate-user header with the requester's name is required");
   });
 
   test.each([
     ["request-1", 200, '"request-1"\n'],
     ["short", 400, "expected 8 to 64 letters and digits in x-grate-request\n"],
-  ])("a change receives the id of its request: %s gets %i", async (id, status, answer) => {
-    const response = await post(await started({ actions }), "/note", "{}", { "x-grate-request": id });
-    expect([response.status, await response.text()]).toEqual([status, answer]);
+  ])("forwards the request ID to the action: %s returns %i", async (id, status, expectedText) => {
+    const response = await post(await startServer({ actions }), "/note", "{}", { "x-grate-request": id });
+    expect([response.status, await response.text()]).toEqual([status, expectedText]);
   });
 
   test.each([
@@ -207,31 +210,34 @@ describe("POST", () => {
     [422, "b"],
     [503, "c"],
     [400, "d"],
-  ])("gets %i with the reason if something cannot be done", async (status, body) => {
-    const response = await post(await started({ actions }), "/silence/end", JSON.stringify(body));
+  ])("returns %i with the reason if an action cannot be performed", async (status, body) => {
+    const response = await post(await startServer({ actions }), "/silence/end", JSON.stringify(body));
     expect([response.status, await response.text()]).toEqual([status, `not ${body}\n`]);
   });
 
-  test("the request is on disk before the change, and the result after it", async () => {
+  test("writes the request to the audit log before the change, and the result after it", async () => {
     const folder = mkdtempSync(join(tmpdir(), "grate-audit-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const path = join(folder, "audit.log");
-    const lines = () => readFileSync(path, "utf8").trim().split("\n");
+    const readLines = () => readFileSync(path, "utf8").trim().split("\n");
     const before: string[][] = [];
     const silence = () => {
-      before.push(lines());
+      before.push(readLines());
       return "done";
     };
     const audit = new AuditLog(path, new VirtualClock(0));
-    const server = await started({ actions: actionsOf({ operations: () => ({ ...operations, silence }) }), audit });
+    const server = await startServer({
+      actions: createActions({ operations: () => ({ ...operations, silence }) }),
+      audit,
+    });
     await post(server, "/silence/preview", "{}");
     await post(server, "/silence", '{"why":"x\\ny"}');
     await post(server, "/acknowledge", "{}");
     const common = '{"time":"1970-01-01T00:00:00.000Z","by":"eva","via":"shell","from":"127.0.0.1",';
-    const asked = `${common}"action":"/silence","asked":{"why":"x\\ny"}}`;
-    expect(before).toEqual([[asked]]);
-    expect(lines()).toEqual([
-      asked,
+    const requestLine = `${common}"action":"/silence","asked":{"why":"x\\ny"}}`;
+    expect(before).toEqual([[requestLine]]);
+    expect(readLines()).toEqual([
+      requestLine,
       `${common}"action":"/silence","done":"done"}`,
       `${common}"action":"/acknowledge","asked":{}}`,
       `${common}"action":"/acknowledge","rejected":"BUG"}`,
@@ -239,25 +245,25 @@ describe("POST", () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  test("people who are no operators cannot fill the disk with the audit log", async () => {
+  test("non-operators cannot fill the disk through the audit log", async () => {
     const user = {
       name: "max",
       role: "user",
       via: "session",
-      permissions: permissionsOf("user"),
+      permissions: getRolePermissions("user"),
       jobs: "own",
     } as const;
-    const server = await started({
-      callers: { callerOf: async () => user },
+    const server = await startServer({
+      callers: { authenticate: async () => user },
       actions: { "/token": { permission: "tokens", run: () => "done" } },
     });
-    expect((await post(server, "/token", JSON.stringify("x".repeat(USERS_BODY_BYTES_MAX)))).status).toBe(413);
+    expect((await post(server, "/token", JSON.stringify("x".repeat(USER_BODY_BYTES_MAX)))).status).toBe(413);
     const statuses = [];
-    for (let i = 0; i <= USERS_CHANGES_PER_MINUTE; i++) statuses.push((await post(server, "/token", "{}")).status);
-    expect(statuses).toEqual([...Array(USERS_CHANGES_PER_MINUTE).fill(200), 429]);
+    for (let i = 0; i <= USER_CHANGES_PER_MINUTE; i++) statuses.push((await post(server, "/token", "{}")).status);
+    expect(statuses).toEqual([...Array(USER_CHANGES_PER_MINUTE).fill(200), 429]);
   });
 
-  test("a line of the audit log that a full disk has cut off does not spoil the next", async () => {
+  test("an audit log line truncated by a full disk does not corrupt the next one", async () => {
     const folder = mkdtempSync(join(tmpdir(), "grate-audit-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const path = join(folder, "audit.log");
@@ -268,11 +274,14 @@ describe("POST", () => {
     expect(readFileSync(path, "utf8")).toBe(`{"time":"19\n${line}\n${line}\n`);
   });
 
-  test("nothing is changed while the audit log cannot be written", async () => {
+  test("rejects changes while the audit log is not writable", async () => {
     const audit = new AuditLog("/proc/none/audit.log", new VirtualClock());
     const changes: unknown[] = [];
     const silence = (body: unknown) => changes.push(body);
-    const server = await started({ actions: actionsOf({ operations: () => ({ ...operations, silence }) }), audit });
+    const server = await startServer({
+      actions: createActions({ operations: () => ({ ...operations, silence }) }),
+      audit,
+    });
     const response = await post(server, "/silence", "{}");
     expect(response.status).toBe(503);
     expect(await response.text()).toContain("nothing was changed: the audit log cannot be written: ENOENT");
@@ -281,24 +290,24 @@ describe("POST", () => {
 });
 
 test.each(["PUT", "DELETE", "OPTIONS"])("%s is not supported", async (method) => {
-  const response = await get(await started(), "/livez", TOKEN, method);
+  const response = await get(await startServer(), "/livez", TOKEN, method);
   expect(response.status).toBe(405);
   expect(response.headers.get("allow")).toBe("GET, HEAD, POST");
 });
 
-test("HEAD gets only the head", async () => {
-  const response = await get(await started(), "/status", TOKEN, "HEAD");
+test("HEAD returns only the headers", async () => {
+  const response = await get(await startServer(), "/status", TOKEN, "HEAD");
   expect(response.status).toBe(200);
   expect(await response.text()).toBe("");
 });
 
-test("an internal error is answered too, and the next request is served", async () => {
+test("returns an error response on an internal error and keeps serving requests", async () => {
   let broken = true;
   const status = () => {
     if (broken) throw new Error("BUG");
     return {};
   };
-  const server = await started({ status });
+  const server = await startServer({ status });
   expect((await get(server, "/status", TOKEN)).status).toBe(500);
   broken = false;
   expect((await get(server, "/status", TOKEN)).status).toBe(200);
@@ -306,33 +315,33 @@ test("an internal error is answered too, and the next request is served", async 
 
 test.each<[string, string | Buffer]>([
   ["junk", Buffer.from([0, 1, 2, 3, 255, 10, 10])],
-  ["an endless head", `GET /livez HTTP/1.1\r\nX: ${"x".repeat(100_000)}`],
+  ["an endless header", `GET /livez HTTP/1.1\r\nX: ${"x".repeat(100_000)}`],
   ["a line in gmetad's grammar", "/\n"],
-])("%s is rejected, and nothing else happens", async (_what, request) => {
-  const server = await started();
-  expect(await ask(server.port, request)).toMatch(/^(HTTP\/1\.1 4\d\d |$)/);
+])("rejects %s without affecting other requests", async (_what, request) => {
+  const server = await startServer();
+  expect(await sendRequest(server.port, request)).toMatch(/^(HTTP\/1\.1 4\d\d |$)/);
   expect((await get(server, "/livez")).status).toBe(200);
 });
 
-test("stop drops clients at once and can be repeated", async () => {
-  const server = await started();
-  const idle = await connected(server.port);
+test("stop() disconnects clients immediately and is idempotent", async () => {
+  const server = await startServer();
+  const idle = await openConnection(server.port);
   const closed = once(idle, "close");
   idle.resume().on("end", () => idle.end());
   await server.stop();
   await closed;
   await server.stop();
-  await expect(connected(server.port)).rejects.toThrow("ECONNREFUSED");
+  await expect(openConnection(server.port)).rejects.toThrow("ECONNREFUSED");
 });
 
-test("a port that is in use gives an error of one line", async () => {
-  const holder = createServer().listen(0, "127.0.0.1");
-  await once(holder, "listening");
-  const { port } = holder.address() as AddressInfo;
-  await expect(started({ address: { host: "127.0.0.1", port } })).rejects.toThrow(
+test("fails with a one-line error when the port is in use", async () => {
+  const portHolder = createServer().listen(0, "127.0.0.1");
+  await once(portHolder, "listening");
+  const { port } = portHolder.address() as AddressInfo;
+  await expect(startServer({ address: { host: "127.0.0.1", port } })).rejects.toThrow(
     `cannot listen on 127.0.0.1:${port} (serve.control): the port is in use`,
   );
-  holder.close();
+  portHolder.close();
 });
 
 const source: SourceHealth = {
@@ -349,25 +358,25 @@ const source: SourceHealth = {
 };
 
 describe("readiness", () => {
-  const of = (sources: SourceHealth[], faults: string[] = []) => {
-    const health = () => ({ ready: faults.length === 0, messages: ["a word", ...faults], counters: {} });
-    return readiness({ version: "", sources: () => sources, health, families: () => [] }, 25_000);
+  const getReadiness = (sources: SourceHealth[], problems: string[] = []) => {
+    const health = () => ({ ready: problems.length === 0, messages: ["a word", ...problems], counters: {} });
+    return checkReadiness({ version: "", sources: () => sources, health, families: () => [] }, 25_000);
   };
 
   test.each<[string, SourceHealth[], string[], string[]]>([
-    ["all is well", [source], [], []],
+    ["everything works", [source], [], []],
     ["nothing is configured", [], [], []],
-    ["one of two fails", [source, { ...source, name: "b", state: "failing" }], [], []],
-    ["all fail", [{ ...source, state: "failing" }], [], ["no source works: khab is failing"]],
-    ["nothing has arrived yet", [{ ...source, state: "starting" }], [], ["no source works: khab is starting"]],
+    ["one of two sources fails", [source, { ...source, name: "b", state: "failing" }], [], []],
+    ["all fail", [{ ...source, state: "failing" }], [], ["no source is working: khab is failing"]],
+    ["nothing has arrived yet", [{ ...source, state: "starting" }], [], ["no source is working: khab is starting"]],
     ["the log is full", [source], ["ENOSPC"], ["a word", "ENOSPC"]],
-  ])("when %s", (_what, sources, faults, reasons) => {
-    const notes = faults.length === 0 ? ["a word"] : [];
-    expect(of(sources, faults)).toMatchObject({ ready: reasons.length === 0, reasons, notes });
+  ])("is reported correctly when %s", (_what, sources, problems, reasons) => {
+    const notes = problems.length === 0 ? ["a word"] : [];
+    expect(getReadiness(sources, problems)).toMatchObject({ ready: reasons.length === 0, reasons, notes });
   });
 
   test("reports the age of each source", () => {
-    const { sources } = of([source, { ...source, name: "new", lastFrameMs: 0 }]);
+    const { sources } = getReadiness([source, { ...source, name: "new", lastFrameMs: 0 }]);
     expect(sources.map(({ name, ageSeconds }) => [name, ageSeconds])).toEqual([
       ["khab", 15],
       ["new", null],
@@ -375,7 +384,7 @@ describe("readiness", () => {
   });
 });
 
-test("the collector's own numbers follow the rules of their format", () => {
+test("the collector's own metrics conform to the exposition format", () => {
   const clusters = Array.from({ length: 150 }, (_, i) => ({
     name: i === 0 ? 'a"\\\n' : `c${i}`,
     hostsUp: 3,
@@ -387,11 +396,11 @@ test("the collector's own numbers follow the rules of their format", () => {
   }));
   const text = writeMetrics(
     "grate_",
-    selfMetrics({
+    collectSelfMetrics({
       status: makeStatus({ version: "1.2.3", startedMs: 1_500, frame: 9, sources: [source], clusters }),
       counters: { frames: 12, windowBytes: 5, nobodyKnows: 1 },
       alerts: NO_ALERTS,
-      ports: { dump: newPortCounters(), query: newPortCounters() },
+      ports: { dump: createPortCounters(), query: createPortCounters() },
       waiting: 2,
       documentBytes: 10,
       usage: { residentBytes: 1_000, cpuS: 0.25 },
@@ -408,7 +417,7 @@ test("the collector's own numbers follow the rules of their format", () => {
   expect(text).toContain("grate_frames_total 12\n");
   expect(text).toContain("grate_window_bytes 5\n");
   expect(text).not.toContain("nobody");
-  // A label's values are bounded: 100 clusters, three states each.
+  // Label cardinality is bounded: 100 clusters with three states each.
   expect(text.match(/^grate_hosts\{/gm)?.length).toBe(300);
   const names = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)];
   expect(new Set(names.map(([, name]) => name)).size).toBe(names.length);

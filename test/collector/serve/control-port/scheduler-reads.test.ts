@@ -1,19 +1,19 @@
-/** What the control port answers about jobs and schedulers, and how users are erased through it. */
+/** Tests the control port's job and scheduler responses, and its endpoint for erasing users. */
 import { describe, expect, test } from "vitest";
 import { collectorSchema } from "../../../../collector/config.js";
 import type { KnownNode, SchedulerView } from "../../../../collector/jobs/scheduler-state.js";
-import { actionsOf } from "../../../../collector/serve/control-port/actions.js";
-import { parseJobQuestion, schedulerReads } from "../../../../collector/serve/control-port/scheduler-reads.js";
-import { jobsAnswerSchema } from "../../../../core/control-port/jobs-response.js";
-import { schedulerAnswerSchema } from "../../../../core/control-port/scheduler-response.js";
-import type { JobQuestion, JobRecord } from "../../../../core/model/jobs/scheduler.js";
-import { caller } from "../../../support/callers.js";
-import { madeJob } from "../../../support/fake-job.js";
+import { createActions } from "../../../../collector/serve/control-port/actions.js";
+import { createSchedulerReads, parseJobFilter } from "../../../../collector/serve/control-port/scheduler-reads.js";
+import { jobsResponseSchema } from "../../../../core/control-port/jobs-response.js";
+import { schedulerResponseSchema } from "../../../../core/control-port/scheduler-response.js";
+import type { JobFilter, JobRecord } from "../../../../core/model/jobs/scheduler.js";
+import { createCaller } from "../../../support/callers.js";
+import { createFakeJob } from "../../../support/fake-job.js";
 
-const ALL = { ownersFor: () => undefined, behind: () => undefined, shown: <J>(job: J) => job };
-const parse = (text: string) => parseJobQuestion(new URLSearchParams(text));
+const UNRESTRICTED_VISIBILITY = { getVisibleOwners: () => undefined, redact: <J>(job: J) => job };
+const parse = (text: string) => parseJobFilter(new URLSearchParams(text));
 
-test.each<[string, JobQuestion]>([
+test.each<[string, JobFilter]>([
   ["", { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER, limit: 100 }],
   ["from=1.5&to=2&limit=7", { fromMs: 1_500, toMs: 2_000, limit: 7 }],
   ["from=&to=&id=&user=&cluster=&host=&limit=", { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER, limit: 100 }],
@@ -22,8 +22,8 @@ test.each<[string, JobQuestion]>([
     { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER, limit: 100, id: "48213_7", user: "eva", cluster: "khab", host: "cn 1" },
   ],
   ["state=running&find=VASP", { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER, limit: 100, state: "running", find: "vasp" }],
-])("%j is understood", (text, question) => {
-  expect(parse(text)).toEqual(question);
+])("parses %j", (text, filter) => {
+  expect(parse(text)).toEqual(filter);
 });
 
 test.each([
@@ -36,12 +36,12 @@ test.each([
   "users=eva",
   "find=eva",
   "state=idle",
-])("%s is rejected with its name", (text) => {
+])("rejects %s with an error that names the parameter", (text) => {
   expect(() => parse(text)).toThrow(expect.objectContaining({ name: "Rejection", kind: "invalid" }));
   expect(() => parse(text)).toThrow(text.split("=")[0]);
 });
 
-describe("the answers", () => {
+describe("responses", () => {
   const node: KnownNode = {
     name: "cn1",
     cluster: "khab",
@@ -60,58 +60,66 @@ describe("the answers", () => {
     everyMs: 30_000,
     nodes: [node],
     unmatched: ["gpu1"],
-    running: [madeJob()],
+    running: [createFakeJob()],
     waiting: { count: 3, reasons: [{ reason: "Priority", count: 2 }] },
   };
-  const record = (id: number, hosts = 2): JobRecord => {
+  const createRecord = (id: number, hosts = 2): JobRecord => {
     const nodes = Array.from({ length: hosts }, (_, i) => `cn${i}`);
-    return { ...madeJob({ id: String(id), nodes }), usedShares: nodes.map((_, i) => (i === 0 ? 0.5 : null)) };
+    return { ...createFakeJob({ id: String(id), nodes }), usedShares: nodes.map((_, i) => (i === 0 ? 0.5 : null)) };
   };
-  const answer = (path: "/jobs" | "/scheduler", records: readonly JobRecord[], text = "") => {
-    const find = ({ limit }: JobQuestion) => records.slice(0, limit);
-    const reads = schedulerReads({ views: () => [view] }, { find, countRunning: () => records.length }, ALL);
-    return JSON.parse(JSON.stringify(reads[path].read(new URLSearchParams(text), caller("eva"))));
+  const respond = (path: "/jobs" | "/scheduler", records: readonly JobRecord[], text = "") => {
+    const find = ({ limit }: JobFilter) => records.slice(0, limit);
+    const reads = createSchedulerReads(
+      { views: () => [view] },
+      { find, countRunning: () => records.length },
+      UNRESTRICTED_VISIBILITY,
+    );
+    return JSON.parse(JSON.stringify(reads[path].read(new URLSearchParams(text), createCaller("eva"))));
   };
 
-  test("/jobs: records, and when schedulers answered", () => {
-    const found = answer("/jobs", [record(1), record(2)]);
+  test("/jobs returns the job records and each scheduler's last response time", () => {
+    const response = respond("/jobs", [createRecord(1), createRecord(2)]);
     const { source, timeMs, waiting } = view;
     const schedulers = [{ source, timeMs, clusters: ["khab"], waiting }];
-    expect(found).toEqual({ jobs: [record(1), record(2)], schedulers, more: false, running: 2 });
-    expect(jobsAnswerSchema.parse(found)).toEqual(found);
+    expect(response).toEqual({ jobs: [createRecord(1), createRecord(2)], schedulers, more: false, running: 2 });
+    expect(jobsResponseSchema.parse(response)).toEqual(response);
   });
 
   test.each<[string, JobRecord[], string, number, boolean]>([
-    ["a limit", [record(1), record(2), record(3)], "limit=2", 2, true],
-    ["very many hosts", [record(1, 60_000), record(2, 60_000)], "", 1, true],
-    ["one job that has very many hosts", [record(1, 150_000)], "", 1, false],
-  ])("/jobs with %s: says whether there are more, and how many run", (_, records, text, count, more) => {
-    const found = answer("/jobs", records, text);
-    expect([found.jobs.length, found.more, found.running]).toEqual([count, more, records.length]);
+    ["a limit", [createRecord(1), createRecord(2), createRecord(3)], "limit=2", 2, true],
+    ["a very large number of hosts", [createRecord(1, 60_000), createRecord(2, 60_000)], "", 1, true],
+    ["a single very large job", [createRecord(1, 150_000)], "", 1, false],
+  ])("/jobs reports truncation and the running job count given %s", (_, records, text, count, more) => {
+    const response = respond("/jobs", records, text);
+    expect([response.jobs.length, response.more, response.running]).toEqual([count, more, records.length]);
   });
 
-  test.each<[string, Partial<JobQuestion>[]]>([
+  test.each<[string, Partial<JobFilter>[]]>([
     ["7", [{ id: "7" }]],
     ["pbs/7", [{ id: "pbs/7" }, { id: "7", source: "pbs" }]],
     ["2026/7", [{ id: "2026/7" }]],
-  ])("/jobs: %s is searched as an id, then as an id of one scheduler", (id, expected) => {
-    const asked: JobQuestion[] = [];
-    const find = (question: JobQuestion) => {
-      asked.push(question);
-      return question.id === "2026/7" || question.source === "pbs" ? [record(7)] : [];
+  ])("/jobs looks up %s first as a plain job ID, then as a scheduler-qualified ID", (id, expected) => {
+    const filters: JobFilter[] = [];
+    const find = (filter: JobFilter) => {
+      filters.push(filter);
+      return filter.id === "2026/7" || filter.source === "pbs" ? [createRecord(7)] : [];
     };
-    const reads = schedulerReads({ views: () => [view] }, { find, countRunning: () => 0 }, ALL);
-    expect(reads["/jobs"].read(new URLSearchParams({ id }), caller("eva"))).toMatchObject({
+    const reads = createSchedulerReads(
+      { views: () => [view] },
+      { find, countRunning: () => 0 },
+      UNRESTRICTED_VISIBILITY,
+    );
+    expect(reads["/jobs"].read(new URLSearchParams({ id }), createCaller("eva"))).toMatchObject({
       jobs: id === "7" ? [] : [{ id: "7" }],
     });
-    expect(asked).toMatchObject(expected);
+    expect(filters).toMatchObject(expected);
   });
 
-  test("/scheduler: nodes without jobs and their users", () => {
-    const found = answer("/scheduler", []);
+  test("/scheduler returns nodes without their jobs and users", () => {
+    const response = respond("/scheduler", []);
     const { running: _, waiting: __, ...rest } = view;
-    expect(found).toEqual({ schedulers: [rest] });
-    expect(schedulerAnswerSchema.parse(found)).toEqual(found);
+    expect(response).toEqual({ schedulers: [rest] });
+    expect(schedulerResponseSchema.parse(response)).toEqual(response);
   });
 });
 
@@ -121,16 +129,16 @@ describe("POST /jobs/erase-user", () => {
     erased.push(user);
     return { jobs: 3, damagedFiles: [] };
   };
-  const action = actionsOf({ eraseUser })["/jobs/erase-user"];
+  const action = createActions({ eraseUser })["/jobs/erase-user"];
 
-  test("is recorded", () => {
+  test("records the erasure", () => {
     expect(action?.isPreview).toBeUndefined();
-    expect(action?.run({ user: "eva" }, caller("tom"), "r1")).toEqual({ jobs: 3, damagedFiles: [] });
+    expect(action?.run({ user: "eva" }, createCaller("tom"), "r1")).toEqual({ jobs: 3, damagedFiles: [] });
     expect(erased).toEqual(["eva"]);
   });
 
-  test.each([{}, { user: "" }, { user: 7 }, { user: "eva", all: true }, "eva", null])("%j is rejected", (body) => {
-    expect(() => action?.run(body, caller("tom"), "r1")).toThrow(expect.objectContaining({ kind: "invalid" }));
+  test.each([{}, { user: "" }, { user: 7 }, { user: "eva", all: true }, "eva", null])("rejects %j", (body) => {
+    expect(() => action?.run(body, createCaller("tom"), "r1")).toThrow(expect.objectContaining({ kind: "invalid" }));
   });
 });
 
@@ -140,11 +148,11 @@ describe("jobs.keep", () => {
     [{}, 90 * 86_400_000],
     [{ keep: "30d" }, 30 * 86_400_000],
     [{ keep: 0 }, 0],
-  ])("%j is %i ms", (jobs, keepMs) => {
+  ])("parses %j as %i ms", (jobs, keepMs) => {
     expect(collectorSchema.parse({ jobs }).jobs.keep).toBe(keepMs);
   });
 
-  test.each(["0", "1s", "9999d", 5, "long"])("%j is rejected", (keep) => {
+  test.each(["0", "1s", "9999d", 5, "long"])("rejects %j", (keep) => {
     const { error } = collectorSchema.safeParse({ jobs: { keep } });
     expect(error?.issues.map(({ message }) => message)).toEqual([expect.stringMatching(/expected|out of range/)]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { EVERY, parseGangliaQuery, parseHttpQuery } from "../../../../collector/serve/ganglia/path.js";
+import { parseGangliaQuery, parseHttpQuery, WILDCARD } from "../../../../collector/serve/ganglia/path.js";
 
-describe("a request in gmetad's grammar", () => {
+describe("parses a request in gmetad's grammar", () => {
   test.each<[string, string[], boolean]>([
     ["/", [], false],
     ["//", [], false],
@@ -31,7 +31,7 @@ describe("a request in gmetad's grammar", () => {
   });
 });
 
-describe("gmetad closes the connection silently for", () => {
+describe("rejects requests for which gmetad silently closes the connection", () => {
   test.each([
     "",
     "c",
@@ -51,7 +51,7 @@ describe("gmetad closes the connection silently for", () => {
   });
 });
 
-describe("the same as the target of an HTTP request", () => {
+describe("gmetad's grammar in an HTTP request target", () => {
   test.each<[string, string[], boolean]>([
     ["/c", ["c"], false],
     ["/c/h/m/", ["c", "h", "m"], false],
@@ -59,9 +59,9 @@ describe("the same as the target of an HTTP request", () => {
     ["//?filter=summary", [""], true],
     ["//c", ["", "c"], false],
     ["/c?filter=summary", ["c"], true],
-    ["/*", [EVERY], false],
-    ["/*/*/load_one", [EVERY, EVERY, "load_one"], false],
-    ["/*?filter=summary", [EVERY], true],
+    ["/*", [WILDCARD], false],
+    ["/*/*/load_one", [WILDCARD, WILDCARD, "load_one"], false],
+    ["/*?filter=summary", [WILDCARD], true],
     ["/a*", ["a*"], false],
     ["/%2A", ["*"], false],
     ["/a%20b", ["a b"], false],
@@ -72,14 +72,14 @@ describe("the same as the target of an HTTP request", () => {
     ["/%3Cb%3E%26%22%27%25", ["<b>&\"'%"], false],
     ["/c%3Ffilter=x", ["c?filter=x"], false],
     [`/${encodeURIComponent("it's (a) ~name_-.!*")}`, ["it's (a) ~name_-.!*"], false],
-  ])("%s", (target, path, summary) => {
+  ])("parses %s", (target, path, summary) => {
     expect(parseHttpQuery(target)).toEqual({ path, summary, exact: true });
   });
 
   test.each<[string, boolean]>([
     ["/", false],
     ["/?filter=summary", true],
-  ])("%s is the whole grid, as in a bare line", (target, summary) => {
+  ])("%s selects the whole grid, as it does in a bare request line", (target, summary) => {
     expect(parseHttpQuery(target)).toEqual({ path: [], summary });
     expect(parseGangliaQuery(target)).toEqual({ path: [], summary });
   });
@@ -96,7 +96,7 @@ describe("the same as the target of an HTTP request", () => {
     "/a%zz",
     "/a%FF",
     "/a\tb",
-  ])("rejected: %j", (target) => {
+  ])("rejects %j", (target) => {
     expect(parseHttpQuery(target)).toBeUndefined();
   });
 });

@@ -1,26 +1,26 @@
 import { describe, expect, test } from "vitest";
-import { EVERY } from "../../../../collector/serve/ganglia/path.js";
+import { WILDCARD } from "../../../../collector/serve/ganglia/path.js";
 import {
   type ExactSelection,
   type Selection,
   selectExact,
   selectPath,
-  servedSummaries,
+  selectServedSummaries,
 } from "../../../../collector/serve/ganglia/selection.js";
 import { NONE } from "../../../../core/model/hosts/cluster-index.js";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
-import { madeSummaries } from "../../../support/fake-summaries.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
+import { createFakeSummaries } from "../../../support/fake-summaries.js";
 
-const khab = new MadeCluster("khab").frame(1, 1_000_000);
+const khab = new FakeCluster("khab").frame(1, 1_000_000);
 for (const host of ["n1", "n2", "left", "silent"]) khab.host(host);
-khab.set("n1", metaOf("load_one"), 0.5);
-khab.set("n1", metaOf("os_name", { type: "string" }), "Linux");
-khab.set("n2", metaOf("load_one"), Number.NaN);
+khab.set("n1", createMeta("load_one"), 0.5);
+khab.set("n1", createMeta("os_name", { type: "string" }), "Linux");
+khab.set("n2", createMeta("load_one"), Number.NaN);
 khab.leave("left");
 khab.host("silent", {}, 0);
-const other = new MadeCluster("other");
+const other = new FakeCluster("other");
 
-function words(selection: Selection): string {
+function formatSelection(selection: Selection): string {
   if (selection.kind === "all") return "all";
   if (selection.kind === "summaries") return `summaries of ${selection.summaries.kind} ${selection.summaries.name}`;
   const { name } = selection.view.index;
@@ -56,20 +56,20 @@ test.each<[string[], string]>([
   [["khab", "n2", "os_name"], "khab > n2"],
   [["other", "n1"], "other"],
 ])("%j selects %s", (path, expected) => {
-  expect(words(selectPath([khab, other], path))).toBe(expected);
+  expect(formatSelection(selectPath([khab, other], path))).toBe(expected);
 });
 
 describe("summaries without hosts", () => {
   const views = [khab, other];
   const reported = [
-    madeSummaries("grid", "far"),
-    madeSummaries("cluster", "khab"),
-    madeSummaries("grid", "other"),
-    madeSummaries("grid", "two"),
+    createFakeSummaries("grid", "far"),
+    createFakeSummaries("cluster", "khab"),
+    createFakeSummaries("grid", "other"),
+    createFakeSummaries("grid", "two"),
   ];
-  const summaries = servedSummaries(views, [...reported, madeSummaries("cluster", "two")]);
+  const summaries = selectServedSummaries(views, [...reported, createFakeSummaries("cluster", "two")]);
 
-  test("are omitted for clusters known with their hosts, but not for a grid with the same name", () => {
+  test("are omitted for clusters whose hosts are known, but not for a grid with the same name", () => {
     expect(summaries.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
       "grid far",
       "grid other",
@@ -87,7 +87,7 @@ describe("summaries without hosts", () => {
     [["other"], "other"],
     [["two"], "summaries of cluster two"],
   ])("%j selects %s", (path, expected) => {
-    expect(words(selectPath(views, path, summaries))).toBe(expected);
+    expect(formatSelection(selectPath(views, path, summaries))).toBe(expected);
   });
 
   test.each<[string[], string[]]>([
@@ -97,23 +97,23 @@ describe("summaries without hosts", () => {
     [["nosuch"], []],
     [[""], []],
     [["*"], []],
-    [[EVERY], ["khab", "other", "grid far", "grid other", "grid two", "cluster two"]],
-    [["khab", EVERY], ["khab: every host"]],
+    [[WILDCARD], ["khab", "other", "grid far", "grid other", "grid two", "cluster two"]],
+    [["khab", WILDCARD], ["khab: every host"]],
     [["khab", "n1"], ["khab: n1"]],
     [["khab", "nosuch"], ["khab: none"]],
     [["khab", "left"], ["khab: none"]],
     [["khab", "n1", "load_one"], ["khab: n1 load_one"]],
-    [["khab", EVERY, "load_one"], ["khab: every host load_one"]],
-    [["khab", "n1", EVERY], ["khab: n1"]],
+    [["khab", WILDCARD, "load_one"], ["khab: every host load_one"]],
+    [["khab", "n1", WILDCARD], ["khab: n1"]],
     [
-      [EVERY, "n1"],
+      [WILDCARD, "n1"],
       ["khab: n1", "other: none", "grid far, empty", "grid other, empty", "grid two, empty", "cluster two, empty"],
     ],
-  ])("an exact %j selects %j", (path, expected) => {
-    expect([...selectExact(views, path, summaries)].map(exactWords)).toEqual(expected);
+  ])("with exact matching, %j selects %j", (path, expected) => {
+    expect([...selectExact(views, path, summaries)].map(formatExactSelection)).toEqual(expected);
   });
 
-  function exactWords(selected: ExactSelection): string {
+  function formatExactSelection(selected: ExactSelection): string {
     if (selected.kind === "summaries")
       return `${selected.summaries.kind} ${selected.summaries.name}${selected.found ? "" : ", empty"}`;
     const { view, row, metric, whole } = selected;

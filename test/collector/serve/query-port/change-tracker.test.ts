@@ -5,212 +5,212 @@ import { ChangeTracker } from "../../../../collector/serve/query-port/change-tra
 import { ClusterTable } from "../../../../collector/state/cluster-table.js";
 import { ClusterIndex } from "../../../../core/model/hosts/cluster-index.js";
 import { Frame } from "../../../../core/model/hosts/frame.js";
-import { newHostFacts } from "../../../../core/model/hosts/host.js";
+import { createHostFacts } from "../../../../core/model/hosts/host.js";
 import type { ReportedSummary } from "../../../../core/model/hosts/summary.js";
 import { readChanges, writeChanges } from "../../../../core/wire/query-port/index.js";
-import { ChangesMirror, knownOf } from "../../../support/changes-mirror.js";
+import { ChangesMirror, snapshotCluster } from "../../../support/changes-mirror.js";
 import { collectGarbage } from "../../../support/collect-garbage.js";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
-import { MadeCurrentState } from "../../../support/fake-current-state.js";
-import { madeSummaries } from "../../../support/fake-summaries.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
+import { FakeCurrentState } from "../../../support/fake-current-state.js";
+import { createFakeSummaries } from "../../../support/fake-summaries.js";
 import { makeFrame } from "../../support.js";
 
-function ask(current: MadeCurrentState, tracker: ChangeTracker, mirror: ChangesMirror): string {
-  const changes = tracker.changes(mirror.frame, undefined, () => 0);
+function requestChanges(current: FakeCurrentState, tracker: ChangeTracker, mirror: ChangesMirror): string {
+  const changes = tracker.collectChanges(mirror.frame, undefined, () => 0);
   const text = [...writeChanges({ instance: current.instance, nowMs: 0 }, changes)].join("");
   mirror.apply(readChanges(text));
   return text;
 }
 
-function known(current: MadeCurrentState): unknown {
-  return new Map(current.clusters.map((view) => [view.index.name, knownOf(view)]));
+function getExpectedState(current: FakeCurrentState): unknown {
+  return new Map(current.clusters.map((view) => [view.index.name, snapshotCluster(view)]));
 }
 
-/** One cluster of three hosts, and a reader that has it. */
-function started() {
-  const current = new MadeCurrentState();
-  const view = new MadeCluster("khab").frame(1, 1_000_000);
+/** Creates a three-host cluster and a reader that is already in sync with it. */
+function setUp() {
+  const current = new FakeCurrentState();
+  const view = new FakeCluster("khab").frame(1, 1_000_000);
   current.clusters.push(view);
   const tracker = new ChangeTracker(current);
-  const temp = metaOf("temp", { units: "C" });
+  const temp = createMeta("temp", { units: "C" });
   for (const name of ["a", "b", "c"]) view.host(name);
   for (const name of ["a", "b", "c"]) view.set(name, temp, 20);
-  current.taken(view);
+  current.emitFrame(view);
   const mirror = new ChangesMirror();
-  ask(current, tracker, mirror);
+  requestChanges(current, tracker, mirror);
   const next = (atMs: number, change: () => void) => {
     view.frame(current.frameNumber + 1, atMs);
     change();
-    current.taken(view);
+    current.emitFrame(view);
   };
-  return { current, view, tracker, mirror, temp, next, ask: () => ask(current, tracker, mirror) };
+  return { current, view, tracker, mirror, temp, next, ask: () => requestChanges(current, tracker, mirror) };
 }
 
-describe("a reader that has a frame gets", () => {
-  test("nothing but the cluster's frame if nothing happened", () => {
-    const { ask } = started();
-    expect(ask()).not.toMatch(/<(HOST|SEEN|METRIC|NUMBERS|TEXTS)/);
+describe("a reader that is in sync with an earlier frame receives", () => {
+  test("only the cluster's frame number when nothing has changed", () => {
+    const { ask: requestChanges } = setUp();
+    expect(requestChanges()).not.toMatch(/<(HOST|SEEN|METRIC|NUMBERS|TEXTS)/);
   });
 
-  test("the value that changed and who was seen, not who was not", () => {
-    const { view, temp, next, ask, current, mirror } = started();
+  test("only the changed value and the hosts that were seen", () => {
+    const { view, temp, next, ask: requestChanges, current, mirror } = setUp();
     next(1_015_000, () => {
       view.host("b");
       view.set("b", temp, 21);
     });
-    const text = ask();
+    const text = requestChanges();
     expect(text).toContain('<NUMBERS COL="0" ROWS="1"><V>21</V><AGE>0</AGE></NUMBERS>');
     expect(text).toContain('<SEEN ROWS="1">0</SEEN>');
     expect(text).not.toMatch(/<(HOST|METRIC)/);
-    expect(mirror.known()).toEqual(known(current));
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
   });
 
-  test("everything that it missed", () => {
-    const { view, temp, next, ask, current, mirror } = started();
+  test("all changes that it missed", () => {
+    const { view, temp, next, ask: requestChanges, current, mirror } = setUp();
     next(1_015_000, () => view.set("a", temp, 30));
     next(1_030_000, () => view.host("d"));
-    next(1_045_000, () => view.set("d", metaOf("os", { type: "string" }), "Linux"));
-    ask();
-    expect(mirror.known()).toEqual(known(current));
+    next(1_045_000, () => view.set("d", createMeta("os", { type: "string" }), "Linux"));
+    requestChanges();
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
   });
 
-  test("a host that left between two frames, and its metadata when it returns", () => {
-    const { view, next, ask, current, mirror } = started();
-    next(1_015_000, () => view.set("b", metaOf("temp", { units: "F" }), 70));
-    ask();
+  test("the removal of a host between two frames, and its metadata when it returns", () => {
+    const { view, next, ask: requestChanges, current, mirror } = setUp();
+    next(1_015_000, () => view.set("b", createMeta("temp", { units: "F" }), 70));
+    requestChanges();
     view.leave("b");
-    expect(ask()).not.toContain('NAME="b"');
-    expect(mirror.known()).toEqual(known(current));
+    expect(requestChanges()).not.toContain('NAME="b"');
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
     next(1_030_000, () => {
       view.host("b");
-      view.set("b", metaOf("temp", { units: "F" }), 71);
+      view.set("b", createMeta("temp", { units: "F" }), 71);
     });
-    ask();
-    expect(mirror.known()).toEqual(known(current));
-    expect(mirror.known().get("khab")?.get("b")?.cells.get("number temp")?.meta?.units).toBe("F");
+    requestChanges();
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
+    expect(mirror.getSnapshot().get("khab")?.get("b")?.cells.get("number temp")?.meta?.units).toBe("F");
   });
 
-  test("another host in the row of one that left", () => {
-    const { view, temp, next, ask, current, mirror } = started();
+  test("a new host that reuses the row of a removed host", () => {
+    const { view, temp, next, ask: requestChanges, current, mirror } = setUp();
     view.leave("b");
     view.index.freeRow(1);
     next(1_015_000, () => {
       expect(view.host("e")).toBe(1);
-      view.set("e", metaOf("fan"), 900);
+      view.set("e", createMeta("fan"), 900);
     });
-    ask();
-    expect(mirror.known()).toEqual(known(current));
-    expect([...(mirror.known().get("khab")?.get("e")?.cells.keys() ?? [])]).toEqual(["number fan"]);
+    requestChanges();
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
+    expect([...(mirror.getSnapshot().get("khab")?.get("e")?.cells.keys() ?? [])]).toEqual(["number fan"]);
     next(1_030_000, () => view.set("e", temp, 5));
-    ask();
-    expect(mirror.known()).toEqual(known(current));
+    requestChanges();
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
   });
 
-  test("everything of a cluster whose metadata changed", () => {
-    const { view, ask, current, mirror, next } = started();
-    next(1_015_000, () => view.index.describeMetric(0, 0, metaOf("temp", { units: "K" })));
-    const text = ask();
+  test("the full state of a cluster whose metadata changed", () => {
+    const { view, ask: requestChanges, current, mirror, next } = setUp();
+    next(1_015_000, () => view.index.setMetricMeta(0, 0, createMeta("temp", { units: "K" })));
+    const text = requestChanges();
     expect(text).toContain('<OWN ROWS="0" TYPE="float" UNITS="K"');
     expect(text).toContain('<CLUSTER NAME="khab" FULL="yes"');
-    expect(mirror.known()).toEqual(known(current));
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
   });
 
-  test("only the metric if a single host has its labels, also when another metric takes its place", () => {
-    const current = new MadeCurrentState();
+  test("only the new metric when a host adds a labelled series, even if it reuses a freed column", () => {
+    const current = new FakeCurrentState();
     const table = new ClusterTable(new ClusterIndex("khab"));
     current.clusters.push(table);
     const tracker = new ChangeTracker(current);
     const mirror = new ChangesMirror();
-    const take = (second: number, ...metrics: string[]) => {
+    const applyFrame = (second: number, ...metrics: string[]) => {
       const cells = metrics.map((metric, i) => [`h${i}`, metric, second, second * 1_000] as const);
       const seen = [["h0", second * 1_000] as const, ["h1", second * 1_000] as const];
       table.apply(makeFrame(table.index, { timeMs: second * 1_000, cells, seen }), second, second * 1_000);
-      current.taken(table);
-      const text = ask(current, tracker, mirror);
-      expect(mirror.known()).toEqual(known(current));
+      current.emitFrame(table);
+      const text = requestChanges(current, tracker, mirror);
+      expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
       return text;
     };
-    expect(take(1, "load", 'bytes{device="veth1"}')).toContain('FULL="yes"');
-    const text = take(2, "load", 'bytes{device="veth2"}');
+    expect(applyFrame(1, "load", 'bytes{device="veth1"}')).toContain('FULL="yes"');
+    const text = applyFrame(2, "load", 'bytes{device="veth2"}');
     expect(text).toContain('<METRIC COL="2" NAME="bytes{device=&quot;veth2&quot;}" KIND="number">');
     expect(text).not.toMatch(/<HOST|COL="1"|<CLUSTER [^>]*FULL="yes"/);
     table.expire(3_000, 3, 3_000);
     table.freeColumns(Number.POSITIVE_INFINITY, 4);
-    expect(take(5, "load", 'bytes{device="veth3"}')).toContain("veth3");
-    expect(take(6, "load", 'bytes{device="veth4"}')).not.toMatch(/<HOST/);
+    expect(applyFrame(5, "load", 'bytes{device="veth3"}')).toContain("veth3");
+    expect(applyFrame(6, "load", 'bytes{device="veth4"}')).not.toMatch(/<HOST/);
   });
 
-  test("everything of a cluster that is new to it", () => {
-    const { ask, current, mirror } = started();
-    const late = new MadeCluster("late").frame(2, 1_015_000);
+  test("the full state of a cluster that it has not seen before", () => {
+    const { ask: requestChanges, current, mirror } = setUp();
+    const late = new FakeCluster("late").frame(2, 1_015_000);
     late.host("x");
-    late.set("x", metaOf("temp"), 1);
+    late.set("x", createMeta("temp"), 1);
     current.clusters.push(late);
-    current.taken(late);
-    expect(ask()).toContain('<CLUSTER NAME="late" FULL="yes"');
-    expect(mirror.known()).toEqual(known(current));
+    current.emitFrame(late);
+    expect(requestChanges()).toContain('<CLUSTER NAME="late" FULL="yes"');
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
   });
 });
 
-test("what was restored at the start is sent once", () => {
-  const current = new MadeCurrentState();
+test("sends the state restored at startup only once", () => {
+  const current = new FakeCurrentState();
   const tracker = new ChangeTracker(current);
-  const view = new MadeCluster("khab").frame(90, 1_000_000);
+  const view = new FakeCluster("khab").frame(90, 1_000_000);
   view.host("a");
-  view.set("a", metaOf("temp"), 20);
+  view.set("a", createMeta("temp"), 20);
   current.clusters.push(view);
   current.frameNumber = 100;
   const mirror = new ChangesMirror();
-  expect(ask(current, tracker, mirror)).toContain('<HOST ROW="0"');
-  expect(ask(current, tracker, mirror)).not.toMatch(/FULL="yes"|<HOST|<METRIC|<NUMBERS/);
-  expect(mirror.known()).toEqual(known(current));
+  expect(requestChanges(current, tracker, mirror)).toContain('<HOST ROW="0"');
+  expect(requestChanges(current, tracker, mirror)).not.toMatch(/FULL="yes"|<HOST|<METRIC|<NUMBERS/);
+  expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
 });
 
-describe("a reader gets the metrics of summaries", () => {
-  const far = madeSummaries("grid", "far");
-  const near = madeSummaries("grid", "near");
+describe("summary metrics are sent", () => {
+  const far = createFakeSummaries("grid", "far");
+  const near = createFakeSummaries("grid", "near");
 
-  /** Shows for each grid whether its metrics are sent. */
-  function asker() {
-    const current = new MadeCurrentState();
+  /** Creates a function that requests changes and returns, for each grid, whether its metrics are sent. */
+  function createRequester() {
+    const current = new FakeCurrentState();
     const tracker = new ChangeTracker(current);
     return (frame: number, since: number | undefined, ...all: ReportedSummary[]) => {
       current.frameNumber = frame;
-      const { summaries } = tracker.changes(since, undefined, () => 0, all);
+      const { summaries } = tracker.collectChanges(since, undefined, () => 0, all);
       return summaries.map(({ summaries: { kind, name }, full }) => [`${kind} ${name}`, full]);
     };
   }
 
-  test("if it has nothing, and again until the frame that they belong to", () => {
-    const ask = asker();
-    expect(ask(4, undefined, far)).toEqual([["grid far", true]]);
-    expect(ask(4, 4, far)).toEqual([["grid far", true]]);
-    expect(ask(5, 4, far)).toEqual([["grid far", true]]);
-    expect(ask(5, 5, far)).toEqual([["grid far", false]]);
-    expect(ask(9, undefined, far)).toEqual([["grid far", true]]);
+  test("to a new reader, and resent until the reader has caught up with their frame", () => {
+    const requestChanges = createRequester();
+    expect(requestChanges(4, undefined, far)).toEqual([["grid far", true]]);
+    expect(requestChanges(4, 4, far)).toEqual([["grid far", true]]);
+    expect(requestChanges(5, 4, far)).toEqual([["grid far", true]]);
+    expect(requestChanges(5, 5, far)).toEqual([["grid far", false]]);
+    expect(requestChanges(9, undefined, far)).toEqual([["grid far", true]]);
   });
 
-  test("if they were reported again", () => {
-    const ask = asker();
-    ask(4, undefined, far, near);
-    expect(ask(8, 7, { ...far }, near)).toEqual([
+  test("again when the source reports them again", () => {
+    const requestChanges = createRequester();
+    requestChanges(4, undefined, far, near);
+    expect(requestChanges(8, 7, { ...far }, near)).toEqual([
       ["grid far", true],
       ["grid near", false],
     ]);
   });
 
-  test("if they were missing meanwhile", () => {
-    const ask = asker();
-    ask(4, undefined, far, near);
-    expect(ask(8, 7, far)).toEqual([["grid far", false]]);
-    expect(ask(9, 8, far, near)).toEqual([
+  test("again after they were temporarily missing", () => {
+    const requestChanges = createRequester();
+    requestChanges(4, undefined, far, near);
+    expect(requestChanges(8, 7, far)).toEqual([["grid far", false]]);
+    expect(requestChanges(9, 8, far, near)).toEqual([
       ["grid far", false],
       ["grid near", true],
     ]);
   });
 
-  test("for a grid and a cluster with the same name", () => {
-    expect(asker()(4, undefined, far, madeSummaries("cluster", "far"))).toEqual([
+  test("separately for a grid and a cluster with the same name", () => {
+    expect(createRequester()(4, undefined, far, createFakeSummaries("cluster", "far"))).toEqual([
       ["grid far", true],
       ["cluster far", true],
     ]);
@@ -218,10 +218,10 @@ describe("a reader gets the metrics of summaries", () => {
 });
 
 test("a single cluster can be requested", () => {
-  const { current, tracker } = started();
-  current.clusters.push(new MadeCluster("other"));
+  const { current, tracker } = setUp();
+  current.clusters.push(new FakeCluster("other"));
   const names = (cluster?: string) =>
-    tracker.changes(undefined, cluster, () => 0).clusters.map(({ view }) => view.index.name);
+    tracker.collectChanges(undefined, cluster, () => 0).clusters.map(({ view }) => view.index.name);
   expect(names()).toEqual(["khab", "other"]);
   expect(names("other")).toEqual(["other"]);
   expect(names("nosuch")).toEqual([]);
@@ -229,11 +229,11 @@ test("a single cluster can be requested", () => {
 
 describe("a removed cluster", () => {
   /** Returns only a weak reference, so that the test itself does not keep the cluster in memory. */
-  function addCluster(current: MadeCurrentState, name: string): WeakRef<MadeCluster> {
-    const view = new MadeCluster(name).frame(current.frameNumber + 1, 1_015_000);
+  function addCluster(current: FakeCurrentState, name: string): WeakRef<FakeCluster> {
+    const view = new FakeCluster(name).frame(current.frameNumber + 1, 1_015_000);
     view.host("x");
     current.clusters.push(view);
-    current.taken(view);
+    current.emitFrame(view);
     return new WeakRef(view);
   }
 
@@ -241,45 +241,45 @@ describe("a removed cluster", () => {
     ["all clusters", undefined],
     ["another cluster", "khab"],
   ])("is freed by the next request for %s", async (_what, requested) => {
-    const { current, tracker } = started();
+    const { current, tracker } = setUp();
     const removed = [addCluster(current, "old1"), addCluster(current, "old2")];
     current.clusters.splice(1);
-    tracker.changes(undefined, requested, () => 0);
-    // A weak reference keeps its target until the current task is over.
+    tracker.collectChanges(undefined, requested, () => 0);
+    // A weak reference keeps its target alive until the current task finishes.
     await setImmediate();
     collectGarbage();
     expect(removed.map((view) => view.deref()?.index.name)).toEqual([undefined, undefined]);
     // The tracker is used again here, because otherwise it could be collected together with the clusters.
-    expect(tracker.changes(undefined, undefined, () => 0).clusters).toHaveLength(1);
+    expect(tracker.collectChanges(undefined, undefined, () => 0).clusters).toHaveLength(1);
   });
 
   test("is sent in full when it returns", () => {
-    const { current, view, next, ask, mirror } = started();
+    const { current, view, next, ask: requestChanges, mirror } = setUp();
     current.clusters.pop();
-    ask();
-    expect(mirror.known().size).toBe(0);
+    requestChanges();
+    expect(mirror.getSnapshot().size).toBe(0);
     current.clusters.push(view);
     next(1_015_000, () => view.host("a"));
-    expect(ask()).toContain('<CLUSTER NAME="khab" FULL="yes"');
-    expect(mirror.known()).toEqual(known(current));
+    expect(requestChanges()).toContain('<CLUSTER NAME="khab" FULL="yes"');
+    expect(mirror.getSnapshot()).toEqual(getExpectedState(current));
   });
 
   test("does not cause the remaining clusters to be sent again", () => {
-    const { current, view, tracker, next, ask } = started();
+    const { current, view, tracker, next, ask: requestChanges } = setUp();
     addCluster(current, "old");
-    ask();
+    requestChanges();
     current.clusters.pop();
     next(1_030_000, () => view.host("a"));
-    tracker.changes(undefined, "old", () => 0);
-    expect(ask()).not.toContain('FULL="yes"');
+    tracker.collectChanges(undefined, "old", () => 0);
+    expect(requestChanges()).not.toContain('FULL="yes"');
   });
 
   test("is not mistaken for a new cluster with the same name", () => {
-    const { current, ask, mirror } = started();
+    const { current, ask: requestChanges, mirror } = setUp();
     current.clusters.pop();
     addCluster(current, "khab");
-    ask();
-    expect([...(mirror.known().get("khab")?.keys() ?? [])]).toEqual(["x"]);
+    requestChanges();
+    expect([...(mirror.getSnapshot().get("khab")?.keys() ?? [])]).toEqual(["x"]);
   });
 });
 
@@ -301,36 +301,36 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ do: fc.constant("read" as const), reader: fc.integer({ min: 0, max: 1 }) }),
 );
 
-test("whatever happens to the collector's own tables, each reader has the current state after asking", () => {
+test("every reader ends up with the current state after each request, for any sequence of table changes", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-      const current = new MadeCurrentState();
+      const current = new FakeCurrentState();
       const tables = ["one", "two"].map((name) => new ClusterTable(new ClusterIndex(name)));
       current.clusters.push(...tables);
       const tracker = new ChangeTracker(current);
       const readers = [new ChangesMirror(), new ChangesMirror()];
       let nowMs = 1_700_000_000_000;
-      for (const one of steps) {
-        if (one.do === "pass") {
-          nowMs += one.seconds * 1_000;
+      for (const entry of steps) {
+        if (entry.do === "pass") {
+          nowMs += entry.seconds * 1_000;
           for (const table of tables) table.expire(nowMs, current.frameNumber + 1);
-        } else if (one.do === "free") {
-          for (const table of tables) table.freeGone(Number.POSITIVE_INFINITY);
-        } else if (one.do === "frame") {
-          const table = tables[one.cluster] as ClusterTable;
-          table.apply(frameOf(table, nowMs, one.cells), current.frameNumber + 1, nowMs);
-          current.taken(table);
+        } else if (entry.do === "free") {
+          for (const table of tables) table.freeDepartedRows(Number.POSITIVE_INFINITY);
+        } else if (entry.do === "frame") {
+          const table = tables[entry.cluster] as ClusterTable;
+          table.apply(createFrame(table, nowMs, entry.cells), current.frameNumber + 1, nowMs);
+          current.emitFrame(table);
         } else {
-          const reader = readers[one.reader] as ChangesMirror;
-          ask(current, tracker, reader);
-          expect(reader.known()).toEqual(known(current));
+          const reader = readers[entry.reader] as ChangesMirror;
+          requestChanges(current, tracker, reader);
+          expect(reader.getSnapshot()).toEqual(getExpectedState(current));
         }
       }
     }),
     {
       numRuns: 400,
       verbose: true,
-      // A host left, freed its row and returned to it before any reader asked.
+      // A host is removed, its row is freed, and it returns to the same row before any reader sends a request.
       examples: [
         [
           [
@@ -347,23 +347,26 @@ test("whatever happens to the collector's own tables, each reader has the curren
   );
 });
 
-/** Hosts leave after a minute of silence; the values of the last metric after 20 seconds, and one is a text. */
-function frameOf(table: ClusterTable, timeMs: number, cells: [number, number, number, boolean][]): Frame {
+/**
+ * Creates a frame for the property test. Hosts expire after a minute of silence, the last metric's values expire after
+ * 20 seconds, and one metric is a string.
+ */
+function createFrame(table: ClusterTable, timeMs: number, cells: [number, number, number, boolean][]): Frame {
   const { index } = table;
   const frame = new Frame(index, "test");
   frame.timeMs = timeMs;
   for (const [host, metric, value, own] of cells) {
     const name = `h${host}`;
     const row = index.row(name);
-    index.describeHost(row, { ...newHostFacts(name), dmaxS: 60, tags: own ? "x" : "" });
-    const meta = metaOf(`m${metric}`, {
+    index.setHostFacts(row, { ...createHostFacts(name), dmaxS: 60, tags: own ? "x" : "" });
+    const meta = createMeta(`m${metric}`, {
       type: metric === 1 ? "string" : "float",
       units: own ? "own" : "",
       dmaxS: metric === 3 ? 20 : 0,
     });
     const column = index.column(meta.name, metric === 1 ? "text" : "number");
-    index.describeMetric(row, column, meta);
-    frame.seen(row, timeMs);
+    index.setMetricMeta(row, column, meta);
+    frame.markSeen(row, timeMs);
     if (metric === 1) frame.pushText(row, column, `t${value}`, timeMs);
     else frame.pushNumber(row, column, value === 9 ? Number.NaN : value, timeMs, 0);
   }

@@ -4,59 +4,59 @@ import { FrameWaiters, WAITERS_MAX } from "../../../../collector/serve/query-por
 import type { ClusterView } from "../../../../core/model/hosts/columns.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
-function made() {
+function setUp() {
   const clock = new VirtualClock();
   const listeners: ((view: ClusterView) => void)[] = [];
   const current = { onFrame: (listener) => void listeners.push(listener) } as Partial<StatePort> as StatePort;
   const waiters = new FrameWaiters(current, clock);
-  const frame = (name: string) => {
-    for (const tell of listeners) tell({ index: { name } } as ClusterView);
+  const emitFrame = (name: string) => {
+    for (const notify of listeners) notify({ index: { name } } as ClusterView);
   };
-  const answered: string[] = [];
+  const woken: string[] = [];
   const wait = (name: string, cluster?: string, signal = new AbortController().signal) =>
-    void waiters.wait(cluster, 10_000, signal).then(() => answered.push(name));
-  return { clock, waiters, frame, wait, answered };
+    void waiters.wait(cluster, 10_000, signal).then(() => woken.push(name));
+  return { clock, waiters, frame: emitFrame, wait, answered: woken };
 }
 
-test("a frame answers clients that wait for its cluster or for any", async () => {
-  const { clock, waiters, frame, wait, answered } = made();
+test("a frame wakes clients waiting for its cluster or for any cluster", async () => {
+  const { clock, waiters, frame: emitFrame, wait, answered: woken } = setUp();
   wait("any");
   wait("a", "a");
   wait("b", "b");
-  frame("a");
+  emitFrame("a");
   await clock.advance(0);
-  expect(answered).toEqual(["any", "a"]);
+  expect(woken).toEqual(["any", "a"]);
   expect(waiters.count).toBe(1);
 });
 
-test("a client is answered without a frame when its wait is over", async () => {
-  const { clock, wait, answered } = made();
+test("a client gets a response without a frame when its wait times out", async () => {
+  const { clock, wait, answered: woken } = setUp();
   wait("patient");
   await clock.advance(9_999);
-  expect(answered).toEqual([]);
+  expect(woken).toEqual([]);
   await clock.advance(1);
-  expect(answered).toEqual(["patient"]);
+  expect(woken).toEqual(["patient"]);
   expect(clock.pendingTimers).toBe(0);
 });
 
-test("a client that hangs up stops waiting", async () => {
-  const { clock, waiters, wait, answered } = made();
+test("a client that disconnects stops waiting", async () => {
+  const { clock, waiters, wait, answered: woken } = setUp();
   const hangUp = new AbortController();
   wait("gone", undefined, hangUp.signal);
   hangUp.abort();
   await clock.advance(0);
-  expect(answered).toEqual(["gone"]);
+  expect(woken).toEqual(["gone"]);
   expect([waiters.count, clock.pendingTimers]).toEqual([0, 0]);
 });
 
-test("one client too many is answered at once, to leave room for others", async () => {
-  const { clock, waiters, frame, wait, answered } = made();
+test("responds immediately to a client that exceeds its long-poll limit, leaving capacity for other clients", async () => {
+  const { clock, waiters, frame: emitFrame, wait, answered: woken } = setUp();
   for (let i = 0; i < WAITERS_MAX; i++) wait(`${i}`);
   wait("one too many");
   await clock.advance(0);
-  expect(answered).toEqual(["one too many"]);
+  expect(woken).toEqual(["one too many"]);
   expect(waiters.count).toBe(WAITERS_MAX);
-  frame("a");
+  emitFrame("a");
   wait("later");
   expect(waiters.count).toBe(1);
 });

@@ -1,4 +1,4 @@
-/** From request to document: the history of a host in the window, as a client gets it. */
+/** Tests the full request path for host history that is served from the window. */
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { History, type HistoryPort } from "../../../../collector/history/history.js";
@@ -6,16 +6,19 @@ import { RecentWindow } from "../../../../collector/samples/window/recent-window
 import { BucketGrid } from "../../../../core/model/history/bucket-table.js";
 import { ClusterIndex } from "../../../../core/model/hosts/cluster-index.js";
 import { parseRequest, readHistory } from "../../../../core/wire/query-port/index.js";
-import { madeHistory } from "../../../support/fake-current-state.js";
-import { madeQuestions } from "../../../support/fake-handlers.js";
+import { createFakeHistory } from "../../../support/fake-current-state.js";
+import { createFakeHandlers } from "../../../support/fake-handlers.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 import { type Cell, makeFrame } from "../../support.js";
 
 const NOW_MS = 1_795_291_200_000;
 const S = 1_000;
 
-/** A frame for each time, in seconds before now; its cells have the same time. */
-function windowOf(index: ClusterIndex, frames: Readonly<Record<number, readonly [string, string, number | string][]>>) {
+/** Creates a window with a frame for each time, given in seconds before now. Each cell uses its frame's timestamp. */
+function createWindow(
+  index: ClusterIndex,
+  frames: Readonly<Record<number, readonly [string, string, number | string][]>>,
+) {
   const window = new RecentWindow({ windowMs: 86_400_000, bytesMax: 1e9, archiving: false });
   const before = Object.keys(frames).map(Number);
   for (const [i, ago] of before.sort((a, b) => b - a).entries()) {
@@ -28,10 +31,10 @@ function windowOf(index: ClusterIndex, frames: Readonly<Record<number, readonly 
   return window;
 }
 
-function setUp(given: Partial<HistoryPort> = {}) {
+function setUp(overrides: Partial<HistoryPort> = {}) {
   const clock = new VirtualClock(NOW_MS);
   const index = new ClusterIndex("khab");
-  const window = windowOf(index, {
+  const window = createWindow(index, {
     175: [["a", "load", 4]],
     115: [
       ["a", "load", 8],
@@ -49,33 +52,33 @@ function setUp(given: Partial<HistoryPort> = {}) {
     ],
   });
   const options = { window, archive: undefined, lastReplayed: () => 0, index: () => index };
-  const made = new History({ ...options, limits: { samplesMax: 5, bucketsMax: 10_000, cellsMax: 1_000 } });
-  const history = madeHistory({
-    read: (...query) => made.read(...query),
-    readMany: (...query) => made.readMany(...query),
-    bucketMany: (...query) => made.bucketMany(...query),
-    ...given,
+  const realHistory = new History({ ...options, limits: { samplesMax: 5, bucketsMax: 10_000, cellsMax: 1_000 } });
+  const history = createFakeHistory({
+    read: (...query) => realHistory.read(...query),
+    readMany: (...query) => realHistory.readMany(...query),
+    bucketMany: (...query) => realHistory.bucketMany(...query),
+    ...overrides,
   });
-  const questions = madeQuestions({ history, clock });
-  const text = async (query: string, asker = "") => {
+  const handlers = createFakeHandlers({ history, clock });
+  const fetchDocument = async (query: string, client = "") => {
     const request = parseRequest(`grate:2/history?cluster=khab&${query}`);
     if (request.verb !== "history") throw new Error(JSON.stringify(request));
-    const { error, build } = await questions.answer(request, new AbortController().signal, asker);
+    const { error, build } = await handlers.handle(request, new AbortController().signal, client);
     const document = [...build()].join("");
     if (error !== undefined) readHistory(document);
     return document;
   };
-  return { clock, text, ask: async (query: string) => readHistory(await text(query)) };
+  return { clock, text: fetchDocument, ask: async (query: string) => readHistory(await fetchDocument(query)) };
 }
 
-test("all numbers of a host in steps: minimum, average and maximum, gaps as gaps, texts skipped", async () => {
+test("returns per-step minimum, average and maximum for each numeric metric, preserving gaps", async () => {
   const { ask } = setUp();
-  const answer = await ask("host=a&from=-120s&step=30s");
-  expect(answer).toMatchObject({ fromMs: NOW_MS - 120 * S, toMs: NOW_MS });
+  const response = await ask("host=a&from=-120s&step=30s");
+  expect(response).toMatchObject({ fromMs: NOW_MS - 120 * S, toMs: NOW_MS });
   const steps = { kind: "buckets", startMs: NOW_MS - 120 * S, stepMs: 30 * S };
   const load = Float64Array.of(8, 6, Number.NaN, 2);
   const temp = Float64Array.of(Number.NaN, Number.NaN, 40, Number.NaN);
-  expect(answer.series).toEqual([
+  expect(response.series).toEqual([
     { host: "a", metric: "load", data: { ...steps, min: load, avg: load, max: load } },
     { host: "a", metric: "temp", data: { ...steps, min: temp, avg: temp, max: temp } },
   ]);
@@ -84,13 +87,13 @@ test("all numbers of a host in steps: minimum, average and maximum, gaps as gaps
 });
 
 describe("limits", () => {
-  test("more buckets than are read at once", async () => {
+  test("rejects a request for more buckets than can be read at once", async () => {
     await expect(setUp().ask("host=a&from=-1h&step=5s")).rejects.toThrow(
-      "at most 1000 buckets are read for one answer, ask for longer steps or a shorter range",
+      "at most 1000 buckets can be read per request; use a larger step or a shorter range",
     );
   });
 
-  test("a text that is too long to send", async () => {
+  test("rejects a response that is too long to send", async () => {
     const grid = new BucketGrid(0, 1_000, 1);
     const names = Array.from({ length: 1_500 }, (_, i) => `metric${i}`);
     for (const row of names.keys()) {
@@ -98,39 +101,39 @@ describe("limits", () => {
       for (let s = 0; s < 1_000; s++) grid.add(row, s, Math.PI * (s + row));
     }
     const table = grid.table();
-    const { text } = setUp({ bucketMany: async () => ({ names, table }) });
-    const asked = text("host=a&from=0&to=1&step=1ms");
-    await expect(asked).rejects.toMatchObject({ code: "bad-request", fault: undefined });
-    await expect(asked).rejects.toThrow(/more than 33554432 bytes; ask for a shorter range, a larger step/);
+    const { text: fetchDocument } = setUp({ bucketMany: async () => ({ names, table }) });
+    const pending = fetchDocument("host=a&from=0&to=1&step=1ms");
+    await expect(pending).rejects.toMatchObject({ code: "bad-request", problem: undefined });
+    await expect(pending).rejects.toThrow(/exceeds 33554432 bytes; request a shorter range, a larger step/);
   });
 
-  test("a question that takes too long gets an error, and reading stops", async () => {
+  test("returns an error and stops reading when a request takes too long", async () => {
     let signal: AbortSignal | undefined;
-    const { text, clock } = setUp({
-      bucketMany: (_names, _range, given) => {
-        signal = given;
+    const { text: fetchDocument, clock } = setUp({
+      bucketMany: (_names, _range, overrides) => {
+        signal = overrides;
         return new Promise(() => {});
       },
     });
-    const asked = text("host=a&from=-1h&step=1m");
-    const failed = expect(asked).rejects.toMatchObject({ code: "unavailable", fault: undefined });
+    const pending = fetchDocument("host=a&from=-1h&step=1m");
+    const failed = expect(pending).rejects.toMatchObject({ code: "unavailable", problem: undefined });
     await turn();
     await clock.advance(30_000);
     await failed;
-    await expect(asked).rejects.toThrow("took longer than 30 s");
+    await expect(pending).rejects.toThrow("took longer than 30 s");
     expect(signal?.aborted).toBe(true);
   });
 
-  test("a client with too many questions at once is turned away, but not others", async () => {
-    const { text } = setUp({ bucketMany: () => new Promise(() => {}) });
-    for (let i = 0; i < 202; i++) text("host=a&from=-1h&step=1m", "10.0.0.1").catch(() => {});
-    await expect(text("host=a&from=-1h&step=1m", "10.0.0.1")).rejects.toThrow(
+  test("a client with too many concurrent requests is rejected, but other clients are not", async () => {
+    const { text: fetchDocument } = setUp({ bucketMany: () => new Promise(() => {}) });
+    for (let i = 0; i < 202; i++) fetchDocument("host=a&from=-1h&step=1m", "10.0.0.1").catch(() => {});
+    await expect(fetchDocument("host=a&from=-1h&step=1m", "10.0.0.1")).rejects.toThrow(
       "200 of your requests are already waiting",
     );
-    expect(readHistory(await text("host=a&metric=load&from=-1h", "10.0.0.2")).series.length).toBe(1);
+    expect(readHistory(await fetchDocument("host=a&metric=load&from=-1h", "10.0.0.2")).series.length).toBe(1);
   });
 
-  test("a long answer is written in pieces, so that others have their turn", async () => {
+  test("writes a long response in chunks, yielding to the event loop between chunks", async () => {
     const grid = new BucketGrid(0, 100, 1);
     const names = Array.from({ length: 1_000 }, (_, i) => `metric${i}`);
     for (const row of names.keys()) {
@@ -138,15 +141,15 @@ describe("limits", () => {
       for (let s = 0; s < 100; s++) grid.add(row, s, s + 1 / 3);
     }
     const table = grid.table();
-    const { text } = setUp({ bucketMany: async () => ({ names, table }) });
+    const { text: fetchDocument } = setUp({ bucketMany: async () => ({ names, table }) });
     let turns = 0;
     let isDone = false;
-    const asked = text("host=a&from=0&to=0.1&step=1ms").finally(() => (isDone = true));
+    const pending = fetchDocument("host=a&from=0&to=0.1&step=1ms").finally(() => (isDone = true));
     while (!isDone) {
       await turn();
       turns++;
     }
-    expect((await asked).length).toBeGreaterThan(5_000_000);
+    expect((await pending).length).toBeGreaterThan(5_000_000);
     expect(turns).toBeGreaterThan(10);
   });
 });

@@ -1,14 +1,14 @@
 /**
- * Mutated requests: with bytes changed, cut off or repeated. Each gets a document, none stops the collector, and rejections say
- * what was expected.
+ * Sends mutated requests, with bytes changed, truncated or repeated. Every request must get a response document without
+ * crashing the collector, and rejections must describe the expected format.
  */
 import { describe, expect, test } from "vitest";
 import { History } from "../../../../collector/history/history.js";
 import { RecentWindow } from "../../../../collector/samples/window/recent-window.js";
 import { createLogger } from "../../../../core/base/log.js";
 import { formatRequest, NOW, parseRequest } from "../../../../core/wire/query-port/index.js";
-import { makeExtension } from "../../../support/extension-server.js";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
+import { createQueryPort } from "../../../support/query-port-server.js";
 import { SeededRandom } from "../../../support/seeded-random.js";
 
 const NAME = "a/b ?%\u{1F525}";
@@ -28,66 +28,68 @@ const CORPUS = [
   formatRequest({ verb: "history", cluster: NAME, host: NAME, metric: NAME, from: { agoMs: 9e9 }, to: NOW }),
   formatRequest({ verb: "ganglia", path: [NAME, NAME, NAME], summary: true }),
 ];
-const PALETTE = Buffer.from("=&?%*/-:.0123456789smhd+ABFGcluster\u0000\n\"'<");
+const MUTATION_ALPHABET = Buffer.from("=&?%*/-:.0123456789smhd+ABFGcluster\u0000\n\"'<");
 const SEED = 20_262;
-const MUTANTS = 4_000;
+const MUTATION_COUNT = 4_000;
 
 const errors: string[] = [];
 const logger = createLogger("test", "error", { write: (line: string) => void errors.push(line) });
 
 function setUp() {
   const window = new RecentWindow({ windowMs: 3_600_000, bytesMax: 1e8, archiving: false });
-  const khab = new MadeCluster("khab");
+  const khab = new FakeCluster("khab");
   const history = new History({ window, lastReplayed: () => 0, index: () => khab.index });
-  const made = makeExtension({ logger, history });
-  khab.frame(1, made.clock.nowMs()).host("a");
-  khab.set("a", metaOf("load"), 1);
-  made.current.clusters.push(khab);
-  made.current.taken(khab);
-  return made;
+  const fixture = createQueryPort({ logger, history });
+  khab.frame(1, fixture.clock.nowMs()).host("a");
+  khab.set("a", createMeta("load"), 1);
+  fixture.current.clusters.push(khab);
+  fixture.current.emitFrame(khab);
+  return fixture;
 }
 
-/** Makes a typo after the verb; often, this is still a request, but for something else. */
-function oneChanged(bytes: Uint8Array, random: SeededRandom): Uint8Array {
+/** Introduces a typo after the verb. The result is often a different but still valid request. */
+function changeOneByte(bytes: Uint8Array, random: SeededRandom): Uint8Array {
   const changed = Uint8Array.from(bytes);
   const begin = Math.min("grate:2/history".length, bytes.length - 1);
-  changed[begin + random.below(bytes.length - begin)] = PALETTE[random.below(PALETTE.length)] as number;
+  changed[begin + random.below(bytes.length - begin)] = MUTATION_ALPHABET[
+    random.below(MUTATION_ALPHABET.length)
+  ] as number;
   return changed;
 }
 
-/** @returns the error's message; undefined for an answer */
-function faultOf(text: string): string | undefined {
+/** Returns the error message in a response, or undefined if the request succeeded. */
+function extractErrorMessage(text: string): string | undefined {
   return text.startsWith("{") ? JSON.parse(text).error?.message : undefined;
 }
 
 describe("the corpus", () => {
-  test.each(CORPUS)("%s is a request", async (line) => {
+  test.each(CORPUS)("%s is a valid request", async (line) => {
     expect(parseRequest(line).verb).not.toBe("fault");
-    const { error, text } = await setUp().answer(line);
-    expect(faultOf(text) === undefined).toBe(error === undefined);
+    const { error, text } = await setUp().sendLine(line);
+    expect(extractErrorMessage(text) === undefined).toBe(error === undefined);
   });
 });
 
-test(`${MUTANTS} mutants (seed ${SEED}): each gets a document, and each rejection says what was expected`, async () => {
+test(`responds to each of ${MUTATION_COUNT} mutated requests, describing the expected format on rejection (seed ${SEED})`, async () => {
   const random = new SeededRandom(SEED);
-  const made = setUp();
+  const fixture = setUp();
   const kinds = new Map<string, number>();
-  for (let i = 0; i < MUTANTS; i++) {
-    const whole = Buffer.from(random.pick(CORPUS));
-    const bytes = random.chance(0.5) ? random.mutated(whole, PALETTE) : oneChanged(whole, random);
-    // Without waits, because the clock of this test stands still.
+  for (let i = 0; i < MUTATION_COUNT; i++) {
+    const original = Buffer.from(random.pick(CORPUS));
+    const bytes = random.chance(0.5) ? random.mutate(original, MUTATION_ALPHABET) : changeOneByte(original, random);
+    // Wait parameters are removed because the clock in this test does not advance.
     const line = Buffer.from(bytes)
       .toString(random.chance(0.5) ? "utf8" : "latin1")
       .replaceAll("wait=", "wait=0s&x");
-    const { error, text } = await made.answer(line);
+    const { error, text } = await fixture.sendLine(line);
     kinds.set(error ?? "answered", (kinds.get(error ?? "answered") ?? 0) + 1);
-    const message = faultOf(text);
+    const message = extractErrorMessage(text);
     expect(message === undefined, line).toBe(error === undefined);
     if (message !== undefined) expect(message, line).toMatch(/expected|ask for|at most/);
   }
-  // Both cases occur often, and none of them is our own fault.
-  expect(kinds.get("answered")).toBeGreaterThan(MUTANTS / 20);
-  expect(kinds.get("bad-request")).toBeGreaterThan(MUTANTS / 4);
+  // Successes and rejections are both common, and there are no internal errors.
+  expect(kinds.get("answered")).toBeGreaterThan(MUTATION_COUNT / 20);
+  expect(kinds.get("bad-request")).toBeGreaterThan(MUTATION_COUNT / 4);
   expect(kinds.get("internal")).toBeUndefined();
   expect(errors).toEqual([]);
 });

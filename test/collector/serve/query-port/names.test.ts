@@ -1,19 +1,19 @@
-/** Names that Ganglia's grammar cannot express, and names that look like our own lines. */
+/** Tests names that Ganglia's grammar cannot express, and names that look like Grate request lines. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import {
   formatRequest,
-  metadataAnswer,
+  metadataResponse,
   NOW,
   RejectedError,
   readChanges,
   readHistory,
-  statusAnswer,
+  statusResponse,
 } from "../../../../core/wire/query-port/index.js";
-import { startExtensionServer } from "../../../support/extension-server.js";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
-import { ask } from "../../../support/loopback.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
+import { sendRequest } from "../../../support/loopback.js";
+import { startQueryPort } from "../../../support/query-port-server.js";
 
-/** Of clusters, hosts and metrics alike. */
+/** Each name is used for a cluster, a host and a metric. */
 const NAMES = [
   "grate:2",
   "grate:2/changes",
@@ -32,81 +32,81 @@ const NAMES = [
   "a&cluster=b",
 ];
 
-let served: Awaited<ReturnType<typeof startExtensionServer>>;
+let served: Awaited<ReturnType<typeof startQueryPort>>;
 beforeEach(async () => {
-  served = await startExtensionServer();
+  served = await startQueryPort();
   for (const [i, name] of NAMES.entries()) {
-    const cluster = new MadeCluster(name).frame(i + 1, served.clock.nowMs());
+    const cluster = new FakeCluster(name).frame(i + 1, served.clock.nowMs());
     for (const host of NAMES) {
       cluster.host(host);
-      for (const metric of NAMES.slice(0, 4)) cluster.set(host, metaOf(metric), i);
+      for (const metric of NAMES.slice(0, 4)) cluster.set(host, createMeta(metric), i);
     }
-    cluster.set(name, metaOf(name), i);
+    cluster.set(name, createMeta(name), i);
     served.current.clusters.push(cluster);
-    served.current.taken(cluster);
+    served.current.emitFrame(cluster);
   }
 });
 afterEach(() => served.stop());
 
-const question = (line: string) => ask(served.port, `${line}\n`);
-const clustersOf = (text: string) => [...text.matchAll(/<CLUSTER NAME="([^"]*)"/g)].map(([, name]) => name);
-const count = (text: string, tag: string) => text.split(`<${tag} `).length - 1;
-/** As in an attribute. */
-const escaped = (name: string) =>
+const sendLine = (line: string) => sendRequest(served.port, `${line}\n`);
+const extractClusterNames = (text: string) => [...text.matchAll(/<CLUSTER NAME="([^"]*)"/g)].map(([, name]) => name);
+const countTags = (text: string, tag: string) => text.split(`<${tag} `).length - 1;
+/** Escapes a name as in an XML attribute. */
+const escapeAttribute = (name: string) =>
   [...name]
     .map((char) => {
-      const named = { "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&apos;", "&": "&amp;" }[char];
-      return named ?? ((char.codePointAt(0) as number) > 126 ? `&#${char.codePointAt(0)};` : char);
+      const entity = { "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&apos;", "&": "&amp;" }[char];
+      return entity ?? ((char.codePointAt(0) as number) > 126 ? `&#${char.codePointAt(0)};` : char);
     })
     .join("");
 
 describe.each(NAMES)("%j", (name) => {
-  test("as a cluster, a host and a metric in Ganglia's format", async () => {
-    const whole = await question(formatRequest({ verb: "ganglia", path: [name], summary: false }));
-    expect(clustersOf(whole)).toEqual([escaped(name)]);
-    expect(count(whole, "HOST")).toBe(NAMES.length);
-    const host = await question(formatRequest({ verb: "ganglia", path: [name, name], summary: false }));
-    expect(host).toContain(`<HOST NAME="${escaped(name)}"`);
-    expect(count(host, "HOST")).toBe(1);
-    const metric = await question(formatRequest({ verb: "ganglia", path: [name, name, name], summary: false }));
-    expect([count(metric, "HOST"), count(metric, "METRIC")]).toEqual([1, 1]);
-    expect(metric).toContain(`<METRIC NAME="${escaped(name)}"`);
+  test("works as a cluster, host and metric name in Ganglia's format", async () => {
+    const clusterDocument = await sendLine(formatRequest({ verb: "ganglia", path: [name], summary: false }));
+    expect(extractClusterNames(clusterDocument)).toEqual([escapeAttribute(name)]);
+    expect(countTags(clusterDocument, "HOST")).toBe(NAMES.length);
+    const host = await sendLine(formatRequest({ verb: "ganglia", path: [name, name], summary: false }));
+    expect(host).toContain(`<HOST NAME="${escapeAttribute(name)}"`);
+    expect(countTags(host, "HOST")).toBe(1);
+    const metric = await sendLine(formatRequest({ verb: "ganglia", path: [name, name, name], summary: false }));
+    expect([countTags(metric, "HOST"), countTags(metric, "METRIC")]).toEqual([1, 1]);
+    expect(metric).toContain(`<METRIC NAME="${escapeAttribute(name)}"`);
   });
 
-  test("as a cluster in our own format", async () => {
+  test("works as a cluster name in Grate's format", async () => {
     const cluster = name;
     const changes = readChanges(
-      await question(formatRequest({ verb: "changes", since: undefined, waitMs: 0, cluster })),
+      await sendLine(formatRequest({ verb: "changes", since: undefined, waitMs: 0, cluster })),
     );
-    expect(changes.clusters.map((one) => one.name)).toEqual([name]);
+    expect(changes.clusters.map((entry) => entry.name)).toEqual([name]);
     expect(changes.clusters[0]?.hosts.map(({ facts }) => facts.name)).toEqual(NAMES);
-    const metadata = metadataAnswer.read(await question(formatRequest({ verb: "metadata", cluster, hosts: true })));
-    expect(metadata.clusters.map((one) => [one.name, one.hostNames])).toEqual([[name, NAMES]]);
+    const metadata = metadataResponse.read(await sendLine(formatRequest({ verb: "metadata", cluster, hosts: true })));
+    expect(metadata.clusters.map((entry) => [entry.name, entry.hostNames])).toEqual([[name, NAMES]]);
     const line = formatRequest({ verb: "history", cluster, host: name, metric: name, from: { agoMs: 1_000 }, to: NOW });
-    expect(readHistory(await question(line))).toMatchObject({ cluster: name, metric: name });
+    expect(readHistory(await sendLine(line))).toMatchObject({ cluster: name, metric: name });
   });
 });
 
-describe("clusters and our extension do not conflict, whatever their names", () => {
-  test.each(["grate:2", "status", "a/b", "x y"])("the path /%s is a cluster, as for gmetad", async (name) => {
+describe("cluster names never conflict with Grate requests", () => {
+  test.each(["grate:2", "status", "a/b", "x y"])("treats the path /%s as a cluster, as gmetad does", async (name) => {
     // gmetad's grammar splits names at slashes: it does not find "a", and returns everything.
-    expect(clustersOf(await question(`/${name}`)).length).toBe(name.includes("/") ? NAMES.length : 1);
+    expect(extractClusterNames(await sendLine(`/${name}`)).length).toBe(name.includes("/") ? NAMES.length : 1);
   });
 
-  test("the path /grate:2/changes is a host of the cluster grate:2", async () => {
-    const text = await question("/grate:2/changes");
-    expect(clustersOf(text)).toEqual(["grate:2"]);
+  test("treats the path /grate:2/changes as a host in the cluster grate:2", async () => {
+    const text = await sendLine("/grate:2/changes");
+    expect(extractClusterNames(text)).toEqual(["grate:2"]);
     expect(text).toContain('<HOST NAME="changes"');
-    expect(count(text, "HOST")).toBe(1);
+    expect(countTags(text, "HOST")).toBe(1);
   });
 
-  test("without a slash it is the extension, whatever clusters are called", async () => {
-    expect(readChanges(await question("grate:2/changes")).clusters.length).toBe(NAMES.length);
-    expect(statusAnswer.read(await question("grate:2/status")).clusters.length).toBe(NAMES.length);
+  test("treats a line without a leading slash as a Grate request, regardless of cluster names", async () => {
+    expect(readChanges(await sendLine("grate:2/changes")).clusters.length).toBe(NAMES.length);
+    expect(statusResponse.read(await sendLine("grate:2/status")).clusters.length).toBe(NAMES.length);
   });
 });
 
-describe("a request by names gives the same answer as one by path", () => {
+describe("a request by name returns the same response as a request by path", () => {
   test.each<[string, string]>([
     ["/", "grate:2/ganglia"],
     ["/?filter=summary", "grate:2/ganglia?filter=summary"],
@@ -115,27 +115,27 @@ describe("a request by names gives the same answer as one by path", () => {
     ["/status/changes", "grate:2/ganglia?cluster=status&host=changes"],
     ["/status/changes/status", "grate:2/ganglia?cluster=status&host=changes&metric=status"],
   ])("%s", async (path, line) => {
-    const text = await question(line);
+    const text = await sendLine(line);
     expect(text).toContain("<GANGLIA_XML");
-    expect(text).toBe(await question(path));
+    expect(text).toBe(await sendLine(path));
   });
 });
 
-describe("an unknown name is an error, whereas a path falls back", () => {
+describe("an unknown name is an error, unlike an unknown path", () => {
   test.each<[string, string]>([
-    ["grate:2/ganglia?cluster=nosuch", 'no cluster "nosuch", expected one that the verb metadata names'],
+    ["grate:2/ganglia?cluster=nosuch", 'no cluster "nosuch", expected a name listed by the metadata verb'],
     ["grate:2/ganglia?cluster=nosuch&host=status", 'no cluster "nosuch"'],
     ["grate:2/ganglia?cluster=status&host=no%2Fsuch", 'no host "no/such"'],
     ["grate:2/ganglia?cluster=status&host=status&metric=nosuch", 'no metric "nosuch"'],
     ["grate:2/ganglia?cluster=STATUS", 'no cluster "STATUS"'],
   ])("%s", async (line, message) => {
-    const text = await question(line);
-    expect(() => statusAnswer.read(text)).toThrow(RejectedError);
-    expect(() => statusAnswer.read(text)).toThrow(message);
+    const text = await sendLine(line);
+    expect(() => statusResponse.read(text)).toThrow(RejectedError);
+    expect(() => statusResponse.read(text)).toThrow(message);
     expect(text).toContain('"code":"not-found"');
   });
 
-  test("summaries that a source reports have no hosts", async () => {
+  test("rejects a host lookup in a cluster that is known only from summaries", async () => {
     served.current.reported.push({
       kind: "grid",
       name: "far away/grid",
@@ -146,8 +146,8 @@ describe("an unknown name is an error, whereas a path falls back", () => {
       tmaxS: 15,
       summary: { hostsUp: 3, hostsDown: 1, metrics: [] },
     });
-    expect(await question("grate:2/ganglia?cluster=far%20away%2Fgrid")).toContain('<GRID NAME="far away/grid"');
-    const text = await question("grate:2/ganglia?cluster=far%20away%2Fgrid&host=h");
-    expect(() => statusAnswer.read(text)).toThrow('no host "h"');
+    expect(await sendLine("grate:2/ganglia?cluster=far%20away%2Fgrid")).toContain('<GRID NAME="far away/grid"');
+    const text = await sendLine("grate:2/ganglia?cluster=far%20away%2Fgrid&host=h");
+    expect(() => statusResponse.read(text)).toThrow('no host "h"');
   });
 });

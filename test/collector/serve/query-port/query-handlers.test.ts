@@ -1,4 +1,4 @@
-/** PromQL, from request to document. */
+/** Tests the handling of PromQL queries, from the request line to the response document. */
 
 import { describe, expect, test } from "vitest";
 import { MINUTE_MS } from "../../../../core/model/util/duration.js";
@@ -7,22 +7,22 @@ import type { QueryPort } from "../../../../core/promql/port.js";
 import { Rows } from "../../../../core/promql/rows.js";
 import type { Matrix, Vector } from "../../../../core/promql/vector.js";
 import {
-  type ExtensionRequest,
   formatRequest,
   NOW,
+  type QueryPortRequest,
   RESULT_VALUES_MAX,
   type RejectedError,
   readQuery,
   readSeriesNames,
 } from "../../../../core/wire/query-port/index.js";
-import { makeExtension, SERVER_NOW_MS, startExtensionServer } from "../../../support/extension-server.js";
-import { connected, until } from "../../../support/loopback.js";
+import { openConnection, waitUntil } from "../../../support/loopback.js";
+import { createQueryPort, SERVER_NOW_MS, startQueryPort } from "../../../support/query-port-server.js";
 import { SeededRandom } from "../../../support/seeded-random.js";
 
-const query = (expression: string, more: object = {}) =>
-  formatRequest({ verb: "query", expression, end: NOW, ...more } as ExtensionRequest);
+const query = (expression: string, overrides: object = {}) =>
+  formatRequest({ verb: "query", expression, end: NOW, ...overrides } as QueryPortRequest);
 
-async function rejectedOf(text: string): Promise<RejectedError> {
+async function getRejection(text: string): Promise<RejectedError> {
   try {
     readQuery(text);
   } catch (error) {
@@ -31,49 +31,51 @@ async function rejectedOf(text: string): Promise<RejectedError> {
   throw new Error(`this is an answer: ${text}`);
 }
 
-describe("an expression gives", () => {
-  const { answer } = makeExtension();
+describe("successful queries", () => {
+  const { sendLine } = createQueryPort();
   const lastThree = { start: { agoMs: 2 * MINUTE_MS }, stepMs: MINUTE_MS };
 
   test.each<[string, string, object, string]>([
     ["a series at one instant", 'load_one{host="node1"}', {}, 'host" VAL="node1"/><V>0.5</V></SERIES>'],
     ["a series over time", 'load_one{host="node1"}', lastThree, 'host" VAL="node1"/><V>2 NaN 0.5</V></SERIES>'],
-    ["a series that is not always there", "load_one > 1 < 3", lastThree, 'host" VAL="node1"/><V>2 -*2</V></SERIES>'],
+    ["a series with gaps", "load_one > 1 < 3", lastThree, 'host" VAL="node1"/><V>2 -*2</V></SERIES>'],
     ["a result without a name", "max(load_one)", {}, '<SERIES NAME=""><V>Inf</V></SERIES>'],
     ["samples", 'load_one{host="node1"}[2m]', {}, 'host" VAL="node1"/><STEPS>60</STEPS><V>NaN 0.5</V></SERIES>'],
     ["a number", "1 / 4", {}, "<V>0.25</V>"],
-    ["a text", '"<&>"', {}, "<V>&lt;&amp;&gt;</V>"],
-  ])("%s", async (_what, expression, more, expected) => {
-    expect((await answer(query(expression, more))).text).toContain(`${expected}\n`);
+    ["a string", '"<&>"', {}, "<V>&lt;&amp;&gt;</V>"],
+  ])("returns %s", async (_what, expression, overrides, expected) => {
+    expect((await sendLine(query(expression, overrides))).text).toContain(`${expected}\n`);
   });
 
-  test("nothing, if no series has a value", async () => {
-    const { text } = await answer(query("load_one < 0"));
+  test("returns an empty result if no series has a value", async () => {
+    const { text } = await sendLine(query("load_one < 0"));
     expect(readQuery(text)).toMatchObject({ startMs: SERVER_NOW_MS, count: 1, value: { kind: "vector", series: [] } });
   });
 });
 
-describe("an error says why, and where", () => {
+describe("failed queries", () => {
   test.each<[string, string, object, object]>([
-    ["an unknown function", "1 + rat(up[1m])", {}, { code: "bad-request", fault: { reason: "syntax", offset: 4 } }],
+    ["an unknown function", "1 + rat(up[1m])", {}, { code: "bad-request", problem: { reason: "syntax", offset: 4 } }],
     [
-      "a range at several times",
+      "a range vector in a range query",
       "(up[1m])",
       { start: { agoMs: 5 }, stepMs: 1 },
-      { code: "bad-request", fault: { reason: "syntax", offset: 0 } },
+      { code: "bad-request", problem: { reason: "syntax", offset: 0 } },
     ],
-    ["too many points", "up", { start: { atMs: 0 }, stepMs: 1 }, { code: "bad-request", fault: { reason: "limit" } }],
+    ["too many points", "up", { start: { atMs: 0 }, stepMs: 1 }, { code: "bad-request", problem: { reason: "limit" } }],
     [
-      "an end before the start",
+      "an end time before the start time",
       "up",
       { start: NOW, end: { agoMs: 5 }, stepMs: 1 },
-      { fault: { reason: "evaluation" } },
+      { problem: { reason: "evaluation" } },
     ],
-  ])("%s", async (_what, expression, more, expected) => {
-    expect(await rejectedOf((await makeExtension().answer(query(expression, more))).text)).toMatchObject(expected);
+  ])("reports the reason for rejecting %s", async (_what, expression, overrides, expected) => {
+    expect(await getRejection((await createQueryPort().sendLine(query(expression, overrides))).text)).toMatchObject(
+      expected,
+    );
   });
 
-  test("an answer with too many values", async () => {
+  test("rejects a query whose response has too many values", async () => {
     const steps = RESULT_VALUES_MAX / 2 + 1;
     const value: Vector = {
       kind: "vector",
@@ -83,56 +85,56 @@ describe("an error says why, and where", () => {
       present: new Uint8Array(2 * steps).fill(1),
     };
     const queries = { query: async () => ({ value, timesMs: new Float64Array(steps) }), series: async () => [] };
-    const rejected = await rejectedOf((await makeExtension({ queries }).answer(query("up"))).text);
+    const rejected = await getRejection((await createQueryPort({ queries }).sendLine(query("up"))).text);
     expect(rejected.message).toBe(
-      "the answer has more than 4194304 values; ask for a shorter range, a larger step or fewer series",
+      "response exceeds 4194304 values; request a shorter range, a larger step or fewer series",
     );
   });
 
-  test("an answer with too many samples", async () => {
+  test("rejects a query whose response has too many samples", async () => {
     const times = new Float64Array(RESULT_VALUES_MAX / 2 + 1);
     const sampled = { name: "up", labels: Labels.of({}), timesMs: times, values: times };
     const value: Matrix = { kind: "matrix", series: [sampled, sampled] };
     const queries = { query: async () => ({ value, timesMs: Float64Array.of(0) }), series: async () => [] };
-    const rejected = await rejectedOf((await makeExtension({ queries }).answer(query("up[1h]"))).text);
-    expect(rejected.message).toMatch(/^the answer has more than 4194304 values/);
+    const rejected = await getRejection((await createQueryPort({ queries }).sendLine(query("up[1h]"))).text);
+    expect(rejected.message).toMatch(/^response exceeds 4194304 values/);
   });
 });
 
-describe("series", () => {
-  const { answer } = makeExtension();
-  const found = async (keys: string) =>
-    readSeriesNames((await answer(`grate:2/series${keys}`)).text).series.map(({ name, labels }) =>
+describe("the series request", () => {
+  const { sendLine } = createQueryPort();
+  const fetchSeries = async (keys: string) =>
+    readSeriesNames((await sendLine(`grate:2/series${keys}`)).text).series.map(({ name, labels }) =>
       [name, ...labels.values()].join(" "),
     );
 
   test.each<[string, string, string[]]>([
-    ["all", "", ["load_one khab node1", "load_one khab node 2", "os_name khab node1 Linux"]],
-    ["of a selector", "?match=os_name", ["os_name khab node1 Linux"]],
+    ["all series", "", ["load_one khab node1", "load_one khab node 2", "os_name khab node1 Linux"]],
+    ["the series matching a selector", "?match=os_name", ["os_name khab node1 Linux"]],
     [
-      "of any of several selectors, each once",
+      "the deduplicated series matching any of several selectors",
       "?match=os_name%0Aor%0A%7Bhost%3D%22node1%22%7D",
       ["os_name khab node1 Linux", "load_one khab node1"],
     ],
-    ["of another time", "?from=-2h&to=-1h", []],
+    ["the series at another time", "?from=-2h&to=-1h", []],
     ["the values of a label", "?label=host", [" node1", " node 2"]],
-    ["the names of metrics", "?label=__name__", ["load_one", "os_name"]],
-    ["the values of a label that few have", "?label=value", [" Linux"]],
-  ])("%s", async (_what, keys, expected) => {
-    expect(await found(keys)).toEqual(expected);
+    ["metric names", "?label=__name__", ["load_one", "os_name"]],
+    ["the values of a label that few series have", "?label=value", [" Linux"]],
+  ])("lists %s", async (_what, keys, expected) => {
+    expect(await fetchSeries(keys)).toEqual(expected);
   });
 
   test.each(["load_one%20and%20os_name", "sum(load_one)", "load_one%20offset%205m", "1"])(
-    "not of %s",
+    "rejects %s as a series selector",
     async (match) => {
-      expect((await rejectedOf((await answer(`grate:2/series?match=${match}`)).text)).message).toMatch(
+      expect((await getRejection((await sendLine(`grate:2/series?match=${match}`)).text)).message).toMatch(
         /series selector|text|vectors/,
       );
     },
   );
 });
 
-test("a client that hangs up cancels its query, and waiting ones begin", async () => {
+test("cancels a query when its client disconnects, letting queued queries start", async () => {
   const started: AbortSignal[] = [];
   const port: QueryPort = {
     query: (_query, signal = new AbortController().signal) => {
@@ -141,27 +143,29 @@ test("a client that hangs up cancels its query, and waiting ones begin", async (
     },
     series: async () => [],
   };
-  const server = await startExtensionServer({ queries: port });
-  const clients = await Promise.all([1, 2, 3].map(() => connected(server.port)));
+  const server = await startQueryPort({ queries: port });
+  const clients = await Promise.all([1, 2, 3].map(() => openConnection(server.port)));
   for (const client of clients) client.write(`${query("up")}\n`);
-  await until(() => started.length === 2);
+  await waitUntil(() => started.length === 2);
   expect(started.map((signal) => signal.aborted)).toEqual([false, false]);
   clients[0]?.destroy();
-  await until(() => started.length === 3);
+  await waitUntil(() => started.length === 3);
   expect(started.map((signal) => signal.aborted)).toEqual([true, false, false]);
   for (const client of clients) client.destroy();
   await server.stop();
 });
 
-test("mutated requests get a document, and cause no internal error", async () => {
+test("responds to mutated requests without internal errors", async () => {
   const random = new SeededRandom(7);
-  const { answer } = makeExtension();
+  const { sendLine } = createQueryPort();
   const corpus = ["sum by (host) (rate(load_one[5m])) > bool 1", 'topk(1, load_one{host=~"n.*"} offset 1m) or up'];
-  const palette = Buffer.from("(){}[]\"'+-*/=~!<>, \n0a_:@#");
+  const mutationAlphabet = Buffer.from("(){}[]\"'+-*/=~!<>, \n0a_:@#");
   const errors = new Map<string, number>();
   for (let i = 0; i < 1_000; i++) {
-    const expression = Buffer.from(random.mutated(Buffer.from(random.pick(corpus)), palette)).toString("latin1");
-    const { error = "none" } = await answer(query(`(${expression})`));
+    const expression = Buffer.from(random.mutate(Buffer.from(random.pick(corpus)), mutationAlphabet)).toString(
+      "latin1",
+    );
+    const { error = "none" } = await sendLine(query(`(${expression})`));
     errors.set(error, (errors.get(error) ?? 0) + 1);
   }
   expect([...errors.keys()].sort()).toEqual(["bad-request", "none"]);

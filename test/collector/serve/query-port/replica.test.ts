@@ -1,30 +1,30 @@
-/** A process with a copy of the collector's memory gives the same answers as the collector. */
+/** Tests that a process with a replica of the collector's memory returns the same responses as the collector. */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Collector } from "../../../../collector/collector.js";
 import { collectorSchema } from "../../../../collector/config.js";
 import type { FrameFeed } from "../../../../collector/samples/log/frame-feed.js";
 import { Replica } from "../../../../collector/serve/query-port/replica.js";
-import type { Question, QuestionPort } from "../../../../collector/serve/query-port/series-handlers.js";
+import type { DataRequest, DataRequestPort } from "../../../../collector/serve/query-port/series-handlers.js";
 import { silentLogger } from "../../../../core/base/log.js";
-import { hostKey } from "../../../../core/model/alerts/alert-place.js";
+import { hostKey } from "../../../../core/model/alerts/alert-location.js";
 import { NOW } from "../../../../core/wire/query-port/index.js";
 import { openForReading } from "../../../../storage/sqlite/database.js";
 import { SqliteArchive } from "../../../../storage/sqlite/sqlite-archive.js";
 import { openTestDatabase } from "../../../storage/support/sqlite.js";
-import { temporaryDirectory } from "../../../storage/support/temporary.js";
-import { madeQuestions } from "../../../support/fake-handlers.js";
+import { createTemporaryDirectory } from "../../../storage/support/temporary.js";
+import { createFakeHandlers } from "../../../support/fake-handlers.js";
 import { MemoryArchive } from "../../../support/memory-archive.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
-import { directoryOf, makeCollector, makeFrame, queriesOf } from "../../support.js";
+import { createQueries, getIndex, makeCollector, makeFrame } from "../../support.js";
 
 const POLL_MS = 15_000;
 const clock = new VirtualClock();
-const directory = temporaryDirectory();
+const directory = createTemporaryDirectory();
 let collector: Collector;
 let feed: FrameFeed;
 let replica: Replica;
-let direct: QuestionPort;
+let direct: DataRequestPort;
 let polls = 0;
 
 beforeAll(async () => {
@@ -32,7 +32,7 @@ beforeAll(async () => {
   const archive = new SqliteArchive(openTestDatabase(file), file);
   collector = makeCollector({ clock, archive });
   await collector.start();
-  direct = madeQuestions({ history: collector.series.history, queries: queriesOf(collector, clock), clock });
+  direct = createFakeHandlers({ history: collector.series.history, queries: createQueries(collector, clock), clock });
   replica = new Replica({
     config: collectorSchema.parse({}),
     instance: collector.instance,
@@ -41,8 +41,8 @@ beforeAll(async () => {
     clock,
     logger: silentLogger,
   });
-  // As between two processes, records are copied.
-  feed = collector.feed({ append: (type, payload) => replica.take(type, payload.slice()) });
+  // Records are copied, as they would be between two processes.
+  feed = collector.createFeed({ append: (type, payload) => replica.apply(type, payload.slice()) });
 });
 
 afterAll(async () => {
@@ -59,7 +59,7 @@ async function poll(hosts: readonly string[]): Promise<void> {
     [host, 'disk_free{device="sda"}', 100 - polls, timeMs] as const,
     [host, "os", polls < 30 ? "linux" : "bsd", timeMs] as const,
   ]);
-  collector.accept(makeFrame(directoryOf(collector), { timeMs, cells }));
+  collector.accept(makeFrame(getIndex(collector), { timeMs, cells }));
 }
 
 async function spill(): Promise<void> {
@@ -69,7 +69,7 @@ async function spill(): Promise<void> {
 }
 
 const [from, to] = [{ agoMs: 20 * 60_000 }, NOW];
-const QUESTIONS: readonly Question[] = [
+const REQUESTS: readonly DataRequest[] = [
   { verb: "query", expression: "load", end: NOW },
   { verb: "query", expression: "sum by (host) (rate(load[5m]))", start: from, end: NOW, stepMs: 60_000 },
   { verb: "query", expression: 'disk_free{device="sda"}', start: from, end: NOW, stepMs: 15_000 },
@@ -80,9 +80,9 @@ const QUESTIONS: readonly Question[] = [
   { verb: "history", cluster: "c", host: "n2", from, to, stepMs: 60_000 },
 ];
 
-/** @returns its series, in any order */
-async function answerOf(port: QuestionPort, question: Question): Promise<string[]> {
-  const { error, build } = await port.answer(question, new AbortController().signal, "");
+/** Sends a request and returns the series in the response, in no particular order. */
+async function fetchSeries(port: DataRequestPort, request: DataRequest): Promise<string[]> {
+  const { error, build } = await port.handle(request, new AbortController().signal, "");
   const text = [...build()].join("");
   expect(error, text).toBeUndefined();
   const series = [...text.matchAll(/<(SERIES|SAMPLES|BUCKETS) .*?<\/\1>/gs)].map(([found]) => found);
@@ -90,29 +90,29 @@ async function answerOf(port: QuestionPort, question: Question): Promise<string[
   return series.sort();
 }
 
-async function expectSameAnswers(): Promise<void> {
+async function expectSameResponses(): Promise<void> {
   while (feed.next());
-  for (const question of QUESTIONS) {
-    expect(await answerOf(replica.questions, question)).toEqual(await answerOf(direct, question));
+  for (const request of REQUESTS) {
+    expect(await fetchSeries(replica.dataRequests, request)).toEqual(await fetchSeries(direct, request));
   }
 }
 
-test("before and after spills, with hosts that come and go", async () => {
+test("matches the collector before and after spills while hosts are added and removed", async () => {
   for (let i = 0; i < 8; i++) await poll(["n1", "n2"]);
-  await expectSameAnswers();
+  await expectSameResponses();
   for (let i = 0; i < 8; i++) await poll(["n1", "n2", "n3"]);
-  await expectSameAnswers();
+  await expectSameResponses();
   await spill();
-  await expectSameAnswers();
+  await expectSameResponses();
   for (let i = 0; i < 50; i++) await poll(["n2", "n1", "n4"]);
   collector.forget((_cluster, host) => host === "n3");
-  await expectSameAnswers();
+  await expectSameResponses();
   await spill();
   await poll(["n1", "n2", "n5"]);
-  await expectSameAnswers();
+  await expectSameResponses();
 });
 
-test("the limits of the configuration apply", async () => {
+test("applies the configured limits", async () => {
   const limited = new Replica({
     config: collectorSchema.parse({ limits: { queries: { steps: 9 } } }),
     instance: collector.instance,
@@ -121,15 +121,19 @@ test("the limits of the configuration apply", async () => {
     clock,
     logger: silentLogger,
   });
-  const records = collector.feed({ append: (type, payload) => limited.take(type, payload.slice()) });
+  const records = collector.createFeed({ append: (type, payload) => limited.apply(type, payload.slice()) });
   while (records.next());
-  const question = { verb: "query", expression: "load", start: { agoMs: 9_000 }, end: NOW, stepMs: 1_000 } as const;
-  const { build } = await limited.questions.answer(question, new AbortController().signal, "");
-  expect([...build()].join("")).toContain("a query has at most 9 points in time, found 10; ask for a larger step");
+  const request = { verb: "query", expression: "load", start: { agoMs: 9_000 }, end: NOW, stepMs: 1_000 } as const;
+  const { build } = await limited.dataRequests.handle(request, new AbortController().signal, "");
+  expect([...build()].join("")).toContain("a query can have at most 9 steps, found 10; use a larger step");
 });
 
-test("labels that a scheduler gives to hosts", async () => {
+test("includes host labels assigned by a scheduler", async () => {
   replica.setContext({ alerts: [], places: new Map([[hostKey({ cluster: "c", host: "n1" }), { partition: "gpu" }]]) });
-  const found = await answerOf(replica.questions, { verb: "query", expression: 'load{partition="gpu"}', end: NOW });
+  const found = await fetchSeries(replica.dataRequests, {
+    verb: "query",
+    expression: 'load{partition="gpu"}',
+    end: NOW,
+  });
   expect(found).toEqual([expect.stringContaining('VAL="n1"')]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { linksTo } from "../../../../core/model/alerts/links.js";
+import { buildLinks } from "../../../../core/model/alerts/links.js";
 
 const target = { cluster: "khab", host: "a/b?c&d=#\ud83d", fromMs: 1_700_000_000_500, toMs: 1_700_000_060_000 };
 
@@ -8,11 +8,11 @@ test.each([
   ["https://l.example/?q={{ cluster }}&from={{from}}", "https://l.example/?q=khab&from=2023-11-14T22%3A13%3A20.500Z"],
   ["https://l.example/?a={{from-s}}&b={{to-ms}}", "https://l.example/?a=1700000000&b=1700000060000"],
   ["https://l.example/", "https://l.example/"],
-])("%s", (template, url) => {
-  expect(linksTo({ Logs: template }, target)).toEqual([{ name: "Logs", url }]);
+])("expands %s", (template, url) => {
+  expect(buildLinks({ Logs: template }, target)).toEqual([{ name: "Logs", url }]);
 });
 
-test("without a host, only links that do not need one are returned", () => {
+test("omits host-specific links when there is no host", () => {
   const templates = { Logs: "https://l.example/{{host}}", Tickets: "https://t.example/?since={{from}}" };
-  expect(linksTo(templates, { ...target, host: "" }).map(({ name }) => name)).toEqual(["Tickets"]);
+  expect(buildLinks(templates, { ...target, host: "" }).map(({ name }) => name)).toEqual(["Tickets"]);
 });

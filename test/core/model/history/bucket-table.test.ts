@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import { BucketGrid, bucketsOfRow } from "../../../../core/model/history/bucket-table.js";
+import { BucketGrid, getRowBuckets } from "../../../../core/model/history/bucket-table.js";
 
-function bucketsOf(samples: readonly (readonly [number, number])[], fromMs: number, toMs: number, stepMs: number) {
+function computeBuckets(samples: readonly (readonly [number, number])[], fromMs: number, toMs: number, stepMs: number) {
   const grid = new BucketGrid(fromMs, toMs, stepMs);
   const row = grid.addRow();
   for (const [timeMs, value] of samples) grid.add(row, timeMs, value);
-  return bucketsOfRow(grid.table(), row);
+  return getRowBuckets(grid.table(), row);
 }
 
 test("each bucket has the minimum, mean and maximum of its own samples", () => {
-  const buckets = bucketsOf(
+  const buckets = computeBuckets(
     [
       [0, 1],
       [999, 3],
@@ -25,8 +25,8 @@ test("each bucket has the minimum, mean and maximum of its own samples", () => {
   expect([...buckets.max]).toEqual([3, 5, -2]);
 });
 
-test("buckets without samples remain empty, and NaN is not a sample", () => {
-  const buckets = bucketsOf(
+test("ignores NaN and leaves buckets without samples empty", () => {
+  const buckets = computeBuckets(
     [
       [0, 1],
       [1_500, Number.NaN],
@@ -45,13 +45,13 @@ test.each([
   [1_000, 2_001, 1_000, 2],
   [5_000, 5_000, 1_000, 0],
 ])("the range from %d to %d with step %d has %d buckets", (fromMs, toMs, stepMs, length) => {
-  const buckets = bucketsOf([], fromMs, toMs, stepMs);
+  const buckets = computeBuckets([], fromMs, toMs, stepMs);
   expect(buckets.startMs % stepMs).toBe(0);
   expect(buckets.avg.length).toBe(length);
 });
 
 test("samples outside the range are ignored", () => {
-  const buckets = bucketsOf(
+  const buckets = computeBuckets(
     [
       [-1, 9],
       [0, 1],
@@ -75,7 +75,7 @@ test("keeps its contents when rows are added", () => {
   }
 });
 
-test("adds a row of another table, without the part outside its range", () => {
+test("adds a row from another table, omitting the part outside its range", () => {
   const other = new BucketGrid(-10, 40, 10);
   const row = other.addRow();
   for (let s = -1; s < 4; s++) other.add(row, s * 10, s + 10);

@@ -6,7 +6,7 @@ test("a frame grows beyond its initial size and keeps all cells", () => {
   const frame = new Frame(new ClusterIndex("c"), "s");
   for (let i = 0; i < 5_000; i++) {
     frame.pushNumber(i, i % 7, i / 2, 1_000 + i, i % 3);
-    frame.seen(i, 2_000 + i);
+    frame.markSeen(i, 2_000 + i);
   }
   expect([frame.count, frame.seenCount]).toEqual([5_000, 5_000]);
   expect([
@@ -23,7 +23,7 @@ test("a cleared frame is empty and can be filled again", () => {
   const frame = new Frame(new ClusterIndex("c"), "s");
   frame.pushText(3, 1, "Linux", 5);
   expect(frame.texts[frame.values[0] as number]).toBe("Linux");
-  frame.seen(3, 5);
+  frame.markSeen(3, 5);
   frame.clear();
   expect([frame.count, frame.seenCount, frame.texts.length]).toEqual([0, 0, 0]);
   frame.pushText(4, 1, "Darwin", 6);

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { type ClusterAnswer, hostState, isExpired, isHostUp, isStale } from "../../../../core/model/hosts/liveness.js";
+import {
+  type ClusterReachability,
+  getHostState,
+  isExpired,
+  isHostUp,
+  isStale,
+} from "../../../../core/model/hosts/liveness.js";
 
 test.each([
   [0, 20, true],
@@ -9,10 +15,10 @@ test.each([
   [100_000, 20, false],
   [239, 60, true],
   [240, 60, false],
-  // Without TMAX, the rule for sources older than 2.5 applies.
+  // Without TMAX, the rule for Ganglia versions before 2.5 applies.
   [59, 0, true],
   [60, 0, false],
-  // Negative because a clock was set back: the host is still up.
+  // The age is negative because a clock was set back. The host is still up.
   [-5, 20, true],
 ])("a host silent for %d s with TMAX %d is up: %s", (silenceS, tmaxS, up) => {
   expect(isHostUp(silenceS, tmaxS)).toBe(up);
@@ -20,17 +26,19 @@ test.each([
 
 const SILENT = { silentSources: ["gmond"] };
 
-test.each<[string, number, ClusterAnswer, string]>([
-  ["its hosts report by themselves", 79, {}, "up"],
-  ["its hosts report by themselves", 80, {}, "down"],
-  ["it is asked seldom", 300, { answeredMs: 750_000 }, "up"],
-  ["it was answered for without the host", 300, { answeredMs: 780_000 }, "down"],
-  ["nobody answers for it", 300, { answeredMs: 750_000, ...SILENT }, "unknown"],
+test.each<[string, number, ClusterReachability, string]>([
+  ["hosts push their own metrics", 79, {}, "up"],
+  ["hosts push their own metrics", 80, {}, "down"],
+  ["the cluster is polled infrequently", 300, { answeredMs: 750_000 }, "up"],
+  ["the last response omitted the host", 300, { answeredMs: 780_000 }, "down"],
+  ["no source responds", 300, { answeredMs: 750_000, ...SILENT }, "unknown"],
   ["a silent host is running", 80, { runningRows: new Set([7]) }, "unmeasured"],
   ["another silent host is running", 80, { runningRows: new Set([8]) }, "down"],
-  ["the host was down before its sources were silent", 300, { answeredMs: 780_000, ...SILENT }, "down"],
-])("of a cluster where %s, a host seen %d s ago is %j: %s", (_why, silenceS, answer, state) => {
-  expect(hostState({ row: 7, reportedMs: 1_000_000 - silenceS * 1_000, tmaxS: 20 }, answer, 1_000_000)).toBe(state);
+  ["the host was down before its sources went silent", 300, { answeredMs: 780_000, ...SILENT }, "down"],
+])("when %s, a host seen %d s ago with the cluster state %j is %s", (_name, silenceS, clusterState, state) => {
+  expect(getHostState({ row: 7, reportedMs: 1_000_000 - silenceS * 1_000, tmaxS: 20 }, clusterState, 1_000_000)).toBe(
+    state,
+  );
 });
 
 test.each([
@@ -45,6 +53,6 @@ test.each([
   [10, 0, false],
   [10, 10, false],
   [11, 10, true],
-])("after %d s with DMAX %d, a value has expired: %s", (ageS, dmaxS, expired) => {
+])("a value %d s old with DMAX %d has expired: %s", (ageS, dmaxS, expired) => {
   expect(isExpired(ageS, dmaxS)).toBe(expired);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NAME_LENGTH_MAX, nameFault, quoteName } from "../../../../core/model/hosts/names.js";
+import { findNameProblem, NAME_LENGTH_MAX, quoteName } from "../../../../core/model/hosts/names.js";
 
 test.each([
   "node1",
@@ -13,7 +13,7 @@ test.each([
   "\u{1F525}",
   "x".repeat(NAME_LENGTH_MAX),
 ])("accepts the unusual name %j", (name) => {
-  expect(nameFault(name)).toBeUndefined();
+  expect(findNameProblem(name)).toBeUndefined();
 });
 
 test.each([
@@ -23,10 +23,10 @@ test.each([
   ["\u0000", "code 0"],
   ["a\u007f", "code 127"],
   ["a\u0085", "code 133"],
-  ["a\ud83d", "half a surrogate pair at position 1"],
-  ["\udd25b", "half a surrogate pair at position 0"],
+  ["a\ud83d", "a lone surrogate at position 1"],
+  ["\udd25b", "a lone surrogate at position 0"],
 ])("%j is rejected: %s", (name, reason) => {
-  expect(nameFault(name)).toContain(reason);
+  expect(findNameProblem(name)).toContain(reason);
 });
 
 test("quoted names are short, printable, and on one line", () => {

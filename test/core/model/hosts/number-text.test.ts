@@ -1,10 +1,15 @@
 import { expect, test } from "vitest";
-import { DECIMALS_SHORTEST, decimalsOf, formatNumber, parseNumber } from "../../../../core/model/hosts/number-text.js";
+import {
+  countDecimals,
+  DECIMALS_SHORTEST,
+  formatNumber,
+  parseNumber,
+} from "../../../../core/model/hosts/number-text.js";
 
 test.each(["0", "-0.5", "0.00", "85", "103.250", "4294967295", "-273.15", "0.000001", "123456789012345"])(
   "%s is formatted exactly as it was parsed",
   (text) => {
-    expect(formatNumber(parseNumber(text), decimalsOf(text))).toBe(text);
+    expect(formatNumber(parseNumber(text), countDecimals(text))).toBe(text);
   },
 );
 
@@ -14,9 +19,9 @@ test.each([
   [".5", 0.5],
   ["007", 7],
   ["1e300", 1e300],
-])("%j is a number in an unusual notation", (text, value) => {
+])("parses %j as a number despite its unusual notation", (text, value) => {
   expect(parseNumber(text)).toBe(value);
-  expect(decimalsOf(text)).toBe(DECIMALS_SHORTEST);
+  expect(countDecimals(text)).toBe(DECIMALS_SHORTEST);
 });
 
 test.each(["", "nan", "-nan", "inf", "1e999", "0x10", "1,5", "12abc", "--1", "1 2", "Infinity"])(
@@ -26,6 +31,6 @@ test.each(["", "nan", "-nan", "inf", "1e999", "0x10", "1,5", "12abc", "--1", "1 
   },
 );
 
-test("huge numbers are written in full precision", () => {
+test("huge numbers are written with full precision", () => {
   expect(Number(formatNumber(1.5e300, 2))).toBe(1.5e300);
 });

@@ -1,4 +1,7 @@
-/** Foreign series must not have names that triggers rely on. All series enter through ClusterIndex.column. */
+/**
+ * Tests that third-party series cannot use the metric names that triggers rely on. All series enter through
+ * ClusterIndex.column.
+ */
 import { describe, expect, it } from "vitest";
 import { SELF_CLUSTER } from "../../../../core/model/alerts/alert.js";
 import { ClusterIndex, NONE } from "../../../../core/model/hosts/cluster-index.js";
@@ -7,13 +10,13 @@ import type { MetricMeta } from "../../../../core/model/hosts/metric.js";
 const isReservedForRule = (metric: string) => metric === "room:power:sum";
 const limits = { hostsMax: 10, columnsMax: 10, isReservedForRule };
 
-const meta = (name: string): MetricMeta => {
+const createMeta = (name: string): MetricMeta => {
   return { name, type: "double", units: "", slope: "both", tmaxS: 15, dmaxS: 0, extra: [] };
 };
 
-const nameOf = (index: ClusterIndex, metric: string) => index.columnFacts(index.column(metric, "number")).name;
+const getColumnName = (index: ClusterIndex, metric: string) => index.columnFacts(index.column(metric, "number")).name;
 
-describe("a foreign series", () => {
+describe("a third-party series", () => {
   it.each([
     ["up", "exported_up"],
     ['up{instance="n1",job="node"}', 'exported_up{instance="n1",job="node"}'],
@@ -26,19 +29,19 @@ describe("a foreign series", () => {
     ["node_allocated", "exported_node_allocated"],
     ["cluster:load_one:sum", "exported_cluster:load_one:sum"],
     ["room:power:sum", "exported_room:power:sum"],
-  ])("%s becomes %s", (said, name) => {
-    expect(nameOf(new ClusterIndex("c", limits), said)).toBe(name);
+  ])("%s is renamed to %s", (metricName, name) => {
+    expect(getColumnName(new ClusterIndex("c", limits), metricName)).toBe(name);
   });
 
-  it.each(["uptime", "load_one", 'temperature{name="up"}', "other:power:sum"])("%s is unchanged", (said) => {
-    expect(nameOf(new ClusterIndex("c", limits), said)).toBe(said);
+  it.each(["uptime", "load_one", 'temperature{name="up"}', "other:power:sum"])("%s is unchanged", (metricName) => {
+    expect(getColumnName(new ClusterIndex("c", limits), metricName)).toBe(metricName);
   });
 
-  it("is found and described under its new name", () => {
+  it("can be looked up and described under its new name", () => {
     const index = new ClusterIndex("c", limits);
     const [row, column] = [index.row("n1"), index.column("up", "number")];
-    index.describeColumn(column, meta("up"));
-    index.describeMetric(row, column, { ...meta("up"), units: "hosts" });
+    index.setDefaultMeta(column, createMeta("up"));
+    index.setMetricMeta(row, column, { ...createMeta("up"), units: "hosts" });
     expect(index.findColumn("up", "number")).toBe(NONE);
     expect(index.column("up", "number")).toBe(column);
     expect(index.meta(row, column)).toMatchObject({ name: "exported_up", units: "hosts" });
@@ -46,7 +49,7 @@ describe("a foreign series", () => {
   });
 });
 
-it("Grate's own series keep their names", () => {
+it("does not affect the names of Grate's own series", () => {
   const index = new ClusterIndex(SELF_CLUSTER, limits);
-  expect(["up", "room:power:sum"].map((name) => nameOf(index, name))).toEqual(["up", "room:power:sum"]);
+  expect(["up", "room:power:sum"].map((name) => getColumnName(index, name))).toEqual(["up", "room:power:sum"]);
 });

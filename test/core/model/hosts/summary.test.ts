@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { isSummaryLive, summaryAt } from "../../../../core/model/hosts/summary.js";
-import { madeSummaries } from "../../../support/fake-summaries.js";
+import { getSummaryAt, isSummaryLive } from "../../../../core/model/hosts/summary.js";
+import { createFakeSummaries } from "../../../support/fake-summaries.js";
 
-const summaries = madeSummaries("grid", "far");
+const summaries = createFakeSummaries("grid", "far");
 
 describe("summaries read at 1,000 s, with an interval of 15 s", () => {
   test.each([
@@ -11,16 +11,16 @@ describe("summaries read at 1,000 s, with an interval of 15 s", () => {
     [1_060_000, false],
     // The source's clock is ahead.
     [999_000, true],
-  ])("are valid at %d ms: %s", (nowMs, live) => {
+  ])("validity at %d ms is %s", (nowMs, live) => {
     expect(isSummaryLive(summaries, nowMs)).toBe(live);
   });
 
   test("are returned unchanged while they are valid", () => {
-    expect(summaryAt(summaries, 1_059_999)).toBe(summaries.summary);
+    expect(getSummaryAt(summaries, 1_059_999)).toBe(summaries.summary);
   });
 
-  test("contain only the number of silent hosts afterwards", () => {
-    const { hostsUp, hostsDown, metrics } = summaryAt(summaries, 1_060_000);
+  test("report all hosts as down and zero sums after they expire", () => {
+    const { hostsUp, hostsDown, metrics } = getSummaryAt(summaries, 1_060_000);
     expect([hostsUp, hostsDown]).toEqual([0, 3]);
     expect(metrics.length).toBe(summaries.summary.metrics.length);
     for (const { sum, num } of metrics) expect([sum, num]).toEqual([0, 0]);

@@ -9,11 +9,11 @@ test.each([
   ["1.5h", 5_400_000],
   ["7d", 604_800_000],
   ["0s", 0],
-])("%s is %d ms", (text, durationMs) => {
+])("parses %s as %d ms", (text, durationMs) => {
   expect(parseDuration(text)).toBe(durationMs);
 });
 
-test.each(["", "15", "s", "15 s", "-1s", "1y", "1e3s", "15s x"])("%j is not a duration", (text) => {
+test.each(["", "15", "s", "15 s", "-1s", "1y", "1e3s", "15s x"])("rejects %j as a duration", (text) => {
   expect(parseDuration(text)).toBeUndefined();
 });
 

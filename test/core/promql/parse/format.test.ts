@@ -3,11 +3,11 @@ import { describe, expect, test } from "vitest";
 import { formatQuery } from "../../../../core/promql/parse/format.js";
 import { parseQuery } from "../../../../core/promql/parse/parse.js";
 import { SeededRandom } from "../../../support/seeded-random.js";
-import { QueryMaker } from "../peer/generated-queries.js";
+import { QueryGenerator } from "../peer/generated-queries.js";
 import { queryText } from "./query-text.js";
 
-/** @returns the parsed text, without positions */
-function meaning(text: string): string {
+/** Parses a query and returns its syntax tree as text, without positions. */
+function parseWithoutPositions(text: string): string {
   return JSON.stringify(parseQuery(text), (key, value) => {
     if (key === "from" || key === "to") return undefined;
     return typeof value === "number" ? (Object.is(value, -0) ? "-0" : String(value)) : value;
@@ -62,7 +62,7 @@ describe("formatQuery", () => {
   > bool 0.05
 )`,
     ],
-  ])("%s", (text, expected) => {
+  ])("formats %s", (text, expected) => {
     expect(formatQuery(text)).toBe(expected);
   });
 
@@ -70,19 +70,19 @@ describe("formatQuery", () => {
     expect(() => formatQuery("load_one >")).toThrow("found the end of the query");
   });
 
-  test("does not change the meaning, or an already formatted query", () => {
+  test("is idempotent and preserves the query's meaning", () => {
     const check = (text: string) => {
-      // Excludes generated texts with a number next to "and" or on().
+      // Skip generated queries that are invalid because they use a number with "and" or on().
       fc.pre(isQuery(text));
       const formatted = formatQuery(text);
-      expect(meaning(formatted)).toBe(meaning(text));
+      expect(parseWithoutPositions(formatted)).toBe(parseWithoutPositions(text));
       expect(formatQuery(formatted)).toBe(formatted);
     };
     fc.assert(fc.property(queryText, check), { numRuns: 2_000 });
-    const maker = new QueryMaker(new SeededRandom(1));
-    const made = Array.from({ length: 1_000 }, (_, i) => maker.query(i)).filter(isQuery);
-    expect(made.length).toBeGreaterThan(800);
-    made.forEach(check);
+    const generator = new QueryGenerator(new SeededRandom(1));
+    const generated = Array.from({ length: 1_000 }, (_, i) => generator.query(i)).filter(isQuery);
+    expect(generated.length).toBeGreaterThan(800);
+    generated.forEach(check);
   });
 });
 

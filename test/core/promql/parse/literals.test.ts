@@ -1,7 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { durationMs, parseNumber, parseString, quoted } from "../../../../core/promql/parse/literals.js";
-import { writtenDuration, writtenLabel, writtenMetric } from "../../../../core/promql/parse/written.js";
+import {
+  parseDurationOrSeconds,
+  parseNumber,
+  parseString,
+  quoteString,
+} from "../../../../core/promql/parse/literals.js";
+import { formatLabelName, formatMetricName, formatPromDuration } from "../../../../core/promql/parse/notation.js";
 
 test.each<[string, number | undefined]>([
   ["12.5", 12.5],
@@ -21,7 +26,7 @@ test.each<[string, number | undefined]>([
   ["", undefined],
   ["-", undefined],
   ["n1", undefined],
-])("the number %s", (text, expected) => {
+])("parses the number %s", (text, expected) => {
   expect(parseNumber(text)).toBe(expected);
 });
 
@@ -35,28 +40,28 @@ test.each<[string, number | undefined, string]>([
   ["0s", 0, "0s"],
   ["Inf", undefined, ""],
   ["m", undefined, ""],
-])("the duration %s", (text, expectedMs, written) => {
-  expect(durationMs(text)).toBe(expectedMs);
-  if (expectedMs !== undefined) expect(writtenDuration(expectedMs)).toBe(written);
+])("parses and formats the duration %s", (text, expectedMs, formatted) => {
+  expect(parseDurationOrSeconds(text)).toBe(expectedMs);
+  if (expectedMs !== undefined) expect(formatPromDuration(expectedMs)).toBe(formatted);
 });
 
 test.each<[string, string]>([
   ["'a\"b'", 'a"b'],
   ['"\\t\\\\\\x41\\u00e9\\U0001F600\\101"', "\t\\Aé😀A"],
   ["`a\\n`", "a\\n"],
-])("the text %s", (literal, expected) => {
+])("parses the string %s", (literal, expected) => {
   expect(parseString(literal, 0)).toBe(expected);
 });
 
-test.each(['"\\q"', '"\\xg1"', '"\\U00110000"'])("the text %s is rejected", (literal) => {
+test.each(['"\\q"', '"\\xg1"', '"\\U00110000"'])("rejects the string %s", (literal) => {
   expect(() => parseString(literal, 7)).toThrow(expect.objectContaining({ offset: 7 }));
 });
 
-test("any text can be quoted and parsed again", () => {
+test("any string can be quoted and parsed back", () => {
   fc.assert(
     fc.property(
       fc.string({ unit: fc.nat(0xffff).map((code) => String.fromCharCode(code)) }),
-      (text) => parseString(quoted(text), 0) === text,
+      (text) => parseString(quoteString(text), 0) === text,
     ),
   );
 });
@@ -68,6 +73,6 @@ test.each<[string, string, string]>([
   ["1x", '{"1x"}', '"1x"'],
   ["or", '{"or"}', "or"],
   ["Nan", '{"Nan"}', "Nan"],
-])("the name %s", (name, metric, label) => {
-  expect([writtenMetric(name), writtenLabel(name)]).toEqual([metric, label]);
+])("formats the name %s", (name, metric, label) => {
+  expect([formatMetricName(name), formatLabelName(name)]).toEqual([metric, label]);
 });

@@ -1,18 +1,18 @@
-/** Generates queries that consist of vectors, with all kinds of brackets, signs, modifiers and names. */
+/** Generates vector queries with all kinds of brackets, signs, modifiers and names. */
 import fc from "fast-check";
 import { ARITHMETIC, COMPARISON, SET_OPERATORS } from "../../../../core/promql/ast.js";
-import { quoted } from "../../../../core/promql/parse/literals.js";
+import { quoteString } from "../../../../core/promql/parse/literals.js";
 
 const name = fc.oneof(
   fc.constantFrom("a", "b:c", "sum", "start", "_x9", ":r").map((plain) => ({ text: plain, isPlain: true })),
   fc.oneof(fc.constantFrom("and", "CPU Temp", "a.b", "Inf", "é"), fc.string({ minLength: 1 })).map((text) => ({
-    text: quoted(text),
+    text: quoteString(text),
     isPlain: false,
   })),
 );
 const matcher = fc
   .tuple(fc.constantFrom("host", "by", '"a b"'), fc.constantFrom("=", "!="), fc.string())
-  .map(([label, operator, value]) => `${label}${operator}${quoted(value)}`);
+  .map(([label, operator, value]) => `${label}${operator}${quoteString(value)}`);
 const selector = fc.tuple(name, fc.array(matcher, { maxLength: 2 })).map(([{ text, isPlain }, matchers]) => {
   return isPlain ? `${text}{${matchers}}` : `{${[text, ...matchers]}}`;
 });

@@ -1,14 +1,14 @@
-/** The tests that compare Grate's PromQL with Prometheus, whether its responses are live or recorded. */
+/** Tests that compare Grate's PromQL results with live or recorded responses from Prometheus. */
 import { expect, test } from "vitest";
 import type { QueryData } from "../../../../core/promql/data.js";
 import { SeededRandom } from "../../../support/seeded-random.js";
 import { DATA_START_S, ODD_MS } from "./generated-data.js";
-import { QueryMaker } from "./generated-queries.js";
-import { type Asked, askUs, difference, type Found } from "./responses.js";
+import { QueryGenerator } from "./generated-queries.js";
+import { findDifference, queryGrate, type SeriesMap, type TestQuery } from "./responses.js";
 
-/** A time with a sample of `site`. */
+/** A timestamp at which `site` has a sample. */
 const TIME_S = DATA_START_S + 1_800 + ODD_MS / 1_000;
-const RISING = `(vector(time() - ${DATA_START_S + 1_763}) >= 0)[3m:10s]`;
+const RISING_SUBQUERY = `(vector(time() - ${DATA_START_S + 1_763}) >= 0)[3m:10s]`;
 
 const SYNTAX_CASES = [
   "-2 ^ 2",
@@ -37,12 +37,12 @@ const SYNTAX_CASES = [
 
 const REJECTED_CASES = ["topk(NaN, load)", "bottomk(scalar(nothing), load)", "topk(Inf, load)", "topk(-Inf, load)"];
 
-/** Grate follows 3.x; some of these are bugs of 2.42. */
+/** Known differences from Prometheus 2.42. Grate follows 3.x, and some of these are bugs in 2.42. */
 const INTENDED_DIFFERENCES: readonly [difference: string, query: string, ours: string][] = [
   ["a range excludes its start", "count_over_time(site[30s])", "[] 2"],
   [
     "extrapolation only avoids a counter's zero near its first sample",
-    `round(increase(${RISING}), 0.001)`,
+    `round(increase(${RISING_SUBQUERY}), 0.001)`,
     "[] 35.137",
   ],
   ["atan2 drops the metric's name", "site atan2 3", `[] ${Math.PI / 4}`],
@@ -60,56 +60,56 @@ const INTENDED_DIFFERENCES: readonly [difference: string, query: string, ours: s
   ["a number is a duration", "count_over_time(site[60])", "[] 4"],
 ];
 
-const createInstantQuery = (text: string): Asked => ({ text, startS: TIME_S, endS: TIME_S, stepS: 1 });
+const createInstantQuery = (text: string): TestQuery => ({ text, startS: TIME_S, endS: TIME_S, stepS: 1 });
 
-/** The queries of all cases that are written by hand. */
-export const HANDWRITTEN_QUERIES: readonly Asked[] = [
+/** The queries of all handwritten cases. */
+export const HANDWRITTEN_QUERIES: readonly TestQuery[] = [
   ...SYNTAX_CASES,
   ...REJECTED_CASES,
   ...INTENDED_DIFFERENCES.map(([, text]) => text),
 ].map(createInstantQuery);
 
-/** Generates queries, of which every second one is a range query. */
-export function generateQueries(seed: number, count: number): Asked[] {
+/** Generates queries, alternating between instant and range queries. */
+export function generateQueries(seed: number, count: number): TestQuery[] {
   const random = new SeededRandom(seed);
-  const maker = new QueryMaker(random);
+  const generator = new QueryGenerator(random);
   return Array.from({ length: count }, (_, i) => {
-    const startS = maker.timeS();
+    const startS = generator.timeS();
     const stepS = random.pick([10, 40, 300]);
-    return { text: maker.query(i), startS, endS: startS + (i % 2) * 6 * stepS, stepS };
+    return { text: generator.query(i), startS, endS: startS + (i % 2) * 6 * stepS, stepS };
   });
 }
 
 /**
- * Defines the tests in the current suite.
- * @param data the series that Prometheus has, or had when it was recorded
- * @param queryPrometheus returns an error if Prometheus rejects the query
+ * Defines the comparison tests in the current suite.
+ * @param data the series stored in Prometheus, either now or at the time of recording
+ * @param queryPrometheus runs a query; returns an error if Prometheus rejects it
  */
 export function defineComparisonTests(
   data: QueryData,
-  generated: readonly Asked[],
-  queryPrometheus: (query: Asked) => Promise<Found | Error>,
+  generated: readonly TestQuery[],
+  queryPrometheus: (query: TestQuery) => Promise<SeriesMap | Error>,
 ): void {
-  const queryBoth = (query: Asked) => Promise.all([queryPrometheus(query), askUs(data, query)]);
+  const queryBoth = (query: TestQuery) => Promise.all([queryPrometheus(query), queryGrate(data, query)]);
 
   test(`returns the same results for ${generated.length} generated queries`, async () => {
     const differences: string[] = [];
-    let withValues = 0;
+    let nonEmptyCount = 0;
     for (const query of generated) {
       const [theirs, ours] = await queryBoth(query);
-      if (!(theirs instanceof Error) && theirs.size > 0) withValues++;
-      const differs = difference(theirs, ours);
+      if (!(theirs instanceof Error) && theirs.size > 0) nonEmptyCount++;
+      const mismatch = findDifference(theirs, ours);
       const { text, startS, endS, stepS } = query;
-      if (differs !== undefined) differences.push(`${text}\n  from ${startS} to ${endS} by ${stepS}: ${differs}`);
+      if (mismatch !== undefined) differences.push(`${text}\n  from ${startS} to ${endS} by ${stepS}: ${mismatch}`);
     }
     expect(differences.join("\n")).toBe("");
-    expect(withValues).toBeGreaterThan(generated.length / 2);
+    expect(nonEmptyCount).toBeGreaterThan(generated.length / 2);
   });
 
   test.each(SYNTAX_CASES)("parses like Prometheus: %s", async (text) => {
     const [theirs, ours] = await queryBoth(createInstantQuery(text));
     expect(theirs).not.toBeInstanceOf(Error);
-    expect(difference(theirs, ours)).toBeUndefined();
+    expect(findDifference(theirs, ours)).toBeUndefined();
   });
 
   test.each(REJECTED_CASES)("rejects like Prometheus: %s", async (text) => {
@@ -120,7 +120,7 @@ export function defineComparisonTests(
 
   test.each(INTENDED_DIFFERENCES)("differs intentionally: %s", async (_, text, expected) => {
     const [theirs, ours] = await queryBoth(createInstantQuery(text));
-    expect(difference(theirs, ours)).toBeDefined();
+    expect(findDifference(theirs, ours)).toBeDefined();
     if (ours instanceof Error) throw ours;
     const lines = [...ours].map(([key, values]) => `${key} ${values.map(([, value]) => value)}`);
     expect(lines.join("\n")).toBe(expected);

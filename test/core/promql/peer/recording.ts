@@ -4,26 +4,29 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib";
 import type { SeriesData } from "../../../../core/promql/data.js";
-import { openMetrics } from "./generated-data.js";
-import type { Asked, Found } from "./responses.js";
+import { toOpenMetrics } from "./generated-data.js";
+import type { SeriesMap, TestQuery } from "./responses.js";
 
-const FILE = resolve(import.meta.dirname, "../../../fixtures/prometheus/responses.json.br");
+const RECORDING_PATH = resolve(import.meta.dirname, "../../../fixtures/prometheus/responses.json.br");
 
 /** The seed of the recorded data and queries, and the number of generated queries. */
 export const RECORDED = { seed: 1, queryCount: 1_500 } as const;
 
 export const STALE_HINT = "the recording is stale; test/fixtures/prometheus/README.md explains how to update it";
 
-/** A query with its series, or with the error message if it was rejected. Values are text, because JSON has no NaN. */
+/**
+ * A query with its series, or with the error message if it was rejected. Values are stored as strings because JSON
+ * cannot represent NaN.
+ */
 export interface Exchange {
-  readonly query: Asked;
+  readonly query: TestQuery;
   readonly response: string | [labels: string, samples: [timeS: number, value: string][]][];
 }
 
 export interface Recording {
   /** The first line of `prometheus --version`. */
   readonly source: string;
-  /** Identifies the series that Prometheus had; see hashData. */
+  /** Hash of the series that were loaded into Prometheus; see hashData. */
   readonly dataHash: string;
   readonly generated: readonly Exchange[];
   readonly handwritten: readonly Exchange[];
@@ -31,21 +34,21 @@ export interface Recording {
 
 /** Reads the fixture. */
 export function readRecording(): Recording {
-  return JSON.parse(brotliDecompressSync(readFileSync(FILE)).toString("utf8"));
+  return JSON.parse(brotliDecompressSync(readFileSync(RECORDING_PATH)).toString("utf8"));
 }
 
 /** Replaces the fixture. */
 export function writeRecording(recording: Recording): void {
-  writeFileSync(FILE, brotliCompressSync(JSON.stringify(recording)));
+  writeFileSync(RECORDING_PATH, brotliCompressSync(JSON.stringify(recording)));
 }
 
-/** Computes the SHA-256 of the series in the form in which Prometheus imports them. */
+/** Computes the SHA-256 hash of the series in Prometheus's import format. */
 export function hashData(series: readonly SeriesData[]): string {
-  return createHash("sha256").update(openMetrics(series)).digest("hex");
+  return createHash("sha256").update(toOpenMetrics(series)).digest("hex");
 }
 
 /** Converts a response to its stored form. Series are sorted, because their order varies between runs. */
-export function encodeResponse(response: Found | Error): Exchange["response"] {
+export function encodeResponse(response: SeriesMap | Error): Exchange["response"] {
   if (response instanceof Error) return response.message;
   return [...response]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -53,7 +56,7 @@ export function encodeResponse(response: Found | Error): Exchange["response"] {
 }
 
 /** Converts a response from its stored form. */
-export function decodeResponse(response: Exchange["response"]): Found | Error {
+export function decodeResponse(response: Exchange["response"]): SeriesMap | Error {
   if (typeof response === "string") return new Error(response);
   return new Map(
     response.map(([labels, samples]) => [labels, samples.map(([timeS, value]) => [timeS, Number(value)])]),

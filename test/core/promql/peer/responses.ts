@@ -1,79 +1,87 @@
-/** Sends the same query to Prometheus and to Grate, and compares the answers. */
+/** Sends the same query to Prometheus and to Grate, and compares the responses. */
 import { systemClock } from "../../../../core/base/clock.js";
 import type { QueryData } from "../../../../core/promql/data.js";
 import { QueryError } from "../../../../core/promql/error.js";
 import { METRIC_NAME } from "../../../../core/promql/labels.js";
 import { parseQuery } from "../../../../core/promql/parse/parse.js";
 import { runQuery } from "../../../../core/promql/run.js";
-import { nameOf } from "../../../../core/promql/vector.js";
+import { getRowName } from "../../../../core/promql/vector.js";
 
-export interface Asked {
+export interface TestQuery {
   readonly text: string;
   readonly startS: number;
-  /** Equal to startS for an instant query. */
+  /** End of the range. Equal to startS for an instant query. */
   readonly endS: number;
   readonly stepS: number;
 }
 
-/** By the series' labels as text; a scalar has no labels. */
-export type Found = Map<string, [timeS: number, value: number][]>;
+/** Samples keyed by the series' serialized labels. A scalar has no labels. */
+export type SeriesMap = Map<string, [timeS: number, value: number][]>;
 
-const keyOf = (labels: Readonly<Record<string, string>>) => JSON.stringify(Object.entries(labels).sort());
+const toKey = (labels: Readonly<Record<string, string>>) => JSON.stringify(Object.entries(labels).sort());
 
-/** @returns the error if the query is rejected */
-export async function askPrometheus(url: string, { text, startS, endS, stepS }: Asked): Promise<Found | Error> {
+/** Sends a query to Prometheus. Returns its series, or the error if the query is rejected. */
+export async function fetchFromPrometheus(
+  url: string,
+  { text, startS, endS, stepS }: TestQuery,
+): Promise<SeriesMap | Error> {
   const isInstant = startS === endS;
   const times = isInstant ? { time: `${startS}` } : { start: `${startS}`, end: `${endS}`, step: `${stepS}` };
   const body = new URLSearchParams({ query: text, ...times });
-  const answer = await fetch(`${url}/api/v1/${isInstant ? "query" : "query_range"}`, { method: "POST", body });
-  const { error, data } = (await answer.json()) as { error?: string; data: { resultType: string; result: unknown } };
+  const response = await fetch(`${url}/api/v1/${isInstant ? "query" : "query_range"}`, { method: "POST", body });
+  const { error, data } = (await response.json()) as { error?: string; data: { resultType: string; result: unknown } };
   if (error !== undefined) return new Error(error);
-  const pair = ([timeS, value]: [number, string]): [number, number] => [
+  const parseSample = ([timeS, value]: [number, string]): [number, number] => [
     timeS,
     Number(value.replace("Inf", "Infinity")),
   ];
-  if (data.resultType === "scalar") return new Map([[keyOf({}), [pair(data.result as [number, string])]]]);
+  if (data.resultType === "scalar") return new Map([[toKey({}), [parseSample(data.result as [number, string])]]]);
   const rows = data.result as {
     metric: Record<string, string>;
     value: [number, string];
     values?: [number, string][];
   }[];
-  return new Map(rows.map(({ metric, value, values = [value] }) => [keyOf(metric), values.map(pair)]));
+  return new Map(rows.map(({ metric, value, values = [value] }) => [toKey(metric), values.map(parseSample)]));
 }
 
-/** @returns the error if the query is rejected */
-export async function askUs(data: QueryData, { text, startS, endS, stepS }: Asked): Promise<Found | Error> {
+/** Runs a query in Grate. Returns its series, or the error if the query is rejected. */
+export async function queryGrate(
+  data: QueryData,
+  { text, startS, endS, stepS }: TestQuery,
+): Promise<SeriesMap | Error> {
   try {
     const times = { startMs: startS * 1_000, endMs: endS * 1_000, stepMs: stepS * 1_000 };
-    const answer = await runQuery({ expression: parseQuery(text), ...times }, { data, clock: systemClock });
-    return found(answer);
+    const response = await runQuery({ expression: parseQuery(text), ...times }, { data, clock: systemClock });
+    return toSeriesMap(response);
   } catch (error) {
     if (error instanceof QueryError) return error;
     throw new Error(`${text}: ${(error as Error).message}`, { cause: error });
   }
 }
 
-function found({ value, timesMs }: Awaited<ReturnType<typeof runQuery>>): Found {
+function toSeriesMap({ value, timesMs }: Awaited<ReturnType<typeof runQuery>>): SeriesMap {
   if (value.kind === "string") throw new Error("no text was asked for");
   if (value.kind === "matrix") {
     return new Map(
-      value.series.map((one) => [
-        keyOf({ ...one.labels.toObject(), [METRIC_NAME]: one.name }),
-        Array.from(one.timesMs, (timeMs, i) => [timeMs / 1_000, one.values[i] as number]),
+      value.series.map((entry) => [
+        toKey({ ...entry.labels.toObject(), [METRIC_NAME]: entry.name }),
+        Array.from(entry.timesMs, (timeMs, i) => [timeMs / 1_000, entry.values[i] as number]),
       ]),
     );
   }
-  const pairs = (from: number) =>
+  const listSamples = (from: number) =>
     Array.from(timesMs, (timeMs, step): [number, number] => [timeMs / 1_000, value.values[from + step] as number]);
-  if (value.kind === "scalar") return new Map([[keyOf({}), pairs(0)]]);
-  const series: Found = new Map();
+  if (value.kind === "scalar") return new Map([[toKey({}), listSamples(0)]]);
+  const series: SeriesMap = new Map();
   for (const [row, labels] of value.rows.labels.entries()) {
-    const name = nameOf(value, row);
-    const key = keyOf({ ...labels.toObject(), ...(name === "" ? {} : { [METRIC_NAME]: name }) });
-    const there = pairs(row * timesMs.length).filter((_, step) => value.present[row * timesMs.length + step] === 1);
-    if (there.length === 0) continue;
+    const name = getRowName(value, row);
+    const key = toKey({ ...labels.toObject(), ...(name === "" ? {} : { [METRIC_NAME]: name }) });
+    const samples = listSamples(row * timesMs.length).filter(
+      (_, step) => value.present[row * timesMs.length + step] === 1,
+    );
+    if (samples.length === 0) continue;
     if (series.has(key)) throw new Error(`${key} is there twice`);
-    series.set(key, there);
+    series.set(key, samples);
   }
   return series;
 }
@@ -82,16 +90,20 @@ function isClose(a: number, b: number): boolean {
   return Object.is(a, b) || a === b || Math.abs(a - b) <= 1e-9 * Math.max(Math.abs(a), Math.abs(b)) + 1e-12;
 }
 
-/** @returns the first difference; undefined if the answers agree, or both reject the query */
-export function difference(theirs: Found | Error, ours: Found | Error): string | undefined {
-  if (theirs instanceof Error) return ours instanceof Error ? undefined : `rejected there: ${theirs.message}`;
-  if (ours instanceof Error) return `rejected here: ${ours.message}`;
+/**
+ * Describes the first difference between two results. Returns undefined if they agree, or if both sides reject the
+ * query.
+ */
+export function findDifference(theirs: SeriesMap | Error, ours: SeriesMap | Error): string | undefined {
+  if (theirs instanceof Error) return ours instanceof Error ? undefined : `rejected by Prometheus: ${theirs.message}`;
+  if (ours instanceof Error) return `rejected by Grate: ${ours.message}`;
   for (const key of new Set([...theirs.keys(), ...ours.keys()])) {
-    const [there, here] = [theirs.get(key) ?? [], ours.get(key) ?? []];
+    const [samples, ourSamples] = [theirs.get(key) ?? [], ours.get(key) ?? []];
     const isSame =
-      there.length === here.length &&
-      there.every(([timeS, value], i) => here[i]?.[0] === timeS && isClose(value, here[i][1]));
-    if (!isSame) return `${key}: there ${there.join(" ") || "nothing"}, here ${here.join(" ") || "nothing"}`;
+      samples.length === ourSamples.length &&
+      samples.every(([timeS, value], i) => ourSamples[i]?.[0] === timeS && isClose(value, ourSamples[i][1]));
+    if (!isSame)
+      return `${key}: Prometheus ${samples.join(" ") || "nothing"}, Grate ${ourSamples.join(" ") || "nothing"}`;
   }
   return undefined;
 }

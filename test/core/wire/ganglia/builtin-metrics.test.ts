@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { BUILTIN_METRICS, builtinMeta } from "../../../../core/wire/ganglia/builtin-metrics.js";
+import { BUILTIN_METRICS, getBuiltinMeta } from "../../../../core/wire/ganglia/builtin-metrics.js";
 import { PacketDecoder } from "../../../../core/wire/ganglia/packets/packet-decoder.js";
 
 describe("BUILTIN_METRICS", () => {
@@ -18,7 +18,7 @@ describe("BUILTIN_METRICS", () => {
       const builtin = byName.get(meta?.name ?? "");
       if (meta === undefined || builtin === undefined) continue;
       const group = meta.extra.filter(([key]) => key === "GROUP");
-      expect({ ...meta, extra: group }).toEqual(builtinMeta(builtin));
+      expect({ ...meta, extra: group }).toEqual(getBuiltinMeta(builtin));
       compared.add(meta.name);
     }
     expect([...compared].sort()).toEqual(

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { DECIMALS_SHORTEST } from "../../../../core/model/hosts/number-text.js";
-import { floatFormat, roundTo } from "../../../../core/wire/ganglia/printf-format.js";
+import { parseFloatFormat, roundTo } from "../../../../core/wire/ganglia/printf-format.js";
 import { SeededRandom } from "../../../support/seeded-random.js";
 
-describe("floatFormat", () => {
-  // The third column is the output of gmond 3.7.2 for the second.
+describe("parseFloatFormat", () => {
+  // The third column is what gmond 3.7.2 prints for the value in the second column.
   it.each([
     ["%.2f", Math.fround(0.89), 0.89, 2],
     ["%.1f", Math.fround(12.345), 12.3, 1],
@@ -18,8 +18,8 @@ describe("floatFormat", () => {
     ["%g", 1_234_567.875, 1_234_570, DECIMALS_SHORTEST],
     ["%.0g", 87, 90, DECIMALS_SHORTEST],
     ["%.2e", 12_345, 12_300, DECIMALS_SHORTEST],
-  ])("prints %s of %d as %d", (format, value, expected, decimals) => {
-    const { printed, decimals: digits } = floatFormat(format);
+  ])("the format %s prints %d as %d", (format, value, expected, decimals) => {
+    const { printed, decimals: digits } = parseFloatFormat(format);
     expect([printed(value), digits]).toEqual([expected, decimals]);
   });
 
@@ -38,7 +38,7 @@ describe("floatFormat", () => {
     "%1$f",
     `%${"0".repeat(50)}f`.repeat(9),
   ])("ignores the format %j", (format) => {
-    const { printed, decimals } = floatFormat(format);
+    const { printed, decimals } = parseFloatFormat(format);
     expect([printed(Math.fround(0.89)), decimals]).toEqual([Math.fround(0.89), DECIMALS_SHORTEST]);
   });
 });
@@ -59,7 +59,7 @@ describe("roundTo", () => {
     expect(roundTo(value, decimals)).toBe(expected);
   });
 
-  it("gives the same results as toFixed, for 50,000 random numbers (seed 11)", () => {
+  it("matches toFixed for 50,000 random numbers (seed 11)", () => {
     const random = new SeededRandom(11);
     for (let i = 0; i < 50_000; i++) {
       const decimals = random.below(7);

@@ -22,54 +22,54 @@ describe("XdrReader", () => {
   ])("reads a %s from %s", (_name, hex, read, expected) => {
     const xdr = open(hex);
     expect(read(xdr)).toBe(expected);
-    expect(xdr.fault).toBe("");
+    expect(xdr.error).toBe("");
   });
 
   it.each([
-    ["u32", "ffffff", (xdr: XdrReader) => xdr.u32(), 0, "it ends inside a number"],
-    ["f32", "", (xdr: XdrReader) => xdr.f32(), 0, "it ends inside a number"],
-    ["f64", "4059d000", (xdr: XdrReader) => xdr.f64(), 0, "it ends inside a number"],
-    ["string", "00000004 616263", (xdr: XdrReader) => xdr.string(), "", "it ends inside a string"],
-    ["string", "ffffffff 616263", (xdr: XdrReader) => xdr.string(), "", "it ends inside a string"],
+    ["u32", "ffffff", (xdr: XdrReader) => xdr.u32(), 0, "unexpected end of data in a number"],
+    ["f32", "", (xdr: XdrReader) => xdr.f32(), 0, "unexpected end of data in a number"],
+    ["f64", "4059d000", (xdr: XdrReader) => xdr.f64(), 0, "unexpected end of data in a number"],
+    ["string", "00000004 616263", (xdr: XdrReader) => xdr.string(), "", "unexpected end of data in a string"],
+    ["string", "ffffffff 616263", (xdr: XdrReader) => xdr.string(), "", "unexpected end of data in a string"],
     [
       "string",
       "00000004 61626364",
       (xdr: XdrReader) => xdr.string(3),
       "",
-      "a string has 4 bytes, at most 3 are allowed",
+      "string length 4 exceeds the limit of 3 bytes",
     ],
     [
       "count",
       "00000003 0000000000000000",
       (xdr: XdrReader) => xdr.count(4, 9),
       0,
-      "it announces more items than it holds",
+      "item count exceeds the remaining data",
     ],
     [
       "count",
       "ffffffff 0000000000000000",
       (xdr: XdrReader) => xdr.count(8, 9),
       0,
-      "it announces more items than it holds",
+      "item count exceeds the remaining data",
     ],
     [
       "count",
       "00000002 0000000000000000",
       (xdr: XdrReader) => xdr.count(4, 1),
       0,
-      "it has 2 items, at most 1 are allowed",
+      "item count 2 exceeds the limit of 1",
     ],
-  ])("reports the fault of a %s in %j", (_name, hex, read, expected, fault) => {
+  ])("reports an error when reading a %s from %j", (_name, hex, read, expected, expectedError) => {
     const xdr = open(hex);
     expect(read(xdr)).toBe(expected);
-    expect(xdr.fault).toBe(fault);
+    expect(xdr.error).toBe(expectedError);
   });
 
-  it("reads nothing more after a fault, until the next datagram", () => {
+  it("stops reading after an error until the next datagram", () => {
     const xdr = open("0000000961 00000007");
     expect(xdr.string()).toBe("");
     expect([xdr.u32(), xdr.string(), xdr.left]).toEqual([0, "", 0]);
     xdr.open(Buffer.from("00000007", "hex"));
-    expect([xdr.u32(), xdr.fault]).toEqual([7, ""]);
+    expect([xdr.u32(), xdr.error]).toEqual([7, ""]);
   });
 });

@@ -1,4 +1,7 @@
-/** Truncates documents of all versions at every byte; large ones only with THOROUGH=1, as in `npm run torture -- wire`. */
+/**
+ * Tests truncated documents from all Ganglia versions. Small documents are truncated at every byte. Large documents are
+ * truncated at every byte only with THOROUGH=1, as in `npm run torture -- wire`.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -6,31 +9,37 @@ import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import { DigestSink } from "../../../support/digest-sink.js";
 import {
   FIXTURES,
-  fixture,
   LOCALTIME_S,
+  readFixture,
+  readVersionFixture,
   VERSION_FIXTURES,
-  versionFixture,
 } from "../../../support/ganglia-documents.js";
 import { IS_THOROUGH } from "../../../support/thorough.js";
 
 const NOW_MS = LOCALTIME_S * 1_000;
 
 const DOCUMENTS: [string, Buffer][] = [
-  ...VERSION_FIXTURES.map((name): [string, Buffer] => [name, versionFixture(name)]),
-  ...FIXTURES.map((name): [string, Buffer] => [name, fixture(name)]),
+  ...VERSION_FIXTURES.map((name): [string, Buffer] => [name, readVersionFixture(name)]),
+  ...FIXTURES.map((name): [string, Buffer] => [name, readFixture(name)]),
   ...["gmond-8649-odd.xml", "gmetad-8651-federation.xml"].map((name): [string, Buffer] => [
     name,
     readFileSync(join("test/fixtures/ganglia-3.7.2", name)),
   ]),
 ];
 
-/** Larger documents are repetitive, so the complete document is read again only after this many truncated ones. */
+/**
+ * Size above which a document counts as large. Large documents are repetitive, so the complete document is reread only
+ * after a batch of truncated ones.
+ */
 const SMALL_BYTES = 8_000;
-const FULL_AFTER = 61;
-/** A prime number, so that elements are truncated at different positions. */
+const FULL_READ_INTERVAL = 61;
+/**
+ * Distance between truncation points in large documents. It is prime so that elements are truncated at different
+ * positions.
+ */
 const LARGE_STEP = IS_THOROUGH ? 1 : 37;
 
-function readerOf() {
+function createReader() {
   const sink = new DigestSink();
   const reader = new GangliaXmlReader({ source: "test", sink });
   const read = (bytes: Uint8Array) => {
@@ -42,51 +51,53 @@ function readerOf() {
   return { read, sink };
 }
 
-const atEnds = (text: string, word: string) =>
+const findEndPositions = (text: string, word: string) =>
   [...text.matchAll(new RegExp(word, "g"))].map(({ index }) => index + word.length);
 
 describe.each(DOCUMENTS)("%s, truncated at many positions", (name, bytes) => {
   const text = bytes.toString("latin1");
-  const whole = readerOf().read(bytes);
-  /** Results for documents that end after a host, cluster or grid. The result does not change between these positions. */
+  const whole = createReader().read(bytes);
+  /** The positions after each host, cluster or grid. The result does not change between these positions. */
   const ends = [
     0,
-    ...atEnds(text, "</HOST>"),
-    ...atEnds(text, "</CLUSTER>"),
-    ...atEnds(text, "</GRID>"),
+    ...findEndPositions(text, "</HOST>"),
+    ...findEndPositions(text, "</CLUSTER>"),
+    ...findEndPositions(text, "</GRID>"),
     bytes.length - 1,
   ].sort((a, b) => a - b);
 
-  it("returns all complete elements, never throws, and afterwards still reads the complete document correctly", () => {
+  it("returns all complete elements without throwing, and still reads the full document correctly afterwards", () => {
     const isSmall = bytes.length < SMALL_BYTES;
-    const seasoned = readerOf();
-    seasoned.read(bytes);
-    const wrong: string[] = [];
+    const reusedReader = createReader();
+    reusedReader.read(bytes);
+    const mismatches: string[] = [];
     for (let i = 0; i + 1 < ends.length; i++) {
       const [from = 0, to = 0] = [ends[i], ends[i + 1]];
       if (from === to) continue;
-      const expected = readerOf().read(bytes.subarray(0, from));
-      const hosts = atEnds(text.slice(0, from), "</HOST>").length;
-      if (expected.report.hosts !== hosts) wrong.push(`${expected.report.hosts} hosts before ${from}, not ${hosts}`);
+      const expected = createReader().read(bytes.subarray(0, from));
+      const hosts = findEndPositions(text.slice(0, from), "</HOST>").length;
+      if (expected.report.hosts !== hosts)
+        mismatches.push(`${expected.report.hosts} hosts before ${from}, not ${hosts}`);
       for (let length = from; length < to; length += isSmall ? 1 : LARGE_STEP) {
-        const cut = (isSmall ? readerOf() : seasoned).read(bytes.subarray(0, length));
-        if (cut.digest !== expected.digest) wrong.push(`cut at ${length}`);
-        if (cut.report.complete || cut.report.malformed > whole.report.malformed)
-          wrong.push(`${length}: ${cut.report.faults}`);
-        if (!cut.summaries.every((one, place) => one === whole.summaries[place]))
-          wrong.push(`summaries at ${length}: ${cut.summaries}`);
-        if (!isSmall && length % FULL_AFTER !== 0) continue;
-        const { digest, report } = seasoned.read(bytes);
-        if (digest !== whole.digest || report.malformed !== whole.report.malformed) wrong.push(`whole after ${length}`);
-        if (isSmall) seasoned.read(bytes.subarray(0, length));
+        const truncated = (isSmall ? createReader() : reusedReader).read(bytes.subarray(0, length));
+        if (truncated.digest !== expected.digest) mismatches.push(`cut at ${length}`);
+        if (truncated.report.complete || truncated.report.malformed > whole.report.malformed)
+          mismatches.push(`${length}: ${truncated.report.errors}`);
+        if (!truncated.summaries.every((entry, position) => entry === whole.summaries[position]))
+          mismatches.push(`summaries at ${length}: ${truncated.summaries}`);
+        if (!isSmall && length % FULL_READ_INTERVAL !== 0) continue;
+        const { digest, report } = reusedReader.read(bytes);
+        if (digest !== whole.digest || report.malformed !== whole.report.malformed)
+          mismatches.push(`whole after ${length}`);
+        if (isSmall) reusedReader.read(bytes.subarray(0, length));
       }
     }
-    expect(wrong.slice(0, 5)).toEqual([]);
-    expect(seasoned.sink.faults).toEqual([]);
-    expect(seasoned.read(bytes).report).toEqual(whole.report);
+    expect(mismatches.slice(0, 5)).toEqual([]);
+    expect(reusedReader.sink.violations).toEqual([]);
+    expect(reusedReader.read(bytes).report).toEqual(whole.report);
   });
 
-  it("is complete and not empty", () => {
+  it("the original document is complete and not empty", () => {
     expect([whole.report.complete, whole.cells + whole.summaries.length > 0]).toEqual([true, true]);
     if (name === "gmetad-8651.xml") expect(whole.cells).toBe(117);
   });

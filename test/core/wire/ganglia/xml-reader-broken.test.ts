@@ -1,15 +1,15 @@
-/** Documents that are truncated or damaged. */
+/** Tests truncated and corrupted documents. */
 import { describe, expect, it } from "vitest";
 import type { Frame } from "../../../../core/model/hosts/frame.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
-import { cluster, document, fixture, grid, host, LOCALTIME_S, metric } from "../../../support/ganglia-documents.js";
+import { cluster, document, grid, host, LOCALTIME_S, metric, readFixture } from "../../../support/ganglia-documents.js";
 import { RecordingSink } from "../../../support/recording-sink.js";
 import { SeededRandom } from "../../../support/seeded-random.js";
-import { shortened } from "../../../support/thorough.js";
+import { scaleIterations } from "../../../support/thorough.js";
 
 const NOW_MS = LOCALTIME_S * 1_000;
 
-/** All cells as a flat list, with the end of each host. */
+/** A sink that records all cells in a flat list and tracks where each host ends. */
 class FlatSink extends RecordingSink {
   cells: number[] = [];
   texts: string[] = [];
@@ -34,8 +34,8 @@ function readFresh(bytes: Uint8Array) {
   return { report: new GangliaXmlReader({ source: "test", sink }).read(bytes, NOW_MS), sink };
 }
 
-/** Positions after every "</HOST>", with the number of cells before them. */
-function hostEnds(bytes: Buffer): { at: number; cells: number }[] {
+/** Returns the offset after each "</HOST>" tag and the number of cells that precede it. */
+function findHostEnds(bytes: Buffer): { at: number; cells: number }[] {
   const ends: { at: number; cells: number }[] = [];
   for (let at = bytes.indexOf("</HOST>"); at >= 0; at = bytes.indexOf("</HOST>", at + 1)) {
     const before = bytes.toString("latin1", 0, at);
@@ -44,7 +44,7 @@ function hostEnds(bytes: Buffer): { at: number; cells: number }[] {
   return ends;
 }
 
-const NASTY = Buffer.from(
+const EDGE_CASE_DOCUMENT = Buffer.from(
   document(
     grid(
       "g",
@@ -61,21 +61,21 @@ const NASTY = Buffer.from(
   ),
 );
 
-/** All others are in xml-cut.test.ts, with fewer checks for each. */
+/** The documents tested here. All other documents are covered less thoroughly in xml-cut.test.ts. */
 const DOCUMENTS: [string, Buffer][] = [
-  ["nasty", NASTY],
-  ["gmetad-8652-cluster-host.xml", fixture("gmetad-8652-cluster-host.xml")],
+  ["nasty", EDGE_CASE_DOCUMENT],
+  ["gmetad-8652-cluster-host.xml", readFixture("gmetad-8652-cluster-host.xml")],
 ];
 
-describe.each(DOCUMENTS)("GangliaXmlReader, %s truncated", (name, bytes) => {
-  const ends = hostEnds(bytes);
+describe.each(DOCUMENTS)("GangliaXmlReader with %s truncated", (name, bytes) => {
+  const ends = findHostEnds(bytes);
   const whole = readFresh(bytes);
 
-  function check(length: number, cut: ReturnType<typeof readFresh>): void {
+  function check(length: number, truncated: ReturnType<typeof readFresh>): void {
     const last = ends.findLast(({ at }) => at <= length);
     const cells = (last?.cells ?? 0) * CELL_FIELDS;
-    const { report, sink } = cut;
-    const found = {
+    const { report, sink } = truncated;
+    const actual = {
       length,
       hosts: report.hosts,
       malformed: report.malformed,
@@ -85,7 +85,7 @@ describe.each(DOCUMENTS)("GangliaXmlReader, %s truncated", (name, bytes) => {
       texts: sink.texts,
     };
     const hosts = ends.filter(({ at }) => at <= length).length;
-    expect(found).toEqual({
+    expect(actual).toEqual({
       length,
       hosts,
       malformed: 0,
@@ -96,7 +96,7 @@ describe.each(DOCUMENTS)("GangliaXmlReader, %s truncated", (name, bytes) => {
     });
   }
 
-  it("reads the complete document, with which the other tests compare", () => {
+  it("reads the complete document, which is the baseline for the other tests", () => {
     expect([whole.report.hosts, whole.sink.cells.length]).toEqual([
       ends.length,
       (ends.at(-1)?.cells ?? 0) * CELL_FIELDS,
@@ -104,78 +104,79 @@ describe.each(DOCUMENTS)("GangliaXmlReader, %s truncated", (name, bytes) => {
     expect(whole.report.complete).toBe(true);
   });
 
-  // Hosts in the fixtures are similar, so all positions around the first one are tested, and one in 97 afterwards.
+  // The hosts in the fixtures are similar, so every offset around the first host is tested, but only every 97th offset
+  // after it.
   const step = name === "nasty" ? 1 : 97;
-  const dense = name === "nasty" ? bytes.length : 0;
-  it("returns exactly the hosts before the end", () => {
-    for (let length = 0; length <= bytes.length; length += length < dense ? 1 : step)
+  const denseLength = name === "nasty" ? bytes.length : 0;
+  it("returns exactly the hosts before the truncation", () => {
+    for (let length = 0; length <= bytes.length; length += length < denseLength ? 1 : step)
       check(length, readFresh(bytes.subarray(0, length)));
   });
 
-  it("does so if it already knows the document", () => {
+  it("returns the same hosts when the document is already cached", () => {
     const sink = new FlatSink();
     const reader = new GangliaXmlReader({ source: "test", sink });
     reader.read(bytes, NOW_MS);
-    const found: number[] = [];
+    const actual: number[] = [];
     const expected: number[] = [];
     for (let length = 0; length <= bytes.length; length++) {
-      // Metrics are similar: all positions at the beginning and around the ends of hosts are tested, and one in seven
-      // elsewhere.
-      const near = ends.some(({ at }) => Math.abs(at - length) < 50);
-      if (length > 6_000 && !near && length % 7 !== 0) continue;
+      // The metrics are similar, so every offset near the start of the document or the end of a host is tested, but
+      // only every seventh offset elsewhere.
+      const isNearEnd = ends.some(({ at }) => Math.abs(at - length) < 50);
+      if (length > 6_000 && !isNearEnd && length % 7 !== 0) continue;
       sink.cells = [];
       const report = reader.read(bytes.subarray(0, length), NOW_MS);
       const before = ends.filter(({ at }) => at <= length);
       expected.push(length, before.length, (before.at(-1)?.cells ?? 0) * CELL_FIELDS);
-      found.push(length, report.hosts, sink.cells.length);
-      if (near) expect(sink.cells).toEqual(whole.sink.cells.slice(0, sink.cells.length));
+      actual.push(length, report.hosts, sink.cells.length);
+      if (isNearEnd) expect(sink.cells).toEqual(whole.sink.cells.slice(0, sink.cells.length));
     }
-    expect(found).toEqual(expected);
+    expect(actual).toEqual(expected);
   });
 });
 
-describe("GangliaXmlReader, mutations", () => {
-  const palette = Buffer.from(
+describe("GangliaXmlReader with mutated input", () => {
+  const mutationAlphabet = Buffer.from(
     "<>/\"'&;#=!?-[] \n\0\u00ff<HOST </HOST></CLUSTER><METRIC <EXTRA_DATA>NAMEVALTN0123456789",
   );
 
-  it("handles them with a new reader, and with one that has read all others (seed 5)", () => {
-    const count = shortened(6_000);
+  it("handles mutations with both a new and a reused reader (seed 5)", () => {
+    const count = scaleIterations(6_000);
     const random = new SeededRandom(5);
     const sink = new RecordingSink();
-    const seasoned = new GangliaXmlReader({ source: "test", sink });
+    const reusedReader = new GangliaXmlReader({ source: "test", sink });
     let malformed = 0;
     let complete = 0;
     for (let i = 0; i < count; i++) {
-      const bytes = random.mutated(NASTY, palette);
+      const bytes = random.mutate(EDGE_CASE_DOCUMENT, mutationAlphabet);
       const fresh = readFresh(bytes).report;
-      const again = seasoned.read(bytes, NOW_MS);
-      expect(again).toEqual(fresh);
+      const reusedResult = reusedReader.read(bytes, NOW_MS);
+      expect(reusedResult).toEqual(fresh);
       malformed += fresh.malformed;
       if (fresh.complete) complete++;
     }
-    // The test is only meaningful if both occur often.
+    // The test is only meaningful if both outcomes are common.
     expect(malformed).toBeGreaterThan(count / 6);
     expect(complete).toBeGreaterThan(count / 6);
   });
 
   it("recognizes a host after any mutation (seed 6)", () => {
     const random = new SeededRandom(6);
-    for (let i = 0; i < shortened(2_000); i++) {
+    for (let i = 0; i < scaleIterations(2_000); i++) {
       const sink = new RecordingSink();
       const reader = new GangliaXmlReader({ source: "test", sink });
-      reader.read(NASTY, NOW_MS);
-      reader.read(random.mutated(NASTY, palette), NOW_MS);
+      reader.read(EDGE_CASE_DOCUMENT, NOW_MS);
+      reader.read(random.mutate(EDGE_CASE_DOCUMENT, mutationAlphabet), NOW_MS);
       sink.clearCells();
-      const report = reader.read(NASTY, NOW_MS);
+      const report = reader.read(EDGE_CASE_DOCUMENT, NOW_MS);
       expect(report).toMatchObject({ hosts: 3, metrics: 5, malformed: 0, complete: true });
-      expect(sink.recorded("c1").hosts["a"]).toEqual(reference("c1", "a"));
-      expect(sink.recorded("c1").hosts["b"]).toEqual(reference("c1", "b"));
+      expect(sink.recorded("c1").hosts["a"]).toEqual(readReference("c1", "a"));
+      expect(sink.recorded("c1").hosts["b"]).toEqual(readReference("c1", "b"));
     }
   });
 
-  it("needs linear time for invalid content", () => {
-    // Anything scanned once per host would need quadratic time here.
+  it("takes linear time on invalid content", () => {
+    // Rescanning the input once per host would take quadratic time here.
     const parts = ["<HOST ", '<HOST NAME="', "<METRIC ", "<CLUSTER ", "<!--", "<GRID ", '" ', "]", "<HOST NAME='a'>"];
     for (const part of parts) {
       const xml = document(`<CLUSTER NAME="c">${part.repeat(1_000_000 / part.length)}`);
@@ -185,8 +186,8 @@ describe("GangliaXmlReader, mutations", () => {
   });
 });
 
-function reference(clusterName: string, hostName: string) {
+function readReference(clusterName: string, hostName: string) {
   const sink = new RecordingSink();
-  new GangliaXmlReader({ source: "test", sink }).read(NASTY, NOW_MS);
+  new GangliaXmlReader({ source: "test", sink }).read(EDGE_CASE_DOCUMENT, NOW_MS);
   return sink.recorded(clusterName).hosts[hostName];
 }

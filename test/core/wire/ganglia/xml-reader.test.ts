@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { DECIMALS_SHORTEST, decimalsOf } from "../../../../core/model/hosts/number-text.js";
+import { countDecimals, DECIMALS_SHORTEST } from "../../../../core/model/hosts/number-text.js";
 import { GangliaXmlReader, type ReaderLimits, type ReadReport } from "../../../../core/wire/ganglia/xml-reader.js";
 import {
   cluster,
   document,
-  fixture,
   grid,
   host,
   LOCALTIME_S,
   metric,
+  readFixture,
   tag,
 } from "../../../support/ganglia-documents.js";
 import { RecordingSink } from "../../../support/recording-sink.js";
@@ -36,51 +36,58 @@ function readMetric(element: string) {
   return { report, name, cell: recorded?.cells[name], meta: recorded?.metas[name] };
 }
 
-/** The fixtures are regular, so their contents can also be extracted in a different way. */
-function expectedHosts(xml: string, nowS: number) {
+/** Extracts the hosts without using the reader. Simple parsing is enough because the fixtures have a uniform layout. */
+function extractHosts(xml: string, nowS: number) {
   const hosts: Record<
     string,
     { ip: string; started: number; cells: Record<string, unknown>; types: Record<string, string> }
   > = {};
   for (const [, attributes, body] of xml.matchAll(/<HOST NAME([\s\S]*?)>\n([\s\S]*?)<\/HOST>/g)) {
-    const of = (text: string, key: string) => new RegExp(`(?:^|\\s)${key}="([^"]*)"`).exec(` NAME${text}`)?.[1] ?? "";
+    const getAttribute = (text: string, key: string) =>
+      new RegExp(`(?:^|\\s)${key}="([^"]*)"`).exec(` NAME${text}`)?.[1] ?? "";
     const cells: Record<string, unknown> = {};
     const types: Record<string, string> = {};
     for (const [, inner] of (body as string).matchAll(/<METRIC NAME([^>]*)>/g)) {
-      const val = of(inner as string, "VAL");
-      const type = of(inner as string, "TYPE");
-      const timeMs = (nowS - Number(of(inner as string, "TN"))) * 1_000;
-      types[of(inner as string, "NAME")] = `${type} ${of(inner as string, "UNITS")} ${of(inner as string, "TMAX")}`;
-      cells[of(inner as string, "NAME")] =
+      const val = getAttribute(inner as string, "VAL");
+      const type = getAttribute(inner as string, "TYPE");
+      const timeMs = (nowS - Number(getAttribute(inner as string, "TN"))) * 1_000;
+      types[getAttribute(inner as string, "NAME")] =
+        `${type} ${getAttribute(inner as string, "UNITS")} ${getAttribute(inner as string, "TMAX")}`;
+      cells[getAttribute(inner as string, "NAME")] =
         type === "string"
           ? { value: val, timeMs, decimals: 0 }
-          : { value: Number(val), timeMs, decimals: decimalsOf(val) };
+          : { value: Number(val), timeMs, decimals: countDecimals(val) };
     }
     const text = attributes as string;
-    hosts[of(text, "NAME")] = { ip: of(text, "IP"), started: Number(of(text, "GMOND_STARTED")), cells, types };
+    hosts[getAttribute(text, "NAME")] = {
+      ip: getAttribute(text, "IP"),
+      started: Number(getAttribute(text, "GMOND_STARTED")),
+      cells,
+      types,
+    };
   }
   return hosts;
 }
 
-describe("GangliaXmlReader, captured documents", () => {
+describe("GangliaXmlReader with captured documents", () => {
   it.each([
     ["gmond-8649.xml", 1_795_289_045, "gmond", { clusters: 1, summaries: 0, hosts: 3, metrics: 117 }],
     ["gmetad-8651.xml", 1_795_291_102, "gmetad", { clusters: 1, summaries: 0, hosts: 3, metrics: 117 }],
     ["gmetad-8652-cluster-host.xml", 1_795_291_102, "gmetad", { clusters: 1, summaries: 0, hosts: 1, metrics: 39 }],
   ] as const)("reads all of %s", (name, nowS, sourceKind, counts) => {
-    const bytes = fixture(name);
+    const bytes = readFixture(name);
     const { report, sink } = read(bytes, nowS * 1_000 + 400);
     expect(report).toEqual({
       ...counts,
       version: "3.7.2",
       sourceKind,
       malformed: 0,
-      faults: [],
+      errors: [],
       skewMs: 0,
       complete: true,
     });
     const recorded = sink.recorded("probe");
-    const expected = expectedHosts(bytes.toString("latin1"), nowS);
+    const expected = extractHosts(bytes.toString("latin1"), nowS);
     expect(Object.keys(recorded.hosts)).toEqual(Object.keys(expected));
     for (const [hostName, { ip, started, cells, types }] of Object.entries(expected)) {
       const { facts, metas, cells: readCells } = recorded.hosts[hostName] as (typeof recorded.hosts)[string];
@@ -103,7 +110,7 @@ describe("GangliaXmlReader, captured documents", () => {
   });
 
   it("keeps the order of a metric's extra data", () => {
-    const { sink } = read(fixture("gmond-8649.xml"));
+    const { sink } = read(readFixture("gmond-8649.xml"));
     expect(sink.recorded("probe").hosts["10.77.0.12"]?.metas["bytes_in"]).toEqual({
       name: "bytes_in",
       type: "float",
@@ -121,15 +128,15 @@ describe("GangliaXmlReader, captured documents", () => {
 
   it("reads gmond's output for unusual packets", () => {
     const captured = readFileSync("test/fixtures/ganglia-3.7.2/gmond-8649-odd.xml", "latin1");
-    // Without the two metrics whose lines gmond has truncated.
+    // This removes the two metrics whose lines gmond has truncated.
     const readable = captured.replaceAll(/<METRIC NAME="longu?"[\s\S]*?<\/METRIC>\n/g, "");
     const { report, sink } = read(Buffer.from(readable, "latin1"), 1_795_296_302_000);
     expect(report).toMatchObject({ hosts: 2, malformed: 1, complete: true });
-    expect(report.faults[0]).toContain('metric "unk" has TYPE "weird"');
-    const cells = (host: string) =>
+    expect(report.errors[0]).toContain('metric "unk" has unknown TYPE "weird"');
+    const getCells = (host: string) =>
       Object.entries(sink.recorded("c&<1").hosts[host]?.cells ?? {}).map(([name, { value }]) => [name, value]);
-    expect(Object.fromEntries(cells("sp1"))).toEqual({ aa: 3, sp: 3 });
-    expect(Object.fromEntries(cells("localhost"))).toEqual({
+    expect(Object.fromEntries(getCells("sp1"))).toEqual({ aa: 3, sp: 3 });
+    expect(Object.fromEntries(getCells("localhost"))).toEqual({
       a_b: 1,
       ctl: "x\u0001\t\n\u001fy\u007fz",
       dmaxbig: 5,
@@ -151,14 +158,14 @@ describe("GangliaXmlReader, captured documents", () => {
     const captured = readFileSync("test/fixtures/ganglia-3.7.2/gmond-8649-odd.xml");
     const { report } = read(captured, 1_795_296_302_000);
     expect(report).toMatchObject({ hosts: 2, metrics: 14, malformed: 3, complete: true });
-    expect(report.faults.filter((fault) => fault.includes("cut off"))).toEqual([
-      'host "localhost": metric "long": a value that is cut off by the next tag',
-      'host "localhost": metric "longu": a value that is cut off by the next tag',
+    expect(report.errors.filter((error) => error.includes("unterminated"))).toEqual([
+      'host "localhost": metric "long": unterminated attribute value',
+      'host "localhost": metric "longu": unterminated attribute value',
     ]);
   });
 
-  it("passes on only the grid's summaries, which include those of its cluster", () => {
-    const { report, sink } = read(fixture("gmetad-8652-filter-summary.xml"));
+  it("emits only the grid's summary, since it already includes the cluster's", () => {
+    const { report, sink } = read(readFixture("gmetad-8652-filter-summary.xml"));
     expect(report).toMatchObject({ clusters: 0, summaries: 1, hosts: 0, metrics: 0, malformed: 0, complete: true });
     expect(sink.clusterNames).toEqual([]);
     expect(sink.summaries.map(({ kind, name, summary }) => [kind, name, summary.metrics.length])).toEqual([
@@ -167,8 +174,8 @@ describe("GangliaXmlReader, captured documents", () => {
   });
 });
 
-describe("GangliaXmlReader, structure", () => {
-  it("passes on a frame for each cluster, also in nested grids", () => {
+describe("GangliaXmlReader document structure", () => {
+  it("emits a frame for each cluster, including those in nested grids", () => {
     const xml = document(
       grid("outer", cluster("a", host("h1", metric("m", 1))) + grid("inner", cluster("b", host("h2", metric("m", 2))))),
       "gmetad",
@@ -179,9 +186,9 @@ describe("GangliaXmlReader, structure", () => {
     expect(sink.recorded("b").hosts["h2"]?.cells["m"]?.value).toBe(2);
   });
 
-  it("reads the facts of cluster and host", () => {
-    const more = { TAGS: "gpu,big", LOCATION: "1,2,3", TMAX: 30, DMAX: 600, GMOND_STARTED: 0 };
-    const recorded = read(document(cluster("c", host("h", "", more)))).sink.recorded("c");
+  it("reads the cluster and host attributes", () => {
+    const overrides = { TAGS: "gpu,big", LOCATION: "1,2,3", TMAX: 30, DMAX: 600, GMOND_STARTED: 0 };
+    const recorded = read(document(cluster("c", host("h", "", overrides)))).sink.recorded("c");
     expect(recorded.facts).toEqual({ owner: "o", latlong: "l", url: "u" });
     expect(recorded.hosts["h"]?.facts).toEqual({
       name: "h",
@@ -194,7 +201,7 @@ describe("GangliaXmlReader, structure", () => {
     });
   });
 
-  it("reads attributes in any order, with either kind of quotes, and with white space", () => {
+  it("reads attributes regardless of order, quote style and whitespace", () => {
     const element = `<METRIC\n SLOPE='zero'  TN = "7" VAL='4.50'\tTYPE="double" NEW="x" NAME="m" DMAX="1" UNITS='"'\r\n/>`;
     const bare = `<HOST TN="3" NAME="h" REPORTED='${LOCALTIME_S - 3}'>${element}</HOST >`;
     const { report, sink } = read(document(`<CLUSTER LOCALTIME='${LOCALTIME_S}' NAME='c' >${bare}</CLUSTER>`));
@@ -213,13 +220,13 @@ describe("GangliaXmlReader, structure", () => {
     expect(recorded?.facts).toMatchObject({ ip: "", tmaxS: 0, location: "unspecified" });
   });
 
-  it("reads hosts of a gmond that writes no CLUSTER", () => {
+  it("reads hosts from a gmond that omits the CLUSTER element", () => {
     const { report, sink } = read(document(host("h", metric("m", 1))));
     expect(report).toMatchObject({ clusters: 1, hosts: 1, malformed: 0, complete: true });
     expect(sink.clusterNames).toEqual(["unspecified"]);
   });
 
-  it("passes on a cluster without hosts, so that it is known", () => {
+  it("emits a cluster even if it has no hosts", () => {
     const { report, sink } = read(document(cluster("empty", "")));
     expect([report.clusters, report.complete, sink.frames, sink.clusterNames]).toEqual([1, true, 1, ["empty"]]);
   });
@@ -242,7 +249,7 @@ describe("GangliaXmlReader, structure", () => {
   });
 });
 
-describe("GangliaXmlReader, values", () => {
+describe("GangliaXmlReader values", () => {
   it.each([
     ["0.50", 0.5, 2],
     ["-3", -3, 0],
@@ -282,7 +289,7 @@ describe("GangliaXmlReader, values", () => {
     ['say "hi" twice', 'say "hi" twice'],
     ['"', '"'],
     ["two\nlines", "two\nlines"],
-  ])("reads the text %j as %j", (val, text) => {
+  ])("reads the string %j as %j", (val, text) => {
     const { cell, report } = readMetric(metric("m", val, { TYPE: "string" }));
     expect(cell).toEqual({ value: text, timeMs: NOW_MS - 5_000, decimals: 0 });
     expect(report).toMatchObject({ hosts: 1, malformed: 0, complete: true });
@@ -334,7 +341,7 @@ describe("GangliaXmlReader, values", () => {
     expect(readMetric(metric("m", 1, { SLOPE: "derivative" })).meta?.slope).toBe("derivative");
   });
 
-  it("separates a metric that is text on one host and a number on another", () => {
+  it("separates a metric that is text on one host and numeric on another", () => {
     const hosts = host("a", metric("m", "1")) + host("b", metric("m", "one", { TYPE: "string" }));
     const { sink } = read(document(cluster("c", hosts)));
     expect([
@@ -344,7 +351,7 @@ describe("GangliaXmlReader, values", () => {
   });
 });
 
-describe("GangliaXmlReader, invalid content", () => {
+describe("GangliaXmlReader with invalid content", () => {
   const good = host("good", metric("m", 1));
   const after = host("after", metric("m", 2));
 
@@ -352,12 +359,12 @@ describe("GangliaXmlReader, invalid content", () => {
     [
       "a truncated host tag",
       `${tag("HOST", { NAME: "bad" })} IP="1${good.replace("good", "other")}`,
-      "cut off by the next tag",
+      "unterminated attribute value",
     ],
-    ["a host that is not closed", host("bad", metric("m", 1)).replace("</HOST>\n", ""), "it is not closed"],
+    ["a host that is not closed", host("bad", metric("m", 1)).replace("</HOST>\n", ""), "unclosed HOST element"],
     ["a missing end tag after a metric", host("bad", "<METRIC NAME=m>\n").replace("</HOST>\n", ""), "quoted"],
-    ["text between metrics", host("bad", `${metric("m", 1)}oops`), "text between the tags of a host"],
-    ["a malformed end tag", host("bad", metric("m", 1)).replace("</HOST>", "</HOST x>"), "broken end tag"],
+    ["text between metrics", host("bad", `${metric("m", 1)}oops`), "unexpected text inside a HOST element"],
+    ["a malformed end tag", host("bad", metric("m", 1)).replace("</HOST>", "</HOST x>"), "malformed end tag"],
     ["a control character in its name", host("ba\u0007d", metric("m", 1)), "control character (code 7)"],
     ["an empty name", host("", metric("m", 1)), "it is empty"],
     [
@@ -365,68 +372,75 @@ describe("GangliaXmlReader, invalid content", () => {
       host("bad", Array.from({ length: 21 }, (_, i) => metric(`m${i}`, i)).join("")),
       "more than 20 metrics",
     ],
-  ])("skips a host with %s", (_name, bad, fault) => {
+  ])("skips a host with %s", (_name, bad, expectedError) => {
     const { report, sink } = read(document(cluster("c", good + bad + after)), NOW_MS, { metricsPerHostMax: 20 });
     expect(report).toMatchObject({ malformed: 1, complete: true });
-    expect(report.faults[0]).toContain(fault);
+    expect(report.errors[0]).toContain(expectedError);
     const { hosts } = sink.recorded("c");
     expect(Object.keys(hosts).filter((name) => name !== "other")).toEqual(["good", "after"]);
     expect([hosts["good"]?.cells["m"]?.value, hosts["after"]?.cells["m"]?.value]).toEqual([1, 2]);
   });
 
   it.each([
-    ["a missing end tag", '<METRIC NAME="m" VAL="1" TYPE="float" TN="1">\n', "a metric is not closed"],
+    ["a missing end tag", '<METRIC NAME="m" VAL="1" TYPE="float" TN="1">\n', "unclosed METRIC element"],
     [
       "a line truncated after 1,023 bytes",
       `<METRIC NAME="m" VAL="${"L".repeat(990)}<EXTRA_DATA>\n</EXTRA_DATA>\n</METRIC>\n`,
-      "a value that is cut off by the next tag",
+      "unterminated attribute value",
     ],
     [
       "a tag truncated within its attributes",
       '<METRIC NAME="m" VAL="1" TYPE="float" TM<EXTRA_DATA>\n</EXTRA_DATA>\n</METRIC>\n',
-      "an attribute without a quoted value",
+      "attribute value is missing or unquoted",
     ],
     [
       "extra data truncated after 4,095 bytes",
       metric("m", 1).replace("</EXTRA_DATA>\n</METRIC>\n", '<EXTRA_ELEMENT NAME="DESC" VAL="DDD'),
-      "a value that is cut off by the next tag",
+      "unterminated attribute value",
     ],
-    ["an attribute without a value", '<METRIC NAME="m" VAL>\n', "an attribute without a quoted value"],
-    ["an attribute without quotes", '<METRIC NAME="m" TN="1" VAL=1>\n', "a value that is cut off by the next tag"],
-    ["a duplicate attribute", metric("m", 1).replace("TN=", 'VAL="2" TN='), "attribute VAL twice"],
-    ["a slash in its tag", '<METRIC / NAME="m" VAL="1">', '"/" inside the tag', ""],
-    ["text in it", metric("m", 1).replace("<EXTRA_DATA>", "oops<EXTRA_DATA>"), "text between the tags of a metric"],
+    ["an attribute without a value", '<METRIC NAME="m" VAL>\n', "attribute value is missing or unquoted"],
+    ["an attribute without quotes", '<METRIC NAME="m" TN="1" VAL=1>\n', "unterminated attribute value"],
+    ["a duplicate attribute", metric("m", 1).replace("TN=", 'VAL="2" TN='), "duplicate attribute VAL"],
+    ["a slash in its tag", '<METRIC / NAME="m" VAL="1">', 'unexpected "/" inside the tag', ""],
+    [
+      "unexpected text content",
+      metric("m", 1).replace("<EXTRA_DATA>", "oops<EXTRA_DATA>"),
+      "unexpected text inside a METRIC element",
+    ],
     [
       "a value that is too long",
       metric("m", "x".repeat(20_000), { TYPE: "string" }),
-      "a value of more than 16384 bytes",
+      "attribute value exceeds 16384 bytes",
     ],
-  ])("skips a metric with %s, and reads the rest of its host each time", (_name, bad, fault, metricName = "m") => {
-    const sink = new RecordingSink();
-    const reader = new GangliaXmlReader({ source: "test", sink });
-    for (const value of [1, 2, 3]) {
-      const hosts = good + host("h", metric("a", value) + bad + metric("z", value)) + host("end", bad) + after;
-      const report = reader.read(Buffer.from(document(cluster("c", hosts))), NOW_MS);
-      expect(report).toMatchObject({ hosts: 4, metrics: 4, malformed: 2, complete: true });
-      expect(report.faults).toEqual(
-        ['host "h"', 'host "end"'].map((name) => `${name}: metric "${metricName}": ${fault}`),
-      );
-      const { cells } = sink.recorded("c").hosts["h"] ?? {};
-      expect(Object.entries(cells ?? {}).map(([name, cell]) => [name, cell.value])).toEqual([
-        ["a", value],
-        ["z", value],
-      ]);
-    }
-  });
+  ])(
+    "skips a metric with %s, and reads the rest of its host each time",
+    (_name, bad, expectedError, metricName = "m") => {
+      const sink = new RecordingSink();
+      const reader = new GangliaXmlReader({ source: "test", sink });
+      for (const value of [1, 2, 3]) {
+        const hosts = good + host("h", metric("a", value) + bad + metric("z", value)) + host("end", bad) + after;
+        const report = reader.read(Buffer.from(document(cluster("c", hosts))), NOW_MS);
+        expect(report).toMatchObject({ hosts: 4, metrics: 4, malformed: 2, complete: true });
+        expect(report.errors).toEqual(
+          ['host "h"', 'host "end"'].map((name) => `${name}: metric "${metricName}": ${expectedError}`),
+        );
+        const { cells } = sink.recorded("c").hosts["h"] ?? {};
+        expect(Object.entries(cells ?? {}).map(([name, cell]) => [name, cell.value])).toEqual([
+          ["a", value],
+          ["z", value],
+        ]);
+      }
+    },
+  );
 
   it("reports the name of a skipped host", () => {
     const bad = host("node-17", "oops");
-    expect(read(document(cluster("c", bad))).report.faults).toEqual([
-      'host "node-17": text between the tags of a host',
+    expect(read(document(cluster("c", bad))).report.errors).toEqual([
+      'host "node-17": unexpected text inside a HOST element',
     ]);
   });
 
-  it("only records that a known but malformed host was seen", () => {
+  it("updates only the last-seen time of a known but malformed host", () => {
     const sink = new RecordingSink();
     const reader = new GangliaXmlReader({ source: "test", sink });
     reader.read(Buffer.from(document(cluster("c", host("h", metric("m", 1))))), NOW_MS);
@@ -439,38 +453,36 @@ describe("GangliaXmlReader, invalid content", () => {
   });
 
   it.each([
-    [
-      "an unknown TYPE",
-      metric("m", 1, { TYPE: "weird" }),
-      'metric "m" has TYPE "weird", which is not one of Ganglia\'s',
-    ],
-    ["no TYPE", '<METRIC NAME="m" VAL="1"/>', 'metric "m" lacks NAME, VAL or TYPE'],
-    ["no NAME", '<METRIC VAL="1" TYPE="float"/>', 'metric "" lacks NAME, VAL or TYPE'],
+    ["an unknown TYPE", metric("m", 1, { TYPE: "weird" }), 'metric "m" has unknown TYPE "weird"'],
+    ["no TYPE", '<METRIC NAME="m" VAL="1"/>', 'metric "m" is missing NAME, VAL or TYPE'],
+    ["no NAME", '<METRIC VAL="1" TYPE="float"/>', 'metric "" is missing NAME, VAL or TYPE'],
     ["an invalid name", metric("m&#10;n", 1), "control character (code 10)"],
-    ["an invalid TN", metric("m", 1, { TN: "x" }), 'metric "m" has a TN that is not a number'],
-  ])("skips a metric with %s, but not its host", (_name, bad, fault) => {
+    ["an invalid TN", metric("m", 1, { TN: "x" }), 'metric "m" has a non-numeric TN'],
+  ])("skips a metric with %s, but not its host", (_name, bad, expectedError) => {
     const { report, sink } = read(document(cluster("c", host("h", bad + metric("n", 1)))));
     expect(report).toMatchObject({ hosts: 1, metrics: 1, malformed: 1, complete: true });
-    expect(report.faults[0]).toContain(`host "h": `);
-    expect(report.faults[0]).toContain(fault);
+    expect(report.errors[0]).toContain(`host "h": `);
+    expect(report.errors[0]).toContain(expectedError);
     expect(Object.keys(sink.recorded("c").hosts["h"]?.cells ?? {})).toEqual(["n"]);
   });
 
   it.each([
-    ["the first, which was seen later", 5, 500],
-    ["the second, which was seen later", 500, 5],
-    ["the first, if both were seen at the same time", 5, 5],
-  ])("keeps %s, of two hosts with the same name", (_name, firstTn, secondTn) => {
+    ["the first host if it was seen more recently", 5, 500],
+    ["the second host if it was seen more recently", 500, 5],
+    ["the first host if both were seen at the same time", 5, 5],
+  ])("resolves duplicate host names by keeping %s", (_name, firstTn, secondTn) => {
     const sink = new RecordingSink();
     const reader = new GangliaXmlReader({ source: "test", sink });
-    const twin = (ip: string, tn: number) =>
+    const createDuplicateHost = (ip: string, tn: number) =>
       host("h", metric("m", tn, { TN: tn }), { IP: ip, TN: tn, REPORTED: LOCALTIME_S - tn });
-    const xml = document(cluster("c", twin("10.0.0.1", firstTn) + after + twin("10.0.0.2", secondTn) + good));
+    const xml = document(
+      cluster("c", createDuplicateHost("10.0.0.1", firstTn) + after + createDuplicateHost("10.0.0.2", secondTn) + good),
+    );
     for (let i = 0; i < 3; i++) {
       expect(reader.read(Buffer.from(xml), NOW_MS)).toMatchObject({
         hosts: 3,
         malformed: 1,
-        faults: ['host "h" appears twice, the one seen last is kept'],
+        errors: ['host "h" appears twice; keeping the most recently seen entry'],
       });
       const { hosts } = sink.recorded("c");
       expect(Object.keys(hosts)).toEqual(["h", "after", "good"]);
@@ -478,7 +490,7 @@ describe("GangliaXmlReader, invalid content", () => {
     }
   });
 
-  it("counts hosts for which the cluster has no space", () => {
+  it("counts hosts that exceed the cluster's capacity", () => {
     const sink = new RecordingSink({ hostsMax: 1, columnsMax: 1 });
     const reader = new GangliaXmlReader({ source: "test", sink });
     const xml = document(cluster("c", host("a", metric("m", 1) + metric("n", 1)) + host("b")));
@@ -486,11 +498,11 @@ describe("GangliaXmlReader, invalid content", () => {
       hosts: 1,
       metrics: 1,
       malformed: 2,
-      faults: ['host "a": metric "n": the cluster has too many metrics', 'host "b": the cluster has too many hosts'],
+      errors: ['host "a": metric "n": the cluster has too many metrics', 'host "b": the cluster has too many hosts'],
     });
   });
 
-  it("counts clusters that are rejected and reads the next one", () => {
+  it("counts a rejected cluster and reads the next one", () => {
     const sink = new RecordingSink(undefined, 1);
     const reader = new GangliaXmlReader({ source: "test", sink });
     const xml = document(cluster("a", good) + cluster("b", good) + cluster("&#7;", good) + cluster("a", after));
@@ -498,9 +510,9 @@ describe("GangliaXmlReader, invalid content", () => {
       clusters: 2,
       hosts: 2,
       malformed: 3,
-      faults: [
-        'cluster "b" is rejected: it belongs to another source, or there are too many clusters',
-        expect.stringContaining("is rejected: it has a control character (code 7)"),
+      errors: [
+        'cluster "b" was rejected: it belongs to another source, or there are too many clusters',
+        expect.stringContaining("was rejected: it has a control character (code 7)"),
         expect.stringContaining('cluster "a" appears in the document more than once'),
       ],
       complete: true,
@@ -509,26 +521,26 @@ describe("GangliaXmlReader, invalid content", () => {
   });
 
   it.each([
-    ["without a NAME", `<CLUSTER LOCALTIME="1">${good}</CLUSTER>`, "there is no NAME"],
-    ["with a malformed tag", `<CLUSTER NAME="x" LOCALTIME>${good}</CLUSTER>`, "without a quoted value"],
-  ])("skips a cluster %s", (_name, bad, fault) => {
+    ["without a NAME", `<CLUSTER LOCALTIME="1">${good}</CLUSTER>`, "missing NAME attribute"],
+    ["with a malformed tag", `<CLUSTER NAME="x" LOCALTIME>${good}</CLUSTER>`, "value is missing or unquoted"],
+  ])("skips a cluster %s", (_name, bad, expectedError) => {
     const { report } = read(document(bad + cluster("c", after)));
     expect(report).toMatchObject({ clusters: 1, hosts: 1, malformed: 1, complete: true });
-    expect(report.faults[0]).toContain(fault);
+    expect(report.errors[0]).toContain(expectedError);
   });
 
   it("keeps the hosts of a cluster that is not closed", () => {
     const { report } = read(document(cluster("a", good).replace("</CLUSTER>\n", "") + cluster("b", after)));
-    expect(report).toMatchObject({ clusters: 2, hosts: 2, malformed: 1, faults: ['cluster "a" is not closed'] });
+    expect(report).toMatchObject({ clusters: 2, hosts: 2, malformed: 1, errors: ['cluster "a" is not closed'] });
   });
 
-  it("respects its limits for hosts and reported faults", () => {
+  it("enforces the limits on hosts and reported errors", () => {
     const hosts = Array.from({ length: 30 }, (_, i) => host(`h${i}`)).join("");
-    const { report } = read(document(cluster("c", hosts)), NOW_MS, { hostsMax: 5, faultsMax: 3 });
-    expect([report.hosts, report.malformed, report.faults.length]).toEqual([5, 25, 3]);
+    const { report } = read(document(cluster("c", hosts)), NOW_MS, { hostsMax: 5, errorsMax: 3 });
+    expect([report.hosts, report.malformed, report.errors.length]).toEqual([5, 25, 3]);
   });
 
-  it("respects its limit for extra pairs", () => {
+  it("enforces the limit on extra data pairs", () => {
     const pairs = Array.from({ length: 5 }, (_, i) => `<EXTRA_ELEMENT NAME="GROUP" VAL="g${i}"/>\n`).join("");
     const { sink } = read(document(cluster("c", host("h", metric("m", 1, {}, pairs)))), NOW_MS, { extraPairsMax: 3 });
     expect(sink.recorded("c").hosts["h"]?.metas["m"]?.extra).toEqual([
@@ -547,9 +559,9 @@ describe("GangliaXmlReader, invalid content", () => {
     [`{"a":"${"b".repeat(99)}"}`, `expected a Ganglia XML document, got "{\\x22a`],
     ["<?xml version='1.0'?><GANGLIA_XMLS/>", 'expected a Ganglia XML document, got "<GANGLIA_XMLS/>"'],
     ["<?xml version='1.0'?><!DOCTYPE GANGLIA_XML [ <!ELEMENT", "the document ends before its first element"],
-  ])("reports that %j is not a document", (text, fault) => {
+  ])("reports that %j is not a document", (text, expectedError) => {
     const { report, sink } = read(Buffer.from(text, "latin1"));
-    expect(report.fault).toContain(fault.replace("\\x22", '"'));
+    expect(report.error).toContain(expectedError.replace("\\x22", '"'));
     expect([report.complete, sink.frames]).toEqual([false, 0]);
   });
 
@@ -559,8 +571,8 @@ describe("GangliaXmlReader, invalid content", () => {
   });
 });
 
-describe("GangliaXmlReader, clocks", () => {
-  const atSkew = (skewS: number, options: { gridS?: number; clusterS?: number } = {}) => {
+describe("GangliaXmlReader clock handling", () => {
+  const readWithSkew = (skewS: number, options: { gridS?: number; clusterS?: number } = {}) => {
     const content = cluster("c", host("h", metric("m", 1)), { LOCALTIME: options.clusterS ?? LOCALTIME_S });
     const xml = options.gridS === undefined ? content : grid("g", content, { LOCALTIME: options.gridS });
     const { report, sink } = read(document(xml), (LOCALTIME_S - skewS) * 1_000 + 600);
@@ -579,14 +591,14 @@ describe("GangliaXmlReader, clocks", () => {
     ["is 3 s ahead", 3, {}, { skewMs: 3_000, valueS: -8, seenS: -6 }],
     ["is a day behind", -86_400, {}, { skewMs: -86_400_000, valueS: 86_395, seenS: 86_397 }],
     [
-      "of the cluster is stopped while the grid's is running",
+      "is stopped in the cluster but running in the grid",
       0,
       { gridS: LOCALTIME_S, clusterS: LOCALTIME_S - 900 },
       { skewMs: 0, valueS: -5, seenS: -3 },
     ],
     ["is missing", 0, { clusterS: 0 }, { skewMs: 0, valueS: -5, seenS: -3 }],
   ])("calculates times correctly if the writer's clock %s", (_name, skewS, options, expected) => {
-    expect(atSkew(skewS, options)).toEqual(expected);
+    expect(readWithSkew(skewS, options)).toEqual(expected);
   });
 
   it("uses the clock of the outermost grid", () => {
@@ -595,7 +607,7 @@ describe("GangliaXmlReader, clocks", () => {
     expect([report.skewMs, sink.recorded("c").hosts["h"]?.cells["m"]?.timeMs]).toEqual([0, NOW_MS - 5_000]);
   });
 
-  it("does not change its decision while a clock deviates by two and a half seconds", () => {
+  it("does not flap when the clock skew hovers around 2.5 s", () => {
     const sink = new RecordingSink();
     const reader = new GangliaXmlReader({ source: "test", sink });
     const times = [2.4, 2.6, 2.4, 2.6, 1.9, 0.9, 2.4].map((skewS, i) => {

@@ -1,14 +1,14 @@
-/** Documents of all Ganglia versions, written by hand (test/fixtures/ganglia-versions) or captured (3.7.2). */
+/** Tests documents from all Ganglia versions, handwritten (test/fixtures/ganglia-versions) or captured (3.7.2). */
 import { describe, expect, it } from "vitest";
 import { isHostUp } from "../../../../core/model/hosts/liveness.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
 import {
   FIXTURES,
-  fixture,
   LOCALTIME_S,
+  readFixture,
+  readVersionFixture,
   VERSION_FIXTURES,
   type VersionFixtureName,
-  versionFixture,
 } from "../../../support/ganglia-documents.js";
 import { RecordingSink } from "../../../support/recording-sink.js";
 
@@ -16,12 +16,12 @@ const NOW_MS = LOCALTIME_S * 1_000;
 
 function read(name: VersionFixtureName, receivedMs = NOW_MS) {
   const sink = new RecordingSink();
-  const report = new GangliaXmlReader({ source: "test", sink }).read(versionFixture(name), receivedMs);
+  const report = new GangliaXmlReader({ source: "test", sink }).read(readVersionFixture(name), receivedMs);
   return { report, sink };
 }
 
-/** Displayed values of a host, with their types. */
-function cellsOf(sink: RecordingSink, cluster: string, host: string) {
+/** Returns the displayed values of a host, with their types. */
+function getCells(sink: RecordingSink, cluster: string, host: string) {
   const found = sink.recorded(cluster).hosts[host];
   const cells = Object.entries(found?.cells ?? {});
   return Object.fromEntries(cells.map(([name, { value }]) => [name, [value, found?.metas[name]?.type]]));
@@ -43,7 +43,7 @@ const NEW_CELLS = {
   bare: [-3, "int8"],
 };
 
-describe("GangliaXmlReader, versions", () => {
+describe("GangliaXmlReader across Ganglia versions", () => {
   it.each([
     ["gmond-2.4.xml", "2.4.1", "gmond", { clusters: 1, hosts: 3, metrics: 15, summaries: 0 }],
     ["gmond-2.5.xml", "2.5.7", "gmond", { clusters: 1, hosts: 1, metrics: 5, summaries: 0 }],
@@ -56,8 +56,8 @@ describe("GangliaXmlReader, versions", () => {
     ["gmetad-3.6.xml", "3.6.0", "gmetad", { clusters: 1, hosts: 1, metrics: 5, summaries: 0 }],
     ["federation-3.7.xml", "3.7.2", "gmetad", { clusters: 1, hosts: 1, metrics: 5, summaries: 2 }],
     ["federation-summary-3.7.xml", "3.7.2", "gmetad", { clusters: 0, hosts: 0, metrics: 0, summaries: 1 }],
-  ] as const)("reads %s whole and finds nothing wrong", (name, version, sourceKind, counts) => {
-    const clean = { malformed: 0, faults: [], complete: true };
+  ] as const)("reads all of %s without errors", (name, version, sourceKind, counts) => {
+    const clean = { malformed: 0, errors: [], complete: true };
     expect(read(name).report).toMatchObject({ version, sourceKind, ...counts, ...clean });
   });
 
@@ -76,8 +76,8 @@ describe("GangliaXmlReader, versions", () => {
     ["gmond-3.2.xml", "delta", "d1", NEW_CELLS],
     ["gmetad-3.6.xml", "delta", "d1", NEW_CELLS],
     ["federation-3.7.xml", "local", "l1", NEW_CELLS],
-  ] as const)("%s: reads values, timestamps and texts of %s/%s", (name, cluster, host, cells) => {
-    expect(cellsOf(read(name).sink, cluster, host)).toEqual(cells);
+  ] as const)("%s: reads the values, timestamps and strings of %s/%s", (name, cluster, host, cells) => {
+    expect(getCells(read(name).sink, cluster, host)).toEqual(cells);
   });
 
   it("3.0: reads an empty METRIC from gmetric like any other", () => {
@@ -114,7 +114,7 @@ describe("GangliaXmlReader, versions", () => {
     ["gmond-3.1.xml", "gamma", "c1", ""],
     ["gmond-3.2.xml", "delta", "d1", "gpu,big"],
     ["gmetad-3.6.xml", "delta", "d1", "gpu,big"],
-  ] as const)("%s: TAGS of %s/%s are %j, at any position", (name, cluster, host, tags) => {
+  ] as const)("%s: reads the TAGS of %s/%s as %j regardless of position", (name, cluster, host, tags) => {
     expect(read(name).sink.recorded(cluster).hosts[host]?.facts.tags).toBe(tags);
   });
 
@@ -125,26 +125,27 @@ describe("GangliaXmlReader, versions", () => {
 
   it("before 2.5: a host without TN and TMAX is up while LOCALTIME and REPORTED are less than 60 s apart", () => {
     const { hosts } = read("gmond-2.4.xml").sink.recorded("ancient");
-    const evaluated = Object.entries(hosts).map(([name, { reportedMs, facts }]) => [
+    const hostStates = Object.entries(hosts).map(([name, { reportedMs, facts }]) => [
       name,
       isHostUp((NOW_MS - reportedMs) / 1_000, facts.tmaxS),
     ]);
-    expect(Object.fromEntries(evaluated)).toEqual({ up: true, down: false, ahead: false });
+    expect(Object.fromEntries(hostStates)).toEqual({ up: true, down: false, ahead: false });
   });
 
   it("2.5: a GRID without LOCALTIME may contain hosts with and without TN", () => {
     const { report, sink } = read("gmetad-2.5.xml");
     const { hosts } = sink.recorded("alpha");
-    // LOCALTIME of the cluster is 4 s old. It is not from gmetad's clock, so the skew is unknown.
+    // The cluster's LOCALTIME is 4 s old, but it does not come from gmetad's clock, so it cannot be used to measure
+    // skew.
     expect(report.skewMs).toBe(0);
-    const silences = Object.entries(hosts).map(([name, { reportedMs }]) => [name, NOW_MS - reportedMs]);
-    expect(Object.fromEntries(silences)).toEqual({ a1: 6_000, a2: 26_000, a3: 86_000 });
+    const hostAges = Object.entries(hosts).map(([name, { reportedMs }]) => [name, NOW_MS - reportedMs]);
+    expect(Object.fromEntries(hostAges)).toEqual({ a1: 6_000, a2: 26_000, a3: 86_000 });
   });
 
   it("2.5 and 3.0: reads the summaries of a child grid whose METRICS are empty elements", () => {
     const [old] = read("gmetad-2.5.xml").sink.summaries;
     const [newer] = read("gmetad-3.0.xml").sink.summaries;
-    const brief = (summaries: typeof old) => [
+    const condense = (summaries: typeof old) => [
       summaries?.kind,
       summaries?.name,
       summaries?.authority,
@@ -152,7 +153,7 @@ describe("GangliaXmlReader, versions", () => {
       summaries?.summary.hostsDown,
       ...(summaries?.summary.metrics ?? []).map(({ meta, sum, num, decimals }) => [meta.name, sum, num, decimals]),
     ];
-    expect(brief(old)).toEqual([
+    expect(condense(old)).toEqual([
       "grid",
       "child",
       "http://child.example/ganglia/",
@@ -161,7 +162,7 @@ describe("GangliaXmlReader, versions", () => {
       ["load_one", 3.5, 7, 2],
       ["cpu_num", 28, 7, 0],
     ]);
-    expect(brief(newer)).toEqual([
+    expect(condense(newer)).toEqual([
       "grid",
       "far",
       "http://far.example/ganglia/",
@@ -172,27 +173,27 @@ describe("GangliaXmlReader, versions", () => {
     ]);
   });
 
-  it.each(VERSION_FIXTURES)("%s: reading again gives the same results from memory", (name) => {
+  it.each(VERSION_FIXTURES)("%s: a second, cached read returns the same results", (name) => {
     const sink = new RecordingSink();
     const reader = new GangliaXmlReader({ source: "test", sink });
-    const first = reader.read(versionFixture(name), NOW_MS);
-    const once = sink.clusterNames.map((cluster) => sink.recorded(cluster));
-    const summariesOnce = sink.summaries.splice(0);
+    const first = reader.read(readVersionFixture(name), NOW_MS);
+    const firstRead = sink.clusterNames.map((cluster) => sink.recorded(cluster));
+    const firstSummaries = sink.summaries.splice(0);
     sink.clearCells();
-    expect(reader.read(versionFixture(name), NOW_MS)).toEqual(first);
-    expect(sink.clusterNames.map((cluster) => sink.recorded(cluster))).toEqual(once);
-    expect(sink.summaries).toEqual(summariesOnce);
+    expect(reader.read(readVersionFixture(name), NOW_MS)).toEqual(first);
+    expect(sink.clusterNames.map((cluster) => sink.recorded(cluster))).toEqual(firstRead);
+    expect(sink.summaries).toEqual(firstSummaries);
   });
 
   it("3.7.2, captured: the summary matches the sums of its hosts", () => {
     const sink = new RecordingSink();
     const reader = new GangliaXmlReader({ source: "test", sink });
-    reader.read(fixture("gmetad-8652-filter-summary.xml"), NOW_MS);
+    reader.read(readFixture("gmetad-8652-filter-summary.xml"), NOW_MS);
     const [grid, ...others] = sink.summaries;
     expect(others).toEqual([]);
     expect([grid?.kind, grid?.name, grid?.summary.hostsUp, grid?.summary.hostsDown]).toEqual(["grid", "Test", 3, 0]);
     const cpus = grid?.summary.metrics.find(({ meta }) => meta.name === "cpu_num");
-    reader.read(fixture("gmetad-8651.xml"), NOW_MS);
+    reader.read(readFixture("gmetad-8651.xml"), NOW_MS);
     const hosts = Object.values(sink.recorded("probe").hosts);
     const total = hosts.reduce((sum, { cells }) => sum + Number(cells["cpu_num"]?.value), 0);
     expect([cpus?.sum, cpus?.num, cpus?.decimals]).toEqual([total, 3, 0]);

@@ -1,4 +1,4 @@
-/** Validates the documents that we write with xmllint. */
+/** Uses xmllint to validate the documents that we write. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { documents } from "./xml-writer-support.js";
@@ -14,9 +14,9 @@ function validate(xml: string): void {
 }
 
 describe("whole documents", () => {
-  // xmllint is only missing on machines that do not run all tests.
-  it.skipIf(!hasXmllint).each(documents)("are valid according to their own DTD: %s", (_name, make) => {
-    const xml = make();
+  // xmllint may be missing only on machines that do not run the full test suite.
+  it.skipIf(!hasXmllint).each(documents)("are valid according to their own DTD: %s", (_name, render) => {
+    const xml = render();
     expect(() => validate(xml)).not.toThrow();
     expect(() => validate(xml.replace("</GANGLIA_XML>", "<NOPE/></GANGLIA_XML>"))).toThrow();
   });

@@ -1,32 +1,37 @@
 import { describe, expect, it } from "vitest";
 import { ClusterIndex } from "../../../../core/model/hosts/cluster-index.js";
-import { newHostFacts } from "../../../../core/model/hosts/host.js";
+import { createHostFacts } from "../../../../core/model/hosts/host.js";
 import { DECIMALS_SHORTEST } from "../../../../core/model/hosts/number-text.js";
 import { GangliaXmlReader } from "../../../../core/wire/ganglia/xml-reader.js";
-import { GRID_CLOSE, gridOpen, writeCluster, writeSummaryBody } from "../../../../core/wire/ganglia/xml-writer.js";
+import {
+  formatGridOpen,
+  GRID_CLOSE,
+  writeCluster,
+  writeSummaryBody,
+} from "../../../../core/wire/ganglia/xml-writer.js";
 import { RecordingSink } from "../../../support/recording-sink.js";
 import {
+  createHostileView,
+  createMeta,
+  createView,
   documents,
-  HOSTILE,
-  hostile,
-  metaOf,
+  HOSTILE_TEXT,
   NOW_MS,
-  recordedFixture,
+  recordFixture,
+  renderCluster,
   SUMMARY,
-  viewOf,
-  whole,
-  written,
+  wrapInDocument,
 } from "./xml-writer-support.js";
 
-const metricLines = (text: string) => text.split("\n").filter((line) => line.startsWith("<METRIC "));
+const getMetricLines = (text: string) => text.split("\n").filter((line) => line.startsWith("<METRIC "));
 
 describe("writeCluster", () => {
   it("writes one tag per line, with attributes in gmond's order", () => {
     const index = new ClusterIndex("khab");
     index.setFacts({ owner: "o", latlong: "N1 E2", url: "http://u/" });
-    const facts = { ...newHostFacts("n1"), ip: "10.0.0.1", tags: "t", location: "1,2,3", dmaxS: 600, startedS: 77 };
-    index.describeHost(index.row("n1"), facts);
-    const meta = metaOf("load_one", "float", {
+    const facts = { ...createHostFacts("n1"), ip: "10.0.0.1", tags: "t", location: "1,2,3", dmaxS: 600, startedS: 77 };
+    index.setHostFacts(index.row("n1"), facts);
+    const meta = createMeta("load_one", "float", {
       units: " ",
       tmaxS: 70,
       extra: [
@@ -34,8 +39,10 @@ describe("writeCluster", () => {
         ["TITLE", "One"],
       ],
     });
-    const view = viewOf([{ host: "n1", meta, value: 0.5, ageS: 12, decimals: 2 }], index);
-    expect(written(view)).toBe(`<CLUSTER NAME="khab" LOCALTIME="1700000000" OWNER="o" LATLONG="N1 E2" URL="http://u/">
+    const view = createView([{ host: "n1", meta, value: 0.5, ageS: 12, decimals: 2 }], index);
+    expect(
+      renderCluster(view),
+    ).toBe(`<CLUSTER NAME="khab" LOCALTIME="1700000000" OWNER="o" LATLONG="N1 E2" URL="http://u/">
 <HOST NAME="n1" IP="10.0.0.1" TAGS="t" REPORTED="1699999997" TN="2" TMAX="20" DMAX="600" LOCATION="1,2,3" GMOND_STARTED="77">
 <METRIC NAME="load_one" VAL="0.50" TYPE="float" UNITS=" " TN="12" TMAX="70" DMAX="0" SLOPE="both" SOURCE="gmond">
 <EXTRA_DATA>
@@ -58,23 +65,23 @@ describe("writeCluster", () => {
     ["inf", Number.POSITIVE_INFINITY, 2],
     ["-inf", Number.NEGATIVE_INFINITY, 2],
   ])("writes VAL=%j", (text, value, decimals) => {
-    const view = viewOf([{ host: "h", meta: metaOf("m", "double"), value, decimals }]);
-    expect(metricLines(written(view))[0]).toContain(` VAL="${text}" `);
+    const view = createView([{ host: "h", meta: createMeta("m", "double"), value, decimals }]);
+    expect(getMetricLines(renderCluster(view))[0]).toContain(` VAL="${text}" `);
   });
 
-  it("escapes texts", () => {
-    const view = viewOf([{ host: "h", meta: metaOf("m", "string"), value: `a&<>"'é` }]);
-    expect(metricLines(written(view))[0]).toContain(' VAL="a&amp;&lt;&gt;&quot;&apos;&#233;" TYPE="string" ');
+  it("escapes text", () => {
+    const view = createView([{ host: "h", meta: createMeta("m", "string"), value: `a&<>"'é` }]);
+    expect(getMetricLines(renderCluster(view))[0]).toContain(' VAL="a&amp;&lt;&gt;&quot;&apos;&#233;" TYPE="string" ');
   });
 
-  it("omits cells without a value, and free rows", () => {
-    const view = viewOf([
-      { host: "a", meta: metaOf("m", "float"), value: 1 },
-      { host: "b", meta: metaOf("n", "float"), value: 2 },
-      { host: "c", meta: metaOf("m", "float"), value: 3 },
+  it("omits free rows and cells without a value", () => {
+    const view = createView([
+      { host: "a", meta: createMeta("m", "float"), value: 1 },
+      { host: "b", meta: createMeta("n", "float"), value: 2 },
+      { host: "c", meta: createMeta("m", "float"), value: 3 },
     ]);
     view.index.freeRow(view.index.findRow("b"));
-    const text = written(view);
+    const text = renderCluster(view);
     expect(text.match(/<HOST NAME="\w"|<METRIC NAME="\w" VAL="\d"/g)).toEqual([
       '<HOST NAME="a"',
       '<METRIC NAME="m" VAL="1"',
@@ -88,19 +95,19 @@ describe("writeCluster", () => {
     [600, 600, 1],
     [600, 601, 0],
   ])("with DMAX %d, a metric of age %d is written %d times", (dmaxS, ageS, count) => {
-    const view = viewOf([{ host: "h", meta: metaOf("m", "float", { dmaxS }), value: 1, ageS }]);
-    expect(metricLines(written(view))).toHaveLength(count);
+    const view = createView([{ host: "h", meta: createMeta("m", "float", { dmaxS }), value: 1, ageS }]);
+    expect(getMetricLines(renderCluster(view))).toHaveLength(count);
   });
 
   it("never writes a negative age", () => {
-    const view = viewOf([{ host: "h", meta: metaOf("m", "float"), value: 1, ageS: -30 }]);
-    expect(metricLines(written(view))[0]).toContain(' TN="0" ');
+    const view = createView([{ host: "h", meta: createMeta("m", "float"), value: 1, ageS: -30 }]);
+    expect(getMetricLines(renderCluster(view))[0]).toContain(' TN="0" ');
   });
 
-  it("writes the newer value of a metric that is text and number on one host", () => {
-    const text = metaOf("m", "string");
-    const number = metaOf("m", "float");
-    const view = viewOf([
+  it("writes the newer value of a metric that is both text and numeric on one host", () => {
+    const text = createMeta("m", "string");
+    const number = createMeta("m", "float");
+    const view = createView([
       { host: "a", meta: text, value: "old", ageS: 9 },
       { host: "a", meta: number, value: 1, ageS: 3 },
       { host: "b", meta: text, value: "new", ageS: 3 },
@@ -108,15 +115,15 @@ describe("writeCluster", () => {
       { host: "c", meta: text, value: "same", ageS: 3 },
       { host: "c", meta: number, value: 3, ageS: 3 },
     ]);
-    expect(metricLines(written(view)).map((line) => /VAL="(\w+)"/.exec(line)?.[1])).toEqual(["1", "new", "3"]);
+    expect(getMetricLines(renderCluster(view)).map((line) => /VAL="(\w+)"/.exec(line)?.[1])).toEqual(["1", "new", "3"]);
   });
 
   it("writes a metric without metadata", () => {
     const cells = [
-      { host: "h", meta: metaOf("m", "float"), value: 1 },
-      { host: "h", meta: metaOf("t", "string"), value: "x" },
+      { host: "h", meta: createMeta("m", "float"), value: 1 },
+      { host: "h", meta: createMeta("t", "string"), value: "x" },
     ];
-    expect(metricLines(written(viewOf(cells, new ClusterIndex("c"), false)))).toEqual([
+    expect(getMetricLines(renderCluster(createView(cells, new ClusterIndex("c"), false)))).toEqual([
       '<METRIC NAME="m" VAL="1" TYPE="double" UNITS="" TN="0" TMAX="0" DMAX="0" SLOPE="unspecified" SOURCE="gmond">',
       '<METRIC NAME="t" VAL="x" TYPE="string" UNITS="" TN="0" TMAX="0" DMAX="0" SLOPE="unspecified" SOURCE="gmond">',
     ]);
@@ -129,22 +136,22 @@ describe("writeCluster", () => {
     [{ metric: "m" }, "a:m b:m"],
     [{ metric: "nosuch" }, ""],
     [{ row: 7 }, ""],
-  ])("selects %j", (select, expected) => {
+  ])("writes only the cells that match the selection %j", (select, expected) => {
     const cells = ["a", "b"].flatMap((host) =>
-      ["m", "n"].map((name) => ({ host, meta: metaOf(name, "float"), value: 1 })),
+      ["m", "n"].map((name) => ({ host, meta: createMeta(name, "float"), value: 1 })),
     );
-    const view = viewOf(cells);
+    const view = createView(cells);
     const found: string[] = [];
     let host = "";
-    for (const [, tag, name] of written(view, select).matchAll(/<(HOST|METRIC) NAME="(\w+)"/g)) {
+    for (const [, tag, name] of renderCluster(view, select).matchAll(/<(HOST|METRIC) NAME="(\w+)"/g)) {
       if (tag === "HOST") host = name as string;
       else found.push(`${host}:${name}`);
     }
     expect(found.join(" ")).toBe(expected);
   });
 
-  it("returns one chunk for each host, and for the start and end tag", () => {
-    const view = viewOf(["a", "b", "c"].map((host) => ({ host, meta: metaOf("m", "float"), value: 1 })));
+  it("returns one chunk per host, plus chunks for the start and end tags", () => {
+    const view = createView(["a", "b", "c"].map((host) => ({ host, meta: createMeta("m", "float"), value: 1 })));
     expect([...writeCluster(view, NOW_MS)]).toHaveLength(5);
   });
 });
@@ -166,7 +173,7 @@ describe("writeSummaryBody", () => {
 
   it("writes a summary of 1,000 metrics in chunks", () => {
     const metrics = Array.from({ length: 1_000 }, (_, i) => ({
-      meta: metaOf(`m${i}`, "float"),
+      meta: createMeta(`m${i}`, "float"),
       sum: i,
       num: 1,
       decimals: 0,
@@ -178,40 +185,42 @@ describe("writeSummaryBody", () => {
 });
 
 describe("whole documents", () => {
-  it.each(documents)("are pure ASCII: %s", (_name, make) => {
-    expect(make()).toMatch(/^[\n\x20-\x7e]*$/);
+  it.each(documents)("are pure ASCII: %s", (_name, render) => {
+    expect(render()).toMatch(/^[\n\x20-\x7e]*$/);
   });
 
   it.each([
     ["gmond-8649.xml", 1_795_289_045],
     ["gmetad-8651.xml", 1_795_291_102],
     ["gmetad-8652-cluster-host.xml", 1_795_291_102],
-  ] as const)("have the same contents after reading and writing: %s", (name, nowS) => {
-    const { sink } = recordedFixture(name, nowS);
-    const text = whole(
-      gridOpen("g", "a", nowS * 1_000) + [...writeCluster(sink.view("probe"), nowS * 1_000)].join("") + GRID_CLOSE,
+  ] as const)("survive a read-write round trip: %s", (name, nowS) => {
+    const { sink } = recordFixture(name, nowS);
+    const text = wrapInDocument(
+      formatGridOpen("g", "a", nowS * 1_000) +
+        [...writeCluster(sink.view("probe"), nowS * 1_000)].join("") +
+        GRID_CLOSE,
     );
-    const again = new RecordingSink();
-    const report = new GangliaXmlReader({ source: "test", sink: again }).read(Buffer.from(text), nowS * 1_000);
+    const rereadSink = new RecordingSink();
+    const report = new GangliaXmlReader({ source: "test", sink: rereadSink }).read(Buffer.from(text), nowS * 1_000);
     expect(report).toMatchObject({ malformed: 0, complete: true, version: "1.0", sourceKind: "gmetad" });
-    expect(again.recorded("probe")).toEqual(sink.recorded("probe"));
+    expect(rereadSink.recorded("probe")).toEqual(sink.recorded("probe"));
   });
 
-  it("preserve hostile names and texts, except characters that XML does not allow", () => {
-    const view = hostile();
+  it("preserve hostile names and strings, except for characters that XML does not allow", () => {
+    const view = createHostileView();
     const sink = new RecordingSink();
-    new GangliaXmlReader({ source: "test", sink }).read(Buffer.from(whole(written(view))), NOW_MS);
-    // XML does not allow most control characters, half surrogate pairs and U+FFFF.
-    const carried = HOSTILE.replaceAll(/[\u0000\u0007\uffff]|\ud800/g, "");
+    new GangliaXmlReader({ source: "test", sink }).read(Buffer.from(wrapInDocument(renderCluster(view))), NOW_MS);
+    // XML does not allow most control characters, lone surrogates or U+FFFF.
+    const sanitized = HOSTILE_TEXT.replaceAll(/[\u0000\u0007\uffff]|\ud800/g, "");
     const recorded = sink.recorded(view.index.name);
     const host = recorded.hosts[`h <&>"' é 🖥`];
-    expect(recorded.facts.owner).toBe(carried);
-    expect(host?.facts.ip).toBe(carried);
-    expect(host?.cells[`m <&>"' é 🖥`]?.value).toBe(carried);
+    expect(recorded.facts.owner).toBe(sanitized);
+    expect(host?.facts.ip).toBe(sanitized);
+    expect(host?.cells[`m <&>"' é 🖥`]?.value).toBe(sanitized);
     expect(host?.metas[`m <&>"' é 🖥`]).toMatchObject({
-      units: carried,
+      units: sanitized,
       slope: "derivative",
-      extra: [[carried, carried]],
+      extra: [[sanitized, sanitized]],
     });
   });
 });

@@ -1,37 +1,37 @@
-/** Both text formats of exporters, valid and hostile. */
+/** Tests both exporter text formats, with valid and hostile input. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { columnName } from "../../../../core/model/hosts/column-name.js";
+import { formatColumnName } from "../../../../core/model/hosts/column-name.js";
 import { type ExposedSeries, ExpositionReader } from "../../../../core/wire/openmetrics/exposition-reader.js";
 
 const DROPPED = /^go_/;
 
-class Numbers {
+class FakeNumbering {
   readonly series: ExposedSeries[] = [];
-  asked = 0;
+  lookups = 0;
   seriesMax = 100_000;
 
   isWanted(metric: string): boolean {
     return !DROPPED.test(metric);
   }
 
-  numberOf(series: ExposedSeries): number {
-    this.asked++;
-    const known = this.series.findIndex((other) => nameOf(other) === nameOf(series));
+  assignNumber(series: ExposedSeries): number {
+    this.lookups++;
+    const known = this.series.findIndex((other) => getColumnName(other) === getColumnName(series));
     if (known >= 0) return known;
     return this.series.length >= this.seriesMax ? -1 : this.series.push(series) - 1;
   }
 }
 
-const nameOf = ({ metric, labels }: ExposedSeries) => columnName(metric, labels);
+const getColumnName = ({ metric, labels }: ExposedSeries) => formatColumnName(metric, labels);
 
-function setUp(numbers = new Numbers(), limits = {}) {
+function setUp(numbers = new FakeNumbering(), limits = {}) {
   const reader = new ExpositionReader(numbers, limits);
   const read = (text: string | Uint8Array, { isOpenMetrics = false, samplesMax = 1e9 } = {}) => {
     const samples: [string, number, number][] = [];
     const bytes = typeof text === "string" ? Buffer.from(text) : text;
     const report = reader.read(bytes, { isOpenMetrics, samplesMax }, (series, value, _decimals, timeMs) => {
-      samples.push([nameOf(numbers.series[series] as ExposedSeries), value, timeMs]);
+      samples.push([getColumnName(numbers.series[series] as ExposedSeries), value, timeMs]);
     });
     return { ...report, samples };
   };
@@ -41,23 +41,23 @@ function setUp(numbers = new Numbers(), limits = {}) {
 const NO_TIME = Number.NaN;
 
 test.each<[string, string, [string, number, number][]]>([
-  ["plain", "a 1\nb 2.5\n", [["a", 1, NO_TIME], ["b", 2.5, NO_TIME]]], // biome-ignore format: a case
-  ["the last line without a line end", "a 1\nb 2", [["a", 1, NO_TIME], ["b", 2, NO_TIME]]], // biome-ignore format: a case
-  ["labels in any order, with a trailing comma", 'a{y="2",x="1",} 1\n', [['a{x="1",y="2"}', 1, NO_TIME]]],
-  ["blanks and tabs anywhere", ' \ta { x = "1" , y="2" }\t 3 \n', [['a{x="1",y="2"}', 3, NO_TIME]]],
-  ["braces, quotes and line ends in values", 'a{x="} 1\\n\\"\\\\"} 2\n', [['a{x="} 1\\n\\"\\\\"}', 2, NO_TIME]]],
-  ["exponents, signs", "a 1.5e+03\nb -2e-1\nc +4\n", [["a", 1500, NO_TIME], ["b", -0.2, NO_TIME], ["c", 4, NO_TIME]]], // biome-ignore format: a case
-  ["values that are not numbers", "a NaN\nb +Inf\nc -Inf\n", [["a", NaN, NO_TIME], ["b", NaN, NO_TIME], ["c", NaN, NO_TIME]]], // biome-ignore format: a case
+  ["plain samples", "a 1\nb 2.5\n", [["a", 1, NO_TIME], ["b", 2.5, NO_TIME]]], // biome-ignore format: a case
+  ["no trailing newline", "a 1\nb 2", [["a", 1, NO_TIME], ["b", 2, NO_TIME]]], // biome-ignore format: a case
+  ["unsorted labels and a trailing comma", 'a{y="2",x="1",} 1\n', [['a{x="1",y="2"}', 1, NO_TIME]]],
+  ["spaces and tabs anywhere", ' \ta { x = "1" , y="2" }\t 3 \n', [['a{x="1",y="2"}', 3, NO_TIME]]],
+  ["braces, quotes and newlines in values", 'a{x="} 1\\n\\"\\\\"} 2\n', [['a{x="} 1\\n\\"\\\\"}', 2, NO_TIME]]],
+  ["exponents and signs", "a 1.5e+03\nb -2e-1\nc +4\n", [["a", 1500, NO_TIME], ["b", -0.2, NO_TIME], ["c", 4, NO_TIME]]], // biome-ignore format: a case
+  ["NaN and infinite values", "a NaN\nb +Inf\nc -Inf\n", [["a", NaN, NO_TIME], ["b", NaN, NO_TIME], ["c", NaN, NO_TIME]]], // biome-ignore format: a case
   ["timestamps", "a 1 1395066363000\n", [["a", 1, 1_395_066_363_000]]],
-  ["other comments, empty lines, Windows line ends", "# hello\n\r\n\na 1\r\n", [["a", 1, NO_TIME]]],
-  ["unwanted metrics are skipped", 'go_x{a="b"} 1\ngo_x 2\na 3\n', [["a", 3, NO_TIME]]],
+  ["comments, empty lines and Windows line endings", "# hello\n\r\n\na 1\r\n", [["a", 1, NO_TIME]]],
+  ["excluded metrics", 'go_x{a="b"} 1\ngo_x 2\na 3\n', [["a", 3, NO_TIME]]],
   ["names in quotes", '{"http.requests","status.code"="200",x="1"} 3\n{"7 up"} 4\n', [['http_requests{status_code="200",x="1"}', 3, NO_TIME], ["__up", 4, NO_TIME]]], // biome-ignore format: a case
-  ["a name alone, and separated from its labels", 'a 1\na {x="1"} 2\n', [["a", 1, NO_TIME], ['a{x="1"}', 2, NO_TIME]]], // biome-ignore format: a case
-])("text format: %s", (_what, text, samples) => {
+  ["a bare name, and a space before the labels", 'a 1\na {x="1"} 2\n', [["a", 1, NO_TIME], ['a{x="1"}', 2, NO_TIME]]], // biome-ignore format: a case
+])("parses the text format with %s", (_name, text, samples) => {
   const { read } = setUp();
-  // The second time, the remembered texts are used.
+  // The second pass uses the cached strings.
   for (const _ of [1, 2]) {
-    expect(read(text)).toEqual({ samples, unplaced: 0, malformed: 0, fault: "", isCut: false, isWhole: true });
+    expect(read(text)).toEqual({ samples, unplaced: 0, malformed: 0, error: "", isCut: false, isWhole: true });
   }
 });
 
@@ -72,7 +72,7 @@ describe("OpenMetrics", () => {
     "warm 1",
   ].join("\n");
 
-  test("timestamps are in seconds, exemplars are ignored, and the end is marked", () => {
+  test("reads timestamps in seconds, ignores exemplars, and detects the end marker", () => {
     const { read } = setUp();
     const samples = [
       ['hits_total{a="1"}', 17, 1_520_879_607_789],
@@ -83,7 +83,7 @@ describe("OpenMetrics", () => {
     expect(read(`${text}\n`, { isOpenMetrics: true })).toMatchObject({ samples, isWhole: false });
   });
 
-  test("metadata from comments is assigned to the series of their family", () => {
+  test("assigns metadata from comments to every series in the family", () => {
     const { numbers, read } = setUp();
     read(`${text}\n`, { isOpenMetrics: true });
     const reported = numbers.series.map(({ metric, help, unit, isCounter }) => [metric, help, unit, isCounter]);
@@ -106,19 +106,19 @@ test.each([
   ["an empty value", "a \n"],
   ["a word", "a b\n"],
   ["a name that begins with a digit", "9a 1\n"],
-  ["labels without an end", 'a{x="1 1\n'],
-  ["a label twice", 'a{x="1",x="2"} 1\n'],
-  ["a label of Prometheus itself", 'a{__name__="b"} 1\n'],
+  ["an unterminated label set", 'a{x="1 1\n'],
+  ["a duplicate label", 'a{x="1",x="2"} 1\n'],
+  ["a label reserved by Prometheus", 'a{__name__="b"} 1\n'],
   ["a label value without quotes", "a{x=1} 1\n"],
   ["an invalid timestamp", "a 1 soon\n"],
   ["a web page", "<html>\n"],
-  ["a label of a megabyte", `a{x="${"y".repeat(2 ** 20)}"} 1\n`],
-])("%s invalidates only its own line", (_what, line) => {
+  ["a one-megabyte label", `a{x="${"y".repeat(2 ** 20)}"} 1\n`],
+])("%s invalidates only its own line", (_name, line) => {
   const { read } = setUp();
   const report = read(`b 1\n${line}c 2\n`);
-  expect(report.samples).toEqual([["b", 1, NO_TIME], ["c", 2, NO_TIME]]); // biome-ignore format: one glance
+  expect(report.samples).toEqual([["b", 1, NO_TIME], ["c", 2, NO_TIME]]); // biome-ignore format: easier to read on one line
   expect(report.malformed).toBe(1);
-  expect(report.fault).toContain(JSON.stringify(line.trim().slice(0, 5)).slice(1, -1));
+  expect(report.error).toContain(JSON.stringify(line.trim().slice(0, 5)).slice(1, -1));
 });
 
 test("names of JavaScript properties have no special meaning", () => {
@@ -127,52 +127,52 @@ test("names of JavaScript properties have no special meaning", () => {
   expect(numbers.series.map(({ isCounter }) => isCounter)).toEqual([false, false]);
 });
 
-test("reading ends at the maximum number of samples, and series without a number are counted", () => {
-  const numbers = new Numbers();
+test("stops reading at the sample limit and counts dropped series", () => {
+  const numbers = new FakeNumbering();
   const { read } = setUp(numbers);
   expect(read("a 1\nb 1\nc 1\n", { samplesMax: 2 })).toMatchObject({ isCut: true, isWhole: false });
   expect(read("a 1\nb 1\n", { samplesMax: 2 })).toMatchObject({ isCut: false, isWhole: true });
   numbers.seriesMax = 2;
-  expect(read("a 1\nb 1\nd 1\ne 1\n")).toMatchObject({ unplaced: 2, samples: [["a", 1, NO_TIME], ["b", 1, NO_TIME]] }); // biome-ignore format: one glance
+  expect(read("a 1\nb 1\nd 1\ne 1\n")).toMatchObject({ unplaced: 2, samples: [["a", 1, NO_TIME], ["b", 1, NO_TIME]] }); // biome-ignore format: easier to read on one line
 });
 
-test("earlier answers never affect the result", () => {
+test("earlier responses never affect the result", () => {
   const line = fc.constantFrom(
     "a 1", "a 2.5", 'a{x="1"} 3', 'a {x="1"} 3', 'a{x="1"}  4', "ab 5", "a_b 6 7", "go_a 1", "go_a{} 2", 'b{x="}"} 8',
     'b{x="',  "# TYPE a counter", "", "a", "a NaN", "\ta 9",
   ); // biome-ignore format: a list of words
   const text = fc.array(line, { maxLength: 12 }).map((lines) => `${lines.join("\n")}\n`);
-  const learnt = setUp();
-  const needingResume = setUp(new Numbers(), { textsMax: 5, answersRemembered: 3 });
+  const reused = setUp();
+  const relearning = setUp(new FakeNumbering(), { prefixesMax: 5, relearnAfterResponses: 3 });
   fc.assert(
     fc.property(text, (document) => {
       const expected = setUp().read(document);
-      expect(learnt.read(document)).toEqual(expected);
-      expect(needingResume.read(document)).toEqual(expected);
+      expect(reused.read(document)).toEqual(expected);
+      expect(relearning.read(document)).toEqual(expected);
     }),
     { numRuns: 2_000 },
   );
 });
 
-test("if labels never return, there is space for new ones after a while", () => {
-  const { numbers, read } = setUp(new Numbers(), { textsMax: 2, answersRemembered: 3 });
-  const askedFor = (text: string) => {
-    const before = numbers.asked;
+test("eventually evicts labels that never recur from its cache", () => {
+  const { numbers, read } = setUp(new FakeNumbering(), { prefixesMax: 2, relearnAfterResponses: 3 });
+  const countLookups = (text: string) => {
+    const before = numbers.lookups;
     read(text);
-    return numbers.asked - before;
+    return numbers.lookups - before;
   };
   const [old, recent] = ['a{job="1"} 1\nb{job="1"} 1\n', 'a{job="2"} 1\nb{job="2"} 1\n'];
-  expect([old, old, recent, recent, recent].map(askedFor)).toEqual([2, 0, 2, 2, 0]);
+  expect([old, old, recent, recent, recent].map(countLookups)).toEqual([2, 0, 2, 2, 0]);
 });
 
-test("any bytes can be read", () => {
+test("reads arbitrary bytes without throwing", () => {
   const { read } = setUp();
   const bytes = fc.uint8Array({ maxLength: 200 });
-  const likely = fc
+  const plausibleBytes = fc
     .array(fc.constantFrom(...'a1_{}"\\=, \n#'), { maxLength: 60 })
     .map((all) => Buffer.from(all.join("")));
   fc.assert(
-    fc.property(fc.oneof(bytes, likely), fc.boolean(), (document, isOpenMetrics) => {
+    fc.property(fc.oneof(bytes, plausibleBytes), fc.boolean(), (document, isOpenMetrics) => {
       const { samples, malformed } = read(document, { isOpenMetrics });
       expect(samples.length + malformed).toBeLessThanOrEqual(document.length);
     }),

@@ -1,50 +1,50 @@
 import { describe, expect, test } from "vitest";
-import { kindOf } from "../../../../core/model/hosts/metric.js";
+import { getValueKind } from "../../../../core/model/hosts/metric.js";
 import {
   type Changes,
   type ClusterChanges,
-  ExtensionError,
+  ProtocolError,
   RejectedError,
   readChanges,
   writeChanges,
   writeError,
 } from "../../../../core/wire/query-port/index.js";
-import { ChangesMirror, type KnownCluster, knownOf } from "../../../support/changes-mirror.js";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
+import { ChangesMirror, type ClusterSnapshot, snapshotCluster } from "../../../support/changes-mirror.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
 
 const NOW_MS = 1_795_291_102_123;
 const FACTS = { instance: "4f1c", nowMs: NOW_MS };
 
-const ANSWER = { answeredMs: 1_795_291_100_250, silentSources: ["gmond-1", "gmond_2"] };
+const REACHABILITY = { answeredMs: 1_795_291_100_250, silentSources: ["gmond-1", "gmond_2"] };
 
-/** The complete current state of a cluster. */
-function everything(view: MadeCluster): ClusterChanges {
+/** Returns the complete current state of a cluster. */
+function getFullState(view: FakeCluster): ClusterChanges {
   const rows = Array.from({ length: view.rowCount }, (_, row) => row);
-  const served = rows.filter((row) => (view.reportedMs[row] as number) > 0 && view.index.host(row) !== undefined);
+  const servedRows = rows.filter((row) => (view.reportedMs[row] as number) > 0 && view.index.host(row) !== undefined);
   return {
     view,
     full: true,
     newColumns: new Set(),
     sinceFrame: -1,
-    seenRows: served,
+    seenRows: servedRows,
     firing: 0,
-    ...ANSWER,
-    runningRows: new Set(served),
+    ...REACHABILITY,
+    runningRows: new Set(servedRows),
   };
 }
 
-function fullText(...views: MadeCluster[]): string {
-  const changes: Changes = { full: true, frame: 7, clusters: views.map(everything), summaries: [] };
+function writeFullDocument(...views: FakeCluster[]): string {
+  const changes: Changes = { full: true, frame: 7, clusters: views.map(getFullState), summaries: [] };
   return [...writeChanges(FACTS, changes)].join("");
 }
 
-function roundTrip(view: MadeCluster): KnownCluster | undefined {
+function roundTrip(view: FakeCluster): ClusterSnapshot | undefined {
   const mirror = new ChangesMirror();
-  mirror.apply(readChanges(fullText(view)));
-  return mirror.known().get(view.index.name);
+  mirror.apply(readChanges(writeFullDocument(view)));
+  return mirror.getSnapshot().get(view.index.name);
 }
 
-const cpu = metaOf("cpu_user", {
+const cpu = createMeta("cpu_user", {
   units: "%",
   tmaxS: 90,
   extra: [
@@ -53,19 +53,19 @@ const cpu = metaOf("cpu_user", {
     ["DESC", ""],
   ],
 });
-const os = metaOf("os_name", { type: "string", slope: "zero" });
+const os = createMeta("os_name", { type: "string", slope: "zero" });
 
-test("the numbers of jobs that a sensor reports are left out, because they may be private", () => {
-  const view = new MadeCluster("khab").frame(1, 1_000_000);
+test("omits the job IDs that a sensor reports, because they may be private", () => {
+  const view = new FakeCluster("khab").frame(1, 1_000_000);
   view.host("node1");
-  view.set("node1", metaOf("jobs", { type: "string" }), "4711 83.7 512;");
+  view.set("node1", createMeta("jobs", { type: "string" }), "4711 83.7 512;");
   view.set("node1", os, "Linux");
-  expect(fullText(view).match(/4711|Linux/g)).toEqual(["Linux"]);
+  expect(writeFullDocument(view).match(/4711|Linux/g)).toEqual(["Linux"]);
 });
 
-describe("a full document preserves", () => {
-  test("hosts, values, texts, times and metadata", () => {
-    const view = new MadeCluster("khab").frame(7, 1_795_291_100_500);
+describe("a full document", () => {
+  test("preserves hosts, values, strings, timestamps and metadata", () => {
+    const view = new FakeCluster("khab").frame(7, 1_795_291_100_500);
     view.index.setFacts({ owner: "o", latlong: "N1 E2", url: "http://x/?a&b" });
     view.host("node1", {
       ip: "10.0.0.1",
@@ -80,67 +80,73 @@ describe("a full document preserves", () => {
     view.set("node2", cpu, 99, 1_795_291_100_321, 0);
     view.set("node1", os, "Linux");
     view.set("node2", os, "Linux");
-    expect(roundTrip(view)).toEqual(knownOf(view));
-    const [cluster] = readChanges(fullText(view)).clusters;
+    expect(roundTrip(view)).toEqual(snapshotCluster(view));
+    const [cluster] = readChanges(writeFullDocument(view)).clusters;
     expect(cluster).toMatchObject({
       name: "khab",
       full: true,
       frame: 7,
       frameTimeMs: 1_795_291_100_500,
-      ...ANSWER,
+      ...REACHABILITY,
       rowCount: 2,
       columnCount: 2,
       facts: { owner: "o", latlong: "N1 E2", url: "http://x/?a&b" },
     });
   });
 
-  test("the attributes of the document", () => {
-    expect(readChanges(fullText())).toEqual({ instance: "4f1c", nowMs: NOW_MS, full: true, frame: 7, clusters: [] });
+  test("preserves the document attributes", () => {
+    expect(readChanges(writeFullDocument())).toEqual({
+      instance: "4f1c",
+      nowMs: NOW_MS,
+      full: true,
+      frame: 7,
+      clusters: [],
+    });
   });
 
-  test("an empty cluster", () => {
-    const view = new MadeCluster("empty");
+  test("preserves an empty cluster", () => {
+    const view = new FakeCluster("empty");
     expect(roundTrip(view)).toEqual(new Map());
-    expect(readChanges(fullText(view)).clusters[0]).toMatchObject({ frame: 0, frameTimeMs: 0, rowCount: 0 });
+    expect(readChanges(writeFullDocument(view)).clusters[0]).toMatchObject({ frame: 0, frameTimeMs: 0, rowCount: 0 });
   });
 
-  test("gaps for free rows and removed hosts", () => {
-    const view = new MadeCluster("khab").frame(1, 1_000_000);
+  test("preserves gaps for free rows and removed hosts", () => {
+    const view = new FakeCluster("khab").frame(1, 1_000_000);
     for (const name of ["a", "b", "c", "d"]) view.host(name);
     for (const name of ["a", "b", "c", "d"]) view.set(name, cpu, 1);
     view.leave("b");
     view.index.freeRow(view.index.findRow("c"));
-    expect(roundTrip(view)).toEqual(knownOf(view));
+    expect(roundTrip(view)).toEqual(snapshotCluster(view));
     expect([...(roundTrip(view)?.keys() ?? [])]).toEqual(["a", "d"]);
   });
 
-  test("a metric that is a number on one host and a text on another", () => {
-    const view = new MadeCluster("khab").frame(1, 1_000_000);
+  test("preserves a metric that is numeric on one host and text on another", () => {
+    const view = new FakeCluster("khab").frame(1, 1_000_000);
     view.host("a");
     view.host("b");
-    view.set("a", metaOf("version"), 3);
-    view.set("b", metaOf("version", { type: "string" }), "three");
-    expect(roundTrip(view)).toEqual(knownOf(view));
+    view.set("a", createMeta("version"), 3);
+    view.set("b", createMeta("version", { type: "string" }), "three");
+    expect(roundTrip(view)).toEqual(snapshotCluster(view));
   });
 
-  test("different metadata of hosts", () => {
-    const view = new MadeCluster("khab").frame(1, 1_000_000);
+  test("preserves metadata that differs between hosts", () => {
+    const view = new FakeCluster("khab").frame(1, 1_000_000);
     for (const name of ["a", "b", "c", "d"]) view.host(name);
-    view.set("a", metaOf("temp", { units: "C" }), 1);
-    view.set("b", metaOf("temp", { units: "F", slope: "derivative" }), 2);
-    view.set("c", metaOf("temp", { units: "F", slope: "derivative" }), 3);
-    view.set("d", metaOf("temp", { units: "C", extra: [["TITLE", "own"]] }), 4);
-    expect(roundTrip(view)).toEqual(knownOf(view));
-    expect(fullText(view).match(/<OWN /g)?.length).toBe(2);
+    view.set("a", createMeta("temp", { units: "C" }), 1);
+    view.set("b", createMeta("temp", { units: "F", slope: "derivative" }), 2);
+    view.set("c", createMeta("temp", { units: "F", slope: "derivative" }), 3);
+    view.set("d", createMeta("temp", { units: "C", extra: [["TITLE", "own"]] }), 4);
+    expect(roundTrip(view)).toEqual(snapshotCluster(view));
+    expect(writeFullDocument(view).match(/<OWN /g)?.length).toBe(2);
   });
 
-  test("missing values", () => {
-    const view = new MadeCluster("khab").frame(1, 1_000_000);
+  test("preserves missing values", () => {
+    const view = new FakeCluster("khab").frame(1, 1_000_000);
     view.host("a");
     view.set("a", cpu, Number.NaN);
     view.set("a", os, undefined);
-    expect(roundTrip(view)).toEqual(knownOf(view));
-    expect(readChanges(fullText(view)).clusters[0]).toMatchObject({ numbers: [], texts: [] });
+    expect(roundTrip(view)).toEqual(snapshotCluster(view));
+    expect(readChanges(writeFullDocument(view)).clusters[0]).toMatchObject({ numbers: [], texts: [] });
   });
 
   test.each<[number, number]>([
@@ -152,11 +158,11 @@ describe("a full document preserves", () => {
     [Math.fround(0.89), 2],
     [2 ** 53, 0],
     [1_795_291_102, 0],
-  ])("the exact number %d with %i decimals", (value, decimals) => {
-    const view = new MadeCluster("khab").frame(1, 1_000_000);
+  ])("preserves the exact number %d with %i decimals", (value, decimals) => {
+    const view = new FakeCluster("khab").frame(1, 1_000_000);
     view.host("a");
     view.set("a", cpu, value, 999_000, decimals);
-    const read = readChanges(fullText(view)).clusters[0]?.numbers[0];
+    const read = readChanges(writeFullDocument(view)).clusters[0]?.numbers[0];
     expect(Object.is(read?.values[0], value)).toBe(true);
     expect(read?.timesMs[0]).toBe(999_000);
   });
@@ -172,34 +178,34 @@ describe("a full document preserves", () => {
     "-",
     "1*2",
     "x".repeat(512),
-  ])("the name %j in all places", (name) => {
-    const view = new MadeCluster(name).frame(1, 1_000_000);
+  ])("preserves the name %j wherever it is used", (name) => {
+    const view = new FakeCluster(name).frame(1, 1_000_000);
     view.host(name, { ip: name, tags: name, location: name });
     view.host("other");
     for (const type of ["float", "string"] as const) {
-      const meta = metaOf(name, { type, units: name, extra: [[name, name]] });
-      view.set(name, meta, kindOf(type) === "text" ? name : 1);
-      view.set("other", { ...meta, units: `${name}!` }, kindOf(type) === "text" ? `${name}\n\t` : 2);
+      const meta = createMeta(name, { type, units: name, extra: [[name, name]] });
+      view.set(name, meta, getValueKind(type) === "text" ? name : 1);
+      view.set("other", { ...meta, units: `${name}!` }, getValueKind(type) === "text" ? `${name}\n\t` : 2);
     }
-    expect(roundTrip(view)).toEqual(knownOf(view));
+    expect(roundTrip(view)).toEqual(snapshotCluster(view));
   });
 
-  test("the difference between an empty text and no text", () => {
-    const view = new MadeCluster("khab").frame(1, 1_000_000);
+  test("distinguishes empty strings from missing strings", () => {
+    const view = new FakeCluster("khab").frame(1, 1_000_000);
     view.host("a");
     view.set("a", os, "");
-    expect(roundTrip(view)).toEqual(knownOf(view));
+    expect(roundTrip(view)).toEqual(snapshotCluster(view));
   });
 
-  test("a host with invalid numbers in its facts", () => {
-    const view = new MadeCluster("khab").frame(1, 1_000_000);
+  test("preserves a host whose attributes contain invalid numbers", () => {
+    const view = new FakeCluster("khab").frame(1, 1_000_000);
     view.host("a", { tmaxS: Number.NaN, dmaxS: Number.POSITIVE_INFINITY });
-    expect(readChanges(fullText(view)).clusters[0]?.hosts[0]?.facts).toMatchObject({ tmaxS: 0, dmaxS: 0 });
+    expect(readChanges(writeFullDocument(view)).clusters[0]?.hosts[0]?.facts).toMatchObject({ tmaxS: 0, dmaxS: 0 });
   });
 });
 
-test("a document of changes contains only what has changed", () => {
-  const view = new MadeCluster("khab").frame(1, 1_000_000);
+test("an incremental document contains only what has changed", () => {
+  const view = new FakeCluster("khab").frame(1, 1_000_000);
   for (const name of ["a", "b", "c"]) view.host(name);
   for (const name of ["a", "b", "c"]) view.set(name, cpu, 1);
   for (const name of ["a", "b", "c"]) view.set(name, os, "Linux");
@@ -207,7 +213,7 @@ test("a document of changes contains only what has changed", () => {
   view.set("b", cpu, 2, 1_014_000);
   view.set("c", cpu, Number.NaN, 1_015_000);
   view.set("a", os, undefined, 1_015_000);
-  const clusters = [{ ...everything(view), full: false, sinceFrame: 1, seenRows: [1] }];
+  const clusters = [{ ...getFullState(view), full: false, sinceFrame: 1, seenRows: [1] }];
   const text = [...writeChanges(FACTS, { full: false, frame: 2, clusters, summaries: [] })].join("");
   const [cluster] = readChanges(text).clusters;
   expect(cluster?.hosts).toEqual([]);
@@ -226,29 +232,29 @@ test("a document of changes contains only what has changed", () => {
   ]);
 });
 
-describe("the reader rejects", () => {
-  const sample = () => {
-    const view = new MadeCluster("khab").frame(7, 1_795_291_100_500);
+describe("the reader", () => {
+  const createSample = () => {
+    const view = new FakeCluster("khab").frame(7, 1_795_291_100_500);
     for (const name of ["a", "b", "c"]) view.host(name);
     view.set("a", cpu, 1.5, 1_795_291_090_000, 1);
     view.set("b", cpu, 2, 1_795_291_090_000);
     view.set("a", os, "Linux");
-    return fullText(view);
+    return writeFullDocument(view);
   };
 
-  test("a document truncated at any position", () => {
-    const whole = sample().trimEnd();
+  test("rejects a document truncated at any position", () => {
+    const whole = createSample().trimEnd();
     for (let end = 0; end < whole.length; end++)
-      expect(() => readChanges(whole.slice(0, end))).toThrow("cut off or malformed");
+      expect(() => readChanges(whole.slice(0, end))).toThrow("truncated or malformed");
     expect(readChanges(whole).clusters.length).toBe(1);
   });
 
-  test("an error, with its code", () => {
-    const rejected = () => readChanges(writeError("bad-request", 'no "such" thing'));
-    expect(rejected).toThrow(RejectedError);
-    expect(rejected).toThrow('no "such" thing');
+  test("throws the server's error, with its code", () => {
+    const readError = () => readChanges(writeError("bad-request", 'no "such" thing'));
+    expect(readError).toThrow(RejectedError);
+    expect(readError).toThrow('no "such" thing');
     try {
-      rejected();
+      readError();
     } catch (error) {
       expect((error as RejectedError).code).toBe("bad-request");
     }
@@ -265,9 +271,9 @@ describe("the reader rejects", () => {
     ["a cluster without a name", (text) => text.replace('NAME="khab"', 'NAME=""')],
     ["a host without a name", (text) => text.replace('NAME="a"', 'NAME=""')],
     ["a host with a control character", (text) => text.replace('NAME="a"', 'NAME="a&#10;"')],
-    ["a host outside the rows", (text) => text.replace('<HOST ROW="2"', '<HOST ROW="3"')],
+    ["a host whose row is out of range", (text) => text.replace('<HOST ROW="2"', '<HOST ROW="3"')],
     ["too many rows", (text) => text.replace('ROWS="3"', 'ROWS="99999999"')],
-    ["cells outside the rows", (text) => text.replace('<SEEN ROWS="0-2"', '<SEEN ROWS="0-3"')],
+    ["cells whose rows are out of range", (text) => text.replace('<SEEN ROWS="0-2"', '<SEEN ROWS="0-3"')],
     ["too few times", (text) => text.replace("<AGE>10*2</AGE>", "<AGE>10</AGE>")],
     ["too many times", (text) => text.replace("<AGE>10*2</AGE>", "<AGE>10*3</AGE>")],
     ["too few values", (text) => text.replace("<V>1.5 2</V>", "<V>1.5</V>")],
@@ -275,30 +281,30 @@ describe("the reader rejects", () => {
     ["an invalid value", (text) => text.replace("<V>1.5 2</V>", "<V>1.5 two</V>")],
     ["no values", (text) => text.replace("<V>1.5 2</V>", "")],
     ["no times", (text) => text.replace("<AGE>10*2</AGE>", "")],
-    ["a column outside the columns", (text) => text.replace('<NUMBERS COL="0"', '<NUMBERS COL="9"')],
+    ["a column that is out of range", (text) => text.replace('<NUMBERS COL="0"', '<NUMBERS COL="9"')],
     ["an unknown kind", (text) => text.replace('KIND="number"', 'KIND="blob"')],
     ["a type that does not match the kind", (text) => text.replace('TYPE="float"', 'TYPE="string"')],
     ["an unknown type", (text) => text.replace('TYPE="float"', 'TYPE="int64"')],
     ["an unknown slope", (text) => text.replace('SLOPE="both"', 'SLOPE="up"')],
-  ])("%s", (_what, break_) => {
-    const broken = break_(sample());
-    expect(broken).not.toBe(sample());
-    expect(() => readChanges(broken)).toThrow(ExtensionError);
+  ])("rejects %s", (_name, corrupt) => {
+    const broken = corrupt(createSample());
+    expect(broken).not.toBe(createSample());
+    expect(() => readChanges(broken)).toThrow(ProtocolError);
   });
 
-  test("a short text that claims many cells", () => {
+  test("rejects a short document that declares a huge cell count", () => {
     const cells = '<NUMBERS COL="0" ROWS="0-1048575"><V>1*1048576</V><AGE>0*1048576</AGE></NUMBERS>';
-    const text = sample()
+    const text = createSample()
       .replace('ROWS="3"', 'ROWS="1048576"')
       .replace(/<NUMBERS.*<\/NUMBERS>/, cells.repeat(17));
     expect(() => readChanges(text)).toThrow(/more than 16777216 cells/);
   });
 
-  test("nothing that a later version adds", () => {
-    const text = sample()
+  test("ignores additions from later protocol versions", () => {
+    const text = createSample()
       .replace("<CHANGES ", '<CHANGES NEW="1" ')
       .replace('<HOST ROW="0"', '<NEW/><HOST NEW="x" ROW="0"')
       .replace("</CHANGES>", "<NEWER>text</NEWER></CHANGES>");
-    expect(readChanges(text)).toEqual(readChanges(sample()));
+    expect(readChanges(text)).toEqual(readChanges(createSample()));
   });
 });

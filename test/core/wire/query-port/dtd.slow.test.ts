@@ -1,10 +1,10 @@
-/** xmllint validates all kinds of answers with the DTD. */
+/** Uses xmllint to validate every kind of response against the DTD. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { newHostFacts } from "../../../../core/model/hosts/host.js";
+import { createHostFacts } from "../../../../core/model/hosts/host.js";
 import type { MetricMeta } from "../../../../core/model/hosts/metric.js";
 import {
   type DocumentFacts,
@@ -20,7 +20,7 @@ import {
   writeSeriesNames,
 } from "../../../../core/wire/query-port/index.js";
 import { findProgram } from "../../../setup/peers.mjs";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
 
 const xmllint = findProgram("xmllint");
 const index = mkdtempSync(join(tmpdir(), "grate-dtd-"));
@@ -28,7 +28,7 @@ afterAll(() => rmSync(index, { recursive: true }));
 const dtd = join(index, "grate.dtd");
 writeFileSync(dtd, DTD);
 
-/** Examples of all names that core/model/hosts/names.ts accepts, and of other texts. */
+/** Examples of every kind of name that core/model/hosts/names.ts accepts, followed by other strings. */
 const NAMES = [
   `<a href="x">'&amp;]]>`,
   "/ ? % # & = + *",
@@ -40,19 +40,19 @@ const NAMES = [
 ];
 const TEXTS = [...NAMES, "\t\r\n", "a\u0000b\u001b\u007f\u0085\ud800c\uffff", ""];
 
-function cluster(name: string): MadeCluster {
-  const view = new MadeCluster(name).frame(3, 1_795_291_100_500);
+function createCluster(name: string): FakeCluster {
+  const view = new FakeCluster(name).frame(3, 1_795_291_100_500);
   const extra: MetricMeta["extra"] = TEXTS.map((text) => ["DESC", text] as const);
   for (const [i, host] of NAMES.entries()) {
-    view.host(host, { ...newHostFacts(host), ip: TEXTS[i] ?? "", tags: TEXTS[i] ?? "", tmaxS: Number.NaN });
-    view.set(host, metaOf(name, { extra, units: TEXTS[i] ?? "" }), i / 3);
-    view.set(host, metaOf(`${name.slice(0, 500)} text`, { type: "string", extra }), TEXTS[i]);
+    view.host(host, { ...createHostFacts(host), ip: TEXTS[i] ?? "", tags: TEXTS[i] ?? "", tmaxS: Number.NaN });
+    view.set(host, createMeta(name, { extra, units: TEXTS[i] ?? "" }), i / 3);
+    view.set(host, createMeta(`${name.slice(0, 500)} text`, { type: "string", extra }), TEXTS[i]);
   }
   return view;
 }
 
-function changes(facts: DocumentFacts, full: boolean): string {
-  const clusters = NAMES.map(cluster).map((view) => ({
+function renderChanges(facts: DocumentFacts, full: boolean): string {
+  const clusters = NAMES.map(createCluster).map((view) => ({
     view,
     full,
     newColumns: new Set<number>(),
@@ -73,7 +73,7 @@ function changes(facts: DocumentFacts, full: boolean): string {
       summary: {
         hostsUp: 1,
         hostsDown: 0,
-        metrics: [{ meta: metaOf(name, { units: name }), sum: 1 / 3, num: 2, decimals: 2 }],
+        metrics: [{ meta: createMeta(name, { units: name }), sum: 1 / 3, num: 2, decimals: 2 }],
       },
     },
   }));
@@ -82,8 +82,15 @@ function changes(facts: DocumentFacts, full: boolean): string {
 
 const numbers: HistoryData = { kind: "number", timesMs: Float64Array.of(1, 2), values: Float64Array.of(1, Number.NaN) };
 const texts: HistoryData = { kind: "text", timesMs: Float64Array.from(TEXTS, (_, i) => i), texts: TEXTS };
-const one = Float64Array.of(1);
-const buckets: HistoryData = { kind: "buckets", startMs: 0, stepMs: 1, min: one, avg: one, max: one };
+const singleValue = Float64Array.of(1);
+const buckets: HistoryData = {
+  kind: "buckets",
+  startMs: 0,
+  stepMs: 1,
+  min: singleValue,
+  avg: singleValue,
+  max: singleValue,
+};
 const name = NAMES.join(" ").slice(0, 512);
 const _alert = {
   trigger: name,
@@ -96,9 +103,9 @@ const _alert = {
 const series = NAMES.map((of) => ({ name: of, labels: new Map([[of, of]]) }));
 const steps = { startMs: 0, stepMs: 1, count: 1 };
 
-const ANSWERS: readonly (readonly [string, (facts: DocumentFacts) => string, (text: string) => unknown])[] = [
-  ["changes: everything", (facts) => changes(facts, true), readChanges],
-  ["changes: only new data", (facts) => changes(facts, false), readChanges],
+const RESPONSES: readonly (readonly [string, (facts: DocumentFacts) => string, (text: string) => unknown])[] = [
+  ["changes: everything", (facts) => renderChanges(facts, true), readChanges],
+  ["changes: only new data", (facts) => renderChanges(facts, false), readChanges],
   [
     "changes: nothing",
     (f) => [...writeChanges(f, { full: false, frame: 0, clusters: [], summaries: [] })].join(""),
@@ -125,7 +132,7 @@ const ANSWERS: readonly (readonly [string, (facts: DocumentFacts) => string, (te
   [
     "query: a vector",
     (facts) => {
-      const results = series.map((of) => ({ ...of, values: one, present: Uint8Array.of(1) }));
+      const results = series.map((of) => ({ ...of, values: singleValue, present: Uint8Array.of(1) }));
       return [...writeQuery(facts, steps, { kind: "vector", series: results })].join("");
     },
     readQuery,
@@ -142,15 +149,15 @@ const ANSWERS: readonly (readonly [string, (facts: DocumentFacts) => string, (te
     },
     readQuery,
   ],
-  ["query: a number", (f) => [...writeQuery(f, steps, { kind: "scalar", values: one })].join(""), readQuery],
+  ["query: a number", (f) => [...writeQuery(f, steps, { kind: "scalar", values: singleValue })].join(""), readQuery],
   ["query: a text", (f) => [...writeQuery(f, steps, { kind: "string", text: name })].join(""), readQuery],
   ["series", (facts) => [...writeSeriesNames(facts, series)].join(""), readSeriesNames],
 ];
 
 const FACTS = { instance: "4f1c", nowMs: 1_795_291_102_123 };
 
-/** @returns xmllint's complaints */
-function faults(text: string, ...options: string[]): string {
+/** Runs xmllint and returns its error output. */
+function runXmllint(text: string, ...options: string[]): string {
   const file = join(index, "document.xml");
   writeFileSync(file, text);
   try {
@@ -161,9 +168,9 @@ function faults(text: string, ...options: string[]): string {
   }
 }
 
-describe.skipIf(xmllint === undefined)("xmllint accepts (needs xmllint)", () => {
-  test.each(ANSWERS)("%s", (_what, write) => {
-    expect(faults(write(FACTS), "--dtdvalid", dtd)).toBe("");
+describe.skipIf(xmllint === undefined)("validation with xmllint", () => {
+  test.each(RESPONSES)("accepts %s", (_name, write) => {
+    expect(runXmllint(write(FACTS), "--dtdvalid", dtd)).toBe("");
   });
 
   test.each<[string, RegExp, string]>([
@@ -171,8 +178,8 @@ describe.skipIf(xmllint === undefined)("xmllint accepts (needs xmllint)", () => 
     ["an element in the wrong place", /<(\/?)AGE>/g, "<$1MIN>"],
     ["a missing attribute", / FRAME="3"/, ""],
     ["another attribute", / FRAME="3"/, ' FRAME="3" FRAMES="3"'],
-  ])("but not %s", (_what, now, broken) => {
-    const text = changes(FACTS, true).replace(now, broken);
-    expect(faults(text, "--dtdvalid", dtd)).toContain("validity error");
+  ])("rejects %s", (_name, original, broken) => {
+    const text = renderChanges(FACTS, true).replace(original, broken);
+    expect(runXmllint(text, "--dtdvalid", dtd)).toContain("validity error");
   });
 });

@@ -1,4 +1,4 @@
-/** Validates the examples of the query port's specification with xmllint. */
+/** Validates the examples in the query port specification with xmllint. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,8 +17,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const dtdFile = join(folder, "grate.dtd");
 writeFileSync(dtdFile, DTD);
 
-describe.skipIf(xmllint === undefined)("each document is valid according to the DTD (needs xmllint)", () => {
-  test.each(documents.map((text, i) => [i + 1, text] as const))("number %i", (_number, text) => {
+describe.skipIf(xmllint === undefined)("example documents conform to the DTD (needs xmllint)", () => {
+  test.each(documents.map((text, i) => [i + 1, text] as const))("validates example %i", (_number, text) => {
     const args = ["--noout", "--nonet", "--dtdvalid", dtdFile, "-"];
     expect(spawnSync(xmllint ?? "", args, { input: text, encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
   });

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import {
-  alertsAnswer,
+  alertsResponse,
   DTD,
   parseRequest,
-  pickAnswer,
+  pickResponse,
   RejectedError,
   readChanges,
   readHistory,
@@ -12,13 +12,13 @@ import {
   readSeriesNames,
 } from "../../../../core/wire/query-port/index.js";
 import { VERBS } from "../../../../core/wire/query-port/request.js";
-import { makeExtension } from "../../../support/extension-server.js";
-import { MadeCluster, metaOf } from "../../../support/fake-cluster.js";
+import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
+import { createQueryPort } from "../../../support/query-port-server.js";
 
 const page = readFileSync("core/wire/query-port/FORMAT.md", "utf8");
 const blocks = [...page.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(([, kind, text]) => ({ kind, text: text ?? "" }));
 const documents = blocks.filter(({ kind }) => kind === "xml").map(({ text }) => text);
-const answers = blocks.filter(({ kind }) => kind === "json").map(({ text }) => text);
+const responses = blocks.filter(({ kind }) => kind === "json").map(({ text }) => text);
 const lines = blocks
   .filter(({ kind }) => kind === "")
   .flatMap(({ text }) => text.trim().split("\n"))
@@ -31,51 +31,51 @@ const READERS: Readonly<Record<string, (text: string) => unknown>> = {
   NAMES: readSeriesNames,
 };
 
-test("all verbs have examples", () => {
+test("every verb has an example", () => {
   expect(lines.length).toBe(18);
   expect(documents.length).toBe(8);
   const verbs = lines.map((line) => /^grate:2\/(\w+)/.exec(line)?.[1]);
   expect([...new Set(verbs)].sort()).toEqual(VERBS.toSorted());
 });
 
-test.each(lines)("the line %s can be parsed", (line) => {
+test.each(lines)("parses the example request %s", (line) => {
   expect(parseRequest(line).verb).toBe(/^grate:2\/(\w+)/.exec(line)?.[1]);
 });
 
-describe("each document can be read", () => {
-  test.each(documents.map((text, i) => [i + 1, text] as const))("number %i", (_number, text) => {
+describe("example documents", () => {
+  test.each(documents.map((text, i) => [i + 1, text] as const))("parses example %i", (_number, text) => {
     const body = /<GRATE_XML[^>]*>\s*<(\w+)/.exec(text)?.[1] ?? "";
     expect(READERS[body]?.(text)).toBeDefined();
   });
 });
 
-test.each(answers)("%s can be read", (text) => {
-  if (text.includes('"error"')) expect(() => alertsAnswer.read(text)).toThrow(RejectedError);
-  else if (text.includes('"summary"')) expect(pickAnswer.read(text).hosts).toHaveLength(2);
-  else expect(alertsAnswer.read(text).events).toHaveLength(1);
+test.each(responses)("parses the example response %s", (text) => {
+  if (text.includes('"error"')) expect(() => alertsResponse.read(text)).toThrow(RejectedError);
+  else if (text.includes('"summary"')) expect(pickResponse.read(text).hosts).toHaveLength(2);
+  else expect(alertsResponse.read(text).events).toHaveLength(1);
 });
 
-test("each line is answered by a collector", async () => {
-  const { answer, current, clock } = makeExtension();
+test("a collector responds to every example request", async () => {
+  const { sendLine: answer, current, clock } = createQueryPort();
   for (const name of ["khab", "a/b"]) {
-    const cluster = new MadeCluster(name).frame(1, clock.nowMs());
+    const cluster = new FakeCluster(name).frame(1, clock.nowMs());
     for (const host of ["node 1", "x y"]) {
       cluster.host(host);
-      cluster.set(host, metaOf("load_one"), 1);
+      cluster.set(host, createMeta("load_one"), 1);
     }
     current.clusters.push(cluster);
   }
   for (const line of lines) expect([line, (await answer(line)).error]).toEqual([line, undefined]);
 });
 
-test("all elements and attributes of the DTD are described", () => {
+test("the specification describes every element and attribute in the DTD", () => {
   const names = [...DTD.matchAll(/<!ELEMENT (\w+)|\b([A-Z_]{2,}) (?:CDATA|\(yes)/g)].flatMap(([, a, b]) => [a, b]);
   const missing = new Set(names.filter((name) => name !== undefined && !new RegExp(`\\b${name}\\b`).test(page)));
   expect([...missing]).toEqual([]);
   expect(names.length).toBeGreaterThan(100);
 });
 
-test("the example of changes has the described meaning", () => {
+test("the changes example decodes as the specification describes", () => {
   const changes = documents.find((text) => text.includes("<CLUSTER")) ?? "";
   const [khab, tomsk] = readChanges(changes).clusters;
   expect([khab?.full, tomsk?.full]).toEqual([true, false]);

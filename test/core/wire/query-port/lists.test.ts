@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ExtensionError } from "../../../../core/wire/query-port/errors.js";
+import { ProtocolError } from "../../../../core/wire/query-port/errors.js";
 import {
-  emptyResults,
+  createEmptyResults,
   formatAges,
   formatResults,
   formatRows,
@@ -23,7 +23,7 @@ test.each<[number[], string]>([
   [[0, 1], "0-1"],
   [[0, 1, 2, 5], "0-2 5"],
   [[3, 5, 6, 7, 9], "3 5-7 9"],
-])("the rows %j are formatted as %j, and parsed again", (rows, text) => {
+])("formats rows %j as %j and parses them back", (rows, text) => {
   expect(formatRows(rows)).toBe(text);
   expect([...parseRows(text, 10)]).toEqual(rows);
 });
@@ -45,8 +45,8 @@ test.each([
   "10",
   "0-10",
   "1e3",
-])("%j is not a list of rows below 10", (text) => {
-  expect(() => parseRows(text, 10)).toThrow(ExtensionError);
+])("rejects %j as a row list for a table with 10 rows", (text) => {
+  expect(() => parseRows(text, 10)).toThrow(ProtocolError);
 });
 
 describe("values", () => {
@@ -68,23 +68,23 @@ describe("values", () => {
     [0.5, 150, "0.5"],
     [Number.NaN, 0, "-"],
     [Number.POSITIVE_INFINITY, 0, "-"],
-  ])("%d with %i decimals is formatted as %s", (value, decimals, text) => {
+  ])("formats %d with %i decimal places as %s", (value, decimals, text) => {
     expect(formatValue(value, decimals)).toBe(text);
     const read = parseValues(text, 1);
     expect(Object.is(read.values[0], Number.isFinite(value) ? value : Number.NaN)).toBe(true);
   });
 
-  test("decimals for display are restored", () => {
+  test("restores the number of decimal places to display", () => {
     const read = parseValues("0.50 12 0.8899999856948853/2 1e+300 -", 5);
     expect([...read.decimals]).toEqual([2, 0, 2, 255, 0]);
   });
 
-  test("equal consecutive values are a run", () => {
+  test("run-length encodes equal consecutive values", () => {
     expect(formatValues(Float64Array.of(1, 1, 1, 2, Number.NaN, Number.NaN))).toBe("1*3 2 -*2");
     expect([...parseValues("1*3 2 -*2", 6).values]).toEqual([1, 1, 1, 2, Number.NaN, Number.NaN]);
   });
 
-  test("any finite number is restored exactly", () => {
+  test("round-trips any finite number exactly", () => {
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
     fc.assert(
       fc.property(fc.array(fc.tuple(number, fc.integer({ min: 0, max: 255 }))), (cells) => {
@@ -118,26 +118,26 @@ describe("values", () => {
     ["1/256", 1],
     ["-/2", 1],
     ["1/2/3", 1],
-  ])("%j is not a list of %i values", (text, count) => {
-    expect(() => parseValues(text, count)).toThrow(ExtensionError);
+  ])("rejects %j as a list of %i values", (text, count) => {
+    expect(() => parseValues(text, count)).toThrow(ProtocolError);
   });
 });
 
-describe("results of a query", () => {
+describe("query results", () => {
   const result = fc.oneof(
     fc.double(),
     fc.integer({ min: -10_000, max: 400_000 }).map((hundredths) => hundredths / 100),
     fc.constantFrom(undefined, Number.NaN, -0, 31.41),
   );
 
-  test("all results are restored exactly, including missing and infinite ones", () => {
+  test("round-trips all results exactly, including missing and infinite values", () => {
     fc.assert(
       fc.property(fc.array(result), (cells) => {
         const written = {
           values: Float64Array.from(cells, (value) => value ?? 0),
           present: Uint8Array.from(cells, (value) => Number(value !== undefined)),
         };
-        const read = parseResults(formatResults(written), emptyResults(cells.length));
+        const read = parseResults(formatResults(written), createEmptyResults(cells.length));
         expect(read.present).toEqual(written.present);
         for (const [i, value] of cells.entries()) expect(Object.is(read.values[i], value ?? 0)).toBe(true);
       }),
@@ -145,11 +145,11 @@ describe("results of a query", () => {
     );
   });
 
-  test("decimal numbers are parsed with the same rounding as Number()", () => {
+  test("parses decimal numbers with the same rounding as Number()", () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 48 }), fc.integer({ min: 0, max: 12 }), (digits, decimals) => {
         const text = (digits / 10 ** decimals).toFixed(decimals);
-        expect(parseResults(text, emptyResults(1)).values[0]).toBe(Number(text));
+        expect(parseResults(text, createEmptyResults(1)).values[0]).toBe(Number(text));
         const value = Number((digits / 10 ** decimals).toFixed(2));
         expect(formatResults({ values: Float64Array.of(value) })).toBe(String(value));
       }),
@@ -173,8 +173,8 @@ describe("results of a query", () => {
     [".", 1],
     ["-.", 1],
     ["inf", 1],
-  ])("%j is not a list of %i results", (text, count) => {
-    expect(() => parseResults(text, emptyResults(count))).toThrow(ExtensionError);
+  ])("rejects %j as a list of %i results", (text, count) => {
+    expect(() => parseResults(text, createEmptyResults(count))).toThrow(ProtocolError);
   });
 });
 
@@ -189,13 +189,13 @@ describe("times", () => {
     [1_795_291_102_120, "1795291102.12"],
     [1_795_291_102_000, "1795291102"],
     [0.4, "0"],
-  ])("%d ms are formatted as %s", (valueMs, text) => {
+  ])("formats %d ms as %s", (valueMs, text) => {
     expect(formatSeconds(valueMs)).toBe(text);
     expect(parseSeconds(text)).toBe(Math.round(valueMs) + 0);
   });
 
   test.each(["", "x", "1e3", "1.", ".5", "+1", " 1", "1 ", "0x1", "--1", "1234567890123", "NaN"])(
-    "%j is not a time",
+    "rejects %j as a time",
     (text) => {
       expect(parseSeconds(text)).toBeNaN();
     },
@@ -203,7 +203,7 @@ describe("times", () => {
 
   const timeMs = fc.integer({ min: 0, max: 4_000_000_000_000 });
 
-  test("any time is restored from its age", () => {
+  test("round-trips any timestamp encoded as an age", () => {
     fc.assert(
       fc.property(fc.array(timeMs), timeMs, (timesMs, baseMs) => {
         expect([...parseAges(formatAges(timesMs, baseMs), timesMs.length, baseMs)]).toEqual(timesMs);
@@ -212,7 +212,7 @@ describe("times", () => {
     );
   });
 
-  test("any times are restored from their steps", () => {
+  test("round-trips any list of timestamps encoded as deltas", () => {
     fc.assert(
       fc.property(fc.array(timeMs), (timesMs) => {
         expect([...parseSteps(formatSteps(timesMs), timesMs.length, timesMs[0] ?? 0)]).toEqual(timesMs);
@@ -221,11 +221,11 @@ describe("times", () => {
     );
   });
 
-  test("evenly spaced times are one run", () => {
+  test("encodes evenly spaced timestamps as a single run", () => {
     expect(formatSteps([0, 15_000, 30_000, 45_000])).toBe("15*3");
   });
 
-  test.each(["x", "1 x", "-", "1*2*3"])("%j is not a list of ages", (text) => {
-    expect(() => parseAges(text, text.split(" ").length, 0)).toThrow(ExtensionError);
+  test.each(["x", "1 x", "-", "1*2*3"])("rejects %j as a list of ages", (text) => {
+    expect(() => parseAges(text, text.split(" ").length, 0)).toThrow(ProtocolError);
   });
 });

@@ -1,8 +1,8 @@
-/** Answers to `query` and `series` are written and read again. Invalid ones are rejected. */
+/** Tests that responses to `query` and `series` survive a round trip, and that invalid responses are rejected. */
 import { describe, expect, test } from "vitest";
 import { Labels } from "../../../../core/promql/labels.js";
 import {
-  ExtensionError,
+  ProtocolError,
   type QueryResult,
   type RejectedError,
   readQuery,
@@ -26,7 +26,7 @@ const LABELS = new Map([
   ["__proto__", "x"],
 ]);
 
-const text = ({ value, ...steps }: QueryResult) => [...writeQuery(FACTS, steps, value)].join("");
+const renderResult = ({ value, ...steps }: QueryResult) => [...writeQuery(FACTS, steps, value)].join("");
 const VECTOR: QueryResult = {
   ...STEPS,
   value: {
@@ -38,9 +38,9 @@ const VECTOR: QueryResult = {
   },
 };
 
-describe("results are written and read again", () => {
+describe("query results", () => {
   test.each<[string, QueryResult]>([
-    ["series in their order", VECTOR],
+    ["series in their original order", VECTOR],
     ["no series", { ...STEPS, value: { kind: "vector", series: [] } }],
     [
       "samples",
@@ -62,16 +62,16 @@ describe("results are written and read again", () => {
     ],
     ["numbers", { ...STEPS, value: { kind: "scalar", values: VALUES.values } }],
     ["a text", { ...STEPS, value: { kind: "string", text: HOSTILE } }],
-  ])("%s", (_what, result) => {
-    expect(readQuery(text(result))).toEqual({ ...FACTS, ...result });
+  ])("round-trips %s", (_name, result) => {
+    expect(readQuery(renderResult(result))).toEqual({ ...FACTS, ...result });
   });
 
-  test("NaN, infinite and missing values are distinct", () => {
-    expect(text(VECTOR)).toContain("<V>0.1*3 -0 NaN Inf -Inf - 1e+300</V>");
+  test("keeps NaN, infinite and missing values distinct", () => {
+    expect(renderResult(VECTOR)).toContain("<V>0.1*3 -0 NaN Inf -Inf - 1e+300</V>");
   });
 });
 
-describe("results are rejected with", () => {
+describe("invalid query results", () => {
   test.each<[string, string | RegExp, string]>([
     ["a wrong count", 'COUNT="9"', 'COUNT="8"'],
     ["too many values", 'COUNT="9"', 'COUNT="4000000"'],
@@ -81,14 +81,14 @@ describe("results are rejected with", () => {
     ["a word instead of a number", "Inf -Inf", "Inf Infinity"],
     ["a series without values", /<V>.*?<\/V>/, ""],
     ["a label without a value", / VAL="x"/, ""],
-  ])("%s", (_what, now, broken) => {
-    const whole = text(VECTOR);
-    expect(whole.replace(now, broken)).not.toBe(whole);
-    expect(() => readQuery(whole.replace(now, broken))).toThrow(ExtensionError);
+  ])("rejects %s", (_name, original, broken) => {
+    const whole = renderResult(VECTOR);
+    expect(whole.replace(original, broken)).not.toBe(whole);
+    expect(() => readQuery(whole.replace(original, broken))).toThrow(ProtocolError);
   });
 });
 
-test("series names with labels are written and read again", () => {
+test("series names with labels survive a round trip", () => {
   const written = [{ name: HOSTILE, labels: Labels.of({ b: "2", a: HOSTILE }) }];
   const labels = new Map([
     ["a", HOSTILE],
@@ -99,17 +99,17 @@ test("series names with labels are written and read again", () => {
 });
 
 test.each([[{ reason: "syntax", offset: 0 }], [{ reason: "limit", offset: undefined }], [undefined]])(
-  "errors contain the fault of the expression: %j",
-  (fault) => {
-    const rejected = (): RejectedError => {
+  "error responses include details of the expression error: %j",
+  (problem) => {
+    const catchRejection = (): RejectedError => {
       try {
-        readQuery(writeError("bad-request", HOSTILE, fault));
+        readQuery(writeError("bad-request", HOSTILE, problem));
       } catch (error) {
         return error as RejectedError;
       }
       throw new Error("it was read");
     };
-    expect(rejected()).toMatchObject({ code: "bad-request", message: HOSTILE });
-    expect(rejected().fault).toEqual(fault);
+    expect(catchRejection()).toMatchObject({ code: "bad-request", message: HOSTILE });
+    expect(catchRejection().problem).toEqual(problem);
   },
 );

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { nameFault } from "../../../../core/model/hosts/names.js";
-import { type ExtensionRequest, formatRequest, NOW, parseRequest } from "../../../../core/wire/query-port/request.js";
+import { findNameProblem } from "../../../../core/model/hosts/names.js";
+import { formatRequest, NOW, parseRequest, type QueryPortRequest } from "../../../../core/wire/query-port/request.js";
 
-describe("requests are formatted and parsed again", () => {
-  test.each<[string, ExtensionRequest]>([
+describe("formatting and parsing requests", () => {
+  test.each<[string, QueryPortRequest]>([
     ["grate:2/changes", { verb: "changes", since: undefined, waitMs: 0, cluster: undefined }],
     [
       "grate:2/changes?since=4f1c-1234&wait=15000ms&cluster=khab",
@@ -72,18 +72,18 @@ describe("requests are formatted and parsed again", () => {
     ],
     ["grate:2/dtd", { verb: "dtd" }],
     ["grate:2/schema", { verb: "schema" }],
-  ])("%s", (line, request) => {
+  ])("round-trips %s", (line, request) => {
     expect(formatRequest(request)).toBe(line);
     expect(parseRequest(line)).toEqual(request);
   });
 
-  test("with any names", () => {
+  test("round-trips arbitrary names", () => {
     const name = fc
       .string({ unit: "binary", minLength: 1, maxLength: 40 })
-      .filter((text) => nameFault(text) === undefined);
+      .filter((text) => findNameProblem(text) === undefined);
     fc.assert(
       fc.property(name, name, name, (cluster, host, metric) => {
-        const request: ExtensionRequest = {
+        const request: QueryPortRequest = {
           verb: "history",
           cluster,
           host,
@@ -101,8 +101,8 @@ describe("requests are formatted and parsed again", () => {
   });
 });
 
-describe("other notations", () => {
-  test.each<[string, Partial<ExtensionRequest>]>([
+describe("alternative notations", () => {
+  test.each<[string, Partial<QueryPortRequest>]>([
     ["grate:2/changes?wait=30s", { waitMs: 30_000 }],
     ["grate:2/changes?wait=0s", { waitMs: 0 }],
     ["grate:2/status?", { verb: "status" }],
@@ -112,7 +112,7 @@ describe("other notations", () => {
     ["grate:2/history?cluster=c&host=h&metric=m&from=-1h30m&to=-1h", { to: { agoMs: 3_600_000 } }],
     ["grate:2/history?cluster=c&host=h&metric=m&from=0&step=1m", { from: { atMs: 0 }, stepMs: 60_000 }],
     ["grate:2/history?metric=m&host=h&from=0&cluster=c+d", { cluster: "c+d" }],
-  ])("%s", (line, part) => {
+  ])("parses %s", (line, part) => {
     expect(parseRequest(line)).toMatchObject(part);
   });
 });
@@ -122,14 +122,14 @@ describe("invalid lines are rejected with a reason", () => {
     ["grate:", /has an unknown version/],
     ["grate:1/status", /has an unknown version/],
     ["grate:1", /has an unknown version/],
-    ["grate:2/", /the verb "" is not known/],
+    ["grate:2/", /unknown verb ""/],
     [
       "grate:2/nosuch",
-      /the verb "nosuch" is not known, expected changes, history, metadata, query, series, difference, pick, alerts, triggers, status, ganglia, dtd or schema/,
+      /unknown verb "nosuch", expected changes, history, metadata, query, series, difference, pick, alerts, triggers, status, ganglia, dtd or schema/,
     ],
-    ["grate:2/Status", /the verb "Status" is not known/],
-    ["grate:2/__proto__", /the verb "__proto__" is not known/],
-    ["grate:2/status?x=1", /"x" is not known for this verb/],
+    ["grate:2/Status", /unknown verb "Status"/],
+    ["grate:2/__proto__", /unknown verb "__proto__"/],
+    ["grate:2/status?x=1", /"x" is not a valid key for this verb/],
     ["grate:2/changes?since=", /expected <instance>-<frame>/],
     ["grate:2/changes?since=abc", /expected <instance>-<frame>/],
     ["grate:2/changes?since=abc--1", /expected <instance>-<frame>/],
@@ -137,49 +137,49 @@ describe("invalid lines are rejected with a reason", () => {
     ["grate:2/changes?wait=31s", /wait "31s", expected at most 30s/],
     ["grate:2/changes?wait=5", /expected a duration/],
     ["grate:2/changes?wait=-5s", /expected a duration/],
-    ["grate:2/changes?wait", /"wait" in the request, expected key=value/],
+    ["grate:2/changes?wait", /invalid parameter "wait", expected key=value/],
     ["grate:2/changes?=1", /expected key=value/],
-    ["grate:2/changes?wait=1s&wait=2s", /"wait" appears twice/],
+    ["grate:2/changes?wait=1s&wait=2s", /"wait" appears more than once/],
     ["grate:2/changes?wait=1s&", /expected key=value/],
-    ["grate:2/changes?cluster=", /not a name: it is empty/],
-    ["grate:2/changes?cluster=%0A", /not a name: it has a control character/],
-    ["grate:2/changes?cluster=%", /not percent-encoded UTF-8/],
-    ["grate:2/changes?cluster=%FF", /not percent-encoded UTF-8/],
+    ["grate:2/changes?cluster=", /not a valid name: it is empty/],
+    ["grate:2/changes?cluster=%0A", /not a valid name: it has a control character/],
+    ["grate:2/changes?cluster=%", /not valid percent-encoded UTF-8/],
+    ["grate:2/changes?cluster=%FF", /not valid percent-encoded UTF-8/],
     [`grate:2/changes?cluster=${"x".repeat(513)}`, /at most 512 are allowed/],
-    ["grate:2/history?host=h&metric=m&from=0", /the request has no cluster/],
-    ["grate:2/history?cluster=c&metric=m&from=0", /the request has no host/],
-    ["grate:2/history?cluster=c&host=h&from=0", /has neither metric nor step, expected metric=<name> or step=/],
-    ["grate:2/history?cluster=c&host=h&from=0&step=1m&merge=hosts", /"merge" is not known for this verb/],
-    ["grate:2/query", /the request has no expr/],
+    ["grate:2/history?host=h&metric=m&from=0", /cluster=<value> is required/],
+    ["grate:2/history?cluster=c&metric=m&from=0", /host=<value> is required/],
+    ["grate:2/history?cluster=c&host=h&from=0", /either metric=<name> or step=<duration> is required/],
+    ["grate:2/history?cluster=c&host=h&from=0&step=1m&merge=hosts", /"merge" is not a valid key for this verb/],
+    ["grate:2/query", /expr=<value> is required/],
     ["grate:2/query?expr=%20", /expr is empty, expected PromQL/],
-    ["grate:2/query?expr=up&start=0", /start or step is alone, expected start=<time> and step=<duration>/],
-    ["grate:2/query?expr=up&step=1s", /start or step is alone/],
+    ["grate:2/query?expr=up&start=0", /start=<time> and step=<duration> must be given together; omit both/],
+    ["grate:2/query?expr=up&step=1s", /start=<time> and step=<duration> must be given together/],
     ["grate:2/query?expr=up&start=0&step=0s", /step "0s", expected at least 1ms/],
     ["grate:2/series?match=", /match is empty, expected PromQL/],
-    ["grate:2/series?match=a&match=b", /"match" appears twice/],
-    ["grate:2/series?label=%0A", /not a name: it has a control character/],
+    ["grate:2/series?match=a&match=b", /"match" appears more than once/],
+    ["grate:2/series?label=%0A", /not a valid name: it has a control character/],
     ["grate:2/metadata?hosts=1", /hosts "1", expected yes or no/],
-    ["grate:2/metadata?metric=m", /"metric" is not known for this verb, expected keys: cluster, hosts/],
-    ["grate:2/ganglia?host=h", /expected cluster, host and metric in this order/],
-    ["grate:2/ganglia?cluster=c&metric=m", /expected cluster, host and metric in this order/],
+    ["grate:2/metadata?metric=m", /"metric" is not a valid key for this verb; valid keys: cluster, hosts/],
+    ["grate:2/ganglia?host=h", /expected cluster, host and metric in that order/],
+    ["grate:2/ganglia?cluster=c&metric=m", /expected cluster, host and metric in that order/],
     ["grate:2/ganglia?filter=all", /filter "all", expected summary/],
-    ["grate:2/ganglia?dtd=yes", /"dtd" is not known for this verb/],
-    ["grate:2/dtd?x=1", /expected keys: none/],
+    ["grate:2/ganglia?dtd=yes", /"dtd" is not a valid key for this verb/],
+    ["grate:2/dtd?x=1", /valid keys: none/],
     ["grate:2/triggers?nearest=true", /nearest "true", expected yes or no/],
-    ["grate:2/history?cluster=c&host=h&metric=m", /the request has no from/],
-    ["grate:2/history?cluster=c&host=h&metric=m&from=yesterday", /expected epoch seconds or a duration ago/],
-    ["grate:2/history?cluster=c&host=h&metric=m&from=-5", /expected epoch seconds or a duration ago/],
+    ["grate:2/history?cluster=c&host=h&metric=m", /from=<value> is required/],
+    ["grate:2/history?cluster=c&host=h&metric=m&from=yesterday", /expected a Unix time or a relative time/],
+    ["grate:2/history?cluster=c&host=h&metric=m&from=-5", /expected a Unix time or a relative time/],
     ["grate:2/history?cluster=c&host=h&metric=m&from=0&step=0s", /step "0s", expected at least 1ms/],
-    ["grate:2/alerts?events=1001", /events "1001", expected a whole number up to 1000/],
-    ["grate:2/alerts?before=-1", /before "-1", expected a whole number$/],
-    ["grate:2/history?cluster=c&host=h&from=0&to=now", /to "now", expected epoch seconds/],
-    ["grate:2/alerts?events=-1", /expected a whole number/],
-    ["grate:2/alerts?before=x", /expected a whole number/],
-  ])("%s", (line, reason) => {
+    ["grate:2/alerts?events=1001", /events "1001", expected an integer up to 1000/],
+    ["grate:2/alerts?before=-1", /before "-1", expected an integer$/],
+    ["grate:2/history?cluster=c&host=h&from=0&to=now", /to "now", expected a Unix time/],
+    ["grate:2/alerts?events=-1", /expected an integer/],
+    ["grate:2/alerts?before=x", /expected an integer/],
+  ])("rejects %s", (line, reason) => {
     expect(parseRequest(line)).toEqual({ verb: "fault", message: expect.stringMatching(reason) });
   });
 
-  test("no text causes an exception", () => {
+  test("never throws, regardless of the input", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         expect(parseRequest(`grate:2/${text}`)).toHaveProperty("verb");

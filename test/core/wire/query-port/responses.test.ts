@@ -2,21 +2,21 @@ import { describe, expect, test } from "vitest";
 import type { Alert, AlertEvent } from "../../../../core/model/alerts/alert.js";
 import type { SourceHealth } from "../../../../core/model/hosts/source.js";
 import {
-  alertsAnswer,
+  alertsResponse,
   type ClusterMetadata,
-  ExtensionError,
   type History,
   type HistoryData,
-  metadataAnswer,
+  metadataResponse,
+  ProtocolError,
   RejectedError,
   readHistory,
   type Status,
-  statusAnswer,
+  statusResponse,
   writeError,
   writeHistory,
 } from "../../../../core/wire/query-port/index.js";
-import { makeIncident, makeSilence, NOTHING } from "../../../support/alerts.js";
-import { metaOf as meta } from "../../../support/fake-cluster.js";
+import { EMPTY_ALERTS, makeIncident, makeSilence } from "../../../support/alerts.js";
+import { createMeta as meta } from "../../../support/fake-cluster.js";
 
 const FACTS = { instance: "4f1c", nowMs: 1_795_291_102_123 };
 const HOSTILE = `<a href="x">'&\u{1F525}\n\t]]>`;
@@ -117,7 +117,7 @@ const BUCKETS: HistoryData = {
   max: Float64Array.of(Number.NaN, 1, 2, Number.NaN),
 };
 
-describe("history is written and read again", () => {
+describe("history", () => {
   test.each<[string, HistoryData | undefined]>([
     ["numbers", NUMBERS],
     ["texts", TEXTS],
@@ -126,7 +126,7 @@ describe("history is written and read again", () => {
     ["no texts", { kind: "text", timesMs: new Float64Array(0), texts: [] }],
     ["one sample", { kind: "number", timesMs: Float64Array.of(5), values: Float64Array.of(Number.NaN) }],
     ["no data", undefined],
-  ])("%s", (_what, data) => {
+  ])("round-trips %s", (_name, data) => {
     expect(readHistory(history(data))).toEqual({
       ...FACTS,
       cluster: HOSTILE,
@@ -143,27 +143,27 @@ describe("history is written and read again", () => {
     ["no steps", NUMBERS, (text) => text.replace(/<STEPS>.*<\/STEPS>/, "")],
     ["no values", NUMBERS, (text) => text.replace(/<V>.*<\/V>/, "")],
     ["an unknown kind", NUMBERS, (text) => text.replace('KIND="number"', 'KIND="blob"')],
-    ["a missing text", TEXTS, (text) => text.replace('AT="0 2"', 'AT="0"')],
-    ["a text for a missing sample", TEXTS, (text) => text.replace('AT="0 2"', 'AT="0 2-3"')],
+    ["a missing string value", TEXTS, (text) => text.replace('AT="0 2"', 'AT="0"')],
+    ["a string value for a missing sample", TEXTS, (text) => text.replace('AT="0 2"', 'AT="0 2-3"')],
     ["a step of zero", BUCKETS, (text) => text.replace('STEP="15"', 'STEP="0"')],
     ["no maximum", BUCKETS, (text) => text.replace(/<MAX>.*<\/MAX>/, "")],
-  ])("%s is rejected", (_what, data, break_) => {
-    const broken = break_(history(data));
+  ])("rejects %s", (_name, data, corrupt) => {
+    const broken = corrupt(history(data));
     expect(broken).not.toBe(history(data));
-    expect(() => readHistory(broken)).toThrow(ExtensionError);
+    expect(() => readHistory(broken)).toThrow(ProtocolError);
   });
 
-  test("a short text that claims many values is rejected", () => {
+  test("rejects a short document that declares a huge value count", () => {
     const series =
       '<BUCKETS HOST="h" START="0" STEP="1" COUNT="4000000"><MIN>-*4000000</MIN><AVG>-*4000000</AVG><MAX>-*4000000</MAX></BUCKETS>';
     const text = history().replace("</HISTORY>", `${series.repeat(2)}</HISTORY>`);
-    expect(() => readHistory(text)).toThrow(/COUNT "4000000", expected a whole number up to 194304/);
+    expect(() => readHistory(text)).toThrow(/COUNT "4000000", expected an integer up to 194304/);
   });
 });
 
-describe("history of several metrics is written and read again", () => {
+describe("history of several metrics", () => {
   const common = { cluster: HOSTILE, fromMs: 1_000, toMs: 61_000 };
-  const written = (history: History) => [...writeHistory(FACTS, history)].join("");
+  const render = (history: History) => [...writeHistory(FACTS, history)].join("");
 
   test.each<[string, History]>([
     [
@@ -177,18 +177,18 @@ describe("history of several metrics is written and read again", () => {
         ],
       },
     ],
-  ])("%s", (_what, history) => {
-    expect(readHistory(written(history))).toEqual({ ...FACTS, ...history });
+  ])("round-trips %s", (_name, history) => {
+    expect(readHistory(render(history))).toEqual({ ...FACTS, ...history });
   });
 
-  test("with one chunk for each series", () => {
+  test("writes one chunk per series", () => {
     const series = ["a", "b", "c"].map((metric) => ({ host: "h", metric, data: BUCKETS }));
     const chunks = [...writeHistory(FACTS, { ...common, series })];
     expect(chunks.filter((chunk) => chunk.includes("<BUCKETS")).length).toBe(3);
   });
 });
 
-describe("metadata is written and read again", () => {
+describe("metadata", () => {
   const load = meta("load_one", {
     units: HOSTILE,
     tmaxS: 70,
@@ -210,27 +210,27 @@ describe("metadata is written and read again", () => {
       { name: "os", kind: "text", meta: meta("os", { type: "string", slope: "zero" }), hosts: 1 },
     ],
   };
-  const written = (...clusters: ClusterMetadata[]) => [...metadataAnswer.write(FACTS, { clusters })].join("");
+  const render = (...clusters: ClusterMetadata[]) => [...metadataResponse.write(FACTS, { clusters })].join("");
 
   test.each<[string, ClusterMetadata[]]>([
     ["no clusters", []],
     ["a cluster without hosts", [{ ...cluster, hosts: 0, hostNames: [], metrics: [] }]],
-    ["metrics and hosts with any names", [cluster, { ...cluster, name: "b", hostNames: [] }]],
-  ])("%s", (_what, clusters) => {
-    expect(metadataAnswer.read(written(...clusters))).toEqual({ ...FACTS, clusters });
+    ["metrics and hosts with arbitrary names", [cluster, { ...cluster, name: "b", hostNames: [] }]],
+  ])("round-trips %s", (_name, clusters) => {
+    expect(metadataResponse.read(render(...clusters))).toEqual({ ...FACTS, clusters });
   });
 
   test.each<[string, string, string]>([
     ["kind", '"kind":"number"', '"kind":"image"'],
     ["type", '"type":"float"', '"type":"decimal"'],
     ["slope", '"slope":"both"', '"slope":"steep"'],
-  ])("a metric with a %s of a later version is skipped", (_what, now, later) => {
-    const read = metadataAnswer.read(written(cluster).replace(now, later));
+  ])("skips a metric with an unknown %s from a later protocol version", (_name, original, later) => {
+    const read = metadataResponse.read(render(cluster).replace(original, later));
     expect(read.clusters[0]?.metrics.map(({ name }) => name)).toEqual([HOSTILE, "os"]);
   });
 });
 
-test("incidents and silences are written and read again, except those with values of a later version", () => {
+test("round-trips incidents and silences, skipping entries with values from a later protocol version", () => {
   const incidents = [
     makeIncident({ place: HOSTILE }),
     makeIncident({
@@ -246,49 +246,49 @@ test("incidents and silences are written and read again, except those with value
     }),
   ];
   const silences = [makeSilence({ why: HOSTILE }), makeSilence({ kind: "maintenance", hosts: HOSTILE, clusters: "*" })];
-  const text = [...alertsAnswer.write(FACTS, { ...NOTHING, incidents, silences })].join("");
-  expect(alertsAnswer.read(text)).toMatchObject({ incidents, silences });
+  const text = [...alertsResponse.write(FACTS, { ...EMPTY_ALERTS, incidents, silences })].join("");
+  expect(alertsResponse.read(text)).toMatchObject({ incidents, silences });
   const later = text.replaceAll('"at-once"', '"by-pigeon"').replace('"maintenance"', '"holiday"');
-  expect(alertsAnswer.read(later)).toMatchObject({ incidents: [], silences: [silences[0]] });
+  expect(alertsResponse.read(later)).toMatchObject({ incidents: [], silences: [silences[0]] });
 });
 
-describe("alerts are written and read again", () => {
+describe("alerts", () => {
   const text = (alerts: Alert[], events: AlertEvent[]) =>
-    [...alertsAnswer.write(FACTS, { ...NOTHING, alerts, events })].join("");
+    [...alertsResponse.write(FACTS, { ...EMPTY_ALERTS, alerts, events })].join("");
 
   test.each<[string, Alert[], AlertEvent[]]>([
     ["none", [], []],
-    ["one of each", [alert], [event]],
+    ["one alert and one event", [alert], [event]],
     ["with a label added by its trigger", [{ ...alert, added: { team: HOSTILE } }], []],
     ["pending, without an incident", [{ ...alert, state: "pending", firedAtMs: 0, incident: "" }], []],
     ["several", [alert, { ...alert, state: "unknown" }], [event, { ...event, sequence: 41, details: {} }]],
-    ["about a source, and about everything", [{ ...alert, labels: { source: "s" } }], [{ ...event, labels: {} }]],
-  ])("%s", (_what, alerts, events) => {
-    expect(alertsAnswer.read(text(alerts, events))).toEqual({ ...FACTS, ...NOTHING, alerts, events });
+    ["a source-level alert and a global event", [{ ...alert, labels: { source: "s" } }], [{ ...event, labels: {} }]],
+  ])("round-trips alerts: %s", (_name, alerts, events) => {
+    expect(alertsResponse.read(text(alerts, events))).toEqual({ ...FACTS, ...EMPTY_ALERTS, alerts, events });
   });
 
   test.each<[string, (text: string) => string]>([
     ["a state", (whole) => whole.replace('"state":"firing"', '"state":"snoozed"')],
     ["a severity", (whole) => whole.replace('"severity":"critical"', '"severity":"fatal"')],
-  ])("alerts with %s of a later version are skipped", (_what, change) => {
-    const read = alertsAnswer.read(change(text([alert, { ...alert, trigger: "b", state: "pending" }], [event])));
+  ])("skips alerts with %s from a later protocol version", (_name, change) => {
+    const read = alertsResponse.read(change(text([alert, { ...alert, trigger: "b", state: "pending" }], [event])));
     expect(read.alerts.map(({ trigger }) => trigger)).toEqual(["b"]);
     expect(read.events).toEqual([event]);
   });
 
-  test("an event of a later version is skipped", () => {
+  test("skips an event type from a later protocol version", () => {
     const later = text([], [event, { ...event, sequence: 41 }]).replace(
       '"kind":"notification-failed"',
       '"kind":"foreseen"',
     );
-    expect(alertsAnswer.read(later).events.map(({ sequence }) => sequence)).toEqual([41]);
+    expect(alertsResponse.read(later).events.map(({ sequence }) => sequence)).toEqual([41]);
   });
 });
 
-test("status is written and read again", () => {
-  const text = [...statusAnswer.write(FACTS, status)].join("");
-  expect(statusAnswer.read(text)).toEqual({ ...FACTS, ...status });
-  expect(() => statusAnswer.read(text.replace('"frames":12', '"frames":-12'))).toThrow(ExtensionError);
+test("round-trips the status", () => {
+  const text = [...statusResponse.write(FACTS, status)].join("");
+  expect(statusResponse.read(text)).toEqual({ ...FACTS, ...status });
+  expect(() => statusResponse.read(text.replace('"frames":12', '"frames":-12'))).toThrow(ProtocolError);
 });
 
 describe("status with summaries", () => {
@@ -304,29 +304,29 @@ describe("status with summaries", () => {
     },
     { kind: "cluster", name: "far", source: "s", hostsUp: 0, hostsDown: 0, metrics: 0, timeMs: 1_000 },
   ] as const;
-  const text = [...statusAnswer.write(FACTS, { ...status, summaries })].join("");
+  const text = [...statusResponse.write(FACTS, { ...status, summaries })].join("");
 
-  test("is written and read again", () => {
-    expect(statusAnswer.read(text)).toEqual({ ...FACTS, ...status, summaries });
+  test("round-trips the status and its summaries", () => {
+    expect(statusResponse.read(text)).toEqual({ ...FACTS, ...status, summaries });
   });
 
-  test("of an unknown kind is read without them", () => {
-    expect(statusAnswer.read(text.replace('"kind":"grid"', '"kind":"federation"')).summaries).toEqual([summaries[1]]);
+  test("skips summaries of an unknown kind", () => {
+    expect(statusResponse.read(text.replace('"kind":"grid"', '"kind":"federation"')).summaries).toEqual([summaries[1]]);
   });
 
-  test("with an invalid count is rejected", () => {
-    expect(() => statusAnswer.read(text.replace('"hostsUp":998', '"hostsUp":-1'))).toThrow(ExtensionError);
+  test("rejects a summary with an invalid host count", () => {
+    expect(() => statusResponse.read(text.replace('"hostsUp":998', '"hostsUp":-1'))).toThrow(ProtocolError);
   });
 });
 
-describe("every reader rejects", () => {
+describe("every response reader", () => {
   const documents: [string, (text: string) => unknown, string][] = [
     ["history", readHistory, history(NUMBERS)],
     [
       "metadata",
-      metadataAnswer.read,
+      metadataResponse.read,
       [
-        ...metadataAnswer.write(FACTS, {
+        ...metadataResponse.write(FACTS, {
           clusters: [
             {
               name: "c",
@@ -340,20 +340,20 @@ describe("every reader rejects", () => {
     ],
     [
       "alerts",
-      alertsAnswer.read,
-      [...alertsAnswer.write(FACTS, { ...NOTHING, alerts: [alert], events: [event] })].join(""),
+      alertsResponse.read,
+      [...alertsResponse.write(FACTS, { ...EMPTY_ALERTS, alerts: [alert], events: [event] })].join(""),
     ],
-    ["status", statusAnswer.read, [...statusAnswer.write(FACTS, status)].join("")],
+    ["status", statusResponse.read, [...statusResponse.write(FACTS, status)].join("")],
   ];
 
-  test.each(documents)("%s truncated at any position", (_what, read, text) => {
+  test.each(documents)("rejects %s truncated at any position", (_name, read, text) => {
     const whole = text.trimEnd();
     for (let end = 0; end < whole.length; end++)
-      expect(() => read(whole.slice(0, end))).toThrow("cut off or malformed");
+      expect(() => read(whole.slice(0, end))).toThrow("truncated or malformed");
     expect(read(whole)).toBeDefined();
   });
 
-  test.each(documents)("an error instead of %s", (_what, read) => {
+  test.each(documents)("rejects an error response in place of %s", (_name, read) => {
     expect(() => read(writeError("unavailable", "later"))).toThrow(RejectedError);
   });
 });

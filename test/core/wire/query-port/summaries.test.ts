@@ -1,20 +1,20 @@
 import { describe, expect, test } from "vitest";
 import type { MetricSum, ReportedSummary } from "../../../../core/model/hosts/summary.js";
 import {
-  ExtensionError,
+  ProtocolError,
   readChanges,
   type SummariesChanges,
   writeChanges,
 } from "../../../../core/wire/query-port/index.js";
 import { ChangesMirror } from "../../../support/changes-mirror.js";
-import { metaOf } from "../../../support/fake-cluster.js";
+import { createMeta } from "../../../support/fake-cluster.js";
 
 const FACTS = { instance: "4f1c", nowMs: 1_795_291_102_123 };
 const HOSTILE = `<a href="x">'&\u{1F525}\n\t]]>`;
 
-const load: MetricSum = { meta: metaOf("load_one", { tmaxS: 0, units: " " }), sum: 12.5, num: 998, decimals: 2 };
+const load: MetricSum = { meta: createMeta("load_one", { tmaxS: 0, units: " " }), sum: 12.5, num: 998, decimals: 2 };
 /** Sums of floats keep their full precision, and are displayed with two decimals. */
-const odd: MetricSum = { ...load, meta: { ...load.meta, name: HOSTILE, units: HOSTILE }, sum: 0.1 + 0.2 };
+const floatSum: MetricSum = { ...load, meta: { ...load.meta, name: HOSTILE, units: HOSTILE }, sum: 0.1 + 0.2 };
 
 const grid: ReportedSummary = {
   kind: "grid",
@@ -24,7 +24,7 @@ const grid: ReportedSummary = {
   facts: { owner: "unspecified", latlong: "unspecified", url: "unspecified" },
   timeMs: 1_795_291_100_500,
   tmaxS: 15,
-  summary: { hostsUp: 998, hostsDown: 2, metrics: [load, odd] },
+  summary: { hostsUp: 998, hostsDown: 2, metrics: [load, floatSum] },
 };
 const cluster: ReportedSummary = {
   ...grid,
@@ -37,17 +37,17 @@ const cluster: ReportedSummary = {
 
 const WITH_LOAD = { summaries: { ...grid, summary: { ...grid.summary, metrics: [load] } }, full: true };
 
-const written = (...summaries: SummariesChanges[]) =>
+const render = (...summaries: SummariesChanges[]) =>
   [...writeChanges(FACTS, { full: false, frame: 7, clusters: [], summaries })].join("");
 
-describe("summaries are written and read again", () => {
+describe("summaries", () => {
   test.each<[string, SummariesChanges]>([
     ["a grid", { summaries: grid, full: true }],
-    ["a grid whose metrics the reader already has", { summaries: grid, full: false }],
+    ["a grid whose metrics are already known to the reader", { summaries: grid, full: false }],
     ["a cluster without hosts", { summaries: cluster, full: true }],
-  ])("%s", (_what, changes) => {
+  ])("round-trips %s", (_name, changes) => {
     const { summary, ...rest } = changes.summaries;
-    expect(readChanges(written(changes)).summaries).toEqual([
+    expect(readChanges(render(changes)).summaries).toEqual([
       {
         ...rest,
         full: changes.full,
@@ -58,38 +58,38 @@ describe("summaries are written and read again", () => {
     ]);
   });
 
-  test("an answer without summaries does not mention them", () => {
-    expect(readChanges(written())).not.toHaveProperty("summaries");
-    expect(written()).not.toContain("SUMMARY");
+  test("omits all summary markup from a response without summaries", () => {
+    expect(readChanges(render())).not.toHaveProperty("summaries");
+    expect(render()).not.toContain("SUMMARY");
   });
 
   test("a reader that does not support summaries ignores them", () => {
     const mirror = new ChangesMirror();
-    mirror.apply(readChanges(written(WITH_LOAD)));
-    expect(mirror.known().size).toBe(0);
+    mirror.apply(readChanges(render(WITH_LOAD)));
+    expect(mirror.getSnapshot().size).toBe(0);
   });
 
   test.each<[string, string, string]>([
     ["a kind", 'KIND="grid"', 'KIND="federation"'],
     ["a type", 'TYPE="float"', 'TYPE="decimal"'],
     ["a slope", 'SLOPE="both"', 'SLOPE="steep"'],
-  ])("%s of a later version is skipped", (_what, now, later) => {
-    const text = written(WITH_LOAD).replace(now, later);
+  ])("skips %s from a later protocol version", (_name, original, later) => {
+    const text = render(WITH_LOAD).replace(original, later);
     expect(readChanges(text).summaries?.flatMap(({ metrics }) => metrics) ?? []).toEqual([]);
   });
 
   test.each<[string, string, string]>([
     ["an invalid sum", 'SUM="12.50"', 'SUM="many"'],
-    ["a sum that claims to be several", 'SUM="12.50"', 'SUM="1*1000000"'],
-    ["no time", / TIME="[^"]*"/.exec(written(WITH_LOAD))?.[0] ?? "", ""],
-    ["a count of hosts below zero", 'UP="998"', 'UP="-1"'],
-    ["neither full nor not", 'KIND="grid"', 'KIND="grid" FULLER="no"'],
-  ])("%s is rejected", (what, now, later) => {
-    const text = written(WITH_LOAD);
-    const broken = what.startsWith("neither")
+    ["a sum written as a run of several values", 'SUM="12.50"', 'SUM="1*1000000"'],
+    ["no time", / TIME="[^"]*"/.exec(render(WITH_LOAD))?.[0] ?? "", ""],
+    ["a negative host count", 'UP="998"', 'UP="-1"'],
+    ["an invalid FULL flag", 'KIND="grid"', 'KIND="grid" FULLER="no"'],
+  ])("rejects %s", (what, original, later) => {
+    const text = render(WITH_LOAD);
+    const broken = what.includes("FULL flag")
       ? text.replace(/(<SUMMARY[^>]* FULL=")yes/, "$1maybe")
-      : text.replace(now, later);
+      : text.replace(original, later);
     expect(broken).not.toBe(text);
-    expect(() => readChanges(broken)).toThrow(ExtensionError);
+    expect(() => readChanges(broken)).toThrow(ProtocolError);
   });
 });

@@ -12,12 +12,12 @@ describe("escapeXml", () => {
     ["a\u0000\u0001\u001fb", "ab"],
     ["\ud800x\udfff", "x"],
     ["\ufffd\ufffe\uffff", "&#65533;"],
-  ])("writes %j as %j", (text, escaped) => {
+  ])("escapes %j as %j", (text, escaped) => {
     expect(escapeXml(text)).toBe(escaped);
   });
 });
 
-it("escaped text is parsed to the original", () => {
+it("produces text that parses back to the original", () => {
   const text = `all of it: <&>"' é 中 🖥 \t\n`;
   const parser = new XMLParser({ ignoreAttributes: false, trimValues: false, htmlEntities: true });
   expect(parser.parse(`<a text="${escapeXml(text)}"/>`)).toEqual({ a: { "@_text": text } });

@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from "node:os";
 import { describe, expect, it } from "vitest";
-import { addressOfInterface, interfaceOfAddress } from "../../../../sensors/ganglia/listener/socket.js";
+import { findInterfaceAddress, findInterfaceName } from "../../../../sensors/ganglia/listener/socket.js";
 
 const v4 = (address: string): NetworkInterfaceInfo => ({
   address,
@@ -19,7 +19,7 @@ const INTERFACES = {
   gone: undefined,
 };
 
-describe("addressOfInterface", () => {
+describe("findInterfaceAddress", () => {
   it.each([
     ["eth0", 4, "10.0.0.2"],
     ["eth0", 6, "::%eth0"],
@@ -32,17 +32,17 @@ describe("addressOfInterface", () => {
     ["eth9", 4, undefined],
     ["10.9.9.9", 4, undefined],
     ["gone", 4, undefined],
-  ] as const)("of %s for IPv%i", (wanted, version, expected) => {
-    expect(addressOfInterface(INTERFACES, wanted, version)).toBe(expected);
+  ] as const)("looks up the address of %s for IPv%i", (wanted, version, expected) => {
+    expect(findInterfaceAddress(INTERFACES, wanted, version)).toBe(expected);
   });
 });
 
-describe("interfaceOfAddress", () => {
+describe("findInterfaceName", () => {
   it.each([
     ["fe80::1", "eth0"],
     ["127.0.0.1", "lo"],
     ["10.9.9.9", undefined],
-  ])("of %s", (address, expected) => {
-    expect(interfaceOfAddress(INTERFACES, address)).toBe(expected);
+  ])("looks up the interface of %s", (address, expected) => {
+    expect(findInterfaceName(INTERFACES, address)).toBe(expected);
   });
 });

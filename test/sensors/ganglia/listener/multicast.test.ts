@@ -17,7 +17,7 @@ describe("isMulticast", () => {
     ["::", false],
     ["ff.example", false],
     ["239.example", false],
-  ])("%s: %s", (host, expected) => {
+  ])("given %s, returns %s", (host, expected) => {
     expect(isMulticast(host)).toBe(expected);
   });
 });

@@ -19,7 +19,7 @@ describe("parseProcesses", () => {
       { processes: [{ ...PROCESS, name: "a? ?R 1 " }], logins: [] },
     ],
     ["grate1 top\n7 1001 R 1.50 20 \n\n", { processes: [{ ...PROCESS, name: "" }], logins: [] }],
-  ])("%j", (text, expected) => {
+  ])("parses %j", (text, expected) => {
     expect(parseProcesses(text)).toEqual(expected);
   });
 
@@ -39,75 +39,75 @@ describe("SensorProcesses", () => {
     const clock = new VirtualClock();
     const sent: string[] = [];
     const processes = new SensorProcesses(clock, (text, to) => void sent.push(`${text} to ${to.host} ${to.port}`));
-    const take = (text: string, from = SENSOR) => processes.take(Buffer.from(text), from);
-    return { clock, sent, processes, take };
+    const receiveResponse = (text: string, from = SENSOR) => processes.handleResponse(Buffer.from(text), from);
+    return { clock, sent, processes, take: receiveResponse };
   }
 
-  it("asks again if the sensor does not know yet how much CPU time processes use", async () => {
-    const { clock, sent, processes, take } = setUp();
-    const answer = processes.of(SENSOR);
-    take(FIRST);
+  it("repeats the request when the sensor does not have process CPU usage yet", async () => {
+    const { clock, sent, processes, take: receiveResponse } = setUp();
+    const response = processes.fetch(SENSOR);
+    receiveResponse(FIRST);
     await clock.advance(1_000);
-    take(SECOND);
-    expect(await answer).toEqual({ processes: [PROCESS], logins: [LOGIN] });
+    receiveResponse(SECOND);
+    expect(await response).toEqual({ processes: [PROCESS], logins: [LOGIN] });
     expect(sent).toEqual(["grate1 top 10 to 10.0.0.1 649", "grate1 top 10 to 10.0.0.1 649"]);
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it("asks once for everybody who views the host within two seconds", async () => {
-    const { clock, sent, processes, take } = setUp();
-    const answers = [processes.of(SENSOR), processes.of(SENSOR)];
-    take(SECOND);
-    await Promise.all(answers);
+  it("coalesces requests for the same host within two seconds", async () => {
+    const { clock, sent, processes, take: receiveResponse } = setUp();
+    const responses = [processes.fetch(SENSOR), processes.fetch(SENSOR)];
+    receiveResponse(SECOND);
+    await Promise.all(responses);
     await clock.advance(1_900);
-    await processes.of(SENSOR);
+    await processes.fetch(SENSOR);
     expect(sent).toHaveLength(1);
     await clock.advance(100);
-    void processes.of(SENSOR).catch(() => {});
+    void processes.fetch(SENSOR).catch(() => {});
     expect(sent).toHaveLength(2);
   });
 
   it.each([
     ["another host", SECOND, { host: "10.0.0.2", port: 649 }],
     ["another port", SECOND, { host: "10.0.0.1", port: 40_000 }],
-    ["a huge answer", SECOND.replace("\n\n", `\n${"8 1 R 1 1 a\n".repeat(200)}\n`), SENSOR],
-    ["an answer that is cut off", SECOND.slice(0, 30), SENSOR],
+    ["a huge response", SECOND.replace("\n\n", `\n${"8 1 R 1 1 a\n".repeat(200)}\n`), SENSOR],
+    ["a truncated response", SECOND.slice(0, 30), SENSOR],
   ])("drops and counts %s, and gives up after two seconds", async (_, text, from) => {
-    const { clock, processes, take } = setUp();
-    const answer = processes.of(SENSOR);
-    const fault = expect(answer).rejects.toThrow("the sensor at 10.0.0.1 has not answered");
-    expect(take(text, from)).toBe(true);
+    const { clock, processes, take: receiveResponse } = setUp();
+    const response = processes.fetch(SENSOR);
+    const problem = expect(response).rejects.toThrow("the sensor at 10.0.0.1 did not respond");
+    expect(receiveResponse(text, from)).toBe(true);
     await clock.advance(2_000);
-    await fault;
+    await problem;
     expect(processes.rejected).toBe(1);
-    expect(take(SECOND)).toBe(true);
+    expect(receiveResponse(SECOND)).toBe(true);
     expect(processes.rejected).toBe(2);
   });
 
-  it("lets all callers wait for the same answer, however long it takes", async () => {
-    const { clock, sent, processes, take } = setUp();
-    const first = processes.of(SENSOR);
+  it("shares one pending response among all callers, however long it takes", async () => {
+    const { clock, sent, processes, take: receiveResponse } = setUp();
+    const first = processes.fetch(SENSOR);
     await clock.advance(1_900);
-    take(FIRST);
+    receiveResponse(FIRST);
     await clock.advance(1_000);
-    const second = processes.of(SENSOR);
-    take(SECOND);
+    const second = processes.fetch(SENSOR);
+    receiveResponse(SECOND);
     expect(await second).toBe(await first);
     expect(sent).toHaveLength(2);
   });
 
-  it("does not ask a silent sensor again for ten seconds", async () => {
-    const { clock, sent, processes, take } = setUp();
-    const fault = expect(processes.of(SENSOR)).rejects.toThrow("has not answered");
+  it("does not query a silent sensor again for ten seconds", async () => {
+    const { clock, sent, processes, take: receiveResponse } = setUp();
+    const problem = expect(processes.fetch(SENSOR)).rejects.toThrow("did not respond");
     await clock.advance(2_000);
-    await fault;
+    await problem;
     await clock.advance(9_000);
-    await expect(processes.of(SENSOR)).rejects.toThrow("has not answered");
+    await expect(processes.fetch(SENSOR)).rejects.toThrow("did not respond");
     expect(sent).toHaveLength(1);
     await clock.advance(1_000);
-    const answer = processes.of(SENSOR);
-    take(SECOND);
-    expect((await answer).processes).toHaveLength(1);
+    const response = processes.fetch(SENSOR);
+    receiveResponse(SECOND);
+    expect((await response).processes).toHaveLength(1);
   });
 
   it.each(["\0\0\0\x85", "grate1 all", "", "g"])("ignores %j", (text) => {

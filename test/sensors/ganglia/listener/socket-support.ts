@@ -2,14 +2,19 @@ import type { Address } from "../../../../core/net/address.js";
 import { type Channel, openChannel } from "../../../../sensors/ganglia/listener/socket.js";
 export const cleanUp: (() => Promise<unknown> | unknown)[] = [];
 
-export interface Listening {
+export interface TestChannel {
   readonly channel: Channel;
   readonly received: string[];
-  /** Resolves at the next datagram. */
+  /** Resolves with the next datagram. */
   next(): Promise<string>;
 }
 
-export async function listen(address: Address, onInterface?: string, receiveBufferBytes = 65_536): Promise<Listening> {
+/** Opens a channel that records each datagram as "sender text", and registers it for cleanup. */
+export async function listen(
+  address: Address,
+  onInterface?: string,
+  receiveBufferBytes = 65_536,
+): Promise<TestChannel> {
   const received: string[] = [];
   let wake: (text: string) => void = () => {};
   const channel = await openChannel(

@@ -1,15 +1,15 @@
-/** Multicast over IPv6, which needs a network interface with an IPv6 address. */
+/** Tests multicast over IPv6, which needs a network interface with an IPv6 address. */
 import { createSocket } from "node:dgram";
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, it } from "vitest";
 import { cleanUp, listen } from "./socket-support.js";
 
 afterEach(async () => {
-  for (const undo of cleanUp.splice(0).reverse()) await undo();
+  for (const cleanups of cleanUp.splice(0).reverse()) await cleanups();
 });
 
-/** Some interface with IPv6 on which groups can be joined; the loopback has no route for them. */
-function ipv6Interface(): { readonly name: string; readonly address: string } | undefined {
+/** Finds an IPv6 interface that supports multicast. The loopback interface has no multicast route. */
+function findIpv6Interface(): { readonly name: string; readonly address: string } | undefined {
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
     const found = addresses?.find((entry) => entry.family === "IPv6" && !entry.internal);
     if (found !== undefined) return { name, address: found.address };
@@ -17,7 +17,7 @@ function ipv6Interface(): { readonly name: string; readonly address: string } | 
   return undefined;
 }
 
-const onIpv6 = ipv6Interface();
+const onIpv6 = findIpv6Interface();
 
 describe(`a multicast channel on IPv6${onIpv6 === undefined ? " (skipped: this machine has no IPv6)" : ""}`, () => {
   /** A link-local group that only this test uses. With a hop limit of 0, packets do not leave the machine. */
@@ -33,7 +33,7 @@ describe(`a multicast channel on IPv6${onIpv6 === undefined ? " (skipped: this m
   };
 
   it.skipIf(onIpv6 === undefined).each(["name", "address"] as const)(
-    "receives the group on an interface given by its %s",
+    "receives multicast packets on an interface specified by its %s",
     async (how) => {
       const { name } = onIpv6 as { name: string };
       const { channel, next } = await listen({ host: group, port: 0 }, onIpv6?.[how]);
@@ -44,7 +44,7 @@ describe(`a multicast channel on IPv6${onIpv6 === undefined ? " (skipped: this m
     },
   );
 
-  it.skipIf(onIpv6 === undefined)("receives again after it has joined again, beside another socket", async () => {
+  it.skipIf(onIpv6 === undefined)("resumes receiving after rejoining a group shared with another socket", async () => {
     const { name } = onIpv6 as { name: string };
     const one = await listen({ host: group, port: 0 }, name);
     const two = await listen({ host: group, port: one.channel.local.port }, name);
@@ -56,10 +56,10 @@ describe(`a multicast channel on IPv6${onIpv6 === undefined ? " (skipped: this m
     expect((await seen).map((text) => text.split(" ")[1])).toEqual(["again", "again"]);
   });
 
-  it.skipIf(onIpv6 === undefined)("reports an interface that does not exist", async () => {
+  it.skipIf(onIpv6 === undefined)("reports a nonexistent interface", async () => {
     const { channel } = await listen({ host: group, port: 0 }, onIpv6?.name);
     expect(() => channel.join()).not.toThrow();
-    // Bound without an interface, a link-local group is not valid on any.
+    // A link-local group that is bound without an interface is not valid on any interface.
     await expect(listen({ host: group, port: 0 }, "no-such0")).rejects.toThrow("Cannot listen on");
   });
 });

@@ -1,4 +1,4 @@
-/** Real sockets on the loopback. */
+/** Tests real sockets over loopback. */
 import { createSocket, type Socket } from "node:dgram";
 import { afterEach, describe, expect, it } from "vitest";
 import type { Address } from "../../../../core/net/address.js";
@@ -8,11 +8,11 @@ import { cleanUp, listen } from "./socket-support.js";
 const GROUP = "239.2.11.71";
 
 afterEach(async () => {
-  for (const undo of cleanUp.splice(0).reverse()) await undo();
+  for (const cleanups of cleanUp.splice(0).reverse()) await cleanups();
 });
 
-/** Any free UDP port of the loopback. */
-async function freePort(): Promise<number> {
+/** Finds a free UDP port on the loopback interface. */
+async function findFreePort(): Promise<number> {
   const socket = createSocket("udp4");
   await new Promise<void>((resolve) => socket.bind(0, "127.0.0.1", resolve));
   const { port } = socket.address();
@@ -20,7 +20,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-function sender(type: "udp4" | "udp6" = "udp4"): (text: string, to: Address) => void {
+function createSender(type: "udp4" | "udp6" = "udp4"): (text: string, to: Address) => void {
   const socket: Socket = createSocket(type);
   cleanUp.push(() => new Promise<void>((resolve) => socket.close(() => resolve())));
   let bound: Promise<void> | undefined;
@@ -39,19 +39,19 @@ describe("a unicast channel", () => {
   it.each([
     ["udp4", "127.0.0.1"],
     ["udp6", "::1"],
-  ] as const)("hears on %s", async (type, host) => {
+  ] as const)("receives on %s", async (type, host) => {
     const { channel, next } = await listen({ host, port: 0 });
     channel.join();
     expect(channel.local.port).toBeGreaterThan(0);
     const seen = next();
-    sender(type)("hello", channel.local);
+    createSender(type)("hello", channel.local);
     expect(await seen).toBe(`${host} hello`);
   });
 
   it.each([
     ["shared", true],
-    ["its own", false],
-  ])("does not take an address from a gmond that uses it as %s, and suggests what to do", async (_, reuseAddr) => {
+    ["exclusive", false],
+  ])("refuses an address that gmond has bound in %s mode, and suggests a fix", async (_, reuseAddr) => {
     const gmond = createSocket({ type: "udp4", reuseAddr });
     await new Promise<void>((resolve) => gmond.bind(0, "127.0.0.1", resolve));
     cleanUp.push(() => new Promise<void>((resolve) => gmond.close(() => resolve())));
@@ -59,17 +59,17 @@ describe("a unicast channel", () => {
     const failed = listen({ host: "127.0.0.1", port });
     await expect(failed).rejects.toBeInstanceOf(UnusableAddressError);
     await expect(failed).rejects.toThrow(
-      `Cannot listen on 127.0.0.1:${port}: another program receives there, most likely gmond, and packets cannot be shared. ` +
+      `Cannot listen on 127.0.0.1:${port}: the address is in use by another process, most likely gmond, and packets cannot be shared. ` +
         "Poll it instead (type: ganglia-xml, on its TCP port, 8649 by default), " +
         "or give the gmonds a second udp_send_channel to another port and listen on that",
     );
     // The gmond still receives its packets.
     const seen = new Promise((resolve) => gmond.once("message", (bytes) => resolve(String(bytes))));
-    sender()("for gmond", { host: "127.0.0.1", port });
+    createSender()("for gmond", { host: "127.0.0.1", port });
     expect(await seen).toBe("for gmond");
   });
 
-  it("keeps others from sharing its address", async () => {
+  it("prevents other sockets from sharing its address", async () => {
     const { channel } = await listen({ host: "127.0.0.1", port: 0 });
     const other = createSocket({ type: "udp4", reuseAddr: true });
     cleanUp.push(() => new Promise<void>((resolve) => other.close(() => resolve())));
@@ -81,13 +81,13 @@ describe("a unicast channel", () => {
   });
 
   it("reports an address that does not exist yet", async () => {
-    // TEST-NET-3 of RFC 5737, which nobody has.
+    // This address is in TEST-NET-3 (RFC 5737), which is never assigned.
     const failed = listen({ host: "203.0.113.9", port: 0 });
     await expect(failed).rejects.toThrow("Cannot listen on 203.0.113.9:0: bind EADDRNOTAVAIL");
     await expect(failed).rejects.not.toBeInstanceOf(UnusableAddressError);
   });
 
-  it("reports how large its buffer is", async () => {
+  it("reports its buffer size", async () => {
     const { channel } = await listen({ host: "127.0.0.1", port: 0 }, undefined, 65_536);
     expect(channel.receiveBufferBytes).toBe(65_536);
     // No kernel grants a gigabyte.
@@ -96,11 +96,11 @@ describe("a unicast channel", () => {
     expect(greedy.receiveBufferBytes).toBeGreaterThan(0);
   });
 
-  it("delivers nothing after it was closed", async () => {
+  it("does not deliver packets after it is closed", async () => {
     const { channel, received } = await listen({ host: "127.0.0.1", port: 0 });
     const { local } = channel;
     const closed = channel.close();
-    sender()("late", local);
+    createSender()("late", local);
     await closed;
     await channel.close();
     expect(() => channel.join()).not.toThrow();
@@ -110,7 +110,7 @@ describe("a unicast channel", () => {
 
 describe("a multicast channel", () => {
   it("shares the group with a gmond, and both receive everything", async () => {
-    const port = await freePort();
+    const port = await findFreePort();
     const gmond = createSocket({ type: "udp4", reuseAddr: true });
     await new Promise<void>((resolve) => gmond.bind(port, GROUP, resolve));
     cleanUp.push(() => new Promise<void>((resolve) => gmond.close(() => resolve())));
@@ -119,16 +119,16 @@ describe("a multicast channel", () => {
     channel.join();
     const seen = next();
     const seenByGmond = new Promise((resolve) => gmond.once("message", (bytes) => resolve(String(bytes))));
-    sender()("hello", { host: GROUP, port });
+    createSender()("hello", { host: GROUP, port });
     expect(await seen).toBe("127.0.0.1 hello");
     expect(await seenByGmond).toBe("hello");
   });
 
-  it("does not receive what is sent only to this machine", async () => {
+  it("does not receive unicast packets sent to this machine", async () => {
     const { channel, received, next } = await listen({ host: GROUP, port: 0 }, "127.0.0.1");
     channel.join();
     const { port } = channel.local;
-    const send = sender();
+    const send = createSender();
     const seen = next();
     send("for another socket", { host: "127.0.0.1", port });
     send("for the group", { host: GROUP, port });
@@ -136,19 +136,19 @@ describe("a multicast channel", () => {
     expect(received).toEqual(["127.0.0.1 for the group"]);
   });
 
-  it("leaves its unicast port to others", async () => {
+  it("leaves the unicast port available to other programs", async () => {
     const { channel } = await listen({ host: GROUP, port: 0 }, "lo");
     channel.join();
     const other = await listen({ host: "127.0.0.1", port: channel.local.port });
     expect(other.channel.local.port).toBe(channel.local.port);
   });
 
-  it("receives again after it has joined again", async () => {
+  it("resumes receiving after rejoining", async () => {
     const { channel, next } = await listen({ host: GROUP, port: 0 }, "lo");
     channel.join();
     channel.join();
     const seen = next();
-    sender()("again", channel.local);
+    createSender()("again", channel.local);
     expect(await seen).toBe("127.0.0.1 again");
   });
 
@@ -164,7 +164,7 @@ describe("a multicast channel", () => {
 });
 
 describe("several channels", () => {
-  it("work at the same time, each with its own packets", async () => {
+  it("run concurrently, each receiving only its own packets", async () => {
     const other = "239.2.11.72";
     const channels = [
       await listen({ host: GROUP, port: 0 }, "lo"),
@@ -174,8 +174,8 @@ describe("several channels", () => {
     ];
     for (const { channel } of channels) channel.join();
     const seen = Promise.all(channels.map(({ next }) => next()));
-    const send = sender();
-    const send6 = sender("udp6");
+    const send = createSender();
+    const send6 = createSender("udp6");
     for (const { channel } of channels)
       (channel.local.host === "::1" ? send6 : send)(channel.local.host, channel.local);
     expect(await seen).toEqual([`127.0.0.1 ${GROUP}`, `127.0.0.1 ${other}`, "127.0.0.1 127.0.0.1", "::1 ::1"]);
@@ -183,36 +183,36 @@ describe("several channels", () => {
   });
 });
 
-describe("the socket for requests on a channel", () => {
-  it("sends to the group by the chosen interface, and the listener's own socket never sends", async () => {
+describe("a channel's request socket", () => {
+  it("sends to the group through the chosen interface without using the listening socket", async () => {
     const { channel, next } = await listen({ host: GROUP, port: 0 }, "lo");
     channel.join();
-    const faults: string[] = [];
+    const errors: string[] = [];
     const options = { listen: channel.local, interface: "lo", receiveBufferBytes: 65_536 };
-    const asker = openSender(options, (error) => faults.push(String(error)));
-    cleanUp.push(() => asker.close());
+    const requester = openSender(options, (error) => errors.push(String(error)));
+    cleanUp.push(() => requester.close());
     const seen = next();
-    // It takes a turn or two until the socket is bound.
-    const timer = setInterval(() => asker.send(Buffer.from("question")), 5);
+    // Binding the socket takes one or two event-loop turns.
+    const timer = setInterval(() => requester.send(Buffer.from("question")), 5);
     cleanUp.push(() => clearInterval(timer));
     expect(await seen).toBe("127.0.0.1 question");
-    expect(faults).toEqual([]);
-    await asker.close();
-    asker.send(Buffer.from("late"));
-    expect(faults).toEqual([]);
+    expect(errors).toEqual([]);
+    await requester.close();
+    requester.send(Buffer.from("late"));
+    expect(errors).toEqual([]);
   });
 
-  it("reports what it cannot send", async () => {
-    const faults: string[] = [];
+  it("reports a send failure", async () => {
+    const errors: string[] = [];
     const listenAt = { host: GROUP, port: 8649 };
-    const asker = openSender({ listen: listenAt, interface: "no-such0", receiveBufferBytes: 65_536 }, (error) =>
-      faults.push(String(error)),
+    const requester = openSender({ listen: listenAt, interface: "no-such0", receiveBufferBytes: 65_536 }, (error) =>
+      errors.push(String(error)),
     );
-    cleanUp.push(() => asker.close());
-    while (faults.length === 0) {
-      asker.send(Buffer.from("question"));
+    cleanUp.push(() => requester.close());
+    while (errors.length === 0) {
+      requester.send(Buffer.from("question"));
       await new Promise((resolve) => setImmediate(resolve));
     }
-    expect(faults[0]).toContain("there is no such interface with an IPv4 address");
+    expect(errors[0]).toContain("there is no such interface with an IPv4 address");
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { EntryReader } from "../../../../sensors/scheduler/entry-reader.js";
 import { parseJobs } from "../../../../sensors/scheduler/slurm/job-lines.js";
-import { accountingQuestion } from "../../../../sensors/scheduler/slurm/job-queries.js";
+import { createAccountingQuery } from "../../../../sensors/scheduler/slurm/job-queries.js";
 
-const QUESTION = accountingQuestion(Date.UTC(2026, 11, 22, 5), Date.UTC(2026, 11, 22, 6));
+const REQUEST = createAccountingQuery(Date.UTC(2026, 11, 22, 5), Date.UTC(2026, 11, 22, 6));
 
 function parse(text: string) {
   const entries = new EntryReader();
-  return { jobs: parseJobs(text, QUESTION, entries), warning: entries.warning };
+  return { jobs: parseJobs(text, REQUEST, entries), warning: entries.warning };
 }
 
 const FIELDS = {
@@ -26,13 +26,13 @@ const FIELDS = {
   nodes: "cn[001-002]",
   name: "wrf",
 };
-const line = (fields: Partial<typeof FIELDS> = {}) =>
-  `${Object.values({ ...FIELDS, ...fields }).join(QUESTION.delimiter)}\n`;
-const only = (fields: Partial<typeof FIELDS>) => parse(line(fields)).jobs[0];
+const formatLine = (fields: Partial<typeof FIELDS> = {}) =>
+  `${Object.values({ ...FIELDS, ...fields }).join(REQUEST.delimiter)}\n`;
+const parseOne = (fields: Partial<typeof FIELDS>) => parse(formatLine(fields)).jobs[0];
 
-describe("the answer of sacct", () => {
-  test("all facts about a job", () => {
-    expect(parse(line())).toEqual({
+describe("sacct output", () => {
+  test("parses all fields of a job", () => {
+    expect(parse(formatLine())).toEqual({
       warning: "",
       jobs: [
         {
@@ -61,51 +61,51 @@ describe("the answer of sacct", () => {
     ["TIMEOUT", "timed-out"],
     ["OUT_OF_MEMORY", "out-of-memory"],
     ["NODE_FAIL", "node-failed"],
-  ])("%s is %s", (state, expected) => {
-    expect(only({ state })?.state).toBe(expected);
+  ])("maps the state %s to %s", (state, expected) => {
+    expect(parseOne({ state })?.state).toBe(expected);
   });
 
   test.each([
     ["a signal", { exitCode: "0:9" }],
-    ["somebody", { state: "CANCELLED by 0", exitCode: "0:0" }],
-  ])("a job that %s ended has no exit code", (_, fields) => {
-    expect(only(fields)).not.toHaveProperty("exitCode");
+    ["a user", { state: "CANCELLED by 0", exitCode: "0:0" }],
+  ])("omits the exit code of a job that was killed by %s", (_, fields) => {
+    expect(parseOne(fields)).not.toHaveProperty("exitCode");
   });
 
-  test.each(["UNLIMITED", "Partition_Limit", ""])("%j means that there is no time limit", (limit) => {
-    expect(only({ limit })?.limitMs).toBe(0);
+  test.each(["UNLIMITED", "Partition_Limit", ""])("treats %j as no time limit", (limit) => {
+    expect(parseOne({ limit })?.limitMs).toBe(0);
   });
 
-  test("unknown times are 0", () => {
-    expect(only({ submit: "Unknown", start: "None" })).toMatchObject({ submitMs: 0, startMs: 0 });
+  test("parses unknown times as 0", () => {
+    expect(parseOne({ submit: "Unknown", start: "None" })).toMatchObject({ submitMs: 0, startMs: 0 });
   });
 
-  test("a job that never ran is left out", () => {
-    expect(parse(line({ nodes: "None assigned" }))).toEqual({ jobs: [], warning: "" });
+  test("omits a job that never ran", () => {
+    expect(parse(formatLine({ nodes: "None assigned" }))).toEqual({ jobs: [], warning: "" });
   });
 
-  test("a name cannot fake another job, and does not hide the next one", () => {
+  test("a crafted job name cannot inject a fake job or hide the next job", () => {
     const name = `x\n${Object.values({ ...FIELDS, id: "1" }).join("|")}\n\u001b[2J`;
-    const { jobs } = parse(line({ name }) + line({ id: "48214" }));
+    const { jobs } = parse(formatLine({ name }) + formatLine({ id: "48214" }));
     expect(jobs.map((job) => [job.id, job.name])).toEqual([
       ["48213_7", "x"],
       ["48214", "wrf"],
     ]);
   });
 
-  test("a list of nodes that cannot be read affects only its job", () => {
-    const { jobs, warning } = parse(line({ id: "1", nodes: "cn[1-999999999]" }) + line());
+  test("a malformed node list does not affect other jobs", () => {
+    const { jobs, warning } = parse(formatLine({ id: "1", nodes: "cn[1-999999999]" }) + formatLine());
     expect(jobs.map(({ id }) => id)).toEqual(["48213_7"]);
-    expect(warning).toBe("1 ended job skipped: 1: its list of nodes cannot be read");
+    expect(warning).toBe("1 ended job skipped: 1: cannot parse its node list");
   });
 
-  test("an empty answer means that there are no jobs", () => {
+  test("returns no jobs when the output is empty", () => {
     expect(parse("")).toEqual({ jobs: [], warning: "" });
   });
 });
 
-test("queries the jobs of all users that ended in the window, in UTC", () => {
-  expect(QUESTION.argv).toEqual(
+test("queries all users' jobs that ended within the window, using UTC times", () => {
+  expect(REQUEST.argv).toEqual(
     expect.arrayContaining([
       "--allusers",
       "--duplicates",
@@ -113,5 +113,5 @@ test("queries the jobs of all users that ended in the window, in UTC", () => {
       "--endtime=2026-12-22T06:00:00",
     ]),
   );
-  expect(QUESTION.argv.find((one) => one.startsWith("--state="))).not.toMatch(/RUNNING|COMPLETING|PENDING/);
+  expect(REQUEST.argv.find((arg) => arg.startsWith("--state="))).not.toMatch(/RUNNING|COMPLETING|PENDING/);
 });

@@ -1,8 +1,8 @@
-/** What sinfo prints about the same nodes in each version. */
+/** Generates the output of each sinfo version for the same set of nodes. */
 
 export interface NodeFacts {
   readonly name: string;
-  /** Base state, then flags. */
+  /** The base state, followed by any flags. */
   readonly states: readonly string[];
   readonly reason?: string;
   readonly reasonUser?: string;
@@ -22,14 +22,15 @@ const META = { plugin: { type: "openapi/v0.0.38", name: "Slurm OpenAPI v0.0.38" 
 const set = (number: number) => ({ set: true, infinite: false, number });
 const UNSET = { set: false, infinite: false, number: 0 };
 
-export function nodesDocument(version: Version, nodes: readonly NodeFacts[]): string {
+/** Formats nodes as the JSON that the given version of sinfo prints. */
+export function formatNodesDocument(version: Version, nodes: readonly NodeFacts[]): string {
   if (version === "24.11")
-    return JSON.stringify({ sinfo: nodes.flatMap(rowsOf), meta: META, errors: [], warnings: [] });
-  const entryOf: (facts: NodeFacts) => object = version === "21.08" ? plainNode : nodeWithLists;
-  return JSON.stringify({ meta: META, errors: [], nodes: nodes.map(entryOf) });
+    return JSON.stringify({ sinfo: nodes.flatMap(toRows), meta: META, errors: [], warnings: [] });
+  const toEntry: (facts: NodeFacts) => object = version === "21.08" ? toPlainNode : toNodeWithLists;
+  return JSON.stringify({ meta: META, errors: [], nodes: nodes.map(toEntry) });
 }
 
-function plainNode(facts: NodeFacts) {
+function toPlainNode(facts: NodeFacts) {
   const { name, states, reason = "", reasonUser = null, reasonTimeS = 0 } = facts;
   const { cpus = 64, allocated = 0, partitions = ["batch"], features = [] } = facts;
   const [base = "", ...flags] = states;
@@ -49,14 +50,14 @@ function plainNode(facts: NodeFacts) {
   };
 }
 
-function nodeWithLists(facts: NodeFacts) {
+function toNodeWithLists(facts: NodeFacts) {
   const { states, reasonTimeS, features = [] } = facts;
   const changed = reasonTimeS === undefined ? UNSET : set(reasonTimeS);
-  return { ...plainNode(facts), state: states, reason_changed_at: changed, active_features: features };
+  return { ...toPlainNode(facts), state: states, reason_changed_at: changed, active_features: features };
 }
 
-/** One for each partition, as with --Node. */
-function rowsOf(facts: NodeFacts) {
+/** Returns one row per partition, as with --Node. */
+function toRows(facts: NodeFacts) {
   const { name, states, reason = "", reasonUser = "", reasonTimeS = 0 } = facts;
   const { cpus = 64, allocated = 0, partitions = ["batch"], features = [] } = facts;
   return partitions.map((partition) => ({

@@ -1,19 +1,19 @@
 import { describe, expect, test } from "vitest";
 import { EntryReader } from "../../../../sensors/scheduler/entry-reader.js";
 import * as sinfo from "../../../../sensors/scheduler/slurm/nodes.js";
-import { nodesDocument, VERSIONS } from "./documents.js";
+import { formatNodesDocument, VERSIONS } from "./documents.js";
 
 function parseNodes(text: string) {
   const entries = new EntryReader();
   return { nodes: sinfo.parseNodes(text, entries), warning: entries.warning };
 }
 
-const only = (states: readonly string[], allocated = 0) =>
-  parseNodes(nodesDocument("23.02", [{ name: "cn001", states, allocated }])).nodes[0];
+const parseOne = (states: readonly string[], allocated = 0) =>
+  parseNodes(formatNodesDocument("23.02", [{ name: "cn001", states, allocated }])).nodes[0];
 
 describe("parseNodes", () => {
-  test.each(VERSIONS)("%s: all facts about a node", (version) => {
-    const text = nodesDocument(version, [
+  test.each(VERSIONS)("parses all fields of a node in version %s", (version) => {
+    const text = formatNodesDocument(version, [
       {
         name: "cn001",
         states: ["IDLE", "DRAIN"],
@@ -80,15 +80,15 @@ describe("parseNodes", () => {
     [["UNKNOWN"], "unknown"],
     [["SOMETHING_NEW"], "unknown"],
     [[], "unknown"],
-  ])("%j is %s", (states, expected) => {
-    expect(only(states)?.state).toBe(expected);
+  ])("maps the states %j to %s", (states, expected) => {
+    expect(parseOne(states)?.state).toBe(expected);
   });
 
-  test("a node that is drained while cores are allocated is draining, whatever its base state", () => {
-    expect(only(["IDLE", "DRAIN"], 2)?.state).toBe("draining");
+  test("reports a drained node with allocated cores as draining, regardless of its base state", () => {
+    expect(parseOne(["IDLE", "DRAIN"], 2)?.state).toBe("draining");
   });
 
-  test("rows for several nodes, as without --Node, are split", () => {
+  test("splits rows that cover several nodes, which sinfo prints without --Node", () => {
     const row = {
       node: { state: ["ALLOCATED"] },
       nodes: { nodes: ["cn[001-002]", "cn007"] },
@@ -104,43 +104,47 @@ describe("parseNodes", () => {
   });
 
   test.each([
-    ["two nodes of one name", { name: "cn001", state: "down" }, 'there is another one named "cn001"'],
-    ["no name", { state: "idle" }, 'node "": it is empty'],
+    ["a duplicate node name", { name: "cn001", state: "down" }, 'duplicate node name "cn001"'],
+    ["a node without a name", { state: "idle" }, 'node "": it is empty'],
     ["a name with a line break", { name: "cn\n002", state: "idle" }, "it has a control character (code 10)"],
-    ["no node at all", 7, 'node "": it is empty'],
+    ["an entry that is not an object", 7, 'node "": it is empty'],
     ["null", null, 'node "": it is empty'],
-  ])("%s is skipped with a warning, the others are read", (_, bad, expected) => {
-    const { nodes, warning } = parseNodes(JSON.stringify({ nodes: [{ name: "cn001", state: "idle" }, bad] }));
+  ])("skips %s with a warning and parses the other nodes", (_, invalidNode, expected) => {
+    const { nodes, warning } = parseNodes(JSON.stringify({ nodes: [{ name: "cn001", state: "idle" }, invalidNode] }));
     expect(nodes.map(({ name, state }) => [name, state])).toEqual([["cn001", "available"]]);
     expect(warning).toContain("1 node skipped: ");
     expect(warning).toContain(expected);
   });
 
-  test("an empty cluster has no nodes, which is no fault", () => {
+  test("returns no nodes and no warning for an empty cluster", () => {
     expect(parseNodes('{"errors":[],"nodes":[]}')).toEqual({ nodes: [], warning: "" });
   });
 
-  test("a reason stays text, and short enough for a label", () => {
+  test("keeps a node's reason as plain text and truncates it to fit in a label", () => {
     const reason = `<img src=x onerror=alert(1)>\u001b[31m${"x".repeat(500)}`;
-    const [node] = parseNodes(nodesDocument("21.08", [{ name: "cn001", states: ["DOWN"], reason }])).nodes;
+    const [node] = parseNodes(formatNodesDocument("21.08", [{ name: "cn001", states: ["DOWN"], reason }])).nodes;
     expect(node?.reason).toMatch(/^<img src=x onerror=alert\(1\)>\?\[31mx+\.\.\.$/);
     expect(node?.reason).toHaveLength(160);
   });
 
-  const whole = nodesDocument("21.08", [{ name: "cn001", states: ["IDLE"] }]);
+  const completeDocument = formatNodesDocument("21.08", [{ name: "cn001", states: ["IDLE"] }]);
   test.each([
-    ["nothing", "", "sinfo printed no complete JSON document"],
-    ["half a document", whole.slice(0, whole.length / 2), "sinfo printed no complete JSON document"],
-    ["a table", "PARTITION AVAIL", "sinfo printed no complete JSON document"],
-    ["a list", "[]", "sinfo printed no complete JSON document"],
-    ["another document", '{"jobs":[]}', "sinfo printed JSON without a list of nodes or sinfo"],
+    ["empty", "", "sinfo did not print a complete JSON document"],
+    [
+      "a truncated document",
+      completeDocument.slice(0, completeDocument.length / 2),
+      "sinfo did not print a complete JSON document",
+    ],
+    ["a table", "PARTITION AVAIL", "sinfo did not print a complete JSON document"],
+    ["a list", "[]", "sinfo did not print a complete JSON document"],
+    ["an unrelated document", '{"jobs":[]}', "the JSON output of sinfo has no nodes or sinfo list"],
     [
       "an error",
       '{"errors":[{"error":"Socket timed out","errno":5004}],"nodes":[]}',
-      "sinfo got no answer: Socket timed out",
+      "sinfo got no response: Socket timed out",
     ],
-    ["an error without a message", '{"errors":[1],"nodes":[]}', "sinfo got no answer: unknown error"],
-  ])("%s gives one clear error", (_, text, expected) => {
+    ["an error without a message", '{"errors":[1],"nodes":[]}', "sinfo got no response: unknown error"],
+  ])("throws a clear error when the output is %s", (_, text, expected) => {
     expect(() => parseNodes(text)).toThrow(new Error(expected));
   });
 });

@@ -1,4 +1,7 @@
-/** Whether Slurm shows jobs only to their users, and who coordinates accounts. */
+/**
+ * Tests how the reader determines whether Slurm shows jobs only to their owners, and which users are account
+ * coordinators.
+ */
 
 import { describe, expect, test } from "vitest";
 import { HOUR_MS } from "../../../../core/model/util/duration.js";
@@ -6,19 +9,19 @@ import { Privacy, parseCoordinators, parseSettings } from "../../../../sensors/s
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
 const { signal } = new AbortController();
-const settingsOf = (privateData: string, storage = "accounting_storage/none") =>
+const formatSettings = (privateData: string, storage = "accounting_storage/none") =>
   `Configuration data as of 2026-12-22T10:00:00\nAccountingStorageType   = ${storage}\nPrivateData             = ${privateData}\n`;
 
-function made(answers: { scontrol: string | Error; sacctmgr?: string | Error }) {
-  const asked: string[] = [];
+function setUp(responses: { scontrol: string | Error; sacctmgr?: string | Error }) {
+  const calls: string[] = [];
   const clock = new VirtualClock();
   const privacy = new Privacy(async ([program = ""]) => {
-    asked.push(program);
-    const answer = answers[program as "scontrol"];
-    if (typeof answer !== "string") throw answer;
-    return answer;
+    calls.push(program);
+    const response = responses[program as "scontrol"];
+    if (typeof response !== "string") throw response;
+    return response;
   }, clock);
-  return { privacy, answers, asked, clock };
+  return { privacy, responses, calls, clock };
 }
 
 test.each([
@@ -27,37 +30,40 @@ test.each([
   ["accounts,jobs,usage", true],
   ["usage,users", false],
   ["", false],
-])("PrivateData = %s", async (value, isPrivate) => {
-  expect(await made({ scontrol: settingsOf(value) }).privacy.read(signal)).toMatchObject({ isPrivate });
+])("determines whether jobs are private when PrivateData = %s", async (value, isPrivate) => {
+  expect(await setUp({ scontrol: formatSettings(value) }).privacy.read(signal)).toMatchObject({ isPrivate });
 });
 
-describe("queries", () => {
-  test("once an hour, and to the database only if there is one", async () => {
-    const { privacy, answers, asked, clock } = made({ scontrol: settingsOf("none") });
+describe("privacy queries", () => {
+  test("refreshes the settings once an hour and runs sacctmgr only if there is an accounting database", async () => {
+    const { privacy, responses, calls, clock } = setUp({ scontrol: formatSettings("none") });
     await privacy.read(signal);
     await privacy.read(signal);
-    expect(asked).toEqual(["scontrol"]);
-    Object.assign(answers, { scontrol: settingsOf("jobs", "accounting_storage/slurmdbd"), sacctmgr: "bio|ann\n" });
+    expect(calls).toEqual(["scontrol"]);
+    Object.assign(responses, {
+      scontrol: formatSettings("jobs", "accounting_storage/slurmdbd"),
+      sacctmgr: "bio|ann\n",
+    });
     await clock.advance(HOUR_MS);
     expect(await privacy.read(signal)).toEqual({ isPrivate: true, coordinators: new Map([["ann", ["bio"]]]) });
-    expect(asked).toEqual(["scontrol", "scontrol", "sacctmgr"]);
+    expect(calls).toEqual(["scontrol", "scontrol", "sacctmgr"]);
   });
 
-  test("without an answer jobs stay private or as they were; there is a warning, and another attempt soon", async () => {
-    const { privacy, answers, clock } = made({ scontrol: new Error("scontrol did not answer") });
+  test("warns and retries early when scontrol fails, keeping the last known setting (private by default)", async () => {
+    const { privacy, responses, clock } = setUp({ scontrol: new Error("scontrol did not answer") });
     expect(await privacy.read(signal)).toMatchObject({ isPrivate: true });
     expect(privacy.warning).toBe("cannot determine who may see which jobs: scontrol did not answer");
-    answers.scontrol = settingsOf("none");
+    responses.scontrol = formatSettings("none");
     await clock.advance(HOUR_MS / 12);
     expect(await privacy.read(signal)).toMatchObject({ isPrivate: false });
     expect(privacy.warning).toBe("");
-    answers.scontrol = new Error("gone");
+    responses.scontrol = new Error("gone");
     await clock.advance(HOUR_MS);
     expect(await privacy.read(signal)).toMatchObject({ isPrivate: false });
   });
 });
 
-test("coordinators by person, whatever they are called", () => {
+test("groups accounts by coordinator, even for a user named __proto__", () => {
   const text = "root|\nphysics|ann,__proto__\nbio|ann\n\n";
   const expected = [
     ["ann", ["physics", "bio"]],
@@ -66,7 +72,7 @@ test("coordinators by person, whatever they are called", () => {
   expect([...parseCoordinators(text)]).toEqual(expected);
 });
 
-test("settings in upper or lower case, also without a value", () => {
+test("parses settings case-insensitively and accepts empty values", () => {
   const settings = parseSettings("PrivateData = Jobs\nPrologFlags             = \nnonsense\n");
   expect([...settings]).toEqual([
     ["privatedata", "jobs"],

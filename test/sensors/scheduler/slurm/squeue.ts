@@ -1,4 +1,4 @@
-/** Prints jobs as squeue does, with the columns and separators that --Format requests. */
+/** A fake squeue. */
 
 const RUNNING = {
   JobArrayID: "48213",
@@ -27,12 +27,13 @@ const RUNNING = {
   Name: "wrf",
 };
 
-/** Values by column; by default, those of a running job. */
+/** Column values for a job. Omitted columns default to those of a running job. */
 export type JobFacts = Readonly<Partial<typeof RUNNING>>;
 
+/** Formats jobs as squeue does, with the columns and separators that --Format requests. */
 export function squeue(argv: readonly string[], jobs: readonly JobFacts[]): string {
-  const format = argv.find((one) => one.startsWith("--Format="))?.slice("--Format=".length) ?? "";
+  const format = argv.find((arg) => arg.startsWith("--Format="))?.slice("--Format=".length) ?? "";
   const columns = format.split(",").map((column) => column.split(":0") as [keyof JobFacts, string]);
-  const line = (job: typeof RUNNING) => columns.map(([name, after]) => `${job[name]}${after}`).join("");
-  return jobs.map((facts) => `${line({ ...RUNNING, ...facts })}\n`).join("");
+  const formatLine = (job: typeof RUNNING) => columns.map(([name, after]) => `${job[name]}${after}`).join("");
+  return jobs.map((facts) => `${formatLine({ ...RUNNING, ...facts })}\n`).join("");
 }

@@ -1,11 +1,11 @@
-/** Paths that lead out of the directory of RRD files are rejected. */
+/** Tests that paths that escape the RRD directory are rejected. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { requireBelow } from "../../../../storage/gmetad/archive/below-root.js";
 
-describe("a path below the root", () => {
+describe("paths under the RRD root", () => {
   let base: string;
   let root: string;
   beforeAll(() => {
@@ -25,21 +25,21 @@ describe("a path below the root", () => {
     expect(() => requireBelow(root, `${root}/${path}`, 2)).not.toThrow();
   });
 
-  test("the root may be a symbolic link", () => {
+  test("accepts a path when the root is a symbolic link", () => {
     expect(() => requireBelow(join(base, "link-to-root"), join(base, "link-to-root/khab/n1"), 2)).not.toThrow();
   });
 
   test.each([
-    ["..", "it is not below"],
-    ["../rrds-old/n1", "it is not below"],
-    ["khab/../../other", "it is not below"],
-    ["khab", "it is not below"],
-    ["", "it is not below"],
-    ["old/n1", "it leads to"],
-    ["old/not-yet", "it leads to"],
-    ["dangling/n1", "it leads to"],
+    ["..", "it is not inside"],
+    ["../rrds-old/n1", "it is not inside"],
+    ["khab/../../other", "it is not inside"],
+    ["khab", "it is not inside"],
+    ["", "it is not inside"],
+    ["old/n1", "it resolves to"],
+    ["old/not-yet", "it resolves to"],
+    ["dangling/n1", "it resolves to"],
     ["round/n1", "cannot resolve"],
-  ])("%j is rejected", (path, why) => {
-    expect(() => requireBelow(root, `${root}/${path}`, 2)).toThrow(why);
+  ])("rejects %j", (path, reason) => {
+    expect(() => requireBelow(root, `${root}/${path}`, 2)).toThrow(reason);
   });
 });

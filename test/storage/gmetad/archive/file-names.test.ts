@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { nameToPath } from "../../../../storage/gmetad/archive/file-names.js";
 
-/** @returns the name; undefined if the path is not the result of nameToPath */
+/** Converts a path back to a name. Returns undefined if nameToPath cannot produce the path. */
 function pathToName(path: string): string | undefined {
   const parts = path.split("/");
   const text = parts.length === 1 ? path : parts.map((part) => part.slice(2)).join("");
@@ -35,13 +35,13 @@ const CASES: [name: string, path: string][] = [
 ];
 
 describe("file names", () => {
-  test.each(CASES)("%j becomes %j, and back", (name, path) => {
+  test.each(CASES)("converts %j to %j and back", (name, path) => {
     expect(nameToPath(name)).toBe(path);
     expect(pathToName(path)).toBe(name);
   });
 
   test.each(["x".repeat(512), "漢".repeat(512), "🐧".repeat(256), "/".repeat(512), `${"a".repeat(199)}漢/b`])(
-    "a long name becomes folders, and back",
+    "converts a long name to nested directories and back",
     (name) => {
       const path = nameToPath(name);
       for (const part of path.split("/")) {
@@ -52,7 +52,7 @@ describe("file names", () => {
     },
   );
 
-  test.each(["a%2fb", "%41", "..", "%+a", "%+a/b", "x".repeat(300)])("%j is not a result of nameToPath", (path) => {
+  test.each(["a%2fb", "%41", "..", "%+a", "%+a/b", "x".repeat(300)])("nameToPath never produces %j", (path) => {
     expect(pathToName(path)).toBeUndefined();
   });
 });

@@ -1,4 +1,4 @@
-/** The store of RRD files in its worker thread, next to SQLite, as the collector opens it. */
+/** Tests the RRD store as the collector opens it: in a worker thread, alongside SQLite. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
@@ -7,11 +7,11 @@ import { silentLogger } from "../../../../core/base/log.js";
 import { storageSchema } from "../../../../storage/config.js";
 import { openStorage, type Storage } from "../../../../storage/open.js";
 import { compile } from "../../support/compiled.js";
-import { temporaryDirectory } from "../../support/temporary.js";
+import { createTemporaryDirectory } from "../../support/temporary.js";
 
 const compiled = await compile("storage/worker/worker.ts");
 afterAll(() => compiled.remove());
-const directory = temporaryDirectory();
+const directory = createTemporaryDirectory();
 afterAll(() => directory.remove());
 
 let storage: Storage | undefined;
@@ -34,7 +34,7 @@ const BATCH = {
   series: { kind: "number", timesMs: TIMES, values: Float64Array.of(1, 2) },
 } as const;
 
-test("samples go to both stores, and are read from the exact one", async () => {
+test("writes samples to both stores and reads them from the lossless store", async () => {
   const state = join(directory.path, "both");
   const { archive, health } = await open(state, { rras: ["RRA:AVERAGE:0.5:1:100"] });
   await archive.append([BATCH]);
@@ -44,7 +44,7 @@ test("samples go to both stores, and are read from the exact one", async () => {
   expect(health().map(({ store }) => store)).toEqual(["sqlite", "rrd"]);
 });
 
-test("summaries reach its thread", async () => {
+test("passes summaries to the worker thread", async () => {
   const state = join(directory.path, "summaries");
   const { archive } = await open(state, { rras: ["RRA:AVERAGE:0.5:1:100"] });
   const metrics = [{ name: "load_one", slope: "both" }] as const;
@@ -54,7 +54,7 @@ test("summaries reach its thread", async () => {
   expect(existsSync(join(state, "rrds/khab/__SummaryInfo__/load_one.rrd"))).toBe(true);
 });
 
-test("gmetad's files are read for times that SQLite does not have", async () => {
+test("falls back to gmetad's files for time ranges that SQLite does not cover", async () => {
   const first = await open(join(directory.path, "first"), { dir: join(directory.path, "rrds") });
   await first.archive.append([BATCH]);
   await first.close();
@@ -63,7 +63,7 @@ test("gmetad's files are read for times that SQLite does not have", async () => 
   expect(series?.kind === "number" ? [...series.values] : []).toEqual([1, 2]);
 });
 
-test("an invalid directory is reported at the start", async () => {
+test("reports an invalid directory at startup", async () => {
   writeFileSync(join(directory.path, "file"), "");
   await expect(open(join(directory.path, "third"), { dir: join(directory.path, "file") })).rejects.toThrow(
     "cannot open the RRD files",

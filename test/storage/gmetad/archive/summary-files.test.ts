@@ -1,24 +1,24 @@
-/** Files of summaries, and the type of data source for each slope. */
+/** Tests summary files, and the data source type that is used for each slope. */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { SeriesBatch, SummaryTable } from "../../../../core/model/history/archive.js";
 import type { MetricType, Slope } from "../../../../core/model/hosts/metric.js";
-import { archivesOf } from "../../../../storage/gmetad/archive/archives.js";
+import { parseArchives } from "../../../../storage/gmetad/archive/archives.js";
 import { RrdArchive } from "../../../../storage/gmetad/archive/rrd-archive.js";
-import { ourPipe } from "../../../../storage/rrd-ts/test/support/our-pipe.js";
+import { createPipe } from "../../../../storage/rrd-ts/test/support/our-pipe.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
 const START_S = 1_700_000_100 - (1_700_000_100 % 600);
 
 let directory: string;
 let archive: RrdArchive;
-let answer: ReturnType<typeof ourPipe>;
+let send: ReturnType<typeof createPipe>;
 let warnings: string[];
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "grate-rrd-summaries-"));
-  answer = ourPipe(directory);
+  send = createPipe(directory);
   warnings = [];
   archive = open();
 });
@@ -29,7 +29,7 @@ function open(mode: "read" | "write" = "write"): RrdArchive {
     directory,
     mode,
     stepS: 30,
-    archivesOf: (stepS) => archivesOf(["RRA:AVERAGE:0.5:1:100"], stepS),
+    getArchives: (stepS) => parseArchives(["RRA:AVERAGE:0.5:1:100"], stepS),
     lowerCaseHosts: false,
     clock: new VirtualClock(),
     log: { info: () => {}, warn: (message) => warnings.push(message) },
@@ -37,8 +37,11 @@ function open(mode: "read" | "write" = "write"): RrdArchive {
   });
 }
 
-/** @param rows offset in seconds, sum, and number of hosts */
-function summaries(
+/**
+ * Creates a summary table.
+ * @param rows tuples of offset in seconds, sum and host count
+ */
+function createSummaryTable(
   kind: SummaryTable["kind"],
   name: string,
   rows: readonly (readonly [number, number, number])[],
@@ -54,9 +57,9 @@ function summaries(
   };
 }
 
-const info = (path: string) => answer(`info ${path}`).output;
-const rowsOf = (path: string, toS: number) =>
-  [...answer(`fetch ${path} AVERAGE -s ${START_S} -e ${START_S + toS - 1} -r 1`).output.matchAll(/^\d+: (.*)$/gm)].map(
+const readInfo = (path: string) => send(`info ${path}`).output;
+const fetchRows = (path: string, toS: number) =>
+  [...send(`fetch ${path} AVERAGE -s ${START_S} -e ${START_S + toS - 1} -r 1`).output.matchAll(/^\d+: (.*)$/gm)].map(
     ([, values]) => values?.trim().split(" ").map(Number),
   );
 
@@ -65,15 +68,15 @@ test.each<[string, SummaryTable["kind"], string, string, number]>([
   ["a child grid", "grid", "East", "East/__SummaryInfo__/load_one.rrd", 30],
   ["the whole grid, with its own step", "whole", "", "__SummaryInfo__/load_one.rrd", 15],
   [
-    "a cluster named like the folder of summaries",
+    "a cluster named like the summary directory",
     "cluster",
     "__SummaryInfo__",
     "%5F_SummaryInfo__/__SummaryInfo__/load_one.rrd",
     30,
   ],
-])("summaries of %s", async (_, kind, name, path, stepS) => {
+])("writes the summaries of %s", async (_, kind, name, path, stepS) => {
   await archive.endSpill([
-    summaries(kind, name, [
+    createSummaryTable(kind, name, [
       [0, 3, 2],
       [stepS, 4.5, 3],
       [2 * stepS, Number.NaN, 0],
@@ -87,9 +90,9 @@ test.each<[string, SummaryTable["kind"], string, string, number]>([
     "ds[num].index = 1",
     'ds[num].type = "GAUGE"',
   ]) {
-    expect(info(path)).toContain(`${line}\n`);
+    expect(readInfo(path)).toContain(`${line}\n`);
   }
-  expect(rowsOf(path, 3 * stepS)).toEqual([
+  expect(fetchRows(path, 3 * stepS)).toEqual([
     [4.5, 3],
     [6, 3],
     [6, 3],
@@ -97,22 +100,22 @@ test.each<[string, SummaryTable["kind"], string, string, number]>([
   expect(warnings).toEqual([]);
 });
 
-test("repeated summaries and invalid names change nothing", async () => {
-  const table = summaries("cluster", "khab", [
+test("ignores duplicate summaries and invalid names", async () => {
+  const table = createSummaryTable("cluster", "khab", [
     [0, 1, 1],
     [30, 2, 1],
   ]);
   await archive.endSpill([table]);
-  const once = rowsOf("khab/__SummaryInfo__/load_one.rrd", 30);
-  await archive.endSpill([table, summaries("grid", "a\nb", [[0, 1, 1]])]);
+  const initialRows = fetchRows("khab/__SummaryInfo__/load_one.rrd", 30);
+  await archive.endSpill([table, createSummaryTable("grid", "a\nb", [[0, 1, 1]])]);
   await open().endSpill([table]);
-  expect(rowsOf("khab/__SummaryInfo__/load_one.rrd", 30)).toEqual(once);
+  expect(fetchRows("khab/__SummaryInfo__/load_one.rrd", 30)).toEqual(initialRows);
   expect(readdirSync(directory)).toEqual([".grate-coverage.json", "khab"]);
 });
 
-test("mode read writes no summaries and requests none", async () => {
+test("neither writes nor requests summaries in read mode", async () => {
   const reader = open("read");
-  await reader.endSpill([summaries("cluster", "khab", [[0, 1, 1]])]);
+  await reader.endSpill([createSummaryTable("cluster", "khab", [[0, 1, 1]])]);
   expect(readdirSync(directory)).toEqual([]);
   expect([reader.traits.summariesEveryMs, archive.traits.summariesEveryMs]).toEqual([undefined, 30_000]);
 });
@@ -125,7 +128,7 @@ test.each<[Slope | undefined, MetricType, string, number[]]>([
   ["both", "uint32", "GAUGE", [161.5, 221.5]],
   ["zero", "float", "GAUGE", [161.5, 221.5]],
   [undefined, "float", "GAUGE", [161.5, 221.5]],
-])("a new file for a host's metric with slope %s and type %s is a %s", async (slope, type, source, rates) => {
+])("creates the file for a host metric with slope %s and type %s as a %s", async (slope, type, source, rates) => {
   const batch: SeriesBatch = {
     key: { cluster: "khab", host: "n", metric: "m" },
     type,
@@ -139,13 +142,13 @@ test.each<[Slope | undefined, MetricType, string, number[]]>([
   };
   await archive.append([batch]);
   const path = "khab/n/m.rrd";
-  expect(info(path)).toContain(`ds[sum].type = "${source}"\n`);
-  expect(rowsOf(path, 60).map((row) => Number(row?.[0]?.toFixed(2)))).toEqual(
-    // Whole numbers only: 162 - 100 over 30 s.
+  expect(readInfo(path)).toContain(`ds[sum].type = "${source}"\n`);
+  expect(fetchRows(path, 60).map((row) => Number(row?.[0]?.toFixed(2)))).toEqual(
+    // Counters store only integers: (162 - 100) over 30 s.
     source === "COUNTER" || source === "DERIVE" ? [Number((62 / 30).toFixed(2)), 2] : rates,
   );
   const read = await archive.read({ key: batch.key, fromMs: 0, toMs: 9e12 });
-  // Rates are not samples of the metric.
+  // Rates are not returned as samples of the metric.
   expect(read === undefined).toBe(source !== "GAUGE");
 });
 
@@ -153,9 +156,9 @@ test.each<[Slope, string]>([
   ["positive", "DCOUNTER"],
   ["derivative", "DDERIVE"],
   ["negative", "GAUGE"],
-])("a sum with slope %s is a %s, because gmetad writes it with five decimals", async (slope, source) => {
-  await archive.endSpill([summaries("cluster", "khab", [[0, 5, 1]], slope)]);
-  const text = info("khab/__SummaryInfo__/load_one.rrd");
+])("stores a sum with slope %s as a %s, because gmetad writes sums with five decimal places", async (slope, source) => {
+  await archive.endSpill([createSummaryTable("cluster", "khab", [[0, 5, 1]], slope)]);
+  const text = readInfo("khab/__SummaryInfo__/load_one.rrd");
   expect(text).toContain(`ds[sum].type = "${source}"\n`);
   expect(text).toContain('ds[num].type = "GAUGE"\n');
 });

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { storageSchema } from "../../../../storage/config.js";
 import { openRrdStore } from "../../../../storage/gmetad/archive/rrd-store.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
-import { KeptLog } from "../../support/sqlite.js";
-import { temporaryDirectory } from "../../support/temporary.js";
+import { RecordingLog } from "../../support/sqlite.js";
+import { createTemporaryDirectory } from "../../support/temporary.js";
 
 const BATCH = {
   key: { cluster: "khab", host: "node1", metric: "load_one" },
@@ -13,19 +13,21 @@ const BATCH = {
   series: { kind: "number", timesMs: Float64Array.of(1_700_000_010_000), values: Float64Array.of(1) },
 } as const;
 
-test("a second Grate with the same directory names the first one, and writes when that has ended", async () => {
-  const directory = temporaryDirectory();
+test("a second Grate instance names the lock holder and starts writing once the lock is released", async () => {
+  const directory = createTemporaryDirectory();
   const open = (stateDir: string, mode = "write") => {
     const config = storageSchema.parse({ rrd: { dir: join(directory.path, "rrds"), mode } });
-    return openRrdStore({ stateDir, config, clock: new VirtualClock(), log: new KeptLog() });
+    return openRrdStore({ stateDir, config, clock: new VirtualClock(), log: new RecordingLog() });
   };
   const first = open("/var/lib/first");
   const second = open("/var/lib/second");
   expect(first.health?.().message).toBe("");
-  expect(second.health?.().message).toContain("it is the Grate on ");
+  expect(second.health?.().message).toContain("it is the Grate instance on ");
   await first.archive.append([BATCH]);
-  await expect(second.archive.append([BATCH])).rejects.toThrow(/with the state directory \/var\/lib\/first; stop it/);
-  // Reading needs no lock.
+  await expect(second.archive.append([BATCH])).rejects.toThrow(
+    /with the state directory \/var\/lib\/first\); stop that process/,
+  );
+  // Reading does not require the lock.
   expect(open("/var/lib/third", "read").health?.().message).toBe("");
   await first.archive.close();
   await second.archive.append([BATCH]);

@@ -1,20 +1,22 @@
-/** Decodes remote writes, independently of the encoder. */
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import { uncompress } from "snappyjs";
 import { expect } from "vitest";
 
-export interface Decoded {
+export interface DecodedSeries {
   labels: [string, string][];
   samples: [timeMs: number, bits: bigint][];
 }
 
-/** Field numbers are from Prometheus's types.proto: labels 1 and samples 2, name 1 and value 2, value 1 and timestamp 2. */
-export function decode(body: Uint8Array): Decoded[] {
-  const list: Decoded[] = [];
-  each(uncompress(body), (field, reader) => {
+/**
+ * Decodes a remote write request without relying on the encoder. Field numbers come from Prometheus's types.proto:
+ * TimeSeries (labels = 1, samples = 2), Label (name = 1, value = 2) and Sample (value = 1, timestamp = 2).
+ */
+export function decode(body: Uint8Array): DecodedSeries[] {
+  const list: DecodedSeries[] = [];
+  forEachField(uncompress(body), (field, reader) => {
     expect(field).toBe(1);
-    const series: Decoded = { labels: [], samples: [] };
-    each(reader.bytes(), (part, inner) => {
+    const series: DecodedSeries = { labels: [], samples: [] };
+    forEachField(reader.bytes(), (part, inner) => {
       if (part === 1) series.labels.push(decodeLabel(inner.bytes()));
       else series.samples.push(decodeSample(inner.bytes()));
     });
@@ -25,7 +27,7 @@ export function decode(body: Uint8Array): Decoded[] {
 
 function decodeLabel(bytes: Uint8Array): [string, string] {
   const label: [string, string] = ["", ""];
-  each(bytes, (field, reader) => {
+  forEachField(bytes, (field, reader) => {
     label[field - 1] = reader.string();
   });
   return label;
@@ -34,7 +36,7 @@ function decodeLabel(bytes: Uint8Array): [string, string] {
 function decodeSample(bytes: Uint8Array): [number, bigint] {
   let bits = 0n;
   let timeMs = 0;
-  each(bytes, (field, reader, type) => {
+  forEachField(bytes, (field, reader, type) => {
     if (field === 1) {
       expect(type).toBe(WireType.Bit64);
       bits = BigInt(reader.fixed64());
@@ -43,7 +45,7 @@ function decodeSample(bytes: Uint8Array): [number, bigint] {
   return [timeMs, bits];
 }
 
-function each(bytes: Uint8Array, visit: (field: number, reader: BinaryReader, type: WireType) => void): void {
+function forEachField(bytes: Uint8Array, visit: (field: number, reader: BinaryReader, type: WireType) => void): void {
   const reader = new BinaryReader(bytes);
   while (reader.pos < reader.len) {
     const [field, type] = reader.tag();

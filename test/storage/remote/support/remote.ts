@@ -2,12 +2,14 @@
 import { systemClock } from "../../../../core/base/clock.js";
 import { type RemoteConfig, remoteSchema } from "../../../../storage/remote/config.js";
 import { RemoteArchive } from "../../../../storage/remote/remote-archive.js";
-import { KeptLog } from "../../support/sqlite.js";
+import { RecordingLog } from "../../support/sqlite.js";
 
-export function remoteConfig(input: Record<string, unknown>): RemoteConfig {
+/** Parses the settings of a remote store, and applies the defaults. */
+export function parseRemoteConfig(input: Record<string, unknown>): RemoteConfig {
   return remoteSchema.parse(input);
 }
 
-export function openRemote(config: RemoteConfig, log = new KeptLog()): RemoteArchive {
+/** Opens a remote archive that uses the system clock. */
+export function openRemote(config: RemoteConfig, log = new RecordingLog()): RemoteArchive {
   return new RemoteArchive({ config, clock: systemClock, log });
 }

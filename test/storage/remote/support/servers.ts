@@ -2,31 +2,34 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findProgram } from "../../../setup/peers.mjs";
-import { freePort } from "../../../support/loopback.js";
+import { findFreePort } from "../../../support/loopback.js";
 import { eventually } from "../../../support/rig/eventually.js";
-import { type Running, startProcess } from "../../../support/rig/process.js";
+import { type RunningProcess, startProcess } from "../../../support/rig/process.js";
 
 export interface Server {
-  /** http://127.0.0.1:PORT */
+  /** The base URL, in the form http://127.0.0.1:PORT. */
   readonly url: string;
   readonly pid: number;
-  /** Stops the server cleanly; what it would lose when killed is not tested. */
+  /** Stops the server gracefully. Data loss from killing the server is not tested. */
   stop(): Promise<void>;
 }
 
-/** @returns why a test of the program is skipped; undefined if it is installed */
-export function missing(program: string): string | undefined {
+/** Returns the reason for skipping tests that need the program, or undefined if it is installed. */
+export function getSkipReason(program: string): string | undefined {
   return findProgram(program) === undefined ? `${program} is not installed` : undefined;
 }
 
-/** @param port of an earlier server with the same data; absent: any free port */
+/**
+ * Starts VictoriaMetrics with its storage in the directory `data`, and waits until it is ready.
+ * @param port the port of an earlier server with the same data; by default, any free port
+ */
 export function startVictoriaMetrics(data: string, port?: number): Promise<Server> {
-  return started("victoria-metrics", "/health", port, (address) => [
+  return startServer("victoria-metrics", "/health", port, (address) => [
     "-storageDataPath",
     join(data, "victoria"),
     "-httpListenAddr",
     address,
-    // The samples of the tests are from 2023.
+    // The test samples are from 2023.
     "-retentionPeriod",
     "100y",
     "-memory.allowedBytes",
@@ -34,10 +37,11 @@ export function startVictoriaMetrics(data: string, port?: number): Promise<Serve
   ]);
 }
 
+/** Starts Prometheus with its remote write receiver enabled, and waits until it is ready. */
 export function startPrometheus(data: string): Promise<Server> {
   const config = join(data, "prometheus.yml");
   writeFileSync(config, "global: {}\n");
-  return started("prometheus", "/-/ready", undefined, (address) => [
+  return startServer("prometheus", "/-/ready", undefined, (address) => [
     `--config.file=${config}`,
     `--storage.tsdb.path=${join(data, "prometheus")}`,
     `--web.listen-address=${address}`,
@@ -45,17 +49,20 @@ export function startPrometheus(data: string): Promise<Server> {
   ]);
 }
 
-const NOTIFIES_NOBODY = "route: { receiver: nobody }\nreceivers: [{ name: nobody }]\n";
+const NO_RECEIVERS_CONFIG = "route: { receiver: nobody }\nreceivers: [{ name: nobody }]\n";
 
-/** @param cluster options for other members; by default, there are none */
+/**
+ * Starts Alertmanager with the given configuration, and waits until it is ready.
+ * @param cluster options for joining other members; by default, there are none
+ */
 export function startAlertmanager(
   data: string,
-  configuration = NOTIFIES_NOBODY,
+  configuration = NO_RECEIVERS_CONFIG,
   cluster: readonly string[] = ["--cluster.listen-address="],
 ): Promise<Server> {
   const config = join(data, "alertmanager.yml");
   writeFileSync(config, configuration);
-  return started("prometheus-alertmanager", "/-/ready", undefined, (address) => [
+  return startServer("prometheus-alertmanager", "/-/ready", undefined, (address) => [
     `--config.file=${config}`,
     `--storage.path=${join(data, "alertmanager")}`,
     `--web.listen-address=${address}`,
@@ -63,14 +70,14 @@ export function startAlertmanager(
   ]);
 }
 
-async function started(
+async function startServer(
   program: string,
   readyPath: string,
   wantedPort: number | undefined,
   args: (address: string) => string[],
 ): Promise<Server> {
-  const port = wantedPort ?? (await freePort());
-  const running: Running = startProcess(findProgram(program) ?? program, args(`127.0.0.1:${port}`));
+  const port = wantedPort ?? (await findFreePort());
+  const running: RunningProcess = startProcess(findProgram(program) ?? program, args(`127.0.0.1:${port}`));
   const url = `http://127.0.0.1:${port}`;
   await eventually(
     `${program} answers`,
@@ -85,7 +92,7 @@ async function started(
     url,
     pid: running.child.pid as number,
     async stop() {
-      await running.end();
+      await running.stop();
     },
   };
 }

@@ -5,13 +5,13 @@ import { COLOURS, type Colours } from "../../../../viewer/http/images/colours.js
 
 const css = readFileSync(join(import.meta.dirname, "../../../../viewer/web/styles/tokens.css"), "utf8");
 
-test("pictures have the colours of the pages", () => {
-  const flat = ({ series, ...others }: Colours) => [
+test("images use the same colours as the pages", () => {
+  const flattenColours = ({ series, ...others }: Colours) => [
     ...Object.entries(others),
     ...Object.entries(series).map(([number, colour]) => [`series-${number}`, colour]),
   ];
-  const dark = Object.fromEntries(flat(COLOURS.dark));
-  for (const [name = "", light] of flat(COLOURS.light)) {
+  const dark = Object.fromEntries(flattenColours(COLOURS.dark));
+  for (const [name = "", light] of flattenColours(COLOURS.light)) {
     expect(css).toContain(`--${name}: light-dark(${light}, ${dark[name]});`);
   }
 });

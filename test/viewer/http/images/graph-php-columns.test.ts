@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { reportColumns } from "../../../../viewer/http/images/graph-php-columns.js";
+import { getReportColumns } from "../../../../viewer/http/images/graph-php-columns.js";
 
-/** As written by ganglia-web 3.7.5 if all metrics exist. */
+/** The columns that ganglia-web 3.7.5 writes when all metrics exist. */
 test.each([
   ["load_report", "1-min,CPUs ,Procs"],
   ["cpu_report", "User\\g,Nice\\g,System\\g,Wait\\g,Steal\\g,Sintr\\g,Idle\\g"],
@@ -9,7 +9,7 @@ test.each([
   ["network_report", "In ,Out"],
   ["packet_report", "In ,Out"],
   ["metric", "load_one   "],
-])("columns of %s", (report, names) => {
-  const what = reportColumns(report, "load_one", { cluster: "c", host: "n1" });
+])("%s has the same columns as in ganglia-web", (report, names) => {
+  const what = getReportColumns(report, "load_one", { cluster: "c", host: "n1" });
   expect(what !== undefined && "names" in what && what.names?.join(",")).toBe(names);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { HOUR_MS } from "../../../../core/model/util/duration.js";
 import { parseQuery } from "../../../../core/promql/parse/parse.js";
-import { graphPhpQuestion, rrdTimeMs } from "../../../../viewer/http/images/graph-php.js";
+import { parseGraphPhpRequest, parseRrdTimeMs } from "../../../../viewer/http/images/graph-php.js";
 
 const NOW = Date.UTC(2026, 11, 17, 15, 35);
 
@@ -16,24 +16,24 @@ test.each<[string, number]>([
   ["12/17/2026 14:03", Date.UTC(2026, 11, 17, 13, 3)],
   ["2026-07-01 14:03:10", Date.UTC(2026, 6, 1, 12, 3, 10)],
   ["20261217", Date.UTC(2026, 11, 16, 23)],
-])("%s", (text, timeMs) => {
-  expect(rrdTimeMs("cs", text, NOW, "Europe/Berlin")).toBe(timeMs);
+])("parses the time %s", (text, timeMs) => {
+  expect(parseRrdTimeMs("cs", text, NOW, "Europe/Berlin")).toBe(timeMs);
 });
 
-test.each(["yesterday evening", "-5x", "17.12.2026", "", "1e99"])("%j is rejected with an explanation", (text) => {
-  expect(() => rrdTimeMs("cs", text, NOW, "UTC")).toThrow(/^cs: .*expected epoch seconds/);
+test.each(["yesterday evening", "-5x", "17.12.2026", "", "1e99"])("rejects %j with an explanation", (text) => {
+  expect(() => parseRrdTimeMs("cs", text, NOW, "UTC")).toThrow(/^cs: .*expected epoch seconds/);
 });
 
-describe("an address of graph.php", () => {
-  const asked = (query: string) => {
+describe("a graph.php URL", () => {
+  const parseRequest = (query: string) => {
     const parameters = new URLSearchParams(query);
-    return graphPhpQuestion(
+    return parseGraphPhpRequest(
       Object.fromEntries([...parameters.keys()].map((name) => [name, parameters.getAll(name)])),
       NOW,
     );
   };
-  const queriesOf = (query: string) => {
-    const { what } = asked(query);
+  const getQueries = (query: string) => {
+    const { what } = parseRequest(query);
     return "queries" in what ? what.queries : [];
   };
 
@@ -43,8 +43,8 @@ describe("an address of graph.php", () => {
     ["g=mem_report&c=khab&h=cn1&r=week", "memory", 168],
     ["g=network_report&r=job&jr=-7200", "network", 2],
     ["g=cpu_report", "cpu", 1],
-  ])("%s: strip %s of %d h", (query, strip, hours) => {
-    const { what, fromMs, toMs, isLive } = asked(query);
+  ])("%s selects the %s strip over %d h", (query, strip, hours) => {
+    const { what, fromMs, toMs, isLive } = parseRequest(query);
     expect("strip" in what && what.strip.id).toBe(strip);
     expect([(toMs - fromMs) / HOUR_MS, isLive]).toEqual([hours, true]);
   });
@@ -58,23 +58,23 @@ describe("an address of graph.php", () => {
       "aggregate=1&hl=a|k,b|k&mreg[]=^load_one$",
       '{cluster="k",host="a",__name__=~".*(?:(?:^load_one$)).*"} or {cluster="k",host="b",__name__=~".*(?:(?:^load_one$)).*"}',
     ],
-  ])("%s", (query, expected) => {
-    expect(queriesOf(query)).toEqual([expected]);
+  ])("translates %s to PromQL", (query, expected) => {
+    expect(getQueries(query)).toEqual([expected]);
     expect(() => parseQuery(expected)).not.toThrow();
   });
 
-  test("custom times and titles take precedence, sizes are those of the plot", () => {
-    const { fromMs, toMs, isLive, title, widthPx } = asked("m=x&cs=-3h&ce=-1h&r=year&title=Queue&z=large");
+  test("custom times and titles take precedence, and sizes refer to the plot area", () => {
+    const { fromMs, toMs, isLive, title, widthPx } = parseRequest("m=x&cs=-3h&ce=-1h&r=year&title=Queue&z=large");
     expect([fromMs, toMs, isLive, title]).toEqual([NOW - 3 * HOUR_MS, NOW - HOUR_MS, false, "Queue"]);
     expect(widthPx).toBe(550);
   });
 
-  test("names that every JavaScript object has are unknown", () => {
-    const { fromMs, toMs, widthPx } = asked("m=x&r=constructor&z=__proto__");
+  test("treats built-in JavaScript property names as unknown", () => {
+    const { fromMs, toMs, widthPx } = parseRequest("m=x&r=constructor&z=__proto__");
     expect([toMs - fromMs, widthPx]).toEqual([HOUR_MS, 470]);
   });
 
-  test.each(["g=__proto__", "m=x&cs=-1h&ce=-2h", "aggregate=1"])("%s is rejected", (query) => {
-    expect(() => asked(query)).toThrow();
+  test.each(["g=__proto__", "m=x&cs=-1h&ce=-2h", "aggregate=1"])("rejects %s", (query) => {
+    expect(() => parseRequest(query)).toThrow();
   });
 });

@@ -1,11 +1,11 @@
-/** Answers and errors in Prometheus's own JSON, with an emulated collector. */
+/** Tests responses and errors in Prometheus's JSON format, using an emulated collector. */
 import type { AddressInfo } from "node:net";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { QueryError } from "../../../../core/promql/error.js";
 import { CollectorRejected, CollectorUnreachable } from "../../../../viewer/client/client.js";
 import { makeAlert } from "../../../support/alerts.js";
-import { connected, until } from "../../../support/loopback.js";
+import { openConnection, waitUntil } from "../../../support/loopback.js";
 import { makeViewerApp, type ViewerApp } from "../../support/viewer-app.js";
 
 const BASE = "/prometheus/api/v1";
@@ -54,10 +54,10 @@ const post = (path: string, form: string) =>
     headers: { ...HEADERS, "content-type": "application/x-www-form-urlencoded" },
     payload: form,
   });
-const dataOf = async (path: string) => (await get(path)).json().data;
-const query = (expression: string, more = "") => `/query?query=${encodeURIComponent(expression)}${more}`;
+const getData = async (path: string) => (await get(path)).json().data;
+const query = (expression: string, extra = "") => `/query?query=${encodeURIComponent(expression)}${extra}`;
 
-describe("an instant query gives", () => {
+describe("an instant query", () => {
   const host = { cluster: "khab", host: "node001" };
   const cpus = { metric: { __name__: "cpu_num", ...host }, value: [1_700_000_000, "32"] };
 
@@ -99,7 +99,7 @@ describe("an instant query gives", () => {
         result: [{ metric: {}, value: [1_700_000_000, "NaN"] }],
       },
     ],
-  ])("%s", async (_what, expression, expected) => {
+  ])("returns %s", async (_label, expression, expected) => {
     expect((await get(query(expression))).json()).toEqual({ status: "success", data: expected });
   });
 
@@ -108,54 +108,56 @@ describe("an instant query gives", () => {
     ["2023-11-14T22:13:20Z", 1_700_000_000],
     ["2023-11-14T23:13:20.250+01:00", 1_700_000_000.25],
     ["1.7e9", 1_700_000_000],
-  ])("the value at time=%s", async (time, seconds) => {
-    const { result } = await dataOf(query("time()", `&time=${encodeURIComponent(time)}`));
+  ])("is evaluated at time=%s", async (time, seconds) => {
+    const { result } = await getData(query("time()", `&time=${encodeURIComponent(time)}`));
     expect(result).toEqual([seconds, String(seconds)]);
   });
 });
 
 describe("a range query", () => {
-  const range = (expression: string, start = nowS - 120, step = "60") =>
+  const buildRangeUrl = (expression: string, start = nowS - 120, step = "60") =>
     `/query_range?query=${encodeURIComponent(expression)}&start=${start}&end=${nowS}&step=${step}`;
 
   test.each<[string, string, string, unknown]>([
     [
-      "of a number",
+      "a number",
       "1",
       "60",
       [
-        [nowS_(-120), "1"],
-        [nowS_(-60), "1"],
-        [nowS_(0), "1"],
+        [offsetNowS(-120), "1"],
+        [offsetNowS(-60), "1"],
+        [offsetNowS(0), "1"],
       ],
     ],
     [
-      "with a duration as step",
+      "a query with a duration as its step",
       "1",
       "1m30s",
       [
-        [nowS_(-120), "1"],
-        [nowS_(-30), "1"],
+        [offsetNowS(-120), "1"],
+        [offsetNowS(-30), "1"],
       ],
     ],
     [
-      "of a series with gaps",
+      "a series with gaps",
       "vector(time()) < 1699999950",
       "60",
       [
-        [nowS_(-120), "1699999880"],
-        [nowS_(-60), "1699999940"],
+        [offsetNowS(-120), "1699999880"],
+        [offsetNowS(-60), "1699999940"],
       ],
     ],
-  ])("%s", async (_what, expression, step, values) => {
-    expect((await get(range(expression, nowS - 120, step))).json()).toEqual({
+  ])("evaluates %s", async (_label, expression, step, values) => {
+    expect((await get(buildRangeUrl(expression, nowS - 120, step))).json()).toEqual({
       status: "success",
       data: { resultType: "matrix", result: [{ metric: {}, values }] },
     });
   });
 
   test("sorts its series by labels, not by values", async () => {
-    const { result } = await dataOf(range('-cpu_num{host="node001"} or cpu_num{host!="node001"} or vector(1)'));
+    const { result } = await getData(
+      buildRangeUrl('-cpu_num{host="node001"} or cpu_num{host!="node001"} or vector(1)'),
+    );
     expect(result.map(({ metric }: { metric: object }) => Object.values(metric))).toEqual([
       [],
       ["khab", "node001"],
@@ -163,8 +165,8 @@ describe("a range query", () => {
     ]);
   });
 
-  test("of many series is compressed", async () => {
-    const url = `${BASE}${range('{host!=""}', nowS - 3_600, "15")}`;
+  test("compresses a response with many series", async () => {
+    const url = `${BASE}${buildRangeUrl('{host!=""}', nowS - 3_600, "15")}`;
     const response = await viewer.app.inject({ url, headers: { ...HEADERS, "accept-encoding": "gzip" } });
     expect(response.headers["content-encoding"]).toBe("gzip");
     const { data } = JSON.parse(gunzipSync(response.rawPayload).toString());
@@ -172,32 +174,32 @@ describe("a range query", () => {
   });
 });
 
-/** A time of the emulated collector's clock, in seconds. */
-function nowS_(shiftS: number): number {
+/** Returns the emulated collector's time plus `shiftS`, in seconds. */
+function offsetNowS(shiftS: number): number {
   return 1_700_000_000 + shiftS;
 }
 
-describe("POST gets the same answers as GET", () => {
+describe("POST requests", () => {
   test.each([
     ["/query", "query=1%2B1&time=5"],
     ["/query_range", "query=time()&start=5&end=7&step=1"],
     ["/series", "match[]=cpu_num&match[]=os_name"],
     ["/labels", "match[]=os_name"],
     ["/format_query", "query=up"],
-  ])("%s", async (path, form) => {
+  ])("return the same response as GET for %s", async (path, form) => {
     const byGet = await get(`${path}?${form}`);
     const byPost = await post(path, form);
     expect([byPost.statusCode, byPost.json()]).toEqual([200, byGet.json()]);
   });
 
-  test("a query of 15 kB", async () => {
+  test("accept a 15 kB query", async () => {
     const hosts = Array.from({ length: 1_000 }, (_, i) => `node${i}`).join("|");
     const expression = `count(cpu_num{host=~"node001|${hosts}"})`;
     const { data } = (await post("/query", `query=${encodeURIComponent(expression)}`)).json();
     expect(data.result[0].value[1]).toBe("1");
   });
 
-  test("is rejected by the rest of the viewer", async () => {
+  test("are rejected by the rest of the viewer", async () => {
     const response = await viewer.app.inject({ method: "POST", url: "/api/v1/overview", headers: HEADERS });
     expect(response.statusCode).toBe(405);
   });
@@ -211,12 +213,12 @@ describe("series, labels and values", () => {
     ["/label/host/values", ['a/b "c"', "node001"]],
     ["/label/__name__/values?match[]=%7B__name__%3D~%22cpu_(num%7Cidle)%22%7D", ["cpu_idle", "cpu_num"]],
     ["/label/nosuch/values", []],
-  ])("%s", async (path, expected) => {
-    expect(await dataOf(path)).toEqual(expected);
+  ])("serves %s", async (path, expected) => {
+    expect(await getData(path)).toEqual(expected);
   });
 
   test.each(["/series?match[]=cpu_num&", "/label/host/values?", `${query("cpu_num")}&`])(
-    "a limit truncates %s and reports it",
+    "truncates %s to the limit and reports the truncation",
     async (path) => {
       const { data, warnings } = (await get(`${path}limit=1`)).json();
       expect((data.result ?? data).length).toBe(1);
@@ -226,20 +228,20 @@ describe("series, labels and values", () => {
   );
 });
 
-describe("answers from the viewer's own data", () => {
-  test("metadata", async () => {
-    const { boottime, os_name, ...rest } = await dataOf("/metadata");
+describe("responses from the viewer's own data", () => {
+  test("returns metric metadata", async () => {
+    const { boottime, os_name, ...rest } = await getData("/metadata");
     expect(Object.keys(rest).length).toBe(25);
     expect([boottime, os_name]).toEqual([
       [{ type: "gauge", help: "Last Boot Time, emulated", unit: "s" }],
       [{ type: "info", help: "Operating System, emulated", unit: "" }],
     ]);
-    expect(Object.keys(await dataOf("/metadata?metric=os_name"))).toEqual(["os_name"]);
-    expect(Object.keys(await dataOf("/metadata?limit=3")).length).toBe(3);
+    expect(Object.keys(await getData("/metadata?metric=os_name"))).toEqual(["os_name"]);
+    expect(Object.keys(await getData("/metadata?limit=3")).length).toBe(3);
   });
 
-  test("alerts: one whose data is missing still fires", async () => {
-    const { alerts } = await dataOf("/alerts");
+  test("an alert whose data is missing is still firing", async () => {
+    const { alerts } = await getData("/alerts");
     expect(
       alerts.map(({ labels, state }: Record<string, Record<string, string>>) => [labels?.["host"], state]),
     ).toEqual([
@@ -255,10 +257,15 @@ describe("answers from the viewer's own data", () => {
     });
   });
 
-  test("rules: all active ones, with and without alerts", async () => {
-    const { groups } = await dataOf("/rules");
-    const shown = (rule: Record<string, unknown>) => [rule["name"], rule["query"], rule["duration"], rule["state"]];
-    expect(groups.map(({ rules, ...group }: { rules: [] }) => [group, rules.map(shown)])).toMatchObject([
+  test("lists all active rules, with or without alerts", async () => {
+    const { groups } = await getData("/rules");
+    const summarizeRule = (rule: Record<string, unknown>) => [
+      rule["name"],
+      rule["query"],
+      rule["duration"],
+      rule["state"],
+    ];
+    expect(groups.map(({ rules, ...group }: { rules: [] }) => [group, rules.map(summarizeRule)])).toMatchObject([
       [
         { name: "nodes", interval: 30 },
         [
@@ -285,14 +292,14 @@ describe("answers from the viewer's own data", () => {
     ["rule_group[]=nodes&type=alert", ["hot"]],
     ["file[]=grate&rule_name[]=hot", ["hot"]],
     ["file[]=nosuch", []],
-  ])("rules by %s", async (filter, names) => {
-    const { groups } = await dataOf(`/rules?${filter}`);
+  ])("filters rules by %s", async (filter, names) => {
+    const { groups } = await getData(`/rules?${filter}`);
     const found = groups.flatMap(({ rules }: { rules: { name: string }[] }) => rules.map(({ name }) => name));
     expect(found).toEqual(names);
   });
 
-  test("targets: the collector's sources", async () => {
-    const { activeTargets, droppedTargets } = await dataOf("/targets");
+  test("lists the collector's sources as targets", async () => {
+    const { activeTargets, droppedTargets } = await getData("/targets");
     expect([activeTargets, droppedTargets]).toMatchObject([
       [
         {
@@ -305,15 +312,15 @@ describe("answers from the viewer's own data", () => {
       ],
       [],
     ]);
-    expect(await dataOf("/targets?scrapePool=nosuch")).toEqual({ activeTargets: [], droppedTargets: [] });
+    expect(await getData("/targets?scrapePool=nosuch")).toEqual({ activeTargets: [], droppedTargets: [] });
   });
 
-  test("build: a version that clients know, and the actual application", async () => {
-    expect(await dataOf("/status/buildinfo")).toMatchObject({ version: "3.0.0", application: "grate" });
+  test("build info reports a version that clients recognise, along with the real application name", async () => {
+    expect(await getData("/status/buildinfo")).toMatchObject({ version: "3.0.0", application: "grate" });
   });
 
-  test("there are no exemplars", async () => {
-    expect(await dataOf("/query_exemplars?query=cpu_num&start=0&end=1")).toEqual([]);
+  test("returns no exemplars", async () => {
+    expect(await getData("/query_exemplars?query=cpu_num&start=0&end=1")).toEqual([]);
   });
 
   test("format_query formats queries as Prometheus does", async () => {
@@ -321,8 +328,8 @@ describe("answers from the viewer's own data", () => {
   });
 });
 
-describe("besides the API", () => {
-  const ask = async ({ app }: ViewerApp, path: string) => {
+describe("routes outside the API", () => {
+  const probe = async ({ app }: ViewerApp, path: string) => {
     const { statusCode, headers } = await app.inject({ url: `/prometheus${path}`, headers: HEADERS });
     return [statusCode, headers.location];
   };
@@ -333,29 +340,24 @@ describe("besides the API", () => {
     ["", 302, "explore"],
     ["/", 302, "../explore"],
     ["/graph?g0.expr=up%20%3D%3D%200&g0.tab=1&g1.expr=b", 302, "../explore?query=up+%3D%3D+0&query=b"],
-  ])("%s", async (path, status, location) => {
-    expect(await ask(viewer, path)).toEqual([status, location]);
+  ])('handles the path "%s"', async (path, status, location) => {
+    expect(await probe(viewer, path)).toEqual([status, location]);
   });
 
-  test("without a collector it is healthy, but not ready", async () => {
-    const alone = await makeViewerApp();
-    expect([await ask(alone, "/-/healthy"), await ask(alone, "/-/ready")]).toEqual([
+  test("is healthy but not ready without a collector", async () => {
+    const standalone = await makeViewerApp();
+    expect([await probe(standalone, "/-/healthy"), await probe(standalone, "/-/ready")]).toEqual([
       [200, undefined],
       [503, undefined],
     ]);
-    await alone.close();
+    await standalone.close();
   });
 });
 
 describe("errors", () => {
   test.each<[string, number, string, string | RegExp]>([
-    ["/query", 400, "bad_data", 'invalid parameter "query": it is missing'],
-    [
-      query("1 +\n rat(a[1m])"),
-      400,
-      "bad_data",
-      /^invalid parameter "query": 2:2: parse error: there is no function rat/,
-    ],
+    ["/query", 400, "bad_data", 'invalid parameter "query": a value is required'],
+    [query("1 +\n rat(a[1m])"), 400, "bad_data", /^invalid parameter "query": 2:2: parse error: unknown function rat/],
     [
       query("1", "&time=yesterday"),
       400,
@@ -368,20 +370,35 @@ describe("errors", () => {
       "bad_data",
       'invalid parameter "timeout": cannot parse "soon" to a valid duration',
     ],
-    [query("1", "&limit=-1"), 400, "bad_data", 'invalid parameter "limit": expected a whole number from 0 on'],
+    [query("1", "&limit=-1"), 400, "bad_data", 'invalid parameter "limit": expected a non-negative integer'],
     [query("cpu_num + on(cluster) cpu_num"), 422, "execution", /./],
     ["/query_range?query=1&start=5&end=4&step=1", 400, "bad_data", /end timestamp must not be before start time/],
-    ["/query_range?query=1&start=5&end=9&step=0", 400, "bad_data", /"step": expected a duration above zero/],
+    ["/query_range?query=1&start=5&end=9&step=0", 400, "bad_data", /"step": must be a positive duration/],
     ["/query_range?query=1&start=0&end=99999&step=1", 400, "bad_data", /more than 11000 points/],
-    ["/query_range?query=%22a%22&start=0&end=1&step=1", 400, "bad_data", /a text has no values over time/],
-    ["/query_range?query=cpu_num%5B1m%5D&start=0&end=1&step=1", 400, "bad_data", /a range has no value at each time/],
-    ["/query_range?query=cpu_num%5B1m%5D&start=0&end=0&step=1", 400, "bad_data", /a range has no value at each time/],
+    [
+      "/query_range?query=%22a%22&start=0&end=1&step=1",
+      400,
+      "bad_data",
+      /a string expression cannot be used in a range query/,
+    ],
+    [
+      "/query_range?query=cpu_num%5B1m%5D&start=0&end=1&step=1",
+      400,
+      "bad_data",
+      /a range has no single value per step/,
+    ],
+    [
+      "/query_range?query=cpu_num%5B1m%5D&start=0&end=0&step=1",
+      400,
+      "bad_data",
+      /a range has no single value per step/,
+    ],
     ["/rules?type=x", 400, "bad_data", 'invalid parameter "type": expected one of alert, record'],
-    ["/series", 400, "bad_data", 'invalid parameter "match[]": it is missing'],
+    ["/series", 400, "bad_data", 'invalid parameter "match[]": a value is required'],
     ["/series?match[]=sum(a)", 400, "bad_data", /"match\[\]": 1:1: parse error: expected a series selector/],
     ["/format_query?query=(", 400, "bad_data", /parse error/],
     ["/nosuch", 404, "not_found", "not found"],
-  ])("%s", async (path, status, errorType, error) => {
+  ])("returns the right error for %s", async (path, status, errorType, error) => {
     const response = await get(path);
     expect([response.statusCode, response.json()]).toEqual([
       status,
@@ -397,7 +414,7 @@ describe("errors", () => {
     [new CollectorRejected("unavailable", "busy"), 503, "unavailable"],
     [new CollectorRejected("bad-request", "the line is too long"), 400, "bad_data"],
     [new Error("secret"), 500, "internal"],
-  ])("of the collector: %s", async (error, status, errorType) => {
+  ])("maps the collector error %s to a Prometheus error", async (error, status, errorType) => {
     const failing = await makeViewerApp(undefined, { query: () => Promise.reject(error) });
     const response = await failing.app.inject({ url: `${BASE}/query?query=1`, headers: HEADERS });
     expect([response.statusCode, response.json().errorType]).toEqual([status, errorType]);
@@ -405,7 +422,7 @@ describe("errors", () => {
     await failing.close();
   });
 
-  test("a host name that is not the viewer's is rejected here too", async () => {
+  test("rejects an unrecognized host name, as the other routes do", async () => {
     const response = await viewer.app.inject({ url: `${BASE}/alerts`, headers: { host: "evil.example" } });
     expect([response.statusCode, response.json().status]).toEqual([421, "error"]);
     expect((await get("/alerts")).headers["content-security-policy"]).toContain("default-src 'self'");
@@ -413,7 +430,7 @@ describe("errors", () => {
 });
 
 describe("a request to the collector is aborted", () => {
-  const asking = async () => {
+  const startHangingViewer = async () => {
     const signals: AbortSignal[] = [];
     const query = (_query: unknown, signal: AbortSignal) => {
       signals.push(signal);
@@ -423,26 +440,26 @@ describe("a request to the collector is aborted", () => {
   };
 
   test("when the query times out", async () => {
-    const { signals, slow } = await asking();
+    const { signals, slow } = await startHangingViewer();
     const response = slow.app.inject({ url: `${BASE}/query?query=1&timeout=2s`, headers: HEADERS });
-    const answered = response.then(({ statusCode, body }) => [statusCode, JSON.parse(body).errorType]);
-    await until(() => signals.length === 1);
+    const outcome = response.then(({ statusCode, body }) => [statusCode, JSON.parse(body).errorType]);
+    await waitUntil(() => signals.length === 1);
     expect(signals[0]?.aborted).toBe(false);
     await slow.clock.advance(2_000);
-    expect(await answered).toEqual([503, "timeout"]);
+    expect(await outcome).toEqual([503, "timeout"]);
     expect(signals[0]?.aborted).toBe(true);
     await slow.close();
   });
 
   test("when the client disconnects", async () => {
-    const { signals, slow } = await asking();
+    const { signals, slow } = await startHangingViewer();
     await slow.app.listen({ host: "127.0.0.1", port: 0 });
-    const client = await connected((slow.app.server.address() as AddressInfo).port);
+    const client = await openConnection((slow.app.server.address() as AddressInfo).port);
     client.write(`GET ${BASE}/query?query=1 HTTP/1.1\r\nHost: localhost\r\n\r\n`);
-    await until(() => signals.length === 1);
+    await waitUntil(() => signals.length === 1);
     expect(signals[0]?.aborted).toBe(false);
     client.destroy();
-    await until(() => signals[0]?.aborted === true);
+    await waitUntil(() => signals[0]?.aborted === true);
     await slow.close();
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { StoredCluster } from "../../../../viewer/client/stored-cluster.js";
-import { subjectColumn } from "../../../../viewer/http/views/subject-column.js";
+import { findSubjectColumn } from "../../../../viewer/http/views/subject-column.js";
 
 const NAMES = ["load", 'temp{name="CPU1"}', 'temp{name="CPU2"}', 'watts{psu="1"}', "temperature"];
 const metrics = NAMES.map((name, column) => ({ column, name, kind: "number" as const, meta: undefined, own: [] }));
@@ -12,6 +12,6 @@ test.each<[string, Record<string, string>, string | undefined]>([
   ["temp", { host: "n1" }, undefined],
   ["watts", { host: "n1", psu: "1" }, 'watts{psu="1"}'],
   ["none", {}, undefined],
-])("an alert on %s of %j is about %s", (metric, labels, name) => {
-  expect(subjectColumn(cluster, metric, labels)?.name).toBe(name);
+])("maps an alert on %s with labels %j to column %s", (metric, labels, name) => {
+  expect(findSubjectColumn(cluster, metric, labels)?.name).toBe(name);
 });

@@ -1,21 +1,26 @@
 import { expect, test } from "vitest";
 import { MINUTE_MS } from "../../../../core/model/util/duration.js";
-import { notesOf, timelineOf } from "../../../../viewer/http/views/timeline.js";
+import { buildTimeline, listNotes } from "../../../../viewer/http/views/timeline.js";
 import { makeAlert, makeEvent, makeIncident, makeSilence } from "../../../support/alerts.js";
 
-const at = (minutes: number) => 1_700_000_000_000 + minutes * MINUTE_MS;
-const DAY = { fromMs: at(0), toMs: at(1_440) };
-const NOTHING = { alerts: [], incidents: [], silences: [], notes: [], events: [] };
-const on = (host: string) => ({ cluster: "khab", host, rack: "r4" });
+const toTimeMs = (minutes: number) => 1_700_000_000_000 + minutes * MINUTE_MS;
+const DAY = { fromMs: toTimeMs(0), toMs: toTimeMs(1_440) };
+const NO_DATA = { alerts: [], incidents: [], silences: [], notes: [], events: [] };
+const createHostLabels = (host: string) => ({ cluster: "khab", host, rack: "r4" });
 
-const fired = (minutes: number, host = "cn1", incident = "i1") =>
-  makeEvent({ timeMs: at(minutes), labels: on(host), incident });
-const resolved = (minutes: number, host = "cn1", incident = "i1") =>
-  makeEvent({ timeMs: at(minutes), labels: on(host), incident, kind: "resolved" });
+const createFiredEvent = (minutes: number, host = "cn1", incident = "i1") =>
+  makeEvent({ timeMs: toTimeMs(minutes), labels: createHostLabels(host), incident });
+const createResolvedEvent = (minutes: number, host = "cn1", incident = "i1") =>
+  makeEvent({ timeMs: toTimeMs(minutes), labels: createHostLabels(host), incident, kind: "resolved" });
 
-test("an incident lasts from its first alert to the end of its last one", () => {
-  const events = [resolved(50, "cn2"), resolved(40), fired(12, "cn2"), fired(10)];
-  expect(timelineOf({ ...NOTHING, events }, DAY)).toEqual([
+test("an incident spans from the start of its first alert to the end of its last", () => {
+  const events = [
+    createResolvedEvent(50, "cn2"),
+    createResolvedEvent(40),
+    createFiredEvent(12, "cn2"),
+    createFiredEvent(10),
+  ];
+  expect(buildTimeline({ ...NO_DATA, events }, DAY)).toEqual([
     {
       kind: "alert",
       id: "i1",
@@ -24,114 +29,139 @@ test("an incident lasts from its first alert to the end of its last one", () => 
       cluster: "khab",
       hosts: ["cn1", "cn2"],
       place: "2 hosts in rack r4: cn[1-2]",
-      fromMs: at(10),
-      toMs: at(50),
+      fromMs: toTimeMs(10),
+      toMs: toTimeMs(50),
       isHandled: false,
     },
   ]);
 });
 
 test.each([
-  ["is still firing", [makeAlert({ labels: on("cn1"), incident: "i1", firedAtMs: at(10) })], [fired(10)], [at(10), 0]],
-  ["fired before all events", [], [resolved(40), fired(20, "cn9", "i9")], [at(20), at(40)]],
-  ["has been firing since before all events", [makeAlert({ incident: "i1", firedAtMs: at(-900) })], [], [at(-900), 0]],
-])("an alert that %s", (_what, alerts, events, [fromMs, toMs]) => {
-  const spans = timelineOf({ ...NOTHING, alerts, events }, DAY);
+  [
+    "is still firing",
+    [makeAlert({ labels: createHostLabels("cn1"), incident: "i1", firedAtMs: toTimeMs(10) })],
+    [createFiredEvent(10)],
+    [toTimeMs(10), 0],
+  ],
+  [
+    "fired before all events",
+    [],
+    [createResolvedEvent(40), createFiredEvent(20, "cn9", "i9")],
+    [toTimeMs(20), toTimeMs(40)],
+  ],
+  [
+    "has been firing since before all events",
+    [makeAlert({ incident: "i1", firedAtMs: toTimeMs(-900) })],
+    [],
+    [toTimeMs(-900), 0],
+  ],
+])("builds the span of an alert that %s", (_label, alerts, events, [fromMs, toMs]) => {
+  const spans = buildTimeline({ ...NO_DATA, alerts, events }, DAY);
   expect(spans.find(({ id }) => id === "i1")).toMatchObject({ fromMs, toMs });
 });
 
-test("an incident that fired several times has a span for each time, and none in between", () => {
-  const alerts = [makeAlert({ labels: on("cn1"), incident: "i1", firedAtMs: at(50) })];
-  const events = [fired(50), resolved(30, "cn2"), resolved(20), fired(15, "cn2"), fired(10)];
-  const spans = timelineOf({ ...NOTHING, alerts, events }, DAY);
+test("an incident that fired several times has a separate span for each occurrence", () => {
+  const alerts = [makeAlert({ labels: createHostLabels("cn1"), incident: "i1", firedAtMs: toTimeMs(50) })];
+  const events = [
+    createFiredEvent(50),
+    createResolvedEvent(30, "cn2"),
+    createResolvedEvent(20),
+    createFiredEvent(15, "cn2"),
+    createFiredEvent(10),
+  ];
+  const spans = buildTimeline({ ...NO_DATA, alerts, events }, DAY);
   expect(spans.map(({ id, hosts, fromMs, toMs }) => [id, hosts, fromMs, toMs])).toEqual([
-    ["i1", ["cn1"], at(50), 0],
-    ["i1", ["cn1", "cn2"], at(10), at(30)],
+    ["i1", ["cn1"], toTimeMs(50), 0],
+    ["i1", ["cn1", "cn2"], toTimeMs(10), toTimeMs(30)],
   ]);
 });
 
-test("an alert whose end was not recorded is left out, and so is a pending one", () => {
+test("omits pending alerts and alerts whose end was not recorded", () => {
   const alerts = [makeAlert({ state: "pending", incident: "", firedAtMs: 0 })];
-  expect(timelineOf({ ...NOTHING, alerts, events: [fired(10)] }, DAY)).toEqual([]);
+  expect(buildTimeline({ ...NO_DATA, alerts, events: [createFiredEvent(10)] }, DAY)).toEqual([]);
 });
 
 test.each([
-  ["a time after it", { fromMs: at(41), toMs: at(60) }, []],
-  ["a time that it reaches into", { fromMs: at(39), toMs: at(60) }, ["i1"]],
+  ["a later range", { fromMs: toTimeMs(41), toMs: toTimeMs(60) }, []],
+  ["an overlapping range", { fromMs: toTimeMs(39), toMs: toTimeMs(60) }, ["i1"]],
   ["another cluster", { ...DAY, cluster: "lab" }, []],
   ["its cluster", { ...DAY, cluster: "khab" }, ["i1"]],
   ["another host", { ...DAY, cluster: "khab", host: "cn2" }, []],
   ["its host", { ...DAY, cluster: "khab", host: "cn1" }, ["i1"]],
-])("asked for %s", (_what, range, ids) => {
-  const spans = timelineOf({ ...NOTHING, events: [resolved(40), fired(10)] }, range);
+])("filters an incident when queried for %s", (_label, range, ids) => {
+  const spans = buildTimeline({ ...NO_DATA, events: [createResolvedEvent(40), createFiredEvent(10)] }, range);
   expect(spans.map(({ id }) => id)).toEqual(ids);
 });
 
-const ACKNOWLEDGED = { by: "eva", note: "", atMs: at(20), untilMs: 0, covered: 1 };
+const ACKNOWLEDGED = { by: "eva", note: "", atMs: toTimeMs(20), untilMs: 0, covered: 1 };
 
 test.each([
   ["acknowledged", { acknowledgement: ACKNOWLEDGED }, true],
-  ["acknowledged, with an alert since", { firing: 2, acknowledgement: ACKNOWLEDGED }, false],
-  ["silenced as a whole", { firing: 2, suppressed: [{ reason: "silenced by eva", count: 2 }] }, true],
-  ["silenced in part", { firing: 2, suppressed: [{ reason: "silenced by eva", count: 1 }] }, false],
-])("an incident that is %s", (_what, fields, isHandled) => {
-  const alerts = [makeAlert({ incident: "i1", firedAtMs: at(10) })];
-  const [span] = timelineOf({ ...NOTHING, alerts, incidents: [makeIncident({ id: "i1", ...fields })] }, DAY);
+  ["acknowledged but has a newer alert", { firing: 2, acknowledgement: ACKNOWLEDGED }, false],
+  ["fully silenced", { firing: 2, suppressed: [{ reason: "silenced by eva", count: 2 }] }, true],
+  ["partly silenced", { firing: 2, suppressed: [{ reason: "silenced by eva", count: 1 }] }, false],
+])("determines whether an incident is handled when it is %s", (_label, fields, isHandled) => {
+  const alerts = [makeAlert({ incident: "i1", firedAtMs: toTimeMs(10) })];
+  const [span] = buildTimeline({ ...NO_DATA, alerts, incidents: [makeIncident({ id: "i1", ...fields })] }, DAY);
   expect(span?.isHandled).toBe(isHandled);
 });
 
-test("current silences, and past ones with their actual end", () => {
-  const iso = (minutes: number) => new Date(at(minutes)).toISOString();
-  const silenced = (silence: string, from: number, until: number) =>
+test("includes active silences, and past silences with their actual end times", () => {
+  const toIsoString = (minutes: number) => new Date(toTimeMs(minutes)).toISOString();
+  const createSilenceEvent = (silence: string, from: number, until: number) =>
     makeEvent({
       kind: "silenced",
-      timeMs: at(from),
-      details: { silence, what: "rack r4", kind: "maintenance", from: iso(from), until: iso(until) },
+      timeMs: toTimeMs(from),
+      details: { silence, what: "rack r4", kind: "maintenance", from: toIsoString(from), until: toIsoString(until) },
     });
   const events = [
-    makeEvent({ kind: "silence-ended", timeMs: at(45), details: { silence: "s1" } }),
-    silenced("s2", 20, 50),
-    silenced("s1", 10, 90),
+    makeEvent({ kind: "silence-ended", timeMs: toTimeMs(45), details: { silence: "s1" } }),
+    createSilenceEvent("s2", 20, 50),
+    createSilenceEvent("s1", 10, 90),
   ];
-  const silences = [makeSilence({ id: "s3", fromMs: at(30), untilMs: at(2_000) })];
-  const spans = timelineOf({ ...NOTHING, silences, events }, DAY);
+  const silences = [makeSilence({ id: "s3", fromMs: toTimeMs(30), untilMs: toTimeMs(2_000) })];
+  const spans = buildTimeline({ ...NO_DATA, silences, events }, DAY);
   expect(spans.map(({ id, kind, fromMs, toMs }) => [id, kind, fromMs, toMs])).toEqual([
-    ["s3", "silence", at(30), at(2_000)],
-    ["s2", "maintenance", at(20), at(50)],
-    ["s1", "maintenance", at(10), at(45)],
+    ["s3", "silence", toTimeMs(30), toTimeMs(2_000)],
+    ["s2", "maintenance", toTimeMs(20), toTimeMs(50)],
+    ["s1", "maintenance", toTimeMs(10), toTimeMs(45)],
   ]);
 });
 
-test("notes that the collector still has, and older ones from their events", () => {
-  const noted = (minutes: number, note: string, minute?: number) =>
+test("includes notes that the collector still has, and rebuilds older ones from their events", () => {
+  const createNoteEvent = (minutes: number, note: string, minute?: number) =>
     makeEvent({
       kind: "noted",
-      timeMs: at(minutes),
+      timeMs: toTimeMs(minutes),
       labels: {},
       incident: "",
-      details: { note, by: "op1", ...(minute !== undefined && { at: new Date(at(minute)).toISOString() }) },
+      details: { note, by: "op1", ...(minute !== undefined && { at: new Date(toTimeMs(minute)).toISOString() }) },
     });
-  const ended = (note: string, details = {}) =>
-    makeEvent({ kind: "note-ended", timeMs: at(90), details: { note, ...details } });
+  const createNoteEndedEvent = (note: string, details = {}) =>
+    makeEvent({ kind: "note-ended", timeMs: toTimeMs(90), details: { note, ...details } });
   const events = [
-    ended("removed", { removed: "true" }),
-    ended("closed"),
-    noted(60, "cut", 20),
-    noted(50, "removed", 10),
-    noted(40, "open"),
-    noted(30, "closed"),
+    createNoteEndedEvent("removed", { removed: "true" }),
+    createNoteEndedEvent("closed"),
+    createNoteEvent(60, "cut", 20),
+    createNoteEvent(50, "removed", 10),
+    createNoteEvent(40, "open"),
+    createNoteEvent(30, "closed"),
   ];
   const about = { cluster: "khab", host: "cn1", incident: "", text: "", by: "op1" };
-  const notes = [{ ...about, id: "open", atMs: at(40), closedMs: 0 }];
-  const shown = (range: object) =>
-    notesOf({ ...NOTHING, events, notes }, { ...DAY, ...range }).map(({ id, atMs, closedMs }) => [id, atMs, closedMs]);
-  expect(shown({})).toEqual([
-    ["cut", at(20), at(20)],
-    ["open", at(40), 0],
-    ["closed", at(30), at(90)],
+  const notes = [{ ...about, id: "open", atMs: toTimeMs(40), closedMs: 0 }];
+  const listShownNotes = (range: object) =>
+    listNotes({ ...NO_DATA, events, notes }, { ...DAY, ...range }).map(({ id, atMs, closedMs }) => [
+      id,
+      atMs,
+      closedMs,
+    ]);
+  expect(listShownNotes({})).toEqual([
+    ["cut", toTimeMs(20), toTimeMs(20)],
+    ["open", toTimeMs(40), 0],
+    ["closed", toTimeMs(30), toTimeMs(90)],
   ]);
-  expect(shown({ cluster: "khab", host: "cn2" }).map(([id]) => id)).toEqual(["cut", "closed"]);
-  expect(shown({ fromMs: at(35) }).map(([id]) => id)).toEqual(["open"]);
+  expect(listShownNotes({ cluster: "khab", host: "cn2" }).map(([id]) => id)).toEqual(["cut", "closed"]);
+  expect(listShownNotes({ fromMs: toTimeMs(35) }).map(([id]) => id)).toEqual(["open"]);
 });
 
 test.each([
@@ -140,10 +170,10 @@ test.each([
   ["warning", "at-once", undefined],
   ["warning", "weekly", true],
   ["info", "never", true],
-] as const)("an alert that is %s and sent %s is quiet: %s", (severity, sending, isQuiet) => {
+] as const)("classifies an alert with severity %s and sending mode %s (quiet: %s)", (severity, sending, isQuiet) => {
   const source = {
     alerts: [makeAlert({ severity, incident: "i1" })],
     incidents: [makeIncident({ id: "i1", sending })],
   };
-  expect(timelineOf({ ...NOTHING, ...source }, DAY).map((span) => span.isQuiet)).toEqual([isQuiet]);
+  expect(buildTimeline({ ...NO_DATA, ...source }, DAY).map((span) => span.isQuiet)).toEqual([isQuiet]);
 });

@@ -1,7 +1,11 @@
 import { expect, test } from "vitest";
 import { parseQuery } from "../../../../core/promql/parse/parse.js";
-import { chosenHosts, formatHosts, hostExpressions } from "../../../../viewer/web/pages/compare/chosen-hosts.js";
-import { writtenHosts } from "../../../../viewer/web/text/shown-hosts.js";
+import {
+  buildHostPatterns,
+  formatHosts,
+  parseHostSelection,
+} from "../../../../viewer/web/pages/compare/chosen-hosts.js";
+import { listHostExamples } from "../../../../viewer/web/text/shown-hosts.js";
 
 const HOSTILE = ["a,b", "x[1-2]", "c*", "50%25", "<b>", "it's (a) \\ host"];
 const hosts = ["cn1", "cn2", "cn3", "cn10", "cn19", "login1", ...HOSTILE];
@@ -18,8 +22,8 @@ test.each<[string, string[], string[]]>([
   ["rack 9", [], ["rack 9"]],
   ["a,b", ["a,b"], []],
   ["", [], []],
-])("%j", (text, known, unknown) => {
-  expect(chosenHosts(text, hosts, racks)).toEqual({ known, unknown });
+])("resolves the selection %j", (text, known, unknown) => {
+  expect(parseHostSelection(text, hosts, racks)).toEqual({ known, unknown });
 });
 
 test.each<[string, string[], string[], string[]]>([
@@ -28,8 +32,8 @@ test.each<[string, string[], string[], string[]]>([
   ["cn1[01-02]", ["cn011", "cn0101"], ["cn0101"], ["cn102"]],
   ["cn[01-02]", ["cn1", "cn01", "cn02"], ["cn01", "cn02"], []],
   ["r1n7", ["r01n007.a.org", "r10n007.a.org"], ["r01n007.a.org"], []],
-])("%j among %j, whatever the number of digits", (text, all, known, unknown) => {
-  expect(chosenHosts(text, all)).toEqual({ known, unknown });
+])("matches %j among %j, regardless of the number of digits", (text, all, known, unknown) => {
+  expect(parseHostSelection(text, all)).toEqual({ known, unknown });
 });
 
 test.each([
@@ -37,41 +41,41 @@ test.each([
   [Array.from({ length: 200 }, (_, i) => `cn${String(i + 1).padStart(3, "0")}`), ["cn[001-006]", "cn*0"]],
   [Array.from({ length: 9 }, (_, i) => `c-0-${i}.example.org`), ["c-0-[0-5].example.org"]],
   [[], []],
-])("examples match existing hosts, %#", (all, written) => {
-  expect(writtenHosts(all)).toEqual(written);
-  for (const text of written) expect(chosenHosts(text, all).unknown).toEqual([]);
+])("examples match existing hosts (case %#)", (all, written) => {
+  expect(listHostExamples(all)).toEqual(written);
+  for (const text of written) expect(parseHostSelection(text, all).unknown).toEqual([]);
 });
 
 test.each<[string, string[], string[]]>([
   ["n1", ["n1.a.org"], []],
   ["n[1-3]", ["n1.a.org", "n2.a.org"], ["n3"]],
   ["n*, m1", ["n1.a.org", "n2.a.org"], ["m1"]],
-])("%j without a domain", (text, known, unknown) => {
-  expect(chosenHosts(text, ["n1.a.org", "n2.a.org"])).toEqual({ known, unknown });
+])("resolves %j without a domain", (text, known, unknown) => {
+  expect(parseHostSelection(text, ["n1.a.org", "n2.a.org"])).toEqual({ known, unknown });
 });
 
-test("hosts written to the address are read back as the same ones", () => {
-  for (const host of hosts) expect(chosenHosts(formatHosts([host]), hosts).known).toEqual([host]);
-  expect(new Set(chosenHosts(formatHosts(hosts), hosts).known)).toEqual(new Set(hosts));
+test("hosts survive a round trip through the URL", () => {
+  for (const host of hosts) expect(parseHostSelection(formatHosts([host]), hosts).known).toEqual([host]);
+  expect(new Set(parseHostSelection(formatHosts(hosts), hosts).known)).toEqual(new Set(hosts));
   expect(formatHosts(["cn1", "cn2", "cn3", "login1"])).toBe("cn[1-3],login1");
 });
 
-test("the patterns for queries match exactly these hosts, and are never too long", () => {
-  const matching = (names: readonly string[]) => {
-    const patterns = hostExpressions(names).map((pattern) => {
+test("query patterns match exactly the selected hosts, and are never too long", () => {
+  const findMatchingHosts = (names: readonly string[]) => {
+    const patterns = buildHostPatterns(names).map((pattern) => {
       const query = parseQuery(`x{host=~${JSON.stringify(pattern)}}`);
       return query.kind === "selector" ? query.matchers[1] : undefined;
     });
     return hosts.filter((host) => patterns.some((matcher) => matcher?.test?.(host)));
   };
-  for (const host of hosts) expect(matching([host])).toEqual([host]);
-  expect(matching(hosts)).toEqual(hosts);
+  for (const host of hosts) expect(findMatchingHosts([host])).toEqual([host]);
+  expect(findMatchingHosts(hosts)).toEqual(hosts);
   const numbered = Array.from({ length: 200 }, (_, i) => `other${i}`);
-  expect(matching([...hosts.slice(1), ...numbered])).toEqual(hosts.slice(1));
-  expect(hostExpressions([])).toEqual([]);
-  // Only a plain list keeps the collector from reading all hosts.
-  expect(hostExpressions(["cn1", "cn2", "nfs.lab"])).toEqual(["cn1|cn2|nfs\\.lab"]);
+  expect(findMatchingHosts([...hosts.slice(1), ...numbered])).toEqual(hosts.slice(1));
+  expect(buildHostPatterns([])).toEqual([]);
+  // The pattern must be a plain list of names. Otherwise, the collector has to read all hosts.
+  expect(buildHostPatterns(["cn1", "cn2", "nfs.lab"])).toEqual(["cn1|cn2|nfs\\.lab"]);
   const many = Array.from({ length: 400 }, (_, i) => `host-${"x".repeat(i % 7)}-with-a-long-name-${i}.example.org`);
-  const expressions = hostExpressions(many);
-  expect(expressions.every((one) => one.length <= 3_000)).toBe(true);
+  const expressions = buildHostPatterns(many);
+  expect(expressions.every((entry) => entry.length <= 3_000)).toBe(true);
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { ClusterTick, OverviewAnswer, SummariesAnswer, TickEvent } from "../../../../viewer/api/responses.js";
+import type { ClusterTick, OverviewResponse, SummariesResponse, TickEvent } from "../../../../viewer/api/responses.js";
 import { applyTick } from "../../../../viewer/web/data/apply-tick.js";
 
 const COUNTS = { firing: 0, pending: 0, critical: 0, warning: 0, info: 0 };
-const OVERVIEW: OverviewAnswer = {
+const OVERVIEW: OverviewResponse = {
   version: "i-1",
   collector: { connected: true, address: "", sinceMs: 0, lastAnswerMs: 0, error: "" },
   timeZone: "UTC",
@@ -31,7 +31,7 @@ const OVERVIEW: OverviewAnswer = {
   notes: [],
 };
 
-function tick(cluster: Partial<ClusterTick> = {}): TickEvent {
+function createTick(cluster: Partial<ClusterTick> = {}): TickEvent {
   const change: ClusterTick = {
     name: "khab",
     layout: 3,
@@ -53,8 +53,8 @@ function tick(cluster: Partial<ClusterTick> = {}): TickEvent {
   };
 }
 
-test("a tick only changes values at its positions, and leaves the old overview as it is", () => {
-  const next = applyTick(OVERVIEW, tick());
+test("a tick changes only the values at its positions, and leaves the old overview untouched", () => {
+  const next = applyTick(OVERVIEW, createTick());
   expect(next?.clusters[0]).toMatchObject({
     values: [null, 2, 7],
     states: "ndu",
@@ -68,24 +68,24 @@ test("a tick only changes values at its positions, and leaves the old overview a
   expect(OVERVIEW.clusters[0]?.values).toEqual([1, 2, null]);
 });
 
-test("a tick without values keeps the very same columns", () => {
-  const next = applyTick(OVERVIEW, tick({ at: [], values: [] }));
+test("a tick without values keeps the same column objects", () => {
+  const next = applyTick(OVERVIEW, createTick({ at: [], values: [] }));
   expect(next?.clusters[0]?.values).toBe(OVERVIEW.clusters[0]?.values);
 });
 
-describe("a tick that does not fit is not applied", () => {
+describe("a tick that does not match the overview", () => {
   test.each([
-    ["hosts came or went", tick({ layout: 4 })],
-    ["another cluster", tick({ name: "other" })],
-    ["one more cluster", { ...tick(), clusters: [...tick().clusters, ...tick().clusters] }],
-    ["one cluster less", { ...tick(), clusters: [] }],
-  ])("%s", (_what, event) => {
+    ["hosts were added or removed", createTick({ layout: 4 })],
+    ["it is for another cluster", createTick({ name: "other" })],
+    ["a cluster was added", { ...createTick(), clusters: [...createTick().clusters, ...createTick().clusters] }],
+    ["a cluster was removed", { ...createTick(), clusters: [] }],
+  ])("is not applied when %s", (_label, event) => {
     expect(applyTick(OVERVIEW, event)).toBeUndefined();
   });
 });
 
 describe("summaries", () => {
-  const one: SummariesAnswer = {
+  const entry: SummariesResponse = {
     kind: "grid",
     name: "far",
     source: "s",
@@ -100,19 +100,19 @@ describe("summaries", () => {
     sum: 1.5,
     num: 2,
   };
-  const held = { ...OVERVIEW, summaries: [one] };
+  const held = { ...OVERVIEW, summaries: [entry] };
 
   test("are replaced with each tick", () => {
-    const silent = { ...one, live: false, up: 0, down: 2, cpus: null };
-    expect(applyTick(held, { ...tick(), summaries: [silent] })?.summaries).toEqual([silent]);
+    const silent = { ...entry, live: false, up: 0, down: 2, cpus: null };
+    expect(applyTick(held, { ...createTick(), summaries: [silent] })?.summaries).toEqual([silent]);
   });
 
-  test.each<[string, SummariesAnswer[]]>([
+  test.each<[string, SummariesResponse[]]>([
     ["are gone", []],
-    ["were added", [one, { ...one, name: "near" }]],
-    ["have another kind", [{ ...one, kind: "cluster" }]],
-    ["have other metrics", [{ ...one, layout: 5 }]],
-  ])("that %s make the page reload the overview", (_what, summaries) => {
-    expect(applyTick(held, { ...tick(), summaries })).toBeUndefined();
+    ["were added", [entry, { ...entry, name: "near" }]],
+    ["are of a different kind", [{ ...entry, kind: "cluster" }]],
+    ["have different metrics", [{ ...entry, layout: 5 }]],
+  ])("make the page reload the overview if they %s", (_label, summaries) => {
+    expect(applyTick(held, { ...createTick(), summaries })).toBeUndefined();
   });
 });

@@ -1,23 +1,26 @@
 import { expect, test } from "vitest";
 import { DAY_MS } from "../../../../core/model/util/duration.js";
-import { STRIPS, type StripKind, stripOf } from "../../../../viewer/chart/strips.js";
-import { withEarlier } from "../../../../viewer/web/data/earlier.js";
+import { createStrip, STRIPS, type StripKind } from "../../../../viewer/chart/strips.js";
+import { withEarlierPeriod } from "../../../../viewer/web/data/earlier.js";
 
 const cpu = STRIPS.find(({ id }) => id === "cpu") as StripKind;
-const stripFor = (user: number[], system: number[]) => {
-  const strip = stripOf(cpu, new Map(Object.entries({ cpu_user: { values: user }, cpu_system: { values: system } })));
+const buildStrip = (user: number[], system: number[]) => {
+  const strip = createStrip(
+    cpu,
+    new Map(Object.entries({ cpu_user: { values: user }, cpu_system: { values: system } })),
+  );
   if (strip === undefined) throw new Error("BUG: no strip");
   return strip;
 };
 
-test("the day before is one dashed line for the sum of all areas, shifted to today", () => {
+test("draws the previous day as one dashed line for the sum of all areas, shifted to today", () => {
   const steps = { startMs: DAY_MS, stepMs: 60_000, count: 3 };
   const before = { startMs: 60_000, stepMs: 60_000, count: 3 };
-  const now = stripFor([1, 2, 3], [0, 0, 0]);
+  const now = buildStrip([1, 2, 3], [0, 0, 0]);
   const earlier = { columns: new Map(), steps: before, earlierMs: DAY_MS };
-  const { layers } = withEarlier(now, steps, earlier, () => stripFor([10, 20, 30], [1, 2, 3]));
+  const { layers } = withEarlierPeriod(now, steps, earlier, () => buildStrip([10, 20, 30], [1, 2, 3]));
   expect(layers.at(-1)).toEqual({ label: "before", colour: 7, shape: "most", values: [null, 11, 22] });
   expect(layers).toHaveLength(3);
-  expect(withEarlier(now, steps, undefined, () => now)).toBe(now);
-  expect(withEarlier(now, steps, earlier, () => undefined)).toBe(now);
+  expect(withEarlierPeriod(now, steps, undefined, () => now)).toBe(now);
+  expect(withEarlierPeriod(now, steps, earlier, () => undefined)).toBe(now);
 });

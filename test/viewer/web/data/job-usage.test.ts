@@ -1,22 +1,22 @@
 import { expect, test } from "vitest";
 import type { ShownJob } from "../../../../viewer/api/jobs.js";
-import { STRIPS, stripOf } from "../../../../viewer/chart/strips.js";
-import { withAllocated } from "../../../../viewer/web/data/earlier.js";
-import { jobsOn } from "../../../../viewer/web/data/job-usage.js";
+import { createStrip, STRIPS } from "../../../../viewer/chart/strips.js";
+import { withAllocatedCores } from "../../../../viewer/web/data/earlier.js";
+import { findJobsOnHost } from "../../../../viewer/web/data/job-usage.js";
 
-test("finds the jobs on a host at a time: the start is included, the end is not", () => {
-  const job = (startMs: number, endMs: number, hosts = ["n1"]): Pick<ShownJob, "startMs" | "endMs" | "hosts"> => {
+test("finds the jobs on a host at a given time (start inclusive, end exclusive)", () => {
+  const createJob = (startMs: number, endMs: number, hosts = ["n1"]): Pick<ShownJob, "startMs" | "endMs" | "hosts"> => {
     return { startMs, endMs, hosts };
   };
-  const jobs = [job(10, 20), job(20, 0), job(0, 0, ["n2"])];
-  expect([9, 10, 20].map((timeMs) => jobsOn(jobs, "n1", timeMs).map(({ startMs }) => startMs))).toEqual([
+  const jobs = [createJob(10, 20), createJob(20, 0), createJob(0, 0, ["n2"])];
+  expect([9, 10, 20].map((timeMs) => findJobsOnHost(jobs, "n1", timeMs).map(({ startMs }) => startMs))).toEqual([
     [],
     [10],
     [20],
   ]);
 });
 
-test("allocated cores are a line in the CPU strip, which does not change without a scheduler", () => {
+test("adds allocated cores to the CPU strip as a line only if there is a scheduler", () => {
   const [cpu, load] = STRIPS;
   const columns = new Map([
     ["cpu_user", { values: [50, 50, 50], now: 50 }],
@@ -24,15 +24,15 @@ test("allocated cores are a line in the CPU strip, which does not change without
     ["load_one", { values: [1, 1, 1] }],
   ]);
   if (cpu === undefined || load === undefined) throw new Error("there are no strips");
-  const plain = stripOf(cpu, columns);
-  expect(withAllocated(plain, columns)).toBe(plain);
+  const plain = createStrip(cpu, columns);
+  expect(withAllocatedCores(plain, columns)).toBe(plain);
   columns.set("node_cores_allocated", { values: [32, 32, 96], now: 16 });
-  expect(withAllocated(plain, columns)?.layers.at(-1)).toEqual({
+  expect(withAllocatedCores(plain, columns)?.layers.at(-1)).toEqual({
     label: "allocated",
     colour: 0,
     shape: "line",
     values: [50, null, 100],
     now: 25,
   });
-  expect(withAllocated(stripOf(load, columns), columns)?.layers.length).toBe(2);
+  expect(withAllocatedCores(createStrip(load, columns), columns)?.layers.length).toBe(2);
 });

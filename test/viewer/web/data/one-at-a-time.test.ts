@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { oneAtATime } from "../../../../viewer/web/data/one-at-a-time.js";
 
-test("calls during a run neither cancel it nor get lost: they share one more run", async () => {
+test("calls made during a run are coalesced into one follow-up run, without cancelling the current run", async () => {
   const finishers: (() => void)[] = [];
   const run = oneAtATime(() => new Promise((resolve) => finishers.push(resolve)));
   const first = run();

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { TimelineSpan } from "../../../../viewer/api/timeline.js";
-import { severitiesAt, spansAt } from "../../../../viewer/web/data/spans-at.js";
+import { findSpansAt, getSeveritiesAt } from "../../../../viewer/web/data/spans-at.js";
 
-const span = (id: string, fromMs: number, toMs: number, more: Partial<TimelineSpan> = {}): TimelineSpan => ({
+const createSpan = (id: string, fromMs: number, toMs: number, overrides: Partial<TimelineSpan> = {}): TimelineSpan => ({
   kind: "alert",
   trigger: "t",
   severity: "warning",
@@ -13,12 +13,12 @@ const span = (id: string, fromMs: number, toMs: number, more: Partial<TimelineSp
   id,
   fromMs,
   toMs,
-  ...more,
+  ...overrides,
 });
 const SPANS = [
-  span("firing", 300, 0, { hosts: ["cn1"], severity: "critical" }),
-  span("mild", 100, 400, { hosts: ["cn1", "cn2"] }),
-  span("planned", 100, 200, { kind: "maintenance", severity: "info", hosts: ["cn3"] }),
+  createSpan("firing", 300, 0, { hosts: ["cn1"], severity: "critical" }),
+  createSpan("mild", 100, 400, { hosts: ["cn1", "cn2"] }),
+  createSpan("planned", 100, 200, { kind: "maintenance", severity: "info", hosts: ["cn3"] }),
 ];
 
 test.each([
@@ -27,8 +27,8 @@ test.each([
   [200, ["mild"], ["cn1 warning", "cn2 warning"]],
   [300, ["firing", "mild"], ["cn1 critical", "cn2 warning"]],
   [400, ["firing"], ["cn1 critical"]],
-])("at %i: what fired then, and the highest severity on each host", (timeMs, ids, hosts) => {
-  expect(spansAt(SPANS, timeMs).map(({ id }) => id)).toEqual(ids);
-  const severities = [...severitiesAt(SPANS, timeMs)].map(([host, severity]) => `${host} ${severity}`);
+])("returns the spans firing at %i, and the highest severity on each host", (timeMs, ids, hosts) => {
+  expect(findSpansAt(SPANS, timeMs).map(({ id }) => id)).toEqual(ids);
+  const severities = [...getSeveritiesAt(SPANS, timeMs)].map(([host, severity]) => `${host} ${severity}`);
   expect(severities.sort()).toEqual(hosts);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { silenceMatches } from "../../../../viewer/web/forms/silence-matches.js";
+import { findSilenceMatches } from "../../../../viewer/web/forms/silence-matches.js";
 import { makeIncident } from "../../../support/alerts.js";
 import { makePageIncident } from "../../../support/make-page-incident.js";
 
@@ -20,8 +20,8 @@ test.each([
   ["a trigger", { trigger: "host-down" }, [true, true, true, true], ["down"]],
   ["a cluster", { cluster: "lab" }, [true], []],
   ["a trigger on other hosts", { hosts: "cn1", trigger: "cpu*", cluster: "khab" }, [true, false, false], []],
-])("a silence for %s", (_what, fields, hosts, firing) => {
-  const matches = silenceMatches({ hosts: "", cluster: "", trigger: "", ...fields }, CLUSTERS, INCIDENTS, 9_000);
+])("finds the matches of a silence for %s", (_label, fields, hosts, firing) => {
+  const matches = findSilenceMatches({ hosts: "", cluster: "", trigger: "", ...fields }, CLUSTERS, INCIDENTS, 9_000);
   expect(matches.hosts).toEqual(hosts);
   expect(matches.count).toBe(hosts.filter(Boolean).length);
   expect(matches.firing.map(({ id }) => id)).toEqual(firing);
@@ -30,7 +30,7 @@ test.each([
 test.each([
   [9_000, [{ receiver: "ops", atMs: 5_000 }]],
   [4_000, []],
-])("notifications due before %i are held back", (untilMs, held) => {
+])("lists the notifications held back by a silence that lasts until %i", (untilMs, held) => {
   const fields = { hosts: "cn2", cluster: "", trigger: "" };
-  expect(silenceMatches(fields, CLUSTERS, INCIDENTS, untilMs).held).toEqual(held);
+  expect(findSilenceMatches(fields, CLUSTERS, INCIDENTS, untilMs).held).toEqual(held);
 });

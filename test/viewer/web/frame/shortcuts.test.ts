@@ -9,16 +9,16 @@ const sources = readdirSync(WEB, { recursive: true, encoding: "utf8" })
   .map((file) => readFileSync(join(WEB, file), "utf8"))
   .join("\n");
 
-test("the list of keyboard shortcuts has every key of the pages, and no other", () => {
+test("the keyboard shortcut list contains exactly the keys that the pages use", () => {
   const read = (file: string) => readFileSync(join(WEB, file), "utf8");
-  const all = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, key = ""]) => key);
+  const findAllKeys = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, key = ""]) => key);
   const names: Record<string, string> = { ArrowLeft: "←", ArrowRight: "→", Escape: "Esc" };
   const used = [
     "Ctrl K",
-    ...all(read("frame/keys.ts"), /case "(?!g")(.+)":/g).map((key) => names[key] ?? key),
-    ...all(read("frame/keys.ts"), / (\w): "\//g).map((key) => `g ${key}`),
-    ...all(sources, /(?:data-key=|\bkey: |1\]?: )"([a-z])"/g),
+    ...findAllKeys(read("frame/keys.ts"), /case "(?!g")(.+)":/g).map((key) => names[key] ?? key),
+    ...findAllKeys(read("frame/keys.ts"), / (\w): "\//g).map((key) => `g ${key}`),
+    ...findAllKeys(sources, /(?:data-key=|\bkey: |1\]?: )"([a-z])"/g),
   ];
-  const listed = all(read("frame/shortcuts.tsx"), /^ +\["([^"]+)", "/gm).flatMap((keys) => keys.split(", "));
+  const listed = findAllKeys(read("frame/shortcuts.tsx"), /^ +\["([^"]+)", "/gm).flatMap((keys) => keys.split(", "));
   expect(new Set(listed)).toEqual(new Set(used));
 });

@@ -1,20 +1,25 @@
 import { expect, test } from "vitest";
-import { abbreviations } from "../../../../viewer/web/text/abbreviations.js";
-import { briefHosts, domainsOf, knownHosts, shownHosts } from "../../../../viewer/web/text/shown-hosts.js";
+import { abbreviateNames } from "../../../../viewer/web/text/abbreviations.js";
+import {
+  abbreviateHosts,
+  findOmittableDomains,
+  knownHosts,
+  shortenHosts,
+} from "../../../../viewer/web/text/shown-hosts.js";
 
 test.each<[string, string[], string[]]>([
-  ["of one site", ["n1.hpc.example.org", "n2.hpc.example.org"], [".hpc.example.org"]],
+  ["hosts of one site", ["n1.hpc.example.org", "n2.hpc.example.org"], [".hpc.example.org"]],
   ["of several", ["n1.a.org", "n2.b.org", "n3"], [".a.org", ".b.org"]],
-  ["a host of two clusters", ["n1.a.org", "n1.a.org"], [".a.org"]],
-  ["two hosts of one name", ["n1.a.org", "n1.b.org"], []],
-  ["one of them without a domain", ["n1.a.org", "n1"], []],
-  ["addresses", ["10.0.0.1", "10.0.0.2"], []],
-  ["no names of hosts", ["a b.c", "<i>.d", "x=y.e"], []],
-  ["none", ["n1", "n2"], []],
-  ["a dot first", [".a.org"], []],
-  ["very many", Array.from({ length: 21 }, (_, i) => `n${i}.d${i}.org`), []],
-])("%s", (_what, hosts, expected) => {
-  expect(domainsOf(hosts)).toEqual(expected);
+  ["a host in two clusters", ["n1.a.org", "n1.a.org"], [".a.org"]],
+  ["two hosts with the same name", ["n1.a.org", "n1.b.org"], []],
+  ["hosts with and without a domain", ["n1.a.org", "n1"], []],
+  ["IP addresses", ["10.0.0.1", "10.0.0.2"], []],
+  ["names that are not host names", ["a b.c", "<i>.d", "x=y.e"], []],
+  ["hosts without a domain", ["n1", "n2"], []],
+  ["names with a leading dot", [".a.org"], []],
+  ["very many domains", Array.from({ length: 21 }, (_, i) => `n${i}.d${i}.org`), []],
+])("finds the domain to omit for %s", (_label, hosts, expected) => {
+  expect(findOmittableDomains(hosts)).toEqual(expected);
 });
 
 test.each([
@@ -25,36 +30,36 @@ test.each([
   ["n1.b.org", "n1"],
 ])("%s is shown as %s", (text, expected) => {
   knownHosts.value = ["n1.a.org", "m1.b.org"];
-  expect(shownHosts(text)).toBe(expected);
+  expect(shortenHosts(text)).toBe(expected);
   knownHosts.value = [];
-  expect(shownHosts(text)).toBe(text);
+  expect(shortenHosts(text)).toBe(text);
 });
 
 test.each([
-  ["short names stay", ["cn001", "login1"], [undefined, undefined]],
+  ["keeps short names", ["cn001", "login1"], [undefined, undefined]],
   [
-    "numbers in the middle",
+    "handles numbers in the middle",
     ["physics-node-0041-infiniband", "physics-node-0042-infiniband"],
     ["physics…0041…", "physics…0042…"],
   ],
   [
-    "words in the middle",
+    "handles words in the middle",
     ["physics-node-east-infiniband", "physics-node-west-infiniband"],
     ["physics…east…", "physics…west…"],
   ],
   ["no separators", ["physicsnodeproduction1ib", "physicsnodeproduction2ib"], ["…1…", "…2…"]],
   [
-    "names that would become equal stay",
+    "keeps names that would become identical",
     ["1-aaaaaaaaaaaaaaaa-x", "1-aaaaaaaaaaaaaaaa-aaaaaaaaaaaaaaaa-x"],
     [undefined, undefined],
   ],
-])("abbreviations: %s", (_what, names, expected) => {
-  const found = abbreviations(names, 16);
+])("abbreviation %s", (_label, names, expected) => {
+  const found = abbreviateNames(names, 16);
   expect(names.map((name) => found.get(name))).toEqual(expected);
 });
 
-test("long names of hosts are abbreviated within a text", () => {
+test("abbreviates long host names within a string", () => {
   knownHosts.value = ["physics-production-0041-infiniband.a.org", "physics-production-0042-infiniband.a.org"];
-  expect(briefHosts("physics-production-0042-infiniband.a.org (2 alerts)")).toBe("physics…0042… (2 alerts)");
+  expect(abbreviateHosts("physics-production-0042-infiniband.a.org (2 alerts)")).toBe("physics…0042… (2 alerts)");
   knownHosts.value = [];
 });

@@ -1,20 +1,19 @@
-/** The head of the alerts page: counts and filters. */
 import { SEVERITIES } from "../../../../core/model/alerts/alert.js";
 import type { IncidentState } from "../../../api/incidents.js";
-import { choose, linkHere, parameter } from "../../frame/address.js";
-import { chosenState, SearchField, StateChoice } from "../../parts/filters.jsx";
+import { getParameter, linkToCurrentPage, setParameters } from "../../frame/address.js";
+import { getSelectedState, SearchField, StateChoice } from "../../parts/filters.jsx";
 import { Select } from "../../parts/select.jsx";
 import { plural } from "../../text/numbers.js";
 import type { Filter } from "./filter.js";
 
 const TITLES = { firing: "Firing", handled: "Handled", over: "Resolved" } as const;
 
-/** @returns the filter in the address */
-export function chosenFilter(): Filter {
+/** Returns the incident filter specified in the URL. */
+export function getSelectedFilter(): Filter {
   return {
-    state: chosenState(TITLES),
-    severity: SEVERITIES.find((name) => name === parameter("severity")),
-    text: parameter("find") ?? "",
+    state: getSelectedState(TITLES),
+    severity: SEVERITIES.find((name) => name === getParameter("severity")),
+    text: getParameter("find") ?? "",
   };
 }
 
@@ -25,6 +24,7 @@ interface Props {
   readonly triggers: number | undefined;
 }
 
+/** The header of the alerts page: counts by state, filters, and a button to create a silence. */
 export function AlertsBand({ filter, counts, triggers }: Props) {
   return (
     <header class="now-band wide-middle">
@@ -33,26 +33,26 @@ export function AlertsBand({ filter, counts, triggers }: Props) {
         <p class="quiet">{triggers !== undefined && plural(triggers, "trigger")}</p>
       </div>
       <div class="flow filters">
-        <StateChoice titles={TITLES} countOf={(state) => counts?.[state]} />
+        <StateChoice titles={TITLES} renderCount={(state) => counts?.[state]} />
         <SearchField
           label="Filter by trigger or host"
           value={filter.text}
-          onInput={(find) => choose({ find: find || undefined }, false)}
+          onInput={(find) => setParameters({ find: find || undefined }, false)}
         />
         <label class="field">
           Severity{" "}
           <Select
             value={filter.severity ?? ""}
-            options={[["", "any"], ...SEVERITIES.toReversed().map((one) => [one, one] as const)]}
-            onChoose={(severity) => choose({ severity: severity || undefined }, false)}
+            options={[["", "any"], ...SEVERITIES.toReversed().map((severity) => [severity, severity] as const)]}
+            onChoose={(severity) => setParameters({ severity: severity || undefined }, false)}
           />
         </label>
       </div>
       <p class="flow band-actions">
         <a
           class="button"
-          href={linkHere({ do: parameter("do") === "new" ? undefined : "new", id: undefined })}
-          aria-expanded={parameter("do") === "new"}
+          href={linkToCurrentPage({ do: getParameter("do") === "new" ? undefined : "new", id: undefined })}
+          aria-expanded={getParameter("do") === "new"}
         >
           New silence
         </a>

@@ -1,12 +1,13 @@
-/** The text of a history entry, shown after its kind. */
+/** Formats history entries and trigger conditions for the alerts page. */
 import { formatValue } from "../../../../core/chart/units.js";
-import { comparisonOf } from "../../../../core/model/alerts/comparison.js";
+import { parseSimpleComparison } from "../../../../core/model/alerts/comparison.js";
 import { formatDuration } from "../../../../core/model/util/duration.js";
 import type { HistoryEntry } from "../../../api/incidents.js";
-import { shownHosts } from "../../text/shown-hosts.js";
+import { shortenHosts } from "../../text/shown-hosts.js";
 
-export function entryText({ kind, count, place, message, details }: HistoryEntry): string {
-  if (count > 1) return shownHosts(place);
+/** Formats the details of a history entry, which are shown after its kind. */
+export function formatEntry({ kind, count, place, message, details }: HistoryEntry): string {
+  if (count > 1) return shortenHosts(place);
   const { evidence = "", lasted = "", description = "", receiver = "", recipients = "" } = details;
   const { error = "", command = "", reason = "", by = "", note = "", exitCode, timedOut, durationMs } = details;
   switch (kind) {
@@ -38,13 +39,14 @@ export function entryText({ kind, count, place, message, details }: HistoryEntry
 }
 
 /**
- * @param units of its metric
- * @returns "cpu_temp over 90 °C", with " …" if that is only part of the condition; PromQL if it is not a comparison
+ * Formats a condition, such as "cpu_temp over 90 °C", appending " …" if only part of the condition is shown. A
+ * condition that is not a comparison is returned as PromQL.
+ * @param units the units of the condition's metric
  */
-export function conditionText(condition: string, units: string): string {
-  const comparison = comparisonOf(condition);
+export function formatCondition(condition: string, units: string): string {
+  const comparison = parseSimpleComparison(condition);
   if (comparison === undefined) return condition;
-  const { metric, direction, limit, isPart } = comparison;
+  const { metric, direction, limit, isPartial: isPart } = comparison;
   if (metric === "up" && direction === "at" && limit === 0) return "down";
   const text = `${metric} ${direction} ${formatValue(limit, units)}`;
   return isPart ? `${text} …` : text;

@@ -1,39 +1,38 @@
-/** Filters incidents by state, severity and text. Pure. */
-
 import type { Severity } from "../../../../core/model/alerts/alert.js";
 import type { Incident, IncidentState } from "../../../api/incidents.js";
-import { hostsMatching } from "../../text/typed-hosts.js";
+import { findMatchingHosts } from "../../text/typed-hosts.js";
 
 export interface Filter {
-  /** undefined: all. */
+  /** The state to match; undefined matches all states. */
   readonly state: IncidentState | undefined;
   readonly severity: Severity | undefined;
-  /** A part of the trigger or place, or hosts: cn[01-16], cn*9. */
+  /** A substring of the trigger or location, or a host pattern such as cn[01-16] or cn*9. */
   readonly text: string;
 }
 
-export interface Filtered {
+export interface FilterResult {
   readonly shown: readonly Incident[];
-  /** By state, regardless of the chosen one. */
+  /** Number of matches in each state, regardless of the selected state. */
   readonly counts: Readonly<Record<IncidentState, number>>;
 }
 
-export function filterIncidents(incidents: readonly Incident[], { state, severity, text }: Filter): Filtered {
-  const isWanted = textTest(text.trim().toLowerCase(), incidents);
-  const found = incidents.filter(
-    (incident) => (severity === undefined || incident.severity === severity) && isWanted(incident),
+/** Filters incidents by state, severity and text, and counts the matches in each state. */
+export function filterIncidents(incidents: readonly Incident[], { state, severity, text }: Filter): FilterResult {
+  const matchesText = createTextMatcher(text.trim().toLowerCase(), incidents);
+  const matches = incidents.filter(
+    (incident) => (severity === undefined || incident.severity === severity) && matchesText(incident),
   );
   const counts = { firing: 0, handled: 0, over: 0 };
-  for (const incident of found) counts[incident.state]++;
-  return { shown: state === undefined ? found : found.filter((incident) => incident.state === state), counts };
+  for (const incident of matches) counts[incident.state]++;
+  return { shown: state === undefined ? matches : matches.filter((incident) => incident.state === state), counts };
 }
 
-function textTest(text: string, incidents: readonly Incident[]): (incident: Incident) => boolean {
+function createTextMatcher(text: string, incidents: readonly Incident[]): (incident: Incident) => boolean {
   if (text === "") return () => true;
   const all = incidents.flatMap(({ hosts }) => hosts.map((host) => host.toLowerCase()));
-  const named = new Set(hostsMatching(text, all));
-  const isHost = (host: string) => named.has(host) || host.includes(text);
+  const matchedHosts = new Set(findMatchingHosts(text, all));
+  const isHost = (host: string) => matchedHosts.has(host) || host.includes(text);
   return ({ trigger, place, cluster, hosts }) =>
-    [trigger, place, cluster].some((one) => one.toLowerCase().includes(text)) ||
+    [trigger, place, cluster].some((field) => field.toLowerCase().includes(text)) ||
     hosts.some((host) => isHost(host.toLowerCase()));
 }

@@ -1,38 +1,38 @@
-/** The right column of an incident: value at the cursor, duration, notifications sent and due. */
 import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { readingOf } from "../../../../core/chart/units.js";
+import { toReading } from "../../../../core/chart/units.js";
 import type { Steps } from "../../../api/chart.js";
-import type { Incident, Notified } from "../../../api/incidents.js";
+import type { Incident, NotifiedReceiver } from "../../../api/incidents.js";
 import type { Strip } from "../../../chart/strips.js";
 import { now } from "../../data/clock.js";
-import { Withdraw } from "../../forms/withdraw.jsx";
-import { linkHere } from "../../frame/address.js";
-import { valueAt } from "../../parts/strip-row.jsx";
-import { useFires } from "../../parts/use-fires.js";
+import { WithdrawButton } from "../../forms/withdraw-button.jsx";
+import { linkToCurrentPage } from "../../frame/address.js";
+import { getReadingValue } from "../../parts/strip-row.jsx";
+import { useIsFiring } from "../../parts/use-is-firing.js";
 import { formatCount, plural } from "../../text/numbers.js";
 import { formatAge, formatNear, formatTime } from "../../time/format.js";
 import { cursorMs, isPast, readingMs, selection } from "../../time/time.js";
-import { valueIn } from "./incident-chart.js";
+import { parseEvidenceValue } from "./incident-chart.js";
 
-/** Only the age of what is firing changes every second; minutes are enough for everything else. */
-const minute = computed(() => Math.floor(now.value / 60_000) * 60_000);
+/** The current time, rounded down to the minute. Only a firing incident's age needs to update every second. */
+const currentMinuteMs = computed(() => Math.floor(now.value / 60_000) * 60_000);
 
 interface Props {
   readonly incident: Incident;
   readonly strip: Strip | undefined;
   readonly steps: Steps | undefined;
-  /** Units of its value. */
+  /** Units of the incident's value. */
   readonly units: string;
-  /** No receivers are configured. */
+  /** True if no receivers are configured. */
   readonly hasNoReceivers: boolean;
 }
 
+/** The right column of an incident row: the value at the cursor, the duration, and sent and upcoming notifications. */
 export function IncidentReading(props: Props) {
   const { incident, hasNoReceivers } = props;
   const { id, state, notified, status } = incident;
-  const isLasting = state !== "over";
-  const begunMs = lastBegunMs(incident);
+  const isOngoing = state !== "over";
+  const startMs = getLastStartMs(incident);
   const { acknowledgement } = status ?? {};
   const isAcknowledged = acknowledgement !== undefined && acknowledgement.silenced === undefined;
   const canSilence = status !== undefined && (state === "firing" || (state === "handled" && isAcknowledged));
@@ -40,22 +40,22 @@ export function IncidentReading(props: Props) {
     <>
       <p class="incident-head">
         <Value {...props} />
-        {isLasting && (isPast.value ? <ReadingTime /> : <span class="quiet">{formatAge(now.value - begunMs)}</span>)}
+        {isOngoing && (isPast.value ? <ReadingTime /> : <span class="quiet">{formatAge(now.value - startMs)}</span>)}
       </p>
-      {isLasting && isPast.value && <p class="quiet">firing since {formatNear(begunMs, minute.value)}</p>}
-      {isLasting && <Held incident={incident} />}
-      {notified.map((one) => (
-        <Receiver key={one.receiver} notified={one} />
+      {isOngoing && isPast.value && <p class="quiet">firing since {formatNear(startMs, currentMinuteMs.value)}</p>}
+      {isOngoing && <SuppressionNote incident={incident} />}
+      {notified.map((notification) => (
+        <Receiver key={notification.receiver} notified={notification} />
       ))}
-      {isLasting && <p class="quiet">{nextText(incident, hasNoReceivers)}</p>}
+      {isOngoing && <p class="quiet">{describeNextNotification(incident, hasNoReceivers)}</p>}
       {canSilence && status?.sending !== "never" && (
         <p class="incident-actions">
           {state === "firing" && status?.sending === "at-once" && (
-            <a class="button main" href={linkHere({ id, do: "ack" })} data-key="a" title="a">
+            <a class="button main" href={linkToCurrentPage({ id, do: "ack" })} data-key="a" title="a">
               Acknowledge
             </a>
           )}
-          <a class="button" href={linkHere({ id, do: "silence" })} data-key="s" title="s">
+          <a class="button" href={linkToCurrentPage({ id, do: "silence" })} data-key="s" title="s">
             Silence
           </a>
         </p>
@@ -64,62 +64,65 @@ export function IncidentReading(props: Props) {
   );
 }
 
-/** When it last began to fire; earlier times are visible in the chart. */
-export function lastBegunMs({ fromMs, spans }: Incident): number {
+/** Returns the time at which the incident last started firing; earlier starts are visible in the chart. */
+export function getLastStartMs({ fromMs, spans }: Incident): number {
   return spans.at(-1)?.fromMs ?? fromMs;
 }
 
-/** The time of a past value, which would otherwise look current. A component of its own, since it follows the cursor. */
+/**
+ * Shows the timestamp of a past value, which would otherwise look current. This is a separate component because it
+ * re-renders as the cursor moves.
+ */
 function ReadingTime() {
-  return <span class="quiet">at {formatNear(readingMs.value ?? minute.value, minute.value)}</span>;
+  return <span class="quiet">at {formatNear(readingMs.value ?? currentMinuteMs.value, currentMinuteMs.value)}</span>;
 }
 
-/** A component of its own, since it follows the cursor. */
+/** Shows the incident's value. This is a separate component because it re-renders as the cursor moves. */
 function Value({ incident, strip, steps, units }: Props) {
   const { state, count, chart, evidence, toMs } = incident;
   const atCursor = useMemo(
-    () => computed(() => (strip?.layers[0] === undefined ? undefined : valueAt(strip.layers[0], steps))),
+    () => computed(() => (strip?.layers[0] === undefined ? undefined : getReadingValue(strip.layers[0], steps))),
     [strip, steps],
   ).value;
-  const fires = useFires(incident.spans, steps) ? "" : undefined;
+  const firingAttribute = useIsFiring(incident.spans, steps) ? "" : undefined;
   const hasCursor = cursorMs.value !== undefined || selection.value !== undefined;
   if (!hasCursor && state === "over") {
     return (
       <span>
-        <b>{formatAge(toMs - lastBegunMs(incident))}</b> until {formatNear(toMs, minute.value)}
+        <b>{formatAge(toMs - getLastStartMs(incident))}</b> until {formatNear(toMs, currentMinuteMs.value)}
       </span>
     );
   }
   const isNow = !hasCursor && !isPast.value;
   if (isNow && chart?.shows === "load")
     return (
-      <b class="reading-value" data-fires={fires}>
+      <b class="reading-value" data-fires={firingAttribute}>
         down
       </b>
     );
   const down = isNow ? count : atCursor;
   if (chart?.shows === "down" && down !== undefined) {
     return (
-      <b class="reading-value" data-fires={fires}>
+      <b class="reading-value" data-fires={firingAttribute}>
         {formatCount(Math.round(down))} down
       </b>
     );
   }
-  const value = atCursor ?? (isNow ? valueIn(evidence, chart?.metric ?? "") : undefined);
-  // If it is not a single number, the alert's own text is shown.
+  const value = atCursor ?? (isNow ? parseEvidenceValue(evidence, chart?.metric ?? "") : undefined);
+  // If the value is not a single number, show the alert's own text.
   if (value === undefined && isNow && evidence !== "") return <b>{evidence}</b>;
-  const reading = readingOf(value, units);
+  const reading = toReading(value, units);
   return (
-    <b class="reading-value" data-testid="reading" data-fires={fires}>
+    <b class="reading-value" data-testid="reading" data-fires={firingAttribute}>
       {strip === undefined && value === undefined ? "" : reading.number}
       <small> {reading.units}</small>
     </b>
   );
 }
 
-/** "ops 14:31, 15:01", newest last. */
-function Receiver({ notified: { receiver, timesMs, error } }: { notified: Notified }) {
-  const times = timesMs.toReversed().map((timeMs) => formatNear(timeMs, minute.value));
+/** Shows when a receiver was notified, newest last: "ops 14:31, 15:01". */
+function Receiver({ notified: { receiver, timesMs, error } }: { notified: NotifiedReceiver }) {
+  const times = timesMs.toReversed().map((timeMs) => formatNear(timeMs, currentMinuteMs.value));
   return (
     <p>
       {times.length > 0 && (
@@ -136,34 +139,36 @@ function Receiver({ notified: { receiver, timesMs, error } }: { notified: Notifi
   );
 }
 
-/** Who acknowledged it, and how many alerts have joined since; or why nobody is notified. */
-function Held({ incident: { state, status } }: Pick<Props, "incident">) {
+/**
+ * Shows who acknowledged the incident and how many alerts have joined it since, or why notifications are suppressed.
+ */
+function SuppressionNote({ incident: { state, status } }: Pick<Props, "incident">) {
   const { acknowledgement, suppressed = [], firing = 0 } = status ?? {};
   if (status === undefined || acknowledgement === undefined) {
     return state === "handled" ? <p>{suppressed.map(({ reason }) => reason).join("; ")}</p> : null;
   }
   const { by, note, atMs, untilMs, covered, silenced } = acknowledgement;
-  const since = firing - covered;
-  const time = (timeMs: number) => formatNear(timeMs, minute.value);
+  const newAlerts = firing - covered;
+  const formatMoment = (timeMs: number) => formatNear(timeMs, currentMinuteMs.value);
   return (
     <>
       {silenced !== undefined && <p>{silenced}</p>}
       <p>
-        Acknowledged by {by} at {time(atMs)}
-        {untilMs > 0 && `, until ${formatTime(untilMs, minute.value)}`}
+        Acknowledged by {by} at {formatMoment(atMs)}
+        {untilMs > 0 && `, until ${formatTime(untilMs, currentMinuteMs.value)}`}
         {note !== "" && (
           <>
             : <q>{note}</q>
           </>
         )}
-        {since > 0 && <b>, {plural(since, "alert")} since</b>} <Withdraw status={status} />
+        {newAlerts > 0 && <b>, {plural(newAlerts, "alert")} since</b>} <WithdrawButton status={status} />
       </p>
     </>
   );
 }
 
-/** What is sent next if nothing changes. */
-function nextText({ state, status, notified }: Incident, hasNoReceivers: boolean): string {
+/** Describes the notification that will be sent next if nothing changes. */
+function describeNextNotification({ state, status, notified }: Incident, hasNoReceivers: boolean): string {
   if (status === undefined) return "";
   const { next, sending, acknowledgement } = status;
   if (next !== undefined) {
@@ -175,10 +180,10 @@ function nextText({ state, status, notified }: Incident, hasNoReceivers: boolean
   if (acknowledgement !== undefined) {
     const { untilMs } = acknowledgement;
     if (untilMs > 0) return `no reminders until ${formatTime(untilMs, now.value)}`;
-    return "no reminders until it has cleared";
+    return "no reminders until it clears";
   }
   if (state === "handled") return "";
-  if (sending === "weekly") return hasNoReceivers ? "" : "part of the weekly report";
+  if (sending === "weekly") return hasNoReceivers ? "" : "included in the weekly report";
   if (sending === "never") return "no notifications";
   return notified.length === 0 && state === "firing" ? "nobody notified yet" : "";
 }

@@ -1,15 +1,15 @@
-/** Current and upcoming silences and maintenance, on the common time axis. */
-import { CONFIGURED_ID, type SilenceStatus } from "../../../../core/model/alerts/incident.js";
-import { useAct } from "../../data/act.js";
+import { CONFIGURED_ID_PREFIX, type SilenceStatus } from "../../../../core/model/alerts/incident.js";
+import { useAction } from "../../data/actions.js";
 import { now } from "../../data/clock.js";
-import { may } from "../../data/me.js";
-import { ActBar } from "../../forms/act-bar.jsx";
-import { showDone, undo } from "../../frame/done.jsx";
-import { endSilenceCommand } from "../../text/commands.js";
+import { hasPermission } from "../../data/me.js";
+import { ActionBar } from "../../forms/action-bar.jsx";
+import { createUndo, showToast } from "../../frame/toast.jsx";
+import { buildCancelSilenceCommand } from "../../text/commands.js";
 import { plural } from "../../text/numbers.js";
-import { edgesOf, px, Row } from "../../time/columns.jsx";
+import { computeEdges, px, Row } from "../../time/columns.jsx";
 import { formatAge, formatNear } from "../../time/format.js";
 
+/** Shows current and upcoming silences and maintenance on the shared time axis. */
 export function SilenceRows({ silences }: { silences: readonly SilenceStatus[] }) {
   return (
     <>
@@ -22,9 +22,9 @@ export function SilenceRows({ silences }: { silences: readonly SilenceStatus[] }
 
 function SilenceRow({ silence }: { silence: SilenceStatus }) {
   const { id, kind, what, fromMs, untilMs, by, why, firing } = silence;
-  const { leftPx, widthPx } = edgesOf({ fromMs, toMs: untilMs });
-  const isToCome = fromMs > now.value;
-  const time = (timeMs: number) => formatNear(timeMs, now.value);
+  const { leftPx, widthPx } = computeEdges({ fromMs, toMs: untilMs });
+  const isUpcoming = fromMs > now.value;
+  const formatMoment = (timeMs: number) => formatNear(timeMs, now.value);
   return (
     <Row
       kind="silence"
@@ -35,8 +35,12 @@ function SilenceRow({ silence }: { silence: SilenceStatus }) {
       reading={
         <>
           <p class="incident-head">
-            <b>{isToCome ? `from ${time(fromMs)} to ${formatNear(untilMs, fromMs)}` : `until ${time(untilMs)}`}</b>{" "}
-            <span class="quiet">in {formatAge((isToCome ? fromMs : untilMs) - now.value)}</span>
+            <b>
+              {isUpcoming
+                ? `from ${formatMoment(fromMs)} to ${formatNear(untilMs, fromMs)}`
+                : `until ${formatMoment(untilMs)}`}
+            </b>{" "}
+            <span class="quiet">in {formatAge((isUpcoming ? fromMs : untilMs) - now.value)}</span>
           </p>
           <p>
             {by}: <q>{why}</q>
@@ -44,7 +48,7 @@ function SilenceRow({ silence }: { silence: SilenceStatus }) {
           <p class="quiet">
             {firing > 0 ? `${plural(firing, "alert")} firing, notifications held back` : "no matching alerts"}
           </p>
-          {!id.startsWith(CONFIGURED_ID) && <EndSilence silence={silence} />}
+          {!id.startsWith(CONFIGURED_ID_PREFIX) && <CancelSilence silence={silence} />}
         </>
       }
     >
@@ -53,31 +57,31 @@ function SilenceRow({ silence }: { silence: SilenceStatus }) {
   );
 }
 
-function EndSilence({ silence: { id, kind, what } }: { silence: SilenceStatus }) {
-  const { run, ...acting } = useAct<{ readonly again?: object }>("silence/end");
+function CancelSilence({ silence: { id, kind, what } }: { silence: SilenceStatus }) {
+  const { run, ...actionState } = useAction<{ readonly again?: object }>("silence/end");
   const onSubmit = async (event: SubmitEvent) => {
     event.preventDefault();
-    const ended = await run({ id });
-    if (ended === undefined) return;
-    const restore = ended.again && undo("silence", ended.again, "Restored.");
-    showDone(`Ended: ${what}.`, ...(restore === undefined ? [] : [restore]));
+    const result = await run({ id });
+    if (result === undefined) return;
+    const restore = result.again && createUndo("silence", result.again, "Restored.");
+    showToast(`Cancelled: ${what}.`, ...(restore === undefined ? [] : [restore]));
   };
-  const isAllowed = may("silence");
+  const isAllowed = hasPermission("silence");
   const form = (
     <form onSubmit={onSubmit}>
-      <ActBar
+      <ActionBar
         permission="silence"
-        acting={acting}
+        actionState={actionState}
         isPlain={true}
-        title={kind === "silence" ? "End the silence" : "End the maintenance"}
-        command={isAllowed ? undefined : endSilenceCommand(kind, id)}
+        title={kind === "silence" ? "Cancel silence" : "Cancel maintenance"}
+        command={isAllowed ? undefined : buildCancelSilenceCommand(kind, id)}
       />
     </form>
   );
   if (isAllowed) return form;
   return (
     <details>
-      <summary>End it</summary>
+      <summary>Cancel</summary>
       {form}
     </details>
   );

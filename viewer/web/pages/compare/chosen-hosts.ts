@@ -1,71 +1,80 @@
-/** Reads hosts from the address or the input field: names, lists, patterns, racks. Pure. */
+/** Pure functions that parse and format the hosts in the URL or input field: names, lists, patterns and racks. */
 
-import { expandHosts, nameExpression, splitList } from "../../../../core/config/host-pattern.js";
+import { expandHosts, splitList, toNameRegex } from "../../../../core/config/host-pattern.js";
 import { compareHosts, foldHosts } from "../../../../core/model/hosts/host-list.js";
-import { hostsMatching } from "../../text/typed-hosts.js";
+import { findMatchingHosts } from "../../text/typed-hosts.js";
 
 export interface ChosenHosts {
-  /** In natural order. */
+  /** The matching hosts, in natural order. */
   readonly known: readonly string[];
-  /** Names that match no host of the cluster, as written or one by one. */
+  /** Names that do not match any host in the cluster, including names expanded from a host list. */
   readonly unknown: readonly string[];
 }
 
 export type Racks = ReadonlyMap<string, readonly string[]>;
 
-/** Unknown hosts beyond this number get no chip. */
-const UNKNOWN_MAX = 20;
-/** Special characters of lists and patterns. */
-const SIGNS = /[[\],*?%]/g;
+/** Maximum number of unknown hosts that are shown as chips. */
+const UNKNOWN_HOSTS_MAX = 20;
+/** Characters that have a special meaning in lists and patterns. */
+const SPECIAL_CHARACTERS = /[[\],*?%]/g;
 
-/** @param text "cn[113-118]", "cn*9, login1", "rack 2" */
-export function chosenHosts(text: string, hosts: readonly string[], racks: Racks = new Map()): ChosenHosts {
+/**
+ * Resolves a host selection to the matching hosts and the names that match nothing.
+ * @param text for example "cn[113-118]", "cn*9, login1" or "rack 2"
+ */
+export function parseHostSelection(text: string, hosts: readonly string[], racks: Racks = new Map()): ChosenHosts {
   const all = new Set(hosts);
   const known = new Set<string>();
   const unknown = new Set<string>();
   for (const item of all.has(text) ? [text] : splitList(text)) {
-    const name = decoded(item);
+    const name = decodeName(item);
     const inRack = racks.get(/^rack\s+(.+)$/i.exec(item)?.[1] ?? "");
-    const found = all.has(name) ? [name] : (inRack ?? hostsMatching(item, hosts));
-    for (const host of found) known.add(host);
-    const named = all.has(name) ? [] : (expandHosts(item, UNKNOWN_MAX) ?? []);
-    const isMissing = (one: string) => hostsMatching(one, found).length === 0;
-    const missing = named.length > 1 ? named.filter(isMissing) : found.length === 0 ? [name] : [];
-    for (const one of missing) unknown.add(one);
+    const matches = all.has(name) ? [name] : (inRack ?? findMatchingHosts(item, hosts));
+    for (const host of matches) known.add(host);
+    const expanded = all.has(name) ? [] : (expandHosts(item, UNKNOWN_HOSTS_MAX) ?? []);
+    const isMissing = (candidate: string) => findMatchingHosts(candidate, matches).length === 0;
+    const missing = expanded.length > 1 ? expanded.filter(isMissing) : matches.length === 0 ? [name] : [];
+    for (const candidate of missing) unknown.add(candidate);
   }
-  return { known: [...known].sort(compareHosts), unknown: [...unknown].slice(0, UNKNOWN_MAX) };
+  return { known: [...known].sort(compareHosts), unknown: [...unknown].slice(0, UNKNOWN_HOSTS_MAX) };
 }
 
-/** @returns a text that chosenHosts reads as the same hosts */
+/** Formats host names as text that parseHostSelection resolves to the same hosts. */
 export function formatHosts(names: readonly string[]): string {
-  const isPlain = (name: string) => name.search(SIGNS) < 0 && name.trim() === name;
-  const others = names.filter((name) => !isPlain(name)).map(encoded);
+  const isPlain = (name: string) => name.search(SPECIAL_CHARACTERS) < 0 && name.trim() === name;
+  const others = names.filter((name) => !isPlain(name)).map(encodeName);
   return [foldHosts(names.filter(isPlain)), ...others].filter((part) => part !== "").join(",");
 }
 
-function encoded(name: string): string {
-  return name.replace(SIGNS, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+function encodeName(name: string): string {
+  return name.replace(SPECIAL_CHARACTERS, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`);
 }
 
-function decoded(text: string): string {
+function decodeName(text: string): string {
   return text.replace(/%(5B|5D|2C|2A|3F|25)/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
 }
 
-/** The server accepts queries of up to 4,096 characters. */
-const EXPRESSION_MAX = 3_000;
-/** For a plain list of names the collector reads only these hosts; for any other pattern, all hosts of the cluster. */
-const LIST_MAX = 500;
+/** Maximum length of a host pattern. The server accepts queries of up to 4,096 characters. */
+const EXPRESSION_LENGTH_MAX = 3_000;
+/**
+ * Maximum length of a plain list of names. For a plain list, the collector reads only the listed hosts; for any other
+ * pattern, it reads all hosts in the cluster.
+ */
+const LIST_LENGTH_MAX = 500;
 
-/** @returns patterns for =~ that match these hosts together; several if one would be too long */
-export function hostExpressions(names: readonly string[]): string[] {
+/**
+ * Builds =~ patterns that together match the given hosts. Returns multiple patterns if a single pattern would be too
+ * long.
+ */
+export function buildHostPatterns(names: readonly string[]): string[] {
   if (names.length === 0) return [];
-  const escaped = (name: string) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-  const list = names.map(escaped).join("|");
-  if (list.length <= LIST_MAX) return [list];
+  const escapeRegExp = (name: string) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  const list = names.map(escapeRegExp).join("|");
+  if (list.length <= LIST_LENGTH_MAX) return [list];
   const plain = names.filter((name) => /^[\w.-]+$/.test(name));
-  const others = names.filter((name) => !plain.includes(name)).map(escaped);
-  const expression = [nameExpression([foldHosts(plain)]), ...others].filter((part) => part !== "").join("|");
-  if (expression.length <= EXPRESSION_MAX || names.length === 1) return [expression];
+  const others = names.filter((name) => !plain.includes(name)).map(escapeRegExp);
+  const expression = [toNameRegex([foldHosts(plain)]), ...others].filter((part) => part !== "").join("|");
+  if (expression.length <= EXPRESSION_LENGTH_MAX || names.length === 1) return [expression];
   const half = Math.ceil(names.length / 2);
-  return [...hostExpressions(names.slice(0, half)), ...hostExpressions(names.slice(half))];
+  return [...buildHostPatterns(names.slice(0, half)), ...buildHostPatterns(names.slice(half))];
 }

@@ -1,23 +1,25 @@
-/** Which hosts are compared: a chip each, and a field for more. */
 import { useState } from "preact/hooks";
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
-import { valuesCsv } from "../../../chart/csv.js";
+import { formatValuesCsv } from "../../../chart/csv.js";
 import type { Colour } from "../../../chart/strips.js";
-import { racks } from "../../data/use-places.js";
-import { choose, linkHere } from "../../frame/address.js";
+import { racks } from "../../data/use-host-locations.js";
+import { linkToCurrentPage, setParameters } from "../../frame/address.js";
 import { CopyLink } from "../../parts/copyable.jsx";
 import { CsvButton } from "../../parts/csv-button.jsx";
-import { Key } from "../../parts/key.jsx";
+import { LegendSwatch } from "../../parts/legend-swatch.jsx";
 import { formatCount, plural } from "../../text/numbers.js";
-import { briefHosts, FEW, shownHosts, writtenHosts } from "../../text/shown-hosts.js";
+import { abbreviateHosts, EXAMPLE_HOST_COUNT, listHostExamples, shortenHosts } from "../../text/shown-hosts.js";
 import { view } from "../../time/time.js";
-import { chosenHosts, formatHosts } from "./chosen-hosts.js";
-import type { ComparedProps } from "./common-chart.jsx";
-import { colourOf, LINES_MAX } from "./use-comparison.js";
+import { formatHosts, parseHostSelection } from "./chosen-hosts.js";
+import type { ComparisonProps } from "./common-chart.jsx";
+import { findLineColour, LINES_MAX } from "./use-comparison.js";
 
-/** Of more hosts, the most different ones have a chip and the others are counted. */
+/**
+ * Maximum number of chips. With more hosts, only the most divergent hosts get a chip and the rest are shown as a count.
+ */
 const CHIPS_MAX = 24;
 
+/** The header of the Compare page: a chip for each compared host, and a field to add more. */
 export function HostBand({
   cluster,
   metric,
@@ -25,13 +27,14 @@ export function HostBand({
   unknown,
   comparison,
   firing,
-}: ComparedProps & { unknown: readonly string[] }) {
+}: ComparisonProps & { unknown: readonly string[] }) {
   const all = [...hosts, ...unknown];
   const first = new Set(comparison.ranked.slice(0, hosts.length > CHIPS_MAX ? LINES_MAX : CHIPS_MAX));
-  const without = (host: string) => linkHere({ hosts: formatHosts(all.filter((one) => one !== host)) || undefined });
-  const csv = () => {
+  const linkWithout = (host: string) =>
+    linkToCurrentPage({ hosts: formatHosts(all.filter((other) => other !== host)) || undefined });
+  const createCsv = () => {
     const columns = hosts.map((name) => ({ name, values: comparison.hosts.get(name)?.values ?? [] }));
-    return comparison.steps === undefined ? "" : valuesCsv(comparison.steps, view.peek(), columns);
+    return comparison.steps === undefined ? "" : formatValuesCsv(comparison.steps, view.peek(), columns);
   };
   return (
     <header class="now-band high wide-middle compare-band">
@@ -48,22 +51,22 @@ export function HostBand({
             <Chip
               key={host}
               host={host}
-              colour={colourOf(comparison, host)}
+              colour={findLineColour(comparison, host)}
               tone={firing.tones.get(host)}
-              href={without(host)}
+              href={linkWithout(host)}
             />
           ))}
         {hosts.length > CHIPS_MAX && <span class="quiet">and {formatCount(hosts.length - first.size)} more</span>}
         {unknown.map((host) => (
-          <Chip key={host} host={host} isUnknown href={without(host)} />
+          <Chip key={host} host={host} isUnknown href={linkWithout(host)} />
         ))}
         <AddHosts cluster={cluster.name} known={cluster.hosts} chosen={all} />
         {hosts.length === 0 && (
           <p class="flow examples">
             For example{" "}
-            {examples(cluster).map((text) => (
-              <a key={text} href={linkHere({ hosts: text })} data-testid="example">
-                {shownHosts(text)}
+            {listExamples(cluster).map((text) => (
+              <a key={text} href={linkToCurrentPage({ hosts: text })} data-testid="example">
+                {shortenHosts(text)}
               </a>
             ))}
           </p>
@@ -74,7 +77,7 @@ export function HostBand({
         <CsvButton
           name={`${cluster.name}-${metric}`}
           isDisabled={comparison.steps === undefined || hosts.length === 0}
-          csv={csv}
+          csv={createCsv}
         />
       </div>
     </header>
@@ -98,8 +101,8 @@ function Chip({ host, href, colour, tone, isUnknown = false }: ChipProps) {
       data-unknown={isUnknown ? "" : undefined}
       title={isUnknown ? "Host not found" : host}
     >
-      {colour !== undefined && <Key colour={colour} />}
-      <b class="cut">{briefHosts(host)}</b>
+      {colour !== undefined && <LegendSwatch colour={colour} />}
+      <b class="cut">{abbreviateHosts(host)}</b>
       <a href={href} aria-label={`Remove ${host}`}>
         ×
       </a>
@@ -118,9 +121,9 @@ function AddHosts({ cluster, known, chosen }: AddProps) {
   const rack = [...(racks.value.get(cluster)?.keys() ?? [])].slice(0, 1).map((name) => `rack ${name}`);
   const add = (event: SubmitEvent) => {
     event.preventDefault();
-    const found = chosenHosts(text, known, racks.peek().get(cluster));
+    const parsed = parseHostSelection(text, known, racks.peek().get(cluster));
     if (text.trim() === "") return;
-    choose({ hosts: formatHosts([...new Set([...chosen, ...found.known, ...found.unknown])]) });
+    setParameters({ hosts: formatHosts([...new Set([...chosen, ...parsed.known, ...parsed.unknown])]) });
     setText("");
   };
   return (
@@ -129,26 +132,26 @@ function AddHosts({ cluster, known, chosen }: AddProps) {
         type="text"
         data-testid="add-hosts"
         aria-label="Add hosts"
-        placeholder={`Add hosts: ${[...writtenHosts(known), ...rack].map(shownHosts).join(", ")}`}
+        placeholder={`Add hosts: ${[...listHostExamples(known), ...rack].map(shortenHosts).join(", ")}`}
         autocomplete="off"
         spellcheck={false}
         value={text}
         onInput={(event) => setText(event.currentTarget.value)}
         onKeyDown={(event) => {
           if (event.key !== "Backspace" || text !== "" || chosen.length === 0) return;
-          choose({ hosts: formatHosts(chosen.slice(0, -1)) || undefined });
+          setParameters({ hosts: formatHosts(chosen.slice(0, -1)) || undefined });
         }}
       />
     </form>
   );
 }
 
-/** @returns lists and patterns that hosts of the cluster match */
-function examples({ hosts, values }: { hosts: readonly string[]; values: readonly (number | null)[] }): string[] {
+/** Returns example lists and patterns that match hosts in the cluster. */
+function listExamples({ hosts, values }: { hosts: readonly string[]; values: readonly (number | null)[] }): string[] {
   const highest = hosts
     .map((host, i) => ({ host, value: values[i] ?? Number.NEGATIVE_INFINITY }))
     .sort((a, b) => b.value - a.value)
-    .slice(0, FEW);
-  const [first = "", ...patterns] = writtenHosts(hosts);
+    .slice(0, EXAMPLE_HOST_COUNT);
+  const [first = "", ...patterns] = listHostExamples(hosts);
   return [...new Set([first, foldHosts(highest.map(({ host }) => host)), ...patterns])].filter((text) => text !== "");
 }

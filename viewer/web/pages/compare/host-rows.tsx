@@ -1,47 +1,50 @@
-/** A row for each host: now, and a day or a week earlier. The last row is the cluster. */
 import { useMemo, useState } from "preact/hooks";
 import { DAY_MS } from "../../../../core/model/util/duration.js";
-import { type Colour, type Layer, plainStrip, type Strip } from "../../../chart/strips.js";
-import { type FigureScale, figureScale } from "../../data/figures.js";
-import { choose, linkToHost, parameter } from "../../frame/address.js";
-import { Key } from "../../parts/key.jsx";
-import { type Mark, StripRow, valueAt } from "../../parts/strip-row.jsx";
+import { type Colour, createPlainStrip, type Layer, type Strip } from "../../../chart/strips.js";
+import { createFigureScale, type FigureScale } from "../../data/figures.js";
+import { getParameter, linkToHost, setParameters } from "../../frame/address.js";
+import { LegendSwatch } from "../../parts/legend-swatch.jsx";
+import { getReadingValue, type Mark, StripRow } from "../../parts/strip-row.jsx";
 import { formatCount, plural } from "../../text/numbers.js";
-import { briefHosts } from "../../text/shown-hosts.js";
+import { abbreviateHosts } from "../../text/shown-hosts.js";
 import { Row } from "../../time/columns.jsx";
 import { formatClock, formatDay } from "../../time/format.js";
 import { cursorMs, selection, view } from "../../time/time.js";
-import type { ComparedProps } from "./common-chart.jsx";
-import { type Compared, type Comparison, colourOf } from "./use-comparison.js";
+import type { ComparisonProps } from "./common-chart.jsx";
+import { type ComparedSeries, type Comparison, findLineColour } from "./use-comparison.js";
 
 const ROW_PX = 34;
-/** The others are shown on request. */
-const ROWS_FIRST = 50;
+/** Number of rows shown initially; a button shows the rest. */
+const INITIAL_ROWS = 50;
 
 const COLUMNS = [
-  { id: "value", title: "now", of: ({ now, values }: Compared) => now ?? values.at(-1) },
-  { id: "average", title: "avg", of: ({ average }: Compared) => average },
-  { id: "highest", title: "max", of: ({ highest }: Compared) => highest },
-  { id: "change", title: "change", of: ({ change }: Compared) => change },
+  { id: "value", title: "now", getValue: ({ now, values }: ComparedSeries) => now ?? values.at(-1) },
+  { id: "average", title: "avg", getValue: ({ average }: ComparedSeries) => average },
+  { id: "highest", title: "max", getValue: ({ highest }: ComparedSeries) => highest },
+  { id: "change", title: "change", getValue: ({ change }: ComparedSeries) => change },
 ] as const;
 
-type Props = ComparedProps & { readonly earlierMs: number };
+type Props = ComparisonProps & { readonly earlierMs: number };
 
+/**
+ * Shows one row per host, comparing the visible range with a day or a week earlier. The last row represents the
+ * cluster.
+ */
 export function HostRows({ cluster, metric, units, comparison, firing: { tones }, earlierMs }: Props) {
-  const [isAll, setAll] = useState(false);
-  const sort = parameter("sort");
-  const sorted = useMemo(() => sortedBy(comparison, sort), [comparison, sort]);
-  const reach = useMemo(() => reachOf(comparison), [comparison]);
-  const shown = isAll ? sorted : sorted.slice(0, ROWS_FIRST);
-  const scale = useMemo(() => figureScale(reach[1] ?? 0, units), [reach, units]);
+  const [showsAll, setShowsAll] = useState(false);
+  const sort = getParameter("sort");
+  const sorted = useMemo(() => sortHosts(comparison, sort), [comparison, sort]);
+  const extent = useMemo(() => computeExtent(comparison), [comparison]);
+  const shown = showsAll ? sorted : sorted.slice(0, INITIAL_ROWS);
+  const scale = useMemo(() => createFigureScale(extent[1] ?? 0, units), [extent, units]);
   const compared = [...comparison.hosts.values()];
-  // Without enough history the column would only contain dashes.
-  const isKnown =
+  // Hide the change column if there is not enough history, because it would contain only dashes.
+  const isComparable =
     compared.every(({ earlier }) => earlier === undefined) || compared.some(({ change }) => change !== undefined);
-  const common = { units, steps: comparison.steps, reach, scale, tones };
+  const common = { units, steps: comparison.steps, extent, scale, tones };
   return (
     <div class="compared">
-      <Head earlierMs={earlierMs} sort={sort} units={scale.units} isKnown={isKnown} />
+      <Head earlierMs={earlierMs} sort={sort} units={scale.units} isComparable={isComparable} />
       {shown.map((host) => (
         <ComparedRow
           key={host}
@@ -49,12 +52,12 @@ export function HostRows({ cluster, metric, units, comparison, firing: { tones }
           name={host}
           href={linkToHost(cluster.name, host, { metric })}
           compared={comparison.hosts.get(host)}
-          colour={colourOf(comparison, host) ?? 1}
+          colour={findLineColour(comparison, host) ?? 1}
         />
       ))}
       {shown.length < sorted.length && (
         <Row title="">
-          <button type="button" class="button" onClick={() => setAll(true)}>
+          <button type="button" class="button" onClick={() => setShowsAll(true)}>
             Show {plural(sorted.length - shown.length, "more host")}
           </button>
         </Row>
@@ -78,18 +81,18 @@ export function HostRows({ cluster, metric, units, comparison, firing: { tones }
   );
 }
 
-function sortedBy(comparison: Comparison, sort: string | undefined): readonly string[] {
+function sortHosts(comparison: Comparison, sort: string | undefined): readonly string[] {
   const column = COLUMNS.find(({ id }) => id === sort);
   if (column === undefined) return comparison.ranked;
-  const figureOf = (host: string) => {
+  const getFigure = (host: string) => {
     const compared = comparison.hosts.get(host);
-    return (compared && column.of(compared)) ?? Number.NEGATIVE_INFINITY;
+    return (compared && column.getValue(compared)) ?? Number.NEGATIVE_INFINITY;
   };
-  return [...comparison.ranked].sort((a, b) => figureOf(b) - figureOf(a));
+  return [...comparison.ranked].sort((a, b) => getFigure(b) - getFigure(a));
 }
 
-/** One scale for all rows: otherwise a quiet host would look like a busy one. */
-function reachOf({ hosts, cluster }: Comparison): readonly number[] {
+/** Computes a common value range for all rows. Otherwise, an idle host would look the same as a busy host. */
+function computeExtent({ hosts, cluster }: Comparison): readonly number[] {
   let [low, high] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const compared of [...hosts.values(), cluster]) {
     for (const value of [...(compared?.values ?? []), ...(compared?.earlier ?? [])]) {
@@ -105,14 +108,14 @@ interface HeadProps {
   readonly earlierMs: number;
   readonly sort: string | undefined;
   readonly units: string;
-  /** Whether enough of the earlier time is known to compare with it. */
-  readonly isKnown: boolean;
+  /** Whether the earlier period has enough data for a comparison. */
+  readonly isComparable: boolean;
 }
 
-function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
+function Head({ earlierMs, sort, units, isComparable }: HeadProps) {
   const { fromMs, toMs } = view.value;
   const hasEarlier = earlierMs > 0;
-  const days = (laterMs: number) => [...new Set([fromMs - laterMs, toMs - laterMs].map(formatDay))].join(" – ");
+  const formatDays = (laterMs: number) => [...new Set([fromMs - laterMs, toMs - laterMs].map(formatDay))].join(" – ");
   return (
     <Row
       kind="head"
@@ -121,7 +124,7 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
       reading={
         <span class="figures">
           {COLUMNS.map(({ id, title }) =>
-            id === "change" && !(hasEarlier && isKnown) ? (
+            id === "change" && !(hasEarlier && isComparable) ? (
               <span key={id} />
             ) : (
               <button
@@ -130,9 +133,9 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
                 class="link sort"
                 aria-pressed={sort === id}
                 data-testid={`sort-${id}`}
-                onClick={() => choose({ sort: sort === id ? undefined : id }, false)}
+                onClick={() => setParameters({ sort: sort === id ? undefined : id }, false)}
               >
-                {id === "value" ? <CursorTime /> : id === "change" ? changeTitle(earlierMs) : title}
+                {id === "value" ? <CursorTime /> : id === "change" ? formatChangeTitle(earlierMs) : title}
               </button>
             ),
           )}
@@ -142,10 +145,11 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
       {hasEarlier && (
         <p class="flow legend">
           <span>
-            <Key colour={1} shape="line" /> {days(0)}
+            <LegendSwatch colour={1} shape="line" /> {formatDays(0)}
           </span>
           <span>
-            <Key colour={7} shape="line" /> {days(earlierMs)}, same hours{!isKnown && ": too few values"}
+            <LegendSwatch colour={7} shape="line" /> {formatDays(earlierMs)}, same hours
+            {!isComparable && ": too few values"}
           </span>
         </p>
       )}
@@ -153,8 +157,8 @@ function Head({ earlierMs, sort, units, isKnown }: HeadProps) {
   );
 }
 
-/** "vs Wed" */
-function changeTitle(earlierMs: number): string {
+/** Formats the heading of the change column, such as "vs Wed". */
+function formatChangeTitle(earlierMs: number): string {
   const [weekday = ""] = formatDay(view.value.toMs - earlierMs).split(" ");
   return `vs ${weekday}`;
 }
@@ -164,25 +168,25 @@ function CursorTime() {
   return <>{selection.value !== undefined ? "avg" : timeMs === undefined ? "now" : formatClock(timeMs)}</>;
 }
 
-interface ComparedRowProps extends Pick<ComparedProps, "units"> {
+interface ComparedRowProps extends Pick<ComparisonProps, "units"> {
   readonly steps: Comparison["steps"];
-  readonly reach: readonly number[];
+  readonly extent: readonly number[];
   readonly scale: FigureScale;
   readonly tones: ReadonlyMap<string, Mark["tone"]>;
   readonly name: string;
   readonly href?: string;
   readonly detail?: string;
-  readonly compared: Compared | undefined;
+  readonly compared: ComparedSeries | undefined;
   readonly colour: Colour;
 }
 
-function ComparedRow({ steps, reach, scale, tones, units, name, href, detail, compared, colour }: ComparedRowProps) {
+function ComparedRow({ steps, extent, scale, tones, units, name, href, detail, compared, colour }: ComparedRowProps) {
   const strip = useMemo((): Strip | undefined => {
     if (steps === undefined) return undefined;
     const { values = [], now, earlier } = compared ?? {};
     const layers: Layer[] = [{ label: name, colour, shape: "line", values, now }];
     if (earlier !== undefined) layers.unshift({ label: "earlier", colour: 7, shape: "line", values: earlier });
-    return plainStrip(name, units, layers);
+    return createPlainStrip(name, units, layers);
   }, [steps, compared, colour, units]);
   return (
     <StripRow
@@ -193,7 +197,7 @@ function ComparedRow({ steps, reach, scale, tones, units, name, href, detail, co
           name
         ) : (
           <a href={href} title={name}>
-            {briefHosts(name)}
+            {abbreviateHosts(name)}
           </a>
         )
       }
@@ -202,27 +206,29 @@ function ComparedRow({ steps, reach, scale, tones, units, name, href, detail, co
       heightPx={ROW_PX}
       strip={strip}
       steps={steps}
-      reach={reach}
+      reach={extent}
       tones={tones}
-      reading={steps !== undefined && <FiguresOf {...{ compared, steps, scale }} tone={tones.get(name)} />}
+      reading={
+        steps !== undefined && <RowFigures compared={compared} steps={steps} scale={scale} tone={tones.get(name)} />
+      }
     />
   );
 }
 
 interface FiguresProps {
-  readonly compared: Compared | undefined;
+  readonly compared: ComparedSeries | undefined;
   readonly steps: NonNullable<Comparison["steps"]>;
   readonly scale: FigureScale;
   readonly tone: Mark["tone"] | undefined;
 }
 
-/** A component of its own, since it follows the cursor. */
-function FiguresOf({ compared, steps, scale, tone }: FiguresProps) {
+/** Shows the statistics beside a row. This is a separate component because it re-renders as the cursor moves. */
+function RowFigures({ compared, steps, scale, tone }: FiguresProps) {
   if (compared === undefined) return <span class="quiet">no values</span>;
   const { average, highest, change } = compared;
   return (
     <span class="figures" data-testid="figures" data-tone={tone}>
-      <b>{scale.format(valueAt(compared, steps))}</b>
+      <b>{scale.format(getReadingValue(compared, steps))}</b>
       <span>{scale.format(average)}</span>
       <span>{scale.format(highest)}</span>
       <span class="quiet">{change !== undefined && `${change > 0 ? "+" : ""}${scale.format(change)}`}</span>

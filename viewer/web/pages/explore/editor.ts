@@ -1,6 +1,6 @@
 /**
- * The query editor: CodeMirror with Prometheus's support for PromQL. Loaded only when the page is opened, because it is larger
- * than the rest.
+ * The query editor: CodeMirror with Prometheus's PromQL support. It is lazy-loaded when the page is opened, because it
+ * is larger than the rest of the app.
  */
 import { autocompletion, closeBrackets, closeBracketsKeymap, completionKeymap } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, insertNewline } from "@codemirror/commands";
@@ -13,10 +13,10 @@ import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 
 export interface EditorOptions {
   readonly text: string;
-  /** For screen readers. */
+  /** The accessible name, for screen readers. */
   readonly label: string;
   readonly placeholder: string;
-  /** Address of Prometheus's API, without a slash at the end. */
+  /** URL of the Prometheus API, without a trailing slash. */
   readonly apiPrefix: string;
   readonly metrics: readonly string[];
   onChange(text: string): void;
@@ -25,13 +25,16 @@ export interface EditorOptions {
 
 export interface Editor {
   setText(text: string): void;
-  /** @param at offset of the error; undefined: there is none */
-  setFault(at: number | undefined, message: string): void;
+  /**
+   * Marks an error in the text.
+   * @param at offset of the error; undefined clears it
+   */
+  setError(at: number | undefined, message: string): void;
   focus(): void;
   destroy(): void;
 }
 
-/** Colours come from the page through the custom properties. */
+/** The editor theme, which takes its colours from the page's CSS custom properties. */
 const THEME = EditorView.theme({
   "&": { fontSize: "13px" },
   "&.cm-focused": { outline: "none" },
@@ -75,7 +78,11 @@ const COLOURS = HighlightStyle.define([
   { tag: tags.comment, color: "var(--quiet)" },
 ]);
 
-/** @param host gets a shadow root, where CodeMirror adds its styles in the only way that the page's policy allows */
+/**
+ * Creates a PromQL editor with completion and syntax highlighting.
+ * @param host the element to mount the editor in. A shadow root is attached to it, because the page's Content Security
+ *   Policy does not let CodeMirror add styles anywhere else.
+ */
 export function createEditor(host: HTMLElement, options: EditorOptions): Editor {
   const root = host.shadowRoot ?? host.attachShadow({ mode: "open" });
   const language = new PromQLExtension().activateLinter(false).setComplete({
@@ -93,7 +100,7 @@ export function createEditor(host: HTMLElement, options: EditorOptions): Editor 
     history(),
     closeBrackets(),
     bracketMatching(),
-    // Before the keymap, so that Enter accepts a completion if there is one.
+    // This comes before the keymap, so that Enter accepts a completion if there is one.
     autocompletion(),
     keymap.of([
       { key: "Enter", run, shift: insertNewline },
@@ -112,7 +119,8 @@ export function createEditor(host: HTMLElement, options: EditorOptions): Editor 
     syntaxHighlighting(COLOURS),
     THEME,
   ];
-  // From outside it does not look like a text field, so the page's shortcuts would act while somebody is typing.
+  // From outside the shadow root, the editor does not look like a text field, so the page's shortcuts would fire while
+  // the user is typing.
   host.addEventListener("keydown", (event) => event.stopPropagation());
   const view = new EditorView({ state: EditorState.create({ doc: options.text, extensions }), parent: root, root });
   return {
@@ -120,13 +128,13 @@ export function createEditor(host: HTMLElement, options: EditorOptions): Editor 
       if (text === view.state.doc.toString()) return;
       view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text } });
     },
-    setFault(at, message) {
+    setError(at, message) {
       const end = view.state.doc.length;
       // If something is missing at the end of the text, the last character is marked.
       const from = Math.max(0, Math.min(at ?? 0, end - 1));
-      const word = /^[\w.:]+/.exec(view.state.sliceDoc(from))?.[0].length ?? 1;
-      const fault = { from, to: Math.min(end, from + word), severity: "error" as const, message };
-      view.dispatch(setDiagnostics(view.state, at === undefined || end === 0 ? [] : [fault]));
+      const wordLength = /^[\w.:]+/.exec(view.state.sliceDoc(from))?.[0].length ?? 1;
+      const diagnostic = { from, to: Math.min(end, from + wordLength), severity: "error" as const, message };
+      view.dispatch(setDiagnostics(view.state, at === undefined || end === 0 ? [] : [diagnostic]));
     },
     focus: () => view.focus(),
     destroy() {

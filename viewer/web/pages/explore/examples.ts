@@ -1,4 +1,4 @@
-/** Example queries for the metrics that exist. Pure. */
+/** Example queries for the Explore page. */
 
 interface Example {
   readonly query: string;
@@ -30,6 +30,7 @@ const EXAMPLES: readonly Example[] = [
   { title: "Hosts up", query: "sum by (cluster) (up)", metrics: [] },
 ];
 
-export function examplesOf(metrics: readonly string[]): readonly Example[] {
+/** Returns the examples whose metrics are all available. */
+export function listExamples(metrics: readonly string[]): readonly Example[] {
   return EXAMPLES.filter((example) => example.metrics.every((name) => metrics.includes(name)));
 }

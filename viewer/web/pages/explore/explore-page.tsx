@@ -1,14 +1,21 @@
-/** PromQL queries as charts and as a table. */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { scaleFor } from "../../../../core/chart/units.js";
-import { valuesCsv } from "../../../chart/csv.js";
+import { chooseUnitScale } from "../../../../core/chart/units.js";
+import { formatValuesCsv } from "../../../chart/csv.js";
 import { overview } from "../../data/live.js";
 import { useTimeline } from "../../data/timeline.js";
 import { type Lines, useLines } from "../../data/use-lines.js";
-import { askedQueries, BASE, choose, exploreLink, linkTo, QUERIES_MAX, queryParameters } from "../../frame/address.js";
+import {
+  addressQueries,
+  BASE,
+  linkTo,
+  linkToExplore,
+  QUERIES_MAX,
+  setParameters,
+  toQueryParameters,
+} from "../../frame/address.js";
 import { CopyLink } from "../../parts/copyable.jsx";
 import { CsvButton } from "../../parts/csv-button.jsx";
-import { hostLinkOf } from "../../parts/host-link.js";
+import { linkToLineHost } from "../../parts/host-link.js";
 import { LinesRow } from "../../parts/lines-row.jsx";
 import { PinButton } from "../../pins/pin-button.jsx";
 import { formatCount } from "../../text/numbers.js";
@@ -16,19 +23,20 @@ import { TimeFrame } from "../../time/columns.jsx";
 import { isOpen } from "../../time/range.js";
 import { range, view } from "../../time/time.js";
 import { TimeBar } from "../../time/time-bar.jsx";
-import { examplesOf } from "./examples.js";
+import { listExamples } from "./examples.js";
 import { QueryField } from "./query-field.jsx";
 import { SeriesTable } from "./series-table.jsx";
 import "./explore.css";
 
 const CHART_PX = 300;
-/** Height if there are several charts. */
-const SMALL_PX = 190;
+/** Height of each chart when there are several. */
+const SMALL_CHART_PX = 190;
 
+/** The page that runs PromQL queries and shows the results as charts and as a table. */
 export function ExplorePage() {
-  const asked = askedQueries.value;
-  const key = JSON.stringify(asked);
-  const queries = useMemo(() => asked, [key]);
+  const submitted = addressQueries.value;
+  const key = JSON.stringify(submitted);
+  const queries = useMemo(() => submitted, [key]);
   const lines = useLines(queries);
   useTimeline();
   return (
@@ -61,11 +69,11 @@ export function ExplorePage() {
 function Queries({ queries, lines }: { queries: readonly string[]; lines: Lines }) {
   const [texts, setTexts] = useState<readonly string[]>([""]);
   useEffect(() => setTexts(queries.length === 0 ? [""] : queries), [queries]);
-  const run = (next: readonly string[]) => choose(queryParameters(next.filter((text) => text.trim() !== "")));
+  const run = (next: readonly string[]) => setParameters(toQueryParameters(next.filter((text) => text.trim() !== "")));
   const remove = (position: number) => {
-    const left = texts.toSpliced(position, 1);
-    setTexts(left);
-    run(left);
+    const remaining = texts.toSpliced(position, 1);
+    setTexts(remaining);
+    run(remaining);
   };
   const isChanged = JSON.stringify(texts.filter((text) => text.trim() !== "")) !== JSON.stringify(queries);
   return (
@@ -74,11 +82,11 @@ function Queries({ queries, lines }: { queries: readonly string[]; lines: Lines 
         <div class="query" key={i}>
           <QueryField
             text={text}
-            asked={queries[i] ?? ""}
+            submitted={queries[i] ?? ""}
             label={`Query ${formatCount(i + 1)}, in PromQL`}
-            fault={text === queries[i] ? (lines.faults[i]?.message ?? "") : ""}
-            faultAt={lines.faults[i]?.at}
-            onChange={(changed) => setTexts((before) => before.with(i, changed))}
+            error={text === queries[i] ? (lines.queryErrors[i]?.message ?? "") : ""}
+            errorOffset={lines.queryErrors[i]?.at}
+            onChange={(changed) => setTexts((previous) => previous.with(i, changed))}
             onRun={() => run(texts)}
           />
           {texts.length > 1 && (
@@ -111,9 +119,9 @@ function Queries({ queries, lines }: { queries: readonly string[]; lines: Lines 
 function Actions({ queries, lines }: { queries: readonly string[]; lines: Lines }) {
   const { steps, charts } = lines;
   const all = charts.flatMap((chart) => chart.lines);
-  const csv = () => {
+  const createCsv = () => {
     const columns = all.map(({ label, values }) => ({ name: label, values }));
-    return steps === undefined ? "" : valuesCsv(steps, view.peek(), columns);
+    return steps === undefined ? "" : formatValuesCsv(steps, view.peek(), columns);
   };
   if (queries.length === 0) return <div />;
   return (
@@ -122,23 +130,23 @@ function Actions({ queries, lines }: { queries: readonly string[]; lines: Lines 
       <CopyLink />
       <a
         class="button"
-        href={pictureLink(queries)}
+        href={createImageLink(queries)}
         target="_blank"
         rel="noreferrer"
-        title="This chart as a PNG, for other pages"
+        title="This chart as a PNG, for embedding in other pages"
       >
         Image
       </a>
-      <CsvButton name="grate-explore" isDisabled={all.length === 0} csv={csv} />
+      <CsvButton name="grate-explore" isDisabled={all.length === 0} csv={createCsv} />
     </div>
   );
 }
 
-function Charts({ lines: { charts, steps, error, retry, faults } }: { lines: Lines }) {
-  const heightPx = charts.length > 1 ? SMALL_PX : CHART_PX;
+function Charts({ lines: { charts, steps, error, retry, queryErrors } }: { lines: Lines }) {
+  const heightPx = charts.length > 1 ? SMALL_CHART_PX : CHART_PX;
   if (charts.length === 0 && steps !== undefined && error === "") {
-    // The error is shown at its query.
-    if (faults.some(({ message }) => message !== "")) return null;
+    // The error is shown next to its query.
+    if (queryErrors.some(({ message }) => message !== "")) return null;
     return (
       <p class="empty quiet" data-testid="no-values">
         No values in this range
@@ -146,7 +154,18 @@ function Charts({ lines: { charts, steps, error, retry, faults } }: { lines: Lin
     );
   }
   if (charts.length === 0) {
-    return <LinesRow name="" title="" lines={[]} units="" steps={undefined} {...{ heightPx, error, retry }} />;
+    return (
+      <LinesRow
+        name=""
+        title=""
+        lines={[]}
+        units=""
+        steps={undefined}
+        heightPx={heightPx}
+        error={error}
+        retry={retry}
+      />
+    );
   }
   return (
     <>
@@ -156,9 +175,14 @@ function Charts({ lines: { charts, steps, error, retry, faults } }: { lines: Lin
           kind="explored"
           name="Values"
           title="Values"
-          detail={scaleFor(1, units).units}
-          {...{ lines, units, steps, heightPx, error, retry }}
-          hrefOf={(label) => hostLinkOf(lines.find((line) => line.label === label))}
+          detail={chooseUnitScale(1, units).units}
+          lines={lines}
+          units={units}
+          steps={steps}
+          heightPx={heightPx}
+          error={error}
+          retry={retry}
+          getHref={(label) => linkToLineHost(lines.find((line) => line.label === label))}
         />
       ))}
     </>
@@ -166,18 +190,18 @@ function Charts({ lines: { charts, steps, error, retry, faults } }: { lines: Lin
 }
 
 function Examples() {
-  // An example chosen further down must not leave the page scrolled.
+  // Reset the scroll position, since the user may have scrolled down to choose an example.
   useEffect(() => scrollTo(0, 0), []);
-  // The list depends on the metrics, and it must not change under the pointer.
+  // Wait for the metrics to load, so that the list of examples does not change while the user is pointing at it.
   if (overview.value === undefined) return null;
   const metrics = overview.value.metrics.map(({ name }) => name);
   return (
     <section class="examples-list">
       <h2>For example</h2>
       <ul>
-        {examplesOf(metrics).map(({ title, query }) => (
+        {listExamples(metrics).map(({ title, query }) => (
           <li key={query}>
-            <a href={exploreLink([query])} data-testid="example">
+            <a href={linkToExplore([query])} data-testid="example">
               {title}
             </a>
             <code>{query}</code>
@@ -188,10 +212,10 @@ function Examples() {
   );
 }
 
-/** @returns the address of the same chart as a PNG */
-function pictureLink(queries: readonly string[]): string {
+/** Returns the URL of the same chart as a PNG. */
+function createImageLink(queries: readonly string[]): string {
   const shown = range.value;
-  const query = new URLSearchParams(queries.map((one) => ["query", one]));
+  const query = new URLSearchParams(queries.map((expression) => ["query", expression]));
   if ("lastMs" in shown) query.set("from", `-${Math.round(shown.lastMs / 1_000)}s`);
   else query.set("from", String(Math.floor(("sinceMs" in shown ? shown.sinceMs : shown.fromMs) / 1_000)));
   if (!isOpen(shown)) query.set("to", String(Math.ceil(shown.toMs / 1_000)));

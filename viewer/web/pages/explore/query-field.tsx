@@ -1,4 +1,3 @@
-/** One query: a plain text field until the editor has loaded. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { overview } from "../../data/live.js";
 import { BASE } from "../../frame/address.js";
@@ -8,35 +7,39 @@ import type { Editor } from "./editor.js";
 interface Props {
   /** The current text. */
   readonly text: string;
-  /** The query that was run last. The editor only takes over changes of this one, since it reports the current text itself. */
-  readonly asked: string;
+  /**
+   * The most recently submitted query. The editor syncs with this prop rather than with `text`, because `text` comes
+   * from the editor itself.
+   */
+  readonly submitted: string;
   readonly label: string;
-  /** "" if there is none. */
-  readonly fault: string;
-  readonly faultAt: number | undefined;
+  /** The error message; "" if there is none. */
+  readonly error: string;
+  readonly errorOffset: number | undefined;
   readonly onChange: (text: string) => void;
   readonly onRun: () => void;
 }
 
-export function QueryField({ text, asked, label, fault, faultAt, onChange, onRun }: Props) {
+/** The input field for one query, including its error message. It is a plain text field until the editor has loaded. */
+export function QueryField({ text, submitted, label, error, errorOffset, onChange, onRun }: Props) {
   const host = useRef<HTMLDivElement>(null);
   const plain = useRef<HTMLTextAreaElement>(null);
   const editor = useRef<Editor | undefined>(undefined);
   const [isReady, setReady] = useState(false);
-  // The editor is created once, but must call the latest functions.
+  // The editor is created once, but must call the latest callbacks.
   const latest = useRef({ text, onChange, onRun });
   latest.current = { text, onChange, onRun };
 
   useEffect(() => {
-    let isGone = false;
+    let isUnmounted = false;
     import("./editor.js").then(
       ({ createEditor }) => {
-        if (isGone || host.current === null) return;
+        if (isUnmounted || host.current === null) return;
         const hadFocus = document.activeElement === plain.current;
         editor.current = createEditor(host.current, {
           text: latest.current.text,
           label,
-          placeholder: "A metric, or a query in PromQL",
+          placeholder: "Metric name or PromQL query",
           apiPrefix: `${BASE}prometheus/api/v1`,
           metrics: overview.peek()?.metrics.map(({ name }) => name) ?? [],
           onChange: (changed) => latest.current.onChange(changed),
@@ -45,27 +48,27 @@ export function QueryField({ text, asked, label, fault, faultAt, onChange, onRun
         setReady(true);
         if (hadFocus) editor.current.focus();
       },
-      // The plain field keeps working.
+      // If the editor fails to load, the plain field keeps working.
       () => {},
     );
     return () => {
-      isGone = true;
+      isUnmounted = true;
       editor.current?.destroy();
     };
   }, []);
 
-  useEffect(() => editor.current?.setText(asked), [asked]);
-  useEffect(() => editor.current?.setFault(faultAt, fault), [fault, faultAt, isReady]);
+  useEffect(() => editor.current?.setText(submitted), [submitted]);
+  useEffect(() => editor.current?.setError(errorOffset, error), [error, errorOffset, isReady]);
 
   return (
-    <div class="query-field" data-fault={fault === "" ? undefined : ""}>
+    <div class="query-field" data-fault={error === "" ? undefined : ""}>
       <div ref={host} class="query-editor" data-testid="query-editor" hidden={!isReady} />
       {!isReady && (
         <textarea
           ref={plain}
           rows={1}
           aria-label={label}
-          placeholder="A metric, or a query in PromQL"
+          placeholder="Metric name or PromQL query"
           spellcheck={false}
           value={text}
           onInput={(event) => onChange(event.currentTarget.value)}
@@ -76,9 +79,9 @@ export function QueryField({ text, asked, label, fault, faultAt, onChange, onRun
           }}
         />
       )}
-      {fault !== "" && (
+      {error !== "" && (
         <p class="query-fault" data-tone="critical" role="alert" data-testid="query-fault">
-          {faultAt === undefined ? fault : `At character ${formatCount(faultAt + 1)}: ${fault}`}
+          {errorOffset === undefined ? error : `At character ${formatCount(errorOffset + 1)}: ${error}`}
         </p>
       )}
     </div>

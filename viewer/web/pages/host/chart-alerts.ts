@@ -1,19 +1,25 @@
-/** The alerts whose charts come first on a host's page: those that fire now, or that fired in a past time range. Pure. */
+/**
+ * Selects the alerts whose charts come first on a host's page: those firing now, or those that fired in a past time
+ * range.
+ */
 import { bySeverity } from "../../../../core/model/alerts/alert.js";
 import type { FiringSpan, Incident } from "../../../api/incidents.js";
 import type { HostAlert } from "../../../api/responses.js";
 import type { Span } from "../../time/range.js";
 
-type FromAlert = "trigger" | "severity" | "state" | "incident" | "activeAtMs" | "forMs" | "limit" | "recovery";
+type AlertField = "trigger" | "severity" | "state" | "incident" | "activeAtMs" | "forMs" | "limit" | "recovery";
 
-export interface ChartAlert extends Pick<HostAlert, FromAlert> {
+export interface ChartAlert extends Pick<HostAlert, AlertField> {
   readonly metric: string;
-  /** When it fired, oldest first. */
+  /** The periods in which the alert fired, oldest first. */
   readonly spans: readonly FiringSpan[];
 }
 
-/** @returns incidents of the host that fired in that time, most severe first, without their other firing times */
-export function firedWithin(incidents: readonly Incident[], host: string, time: Span): Incident[] {
+/**
+ * Finds the host's incidents that fired within a time range, most severe first, omitting firing periods outside that
+ * range.
+ */
+export function findFiredIncidents(incidents: readonly Incident[], host: string, time: Span): Incident[] {
   return incidents
     .filter(({ hosts }) => hosts.includes(host))
     .map((incident) => ({ ...incident, spans: incident.spans.filter((span) => isWithin(span, time)) }))
@@ -25,9 +31,12 @@ function isWithin({ fromMs, toMs }: FiringSpan, time: Span): boolean {
   return fromMs <= time.toMs && (toMs === 0 || toMs >= time.fromMs);
 }
 
-/** @param alerts most severe first */
-export function alertsOfNow(alerts: readonly HostAlert[]): ChartAlert[] {
-  return mostSevereOfEach(
+/**
+ * Selects the current alerts to chart, one per metric. Pending alerts are skipped.
+ * @param alerts sorted with the most severe first
+ */
+export function selectCurrentAlerts(alerts: readonly HostAlert[]): ChartAlert[] {
+  return keepMostSeverePerMetric(
     alerts.flatMap((alert) => {
       const { metric, state, firedAtMs } = alert;
       if (metric === undefined || state === "pending") return [];
@@ -36,21 +45,24 @@ export function alertsOfNow(alerts: readonly HostAlert[]): ChartAlert[] {
   );
 }
 
-/** @param incidents from firedWithin() */
-export function alertsOfThen(incidents: readonly Incident[]): ChartAlert[] {
-  return mostSevereOfEach(
+/**
+ * Converts past incidents to chart alerts, one per metric.
+ * @param incidents the result of findFiredIncidents()
+ */
+export function selectPastAlerts(incidents: readonly Incident[]): ChartAlert[] {
+  return keepMostSeverePerMetric(
     incidents.flatMap(({ id, trigger, severity, forMs, chart, spans }) => {
-      // The load of a host that was down says less than the charts below.
+      // Skip host-down incidents, whose load chart is less informative than the standard charts below.
       if (chart?.shows !== "compared" || chart.metric === "") return [];
       const { metric, limit } = chart;
       const activeAtMs = (spans[0]?.fromMs ?? 0) - forMs;
-      const known = { trigger, severity, state: "firing", incident: id, forMs, activeAtMs, metric, spans } as const;
-      return [typeof limit === "number" ? { ...known, limit } : known];
+      const alert = { trigger, severity, state: "firing", incident: id, forMs, activeAtMs, metric, spans } as const;
+      return [typeof limit === "number" ? { ...alert, limit } : alert];
     }),
   );
 }
 
-/** Each metric has one chart, for its most severe alert. */
-function mostSevereOfEach(alerts: readonly ChartAlert[]): ChartAlert[] {
+/** Keeps only the most severe alert for each metric, since each metric has a single chart. */
+function keepMostSeverePerMetric(alerts: readonly ChartAlert[]): ChartAlert[] {
   return alerts.filter(({ metric }, i) => alerts.findIndex((other) => other.metric === metric) === i);
 }

@@ -1,8 +1,8 @@
-/** Finds metrics of a host, and measures how much they change. Pure. */
+/** Pure functions that search a host's metrics and measure how much they change. */
 import type { Values } from "../../../../core/chart/paths.js";
 import type { HostMetric } from "../../../api/responses.js";
 
-/** @returns metrics that have every word in their name, title or groups */
+/** Returns the metrics whose name, title or groups contain every word of the search text. */
 export function findMetrics<T extends Pick<HostMetric, "name" | "title" | "groups">>(
   metrics: readonly T[],
   text: string,
@@ -16,18 +16,19 @@ export function findMetrics<T extends Pick<HostMetric, "name" | "title" | "group
 }
 
 /**
- * Measures lasting change rather than noise: the range of the values, as a share of the total distance up and down.
- * @returns 0 for a constant, 1 for a metric that rose from 0 and stayed there
+ * Scores how much a metric has changed, ignoring noise. The score is the range of the values divided by their total
+ * variation.
+ * @returns 0 for a constant, 1 for a metric that rose from 0 and stayed at the new level
  */
-export function movementOf(values: Values): number {
+export function computeChangeScore(values: Values): number {
   let [low, high, pathLength] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, 0];
-  let before: number | undefined;
+  let previous: number | undefined;
   for (const value of values) {
     if (value === null) continue;
     low = Math.min(low, value);
     high = Math.max(high, value);
-    pathLength += Math.abs(value - (before ?? value));
-    before = value;
+    pathLength += Math.abs(value - (previous ?? value));
+    previous = value;
   }
   const span = high - low;
   if (!(span > 0)) return 0;

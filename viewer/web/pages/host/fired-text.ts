@@ -1,14 +1,13 @@
-/** When an alert fired, in words. */
 import type { FiringSpan } from "../../../api/incidents.js";
 import { formatCount } from "../../text/numbers.js";
 import { formatTime } from "../../time/format.js";
 
 /**
- * @param spans oldest first, at least one
- * @param nearMs times on the same day are shown without a date
- * @returns "firing since 14:31", "fired 14:31 – 14:40", "fired 3 times, 14:31 – 15:40"
+ * Describes when an alert fired: "firing since 14:31", "fired 14:31 – 14:40" or "fired 3 times, 14:31 – 15:40".
+ * @param spans at least one span, oldest first
+ * @param nearMs reference time; times on the same day are shown without a date
  */
-export function firedText(spans: readonly FiringSpan[], nearMs: number): string {
+export function formatFiringPeriods(spans: readonly FiringSpan[], nearMs: number): string {
   const [fromMs, toMs] = [spans[0]?.fromMs ?? 0, spans.at(-1)?.toMs ?? 0];
   const from = formatTime(fromMs, nearMs);
   if (toMs === 0) return `firing since ${from}`;

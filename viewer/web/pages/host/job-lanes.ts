@@ -1,8 +1,8 @@
-/** Arranges the jobs of one host in lanes. Pure. */
+/** Pure helper functions for a host's jobs. */
 import type { ShownJob } from "../../../api/jobs.js";
 
-/** @returns lanes without overlaps, as few as possible */
-export function jobLanes<J extends Pick<ShownJob, "startMs" | "endMs">>(jobs: readonly J[]): J[][] {
+/** Arranges jobs into as few non-overlapping lanes as possible. */
+export function assignJobLanes<J extends Pick<ShownJob, "startMs" | "endMs">>(jobs: readonly J[]): J[][] {
   const lanes: J[][] = [];
   for (const job of [...jobs].sort((a, b) => a.startMs - b.startMs)) {
     const free = lanes.find((lane) => {
@@ -15,8 +15,8 @@ export function jobLanes<J extends Pick<ShownJob, "startMs" | "endMs">>(jobs: re
   return lanes;
 }
 
-/** @returns the other hosts of the largest job that runs there now */
-export function jobMates(jobs: readonly Pick<ShownJob, "hosts" | "endMs">[], host: string): string[] {
+/** Returns the other hosts allocated to the largest job currently running on the host. */
+export function findJobPeers(jobs: readonly Pick<ShownJob, "hosts" | "endMs">[], host: string): string[] {
   const running = jobs.filter(({ endMs, hosts }) => endMs === 0 && hosts.includes(host));
   const [largest] = running.sort((a, b) => b.hosts.length - a.hosts.length);
   return largest?.hosts.filter((other) => other !== host) ?? [];

@@ -1,15 +1,14 @@
-/** The jobs of a host over time. */
 import { useMemo } from "preact/hooks";
-import { lengthMs } from "../../../../core/jobs/allocation.js";
+import { computeRunTimeMs } from "../../../../core/jobs/allocation.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { jobsOn, timeOf } from "../../data/job-usage.js";
+import { findJobsOnHost, getJobSpan } from "../../data/job-usage.js";
 import { linkTo } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";
 import { formatCount, plural } from "../../text/numbers.js";
-import { edgesOf, past, px, Row } from "../../time/columns.jsx";
+import { computeEdges, plotArea, px, Row } from "../../time/columns.jsx";
 import { formatAge, formatTime } from "../../time/format.js";
 import { nowMs, readingMs } from "../../time/time.js";
-import { jobLanes } from "./job-lanes.js";
+import { assignJobLanes } from "./job-lanes.js";
 import "./jobs-row.css";
 
 const LANES_MAX = 3;
@@ -21,8 +20,9 @@ interface Props {
   readonly jobs: readonly ShownJob[];
 }
 
+/** Shows a host's jobs as bars on the time axis. */
 export function JobsRow({ cluster, host, jobs }: Props) {
-  const lanes = useMemo(() => jobLanes(jobs), [jobs]);
+  const lanes = useMemo(() => assignJobLanes(jobs), [jobs]);
   const hidden = lanes.slice(LANES_MAX).reduce((sum, lane) => sum + lane.length, 0);
   return (
     <Row
@@ -42,13 +42,13 @@ export function JobsRow({ cluster, host, jobs }: Props) {
   );
 }
 
-/** Narrower bars have no room for text. */
+/** Minimum bar width needed to show text. */
 const TEXT_PX_MIN = 24;
 
 function JobBar({ job, topPx }: { job: ShownJob; topPx: number }) {
   const { id, name, user, hosts } = job;
-  // Reads the signal here, so that the bar is drawn again when the width changes.
-  const { leftPx, widthPx } = past.value.widthPx > 0 ? edgesOf(timeOf(job)) : { leftPx: 0, widthPx: 0 };
+  // The signal is read here so that the bar is redrawn when the width changes.
+  const { leftPx, widthPx } = plotArea.value.widthPx > 0 ? computeEdges(getJobSpan(job)) : { leftPx: 0, widthPx: 0 };
   if (widthPx <= 0) return null;
   const details = [id, user, plural(hosts.length, "host")].join(" · ");
   return (
@@ -71,12 +71,12 @@ function JobBar({ job, topPx }: { job: ShownJob; topPx: number }) {
 
 function JobsAtCursor({ host, jobs }: Pick<Props, "host" | "jobs">) {
   const timeMs = readingMs.value ?? nowMs();
-  const [first, ...others] = jobsOn(jobs, host, timeMs);
+  const [first, ...others] = findJobsOnHost(jobs, host, timeMs);
   if (first === undefined) return <p class="quiet">No job</p>;
   return (
     <p class="quiet">
       <JobLink job={first}>{first.id}</JobLink> since {formatTime(first.startMs, timeMs)},{" "}
-      {formatAge(lengthMs({ ...first, endMs: 0 }, timeMs))}
+      {formatAge(computeRunTimeMs({ ...first, endMs: 0 }, timeMs))}
       {others.length > 0 && `, and ${formatCount(others.length)} more`}
     </p>
   );

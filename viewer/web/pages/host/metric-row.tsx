@@ -1,76 +1,83 @@
-/** One metric of the host as a strip, compared with other hosts: one that fires, or that the reader has chosen. */
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { formatValue, readingOf } from "../../../../core/chart/units.js";
+import { formatValue, toReading } from "../../../../core/chart/units.js";
 import { compareHosts } from "../../../../core/model/hosts/host-list.js";
 import { METRIC_NAME } from "../../../../core/promql/labels.js";
-import { quoted } from "../../../../core/promql/parse/literals.js";
-import type { HostHistoryAnswer } from "../../../api/chart.js";
-import type { HostAnswer } from "../../../api/responses.js";
-import { selector } from "../../../chart/strip-query.js";
-import { type Layer, type MetricColumns, plainStrip, type Strip } from "../../../chart/strips.js";
+import { quoteString } from "../../../../core/promql/parse/literals.js";
+import type { HostHistoryResponse } from "../../../api/chart.js";
+import type { HostResponse } from "../../../api/responses.js";
+import { buildSelector } from "../../../chart/strip-query.js";
+import { createPlainStrip, type Layer, type MetricColumns, type Strip } from "../../../chart/strips.js";
 import { clusters } from "../../data/clusters.js";
-import { isCounter, shownUnits } from "../../data/host-columns.js";
-import { onSteps } from "../../data/join.js";
+import { getDisplayUnits, isCounter } from "../../data/host-columns.js";
+import { resample } from "../../data/join.js";
 import { timeline } from "../../data/timeline.js";
 import { useChart } from "../../data/use-steps.js";
-import { linkHere, linkTo } from "../../frame/address.js";
+import { linkTo, linkToCurrentPage } from "../../frame/address.js";
 import { HistoryStart } from "../../parts/history-start.jsx";
-import { type MarkedSpan, StripRow, type StripRowProps, toneOf, valueAt } from "../../parts/strip-row.jsx";
-import { useFires } from "../../parts/use-fires.js";
+import {
+  getAlertTone,
+  getReadingValue,
+  type MarkedSpan,
+  StripRow,
+  type StripRowProps,
+} from "../../parts/strip-row.jsx";
+import { useIsFiring } from "../../parts/use-is-firing.js";
 import { plural } from "../../text/numbers.js";
-import { shownHosts } from "../../text/shown-hosts.js";
+import { shortenHosts } from "../../text/shown-hosts.js";
 import { formatAge } from "../../time/format.js";
 import { view } from "../../time/time.js";
-import { formatHosts, hostExpressions } from "../compare/chosen-hosts.js";
+import { buildHostPatterns, formatHosts } from "../compare/chosen-hosts.js";
 import { AlsoChanged } from "./also-changed.jsx";
 import type { ChartAlert } from "./chart-alerts.js";
-import { firedText } from "./fired-text.js";
+import { formatFiringPeriods } from "./fired-text.js";
 
 interface Props {
-  readonly host: HostAnswer;
+  readonly host: HostResponse;
   readonly columns: MetricColumns;
-  readonly steps: HostHistoryAnswer | undefined;
+  readonly steps: HostHistoryResponse | undefined;
   readonly error: string;
   readonly retry: () => void;
-  /** Other hosts of the job that runs on this one; undefined while loading. */
-  readonly mates: readonly string[] | undefined;
+  /** The other hosts allocated to the job running on this host; undefined while loading. */
+  readonly peers: readonly string[] | undefined;
   readonly metric: string;
-  /** The alert for which it is shown. */
+  /** The alert that caused the metric to be shown. */
   readonly alert?: ChartAlert;
   readonly isFirst?: boolean;
 }
 
-const FIRST_PX = 170;
-const OTHERS_PX = 90;
-/** Fewer hosts do not make a band. */
-const OTHERS_MIN = 3;
+const FIRST_ROW_PX = 170;
+const OTHER_ROWS_PX = 90;
+/** Minimum number of other hosts needed to draw a band. */
+const OTHER_HOSTS_MIN = 3;
 
-export function MetricRow({ host, columns, steps, error, retry, mates, metric, alert, isFirst = false }: Props) {
-  const known = host.metrics.find(({ name }) => name === metric);
-  const units = known === undefined ? "" : shownUnits(known);
-  // Like the column: counters are shown as rates.
-  const asShown = (series: string) => (known !== undefined && isCounter(known) ? `rate(${series}[5m])` : series);
-  const others = useOthers(host, metric, asShown, steps, mates);
+/** Shows one of the host's firing or user-selected metrics as a strip, and compares it with other hosts. */
+export function MetricRow({ host, columns, steps, error, retry, peers, metric, alert, isFirst = false }: Props) {
+  const definition = host.metrics.find(({ name }) => name === metric);
+  const units = definition === undefined ? "" : getDisplayUnits(definition);
+  // Counters are shown as rates, to match the metric's column.
+  const toDisplayQuery = (series: string) =>
+    definition !== undefined && isCounter(definition) ? `rate(${series}[5m])` : series;
+  const others = useOthersBand(host, metric, toDisplayQuery, steps, peers);
   const column = columns.get(metric);
   const strip = useMemo((): Strip | undefined => {
     if (column === undefined) return undefined;
     const line: Layer = { label: host.facts.name, colour: 1, shape: "line", ...column };
-    return plainStrip(metric, units, others === undefined ? [line] : [line, others]);
+    return createPlainStrip(metric, units, others === undefined ? [line] : [line, others]);
   }, [column, others, units]);
   const row = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (alert === undefined) row.current?.scrollIntoView({ block: "nearest" });
   }, [metric]);
-  const fires = useFires(alert?.spans, steps);
-  const limits = useMemo(() => limitsOf(alert, units), [alert?.limit, alert?.recovery, alert?.forMs, units]);
+  const isFiring = useIsFiring(alert?.spans, steps);
+  const limits = useMemo(() => createLimits(alert, units), [alert?.limit, alert?.recovery, alert?.forMs, units]);
   return (
     <div
       ref={row}
       class="metric-row"
       data-testid="metric-row"
       data-metric={metric}
-      data-tone={alert && toneOf(alert)}
-      data-fires={fires ? "" : undefined}
+      data-tone={alert && getAlertTone(alert)}
+      data-fires={isFiring ? "" : undefined}
     >
       <StripRow
         kind="metric"
@@ -78,33 +85,35 @@ export function MetricRow({ host, columns, steps, error, retry, mates, metric, a
         name={`${host.facts.name} ${metric}`}
         detail={
           <>
-            {known !== undefined && known.title !== metric && `${known.title} `}
+            {definition !== undefined && definition.title !== metric && `${definition.title} `}
             <span class="keys">
-              <i class="key own-key" /> {shownHosts(host.facts.name)}
+              <i class="key own-key" /> {shortenHosts(host.facts.name)}
             </span>
             {others !== undefined && (
-              <span class="keys" title="Nine out of ten of them are within the band">
+              <span class="keys" title="Nine out of ten of these hosts are within the band">
                 <i class="key others-key" />{" "}
-                {isOfJob(mates) ? `${plural(mates.length, "host")} of the same job` : "most other hosts"}
+                {hasEnoughPeers(peers) ? `${plural(peers.length, "host")} in the same job` : "most other hosts"}
               </span>
             )}
-            {alert === undefined && <a href={linkHere({ metric: undefined })}>Close</a>}
+            {alert === undefined && <a href={linkToCurrentPage({ metric: undefined })}>Close</a>}
           </>
         }
         units={units}
-        queries={[asShown(selector({ [METRIC_NAME]: metric, cluster: host.cluster, host: host.facts.name }))]}
-        heightPx={isFirst ? FIRST_PX : OTHERS_PX}
+        queries={[
+          toDisplayQuery(buildSelector({ [METRIC_NAME]: metric, cluster: host.cluster, host: host.facts.name })),
+        ]}
+        heightPx={isFirst ? FIRST_ROW_PX : OTHER_ROWS_PX}
         strip={strip}
         steps={steps}
         error={error}
         retry={retry}
         limits={limits}
-        spans={alert === undefined ? [] : spansOf(alert)}
+        spans={alert === undefined ? [] : listMarkedSpans(alert)}
         foot={isFirst && <HistoryStart strip={strip} steps={steps} />}
         below={
           <>
             {others !== undefined && steps !== undefined && (
-              <Others {...{ host, metric, units, others, steps, mates }} />
+              <OthersRange host={host} metric={metric} units={units} others={others} steps={steps} peers={peers} />
             )}
             {isFirst && alert !== undefined && <AlsoChanged host={host} alert={alert} />}
           </>
@@ -114,21 +123,21 @@ export function MetricRow({ host, columns, steps, error, retry, mates, metric, a
   );
 }
 
-function limitsOf(alert: ChartAlert | undefined, units: string): NonNullable<StripRowProps["limits"]> {
+function createLimits(alert: ChartAlert | undefined, units: string): NonNullable<StripRowProps["limits"]> {
   if (alert?.limit === undefined) return [];
   const { limit: value, recovery, forMs } = alert;
   const limitText = `limit ${formatValue(value, units)}`;
   const label = forMs > 0 ? `${limitText} for ${formatAge(forMs)}` : limitText;
-  const limit = { value, tone: toneOf(alert), label };
+  const limit = { value, tone: getAlertTone(alert), label };
   if (recovery === undefined) return [limit];
   const endLabel = `recovers ${recovery < value ? "below" : "above"} ${formatValue(recovery, units)}`;
   return [limit, { value: recovery, tone: "quiet", label: endLabel }];
 }
 
-/** When the alert fired, and its trigger in other incidents. */
-function spansOf(alert: ChartAlert): MarkedSpan[] {
+/** Lists the alert's firing periods, plus the firing periods of other incidents with the same trigger. */
+function listMarkedSpans(alert: ChartAlert): MarkedSpan[] {
   const { toMs } = view.value;
-  const tone = toneOf(alert);
+  const tone = getAlertTone(alert);
   const earlier = timeline.value.spans.filter(
     ({ kind, trigger, fromMs }) =>
       kind === "alert" && trigger === alert.trigger && !alert.spans.some((span) => span.fromMs === fromMs),
@@ -136,58 +145,61 @@ function spansOf(alert: ChartAlert): MarkedSpan[] {
   return [
     ...earlier.map((span): MarkedSpan => ({ tone: "quiet", fromMs: span.fromMs, toMs: span.toMs || toMs })),
     ...alert.spans.map((span, i): MarkedSpan => {
-      const own = { tone, fromMs: span.fromMs, toMs: span.toMs || toMs, isOfLines: true };
-      // If it fires again and again, there is only room for one label.
-      return i === 0 ? { ...own, label: firedText([span], toMs) } : own;
+      const marked = { tone, fromMs: span.fromMs, toMs: span.toMs || toMs, isOfLines: true };
+      // If the alert fired repeatedly, there is room for only one label.
+      return i === 0 ? { ...marked, label: formatFiringPeriods([span], toMs) } : marked;
     }),
   ];
 }
 
-/** Hosts of the same job do the same work. Without a job, or with a small one, the host is compared with the whole cluster. */
-function isOfJob(mates: readonly string[] | undefined): mates is readonly string[] {
-  return mates !== undefined && mates.length >= OTHERS_MIN;
+/**
+ * Returns whether the host's job has enough other hosts to compare with. Hosts in the same job make the best baseline
+ * because they do the same work. If there is no job or the job is too small, the whole cluster is used instead.
+ */
+function hasEnoughPeers(peers: readonly string[] | undefined): peers is readonly string[] {
+  return peers !== undefined && peers.length >= OTHER_HOSTS_MIN;
 }
 
-/** The band that contains nine out of ten other hosts. */
-function useOthers(
-  host: HostAnswer,
+/** Loads the band between the 5th and 95th percentiles of the other hosts. */
+function useOthersBand(
+  host: HostResponse,
   metric: string,
-  asShown: (series: string) => string,
-  steps: HostHistoryAnswer | undefined,
-  mates: readonly string[] | undefined,
+  toDisplayQuery: (series: string) => string,
+  steps: HostHistoryResponse | undefined,
+  peers: readonly string[] | undefined,
 ): Layer | undefined {
   const { cluster, facts } = host;
   const count = clusters.value.find(({ name }) => name === cluster)?.hosts.length ?? 0;
-  // If there are too many hosts for one expression, the first one covers enough of them.
-  const [pattern] = isOfJob(mates) ? hostExpressions(mates) : [];
-  const matcher = pattern === undefined ? `host!=${quoted(facts.name)}` : `host=~${quoted(pattern)}`;
-  const others = asShown(selector({ [METRIC_NAME]: metric, cluster }, [matcher]));
+  // If there are too many hosts for one pattern, the first pattern is a large enough sample.
+  const [pattern] = hasEnoughPeers(peers) ? buildHostPatterns(peers) : [];
+  const matcher = pattern === undefined ? `host!=${quoteString(facts.name)}` : `host=~${quoteString(pattern)}`;
+  const others = toDisplayQuery(buildSelector({ [METRIC_NAME]: metric, cluster }, [matcher]));
   const { data } = useChart([`quantile(0.05, ${others})`, `quantile(0.95, ${others})`], {
-    isWanted: mates !== undefined && count > OTHERS_MIN,
+    isEnabled: peers !== undefined && count > OTHER_HOSTS_MIN,
   });
   return useMemo(() => {
     const [low, high] = data?.results.map(({ series }) => series[0]?.values) ?? [];
     if (data === undefined || steps === undefined || low === undefined || high === undefined) return undefined;
-    const [lower, values] = [onSteps(low, data, steps), onSteps(high, data, steps)];
+    const [lower, values] = [resample(low, data, steps), resample(high, data, steps)];
     return { label: "others", colour: 7, shape: "band", values, lower };
   }, [data, steps]);
 }
 
 interface OthersProps {
-  readonly host: HostAnswer;
+  readonly host: HostResponse;
   readonly metric: string;
   readonly units: string;
   readonly others: Layer;
-  readonly steps: HostHistoryAnswer;
-  readonly mates: readonly string[] | undefined;
+  readonly steps: HostHistoryResponse;
+  readonly peers: readonly string[] | undefined;
 }
 
-/** "others 67 to 69 °C", at the cursor too. */
-function Others({ host, metric, units, others, steps, mates }: OthersProps) {
-  const [low, high] = [others.lower ?? [], others.values].map((values) => valueAt({ values }, steps));
-  const hosts = formatHosts(isOfJob(mates) ? [host.facts.name, ...mates] : neighboursOf(host));
-  const [from, to] = [readingOf(low, units), readingOf(high, units)];
-  // "67 to 69 °C"
+/** Shows the other hosts' value range at the cursor: "others 67 to 69 °C". */
+function OthersRange({ host, metric, units, others, steps, peers }: OthersProps) {
+  const [low, high] = [others.lower ?? [], others.values].map((values) => getReadingValue({ values }, steps));
+  const hosts = formatHosts(hasEnoughPeers(peers) ? [host.facts.name, ...peers] : listNeighbours(host));
+  const [from, to] = [toReading(low, units), toReading(high, units)];
+  // Shared units are written only once: "67 to 69 °C".
   const lowText = from.units === to.units ? from.number : formatValue(low, units);
   return (
     <p class="quiet">
@@ -199,9 +211,12 @@ function Others({ host, metric, units, others, steps, mates }: OthersProps) {
 
 const NEIGHBOURS = 3;
 
-/** The host and its neighbours by name, which mostly have the same rack and kind. */
-function neighboursOf({ cluster, facts }: HostAnswer): string[] {
+/**
+ * Lists the host and its neighbours in name order. Neighbouring hosts are usually in the same rack and of the same
+ * type.
+ */
+function listNeighbours({ cluster, facts }: HostResponse): string[] {
   const hosts = [...(clusters.value.find(({ name }) => name === cluster)?.hosts ?? [])].sort(compareHosts);
-  const at = hosts.indexOf(facts.name);
-  return hosts.slice(Math.max(0, at - NEIGHBOURS), at + NEIGHBOURS + 1);
+  const index = hosts.indexOf(facts.name);
+  return hosts.slice(Math.max(0, index - NEIGHBOURS), index + NEIGHBOURS + 1);
 }

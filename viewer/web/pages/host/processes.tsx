@@ -1,69 +1,71 @@
-/** Processes and logins on the host: a line that unfolds to tables. Only requested while the page is open. */
 import { formatValue } from "../../../../core/chart/units.js";
-import type { ProcessesAnswer, ShownProcess } from "../../../../core/control-port/processes-response.js";
+import type { ProcessesResponse, ProcessInfo } from "../../../../core/control-port/processes-response.js";
 import { SENSOR_VERSION } from "../../../../core/model/jobs/host-processes.js";
-import type { HostAnswer } from "../../../api/responses.js";
+import type { HostResponse } from "../../../api/responses.js";
 import { getProcesses } from "../../data/api.js";
 import { now } from "../../data/clock.js";
-import { useAnswer } from "../../data/use-response.js";
+import { useResponse } from "../../data/use-response.js";
 import { Table } from "../../parts/table.jsx";
 import { formatCount } from "../../text/numbers.js";
 import { formatNear } from "../../time/format.js";
 
-const EVERY_MS = 3_000;
+const POLL_INTERVAL_MS = 3_000;
 
-/** @param host nothing is shown unless it runs our sensor */
-export function Processes({ host }: { host: HostAnswer }) {
+/**
+ * Shows the host's processes and logins as a summary line that expands into tables. The data is requested only while
+ * the page is open. Renders nothing unless the host runs Grate's sensor.
+ */
+export function Processes({ host }: { host: HostResponse }) {
   const { cluster, facts, state, metrics } = host;
-  const canTell = state === "up" && metrics.some(({ name }) => name === SENSOR_VERSION);
-  const ask = (signal: AbortSignal) => getProcesses(cluster, facts.name, signal);
-  const { answer } = useAnswer(canTell ? facts.name : undefined, ask, { everyMs: EVERY_MS });
-  if (!canTell || !answer?.isKnown) return null;
+  const isAvailable = state === "up" && metrics.some(({ name }) => name === SENSOR_VERSION);
+  const request = (signal: AbortSignal) => getProcesses(cluster, facts.name, signal);
+  const { response } = useResponse(isAvailable ? facts.name : undefined, request, { everyMs: POLL_INTERVAL_MS });
+  if (!isAvailable || !response?.isKnown) return null;
   return (
     <details class="facts" data-testid="processes">
       <summary>
         <span class="facts-title">Processes</span>
-        <span class="facts-line">{shortText(answer)}</span>
+        <span class="facts-line">{formatSummary(response)}</span>
       </summary>
       <div class="tables">
-        <Table title="Largest processes" columns={columns()} rows={answer.processes} none="None" />
-        <Table title="Logged in" columns={loginColumns()} rows={answer.logins} none="Nobody" />
+        <Table title="Largest processes" columns={createProcessColumns()} rows={response.processes} emptyText="None" />
+        <Table title="Logged in" columns={createLoginColumns()} rows={response.logins} emptyText="Nobody" />
       </div>
     </details>
   );
 }
 
-/** Processes that use less do not count as working. */
-const WORKING_CORES = 0.05;
-const PROGRAMS_MAX = 3;
+/** Minimum CPU usage, in cores, for a process to count as busy. */
+const BUSY_CORES_MIN = 0.05;
+const NAMES_MAX = 3;
 
-/** "relax (gweber) · python3 (lchen) · 2 logged in" */
-function shortText({ processes, logins }: ProcessesAnswer): string {
-  const working = processes.filter(({ cores }) => (cores ?? 0) >= WORKING_CORES);
+/** Summarises the busy processes and the logins: "relax (gweber) · python3 (lchen) · 2 logged in". */
+function formatSummary({ processes, logins }: ProcessesResponse): string {
+  const busy = processes.filter(({ cores }) => (cores ?? 0) >= BUSY_CORES_MIN);
   // All processes of a parallel program have the same name.
-  const programs = new Set(
-    working.map((process) => (isHidden(process) ? nameOf(process) : `${process.name} (${process.user})`)),
+  const names = new Set(
+    busy.map((process) => (isHidden(process) ? getDisplayName(process) : `${process.name} (${process.user})`)),
   );
   return [
-    ...(programs.size === 0 ? ["no program is working"] : [...programs].slice(0, PROGRAMS_MAX)),
+    ...(names.size === 0 ? ["no busy processes"] : [...names].slice(0, NAMES_MAX)),
     ...(logins.length === 0 ? [] : [`${formatCount(logins.length)} logged in`]),
   ].join(" · ");
 }
 
-const isHidden = ({ pid }: ShownProcess) => pid === 0;
-const nameOf = (process: ShownProcess) => (isHidden(process) ? "private" : process.name);
+const isHidden = ({ pid }: ProcessInfo) => pid === 0;
+const getDisplayName = (process: ProcessInfo) => (isHidden(process) ? "private" : process.name);
 
 type Columns<R> = Parameters<typeof Table<R>>[0]["columns"];
 
-const columns = (): Columns<ShownProcess> => [
-  ["Program", nameOf],
+const createProcessColumns = (): Columns<ProcessInfo> => [
+  ["Process", getDisplayName],
   ["User", ({ user }) => user],
   ["Cores", ({ cores }) => formatValue(cores === null ? undefined : Number(cores.toFixed(1)), "")],
   ["Memory", ({ memoryMb }) => formatValue(memoryMb, "MB")],
   ["PID", (process) => (isHidden(process) ? "" : process.pid)],
 ];
 
-const loginColumns = (): Columns<ProcessesAnswer["logins"][number]> => [
+const createLoginColumns = (): Columns<ProcessesResponse["logins"][number]> => [
   ["User", ({ user }) => user],
   ["Terminal", ({ terminal }) => (terminal === "-" ? "" : terminal)],
   ["Since", ({ sinceMs }) => formatNear(sinceMs, now.value)],

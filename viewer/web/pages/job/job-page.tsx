@@ -1,72 +1,78 @@
-/** One job for the person who wrote its script: what it uses, what is wrong, and what helps. */
-
 import { useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { isIdle } from "../../../../core/jobs/allocation.js";
 import { diagnoseJob } from "../../../../core/jobs/diagnosis.js";
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import { isEnded, parseRunName } from "../../../../core/model/jobs/scheduler.js";
-import type { JobAnswer, ShownJob } from "../../../api/jobs.js";
+import type { JobResponse, ShownJob } from "../../../api/jobs.js";
 import type { FiringIncident } from "../../../api/responses.js";
-import { valuesCsv } from "../../../chart/csv.js";
+import { formatValuesCsv } from "../../../chart/csv.js";
 import { getJob } from "../../data/api.js";
-import { lifeOf } from "../../data/job-usage.js";
+import { getPaddedJobSpan } from "../../data/job-usage.js";
 import { overview } from "../../data/live.js";
 import { canSignIn, me } from "../../data/me.js";
 import { useTimeline } from "../../data/timeline.js";
-import { useAnswer } from "../../data/use-response.js";
+import { useResponse } from "../../data/use-response.js";
 import { address, linkTo, linkToHost } from "../../frame/address.js";
-import { signInLink } from "../../frame/user-menu.jsx";
+import { linkToSignIn } from "../../frame/user-menu.jsx";
 import { Copyable, CopyLink } from "../../parts/copyable.jsx";
 import { CsvButton } from "../../parts/csv-button.jsx";
-import { seriesStyle } from "../../parts/key.jsx";
+import { getSeriesStyle } from "../../parts/legend-swatch.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { formatCount, plural } from "../../text/numbers.js";
-import { shownHosts } from "../../text/shown-hosts.js";
+import { shortenHosts } from "../../text/shown-hosts.js";
 import { TimeFrame } from "../../time/columns.jsx";
 import { formatTime } from "../../time/format.js";
 import { formatRange } from "../../time/range.js";
 import { nowMs, range, useDefaultRange, view } from "../../time/time.js";
 import { TimeBar } from "../../time/time-bar.jsx";
-import { STARTING_MS } from "../cluster/carpet/job-pieces.js";
+import { STARTUP_GRACE_MS } from "../cluster/carpet/job-segments.js";
 import { formatHosts } from "../compare/chosen-hosts.js";
-import { STATE_WORDS } from "../jobs/job-text.js";
-import { barsOf, isShared } from "./bars.js";
+import { STATE_LABELS } from "../jobs/job-text.js";
+import { buildBars, isShared } from "./bars.js";
 import { JobCharts } from "./job-charts.jsx";
-import { mailTo } from "./job-mail.js";
-import type { Measured } from "./job-metrics.js";
-import { coreHoursOf, JobRuns, useEnergy } from "./job-runs.jsx";
-import { useMeasured } from "./use-measured.js";
+import { buildJobMailLink } from "./job-mail.js";
+import type { Measurements } from "./job-metrics.js";
+import { computeCoreHours, JobRuns, useEnergy } from "./job-runs.jsx";
+import { useMeasurements } from "./use-measurements.js";
 import { describeDiagnosis, type Verdict } from "./verdict.js";
 import "./job.css";
 
+/**
+ * The job details page, intended for the author of the job script. It shows the job's resource usage, any problems, and
+ * suggested fixes.
+ */
 export function JobPage() {
   const [, ...names] = address.value.path;
   const [id = "", cluster] = names.reverse();
-  const { answer, error, status, retry } = useAnswer(JSON.stringify(names), (signal) => getJob(cluster, id, signal), {
-    ignoresAlerts: true,
-  });
-  const { startMs = 0, endMs = 0 } = answer?.job ?? {};
-  const life = useMemo(() => {
-    const whole = endMs === 0 ? { sinceMs: startMs } : lifeOf({ startMs }, endMs);
-    return startMs === 0 ? undefined : { range: whole, label: "Whole job" };
+  const { response, error, status, retry } = useResponse(
+    JSON.stringify(names),
+    (signal) => getJob(cluster, id, signal),
+    {
+      ignoresAlerts: true,
+    },
+  );
+  const { startMs = 0, endMs = 0 } = response?.job ?? {};
+  const lifetime = useMemo(() => {
+    const jobRange = endMs === 0 ? { sinceMs: startMs } : getPaddedJobSpan({ startMs }, endMs);
+    return startMs === 0 ? undefined : { range: jobRange, label: "Whole job" };
   }, [startMs, endMs]);
-  const isReady = useDefaultRange(life);
-  if (status === 404 || status === 400) return <NoJob id={parseRunName(id).name} />;
-  if (answer === undefined || !isReady) return <Pending error={error} retry={retry} />;
-  return <Job key={answer.job.run} answer={answer} />;
+  const isReady = useDefaultRange(lifetime);
+  if (status === 404 || status === 400) return <JobNotFound id={parseRunName(id).name} />;
+  if (response === undefined || !isReady) return <Pending error={error} retry={retry} />;
+  return <Job key={response.job.run} response={response} />;
 }
 
-/** The same for jobs that do not exist and jobs that the reader may not see. */
-function NoJob({ id }: { id: string }) {
+/** Shown both for jobs that do not exist and for jobs that the user is not allowed to see. */
+function JobNotFound({ id }: { id: string }) {
   return (
     <section class="empty" data-testid="not-found">
       <h1>Job {id} not found</h1>
-      <p class="quiet">It has not started yet, ended too long ago, or you may not see it.</p>
+      <p class="quiet">The job has not started yet or ended too long ago, or you do not have permission to view it.</p>
       <p>
         {canSignIn() && (
           <>
-            <a href={signInLink()}>Sign in</a> ·{" "}
+            <a href={linkToSignIn()}>Sign in</a> ·{" "}
           </>
         )}
         <a href={linkTo("/jobs")}>Jobs</a>
@@ -75,23 +81,25 @@ function NoJob({ id }: { id: string }) {
   );
 }
 
-function Job({ answer }: { answer: JobAnswer }) {
-  const { job } = answer;
-  const charts = useMeasured(job);
-  const { shown, life, silences } = charts;
+function Job({ response }: { response: JobResponse }) {
+  const { job } = response;
+  const charts = useMeasurements(job);
+  const { shown, lifetime, silences } = charts;
   const firing = useComputed(() => overview.value?.firing).value ?? [];
-  const alerts = firing.filter((one) => !isEnded(job) && one.cluster === job.cluster && job.hosts.includes(one.host));
+  const alerts = firing.filter(
+    (alert) => !isEnded(job) && alert.cluster === job.cluster && job.hosts.includes(alert.host),
+  );
   const diagnosis = diagnoseJob(
-    { ...answer, history: life, downtimes: silences, hasAlerts: alerts.length > 0 },
+    { ...response, history: lifetime, downtimes: silences, hasAlerts: alerts.length > 0 },
     nowMs(),
   );
   const verdict = describeDiagnosis(diagnosis, job);
-  // The axis shows the alerts of the host that matters most.
+  // The axis shows the alerts for the most relevant host.
   useTimeline(job.cluster || undefined, verdict.hosts?.[0] ?? job.hosts[0]);
-  const hasEnergy = life !== undefined && !isShared(job, life);
+  const hasEnergy = lifetime !== undefined && !isShared(job, lifetime);
   return (
     <article data-testid="job-page" data-job={job.id}>
-      <Head job={job} life={life} hasEnergy={hasEnergy} />
+      <JobHeader job={job} life={lifetime} hasEnergy={hasEnergy} />
       <Finding job={job} verdict={verdict} alerts={alerts} />
       <TimeFrame>
         <TimeBar>
@@ -100,28 +108,36 @@ function Job({ answer }: { answer: JobAnswer }) {
             <CsvButton
               name={`job-${job.id}`}
               isDisabled={shown === undefined}
-              csv={() => (shown ? csvOf(shown) : "")}
+              csv={() => (shown ? toCsv(shown) : "")}
             />
           </p>
         </TimeBar>
-        <JobCharts answer={answer} verdict={verdict} charts={charts} />
+        <JobCharts response={response} verdict={verdict} charts={charts} />
       </TimeFrame>
-      <JobRuns answer={answer} hasEnergy={hasEnergy} />
+      <JobRuns response={response} hasEnergy={hasEnergy} />
     </article>
   );
 }
 
-function csvOf(shown: Measured): string {
+function toCsv(shown: Measurements): string {
   const columns = Object.entries(shown.metrics).flatMap(([name, { lines }]) =>
     lines.map(({ host, values }) => ({ name: `${host} ${name}`, values })),
   );
-  return valuesCsv(shown, view.peek(), columns);
+  return formatValuesCsv(shown, view.peek(), columns);
 }
 
-function Head({ job, life, hasEnergy }: { job: ShownJob; life: Measured | undefined; hasEnergy: boolean }) {
+function JobHeader({
+  job,
+  life: lifetime,
+  hasEnergy,
+}: {
+  job: ShownJob;
+  life: Measurements | undefined;
+  hasEnergy: boolean;
+}) {
   const { id, name, user, hosts, cluster, state, startMs, endMs, limitMs } = job;
   const timeMs = nowMs();
-  const time = (atMs: number) => formatTime(atMs, timeMs);
+  const formatWhen = (atMs: number) => formatTime(atMs, timeMs);
   const energy = useEnergy(job, hasEnergy);
   return (
     <header class="now-band high job-head">
@@ -134,12 +150,12 @@ function Head({ job, life, hasEnergy }: { job: ShownJob; life: Measured | undefi
           {user}, {plural(hosts.length, "host")}
         </p>
         <p class="quiet cut" title={foldHosts(hosts)}>
-          {shownHosts(foldHosts(hosts))}
+          {shortenHosts(foldHosts(hosts))}
         </p>
       </div>
       <ul class="job-bars">
-        {barsOf(job, life, timeMs).map(({ title, colour, share, value, note }, i) => (
-          <li key={title} style={seriesStyle(colour)} data-testid="job-bar">
+        {buildBars(job, lifetime, timeMs).map(({ title, colour, share, value, note }, i) => (
+          <li key={title} style={getSeriesStyle(colour)} data-testid="job-bar">
             <p>
               <span class="quiet">{title}</span> <b>{value}</b>
             </p>
@@ -152,12 +168,12 @@ function Head({ job, life, hasEnergy }: { job: ShownJob; life: Measured | undefi
       </ul>
       <div class="reading quiet">
         <p>
-          <b class="job-state">{STATE_WORDS[state]}</b> {isEnded(job) && time(endMs)}
+          <b class="job-state">{STATE_LABELS[state]}</b> {isEnded(job) && formatWhen(endMs)}
         </p>
-        {startMs > 0 && <p>Started {time(startMs)}</p>}
-        {!isEnded(job) && startMs > 0 && limitMs > 0 && <p>Ends by {time(startMs + limitMs)}</p>}
+        {startMs > 0 && <p>Started {formatWhen(startMs)}</p>}
+        {!isEnded(job) && startMs > 0 && limitMs > 0 && <p>Ends by {formatWhen(startMs + limitMs)}</p>}
         <p>
-          {plural(coreHoursOf(job), "core-hour")}
+          {plural(computeCoreHours(job), "core-hour")}
           {energy && ` · ${energy}`}
         </p>
       </div>
@@ -174,10 +190,10 @@ function Finding({ job, verdict, alerts }: { job: ShownJob; verdict: Verdict; al
   return (
     <section class="now-band high job-finding" data-tone={tone} data-testid="job-findings">
       <p>
-        <b>{tone === "good" ? "Use of its hosts" : tone === "quiet" ? "Not known" : "What is wrong"}</b>
+        <b>{tone === "good" ? "Host usage" : tone === "quiet" ? "Unknown" : "What is wrong"}</b>
         <br />
         {sinceMs !== undefined &&
-          (sinceMs < job.startMs + STARTING_MS ? "from the start" : `since ${formatTime(sinceMs, timeMs)}`)}
+          (sinceMs < job.startMs + STARTUP_GRACE_MS ? "from the start" : `since ${formatTime(sinceMs, timeMs)}`)}
       </p>
       <div>
         <h2>{headline}</h2>
@@ -186,7 +202,7 @@ function Finding({ job, verdict, alerts }: { job: ShownJob; verdict: Verdict; al
         ))}
         {alerts.slice(0, ALERTS_MAX).map(({ id, host, trigger, fromMs }) => (
           <p key={id}>
-            Alert on <a href={linkToHost(cluster, host, formatRange(range.value))}>{shownHosts(host)}</a>: {trigger}{" "}
+            Alert on <a href={linkToHost(cluster, host, formatRange(range.value))}>{shortenHosts(host)}</a>: {trigger}{" "}
             since {formatTime(fromMs, timeMs)}
           </p>
         ))}
@@ -201,7 +217,11 @@ function Finding({ job, verdict, alerts }: { job: ShownJob; verdict: Verdict; al
       </div>
       <p class="flow reading">
         {user !== me.value?.name && (
-          <a class="button" href={mailTo({ job, verdict, link: location.href, nowMs: timeMs })} data-testid="write-to">
+          <a
+            class="button"
+            href={buildJobMailLink({ job, verdict, link: location.href, nowMs: timeMs })}
+            data-testid="write-to"
+          >
             Email {user}
           </a>
         )}

@@ -1,14 +1,14 @@
-/** Puts the diagnosis of a job into words. The decisions are made in core/jobs/diagnosis.ts. */
+/** Formats a job's diagnosis as text. The diagnosis itself is made in core/jobs/diagnosis.ts. */
 import { formatValue } from "../../../../core/chart/units.js";
-import { hostsUsed } from "../../../../core/jobs/allocation.js";
+import { countUsedHosts } from "../../../../core/jobs/allocation.js";
 import type { Assessment, Diagnosis, UsageRemark } from "../../../../core/jobs/diagnosis.js";
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
-import { explainedIn } from "../../../../core/model/jobs/idle.js";
+import { formatIdleExplanation } from "../../../../core/model/jobs/idle.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import { formatCount } from "../../text/numbers.js";
-import { shownHosts } from "../../text/shown-hosts.js";
+import { shortenHosts } from "../../text/shown-hosts.js";
 import { formatAge } from "../../time/age.js";
-import { GPU_UNKNOWN_TEXT, NO_USAGE_TEXT, shareText, usageText } from "../jobs/job-text.js";
+import { describeUsage, formatFraction, GPU_UNKNOWN_TEXT, NO_USAGE_TEXT } from "../jobs/job-text.js";
 
 export interface Verdict extends Assessment {
   readonly headline: string;
@@ -17,18 +17,19 @@ export interface Verdict extends Assessment {
 }
 
 const REMARKS: Readonly<Record<UsageRemark, string>> = {
-  "too-short": "Causes are only looked for after half an hour.",
-  "not-examined": "Its hosts could not be examined.",
-  unexplained: "The measurements of its last half hour do not show why.",
-  "no-problem": "Its hosts show no problem. Its effect on file servers and other jobs is not examined here.",
+  "too-short": "Causes are only analysed after the first half hour.",
+  "not-examined": "The job's hosts could not be analysed.",
+  unexplained: "The metrics from the job's last half hour do not reveal the cause.",
+  "no-problem":
+    "No problems were found on the job's hosts. Its effect on file servers and other jobs is not analysed here.",
 };
 
-/** Adds a headline and the lines of evidence to the diagnosis of a job. */
+/** Adds a headline and evidence lines to a job's diagnosis. */
 export function describeDiagnosis(diagnosis: Diagnosis, job: ShownJob): Verdict {
   switch (diagnosis.kind) {
     case "node-failed": {
       const { hosts } = diagnosis;
-      const evidence = hosts.length === 0 ? [] : [`Down at that time: ${shownHosts(foldHosts(hosts))}`];
+      const evidence = hosts.length === 0 ? [] : [`Down at that time: ${shortenHosts(foldHosts(hosts))}`];
       return { ...diagnosis, headline: "The job ended because a host failed", evidence };
     }
     case "out-of-memory":
@@ -44,27 +45,28 @@ export function describeDiagnosis(diagnosis: Diagnosis, job: ShownJob): Verdict 
     }
     case "idle-hosts": {
       const { finding, hosts } = diagnosis;
-      // The advice is the same as in the diagnosis, but with thousands separators.
-      const { summary, evidence, advice } = explainedIn(finding, formatCount);
-      const same = hosts.length > 1 ? [`The same applies to ${shownHosts(foldHosts(hosts.slice(1)))}.`] : [];
+      // Format the advice again, because the diagnosis's version has no thousands separators.
+      const { summary, evidence, advice } = formatIdleExplanation(finding, formatCount);
+      const otherHostLines =
+        hosts.length > 1 ? [`The same applies to ${shortenHosts(foldHosts(hosts.slice(1)))}.`] : [];
       return {
         ...diagnosis,
-        headline: `${shownHosts(finding.host)} ${summary}`,
-        evidence: [...same, ...evidence],
+        headline: `${shortenHosts(finding.host)} ${summary}`,
+        evidence: [...otherHostLines, ...evidence],
         advice,
       };
     }
     case "slow-host": {
       const { host, clockMhz, usualClockMhz, others } = diagnosis;
-      const clocks = `${formatValue(clockMhz, "MHz")} instead of ${formatValue(usualClockMhz, "MHz")}`;
-      const headline = `${shownHosts(host)} is slower than the other hosts: ${clocks}`;
+      const clockComparison = `${formatValue(clockMhz, "MHz")} instead of ${formatValue(usualClockMhz, "MHz")}`;
+      const headline = `${shortenHosts(host)} is slower than the other hosts: ${clockComparison}`;
       if (others === undefined) return { ...diagnosis, headline };
-      const since = shareText(others.sincePercent / 100);
-      const before = shareText(others.beforePercent / 100);
+      const since = formatFraction(others.sincePercent / 100);
+      const before = formatFraction(others.beforePercent / 100);
       return {
         ...diagnosis,
         headline,
-        evidence: [`The others have used ${since} of their CPUs since, and ${before} before.`],
+        evidence: [`CPU usage on the other hosts has been ${since} since then, compared with ${before} before.`],
       };
     }
     case "not-measured":
@@ -73,11 +75,11 @@ export function describeDiagnosis(diagnosis: Diagnosis, job: ShownJob): Verdict 
       return { ...diagnosis, headline: GPU_UNKNOWN_TEXT };
     case "usage": {
       const { share, remark } = diagnosis;
-      const evidence = job.hosts.length > 1 && hostsUsed(job) !== undefined ? [usageText(job)] : [];
+      const evidence = job.hosts.length > 1 && countUsedHosts(job) !== undefined ? [describeUsage(job)] : [];
       if (remark !== undefined) evidence.push(REMARKS[remark]);
       return {
         ...diagnosis,
-        headline: `The job ${job.endMs === 0 ? "uses" : "used"} ${shareText(share)} of its cores`,
+        headline: `The job ${job.endMs === 0 ? "uses" : "used"} ${formatFraction(share)} of its cores`,
         evidence,
       };
     }

@@ -1,13 +1,18 @@
-/** When hosts were allocated, from their metrics: this also covers jobs that are too many to list. Pure. */
-import type { ChartAnswer } from "../../../api/chart.js";
+/**
+ * Pure functions that derive host allocation periods from metrics. This also covers jobs that are too numerous to list.
+ */
+import type { ChartResponse } from "../../../api/chart.js";
 import type { ShownJob } from "../../../api/jobs.js";
 
-export type Allocated = Pick<ShownJob, "hosts" | "startMs" | "endMs">;
+export type Allocation = Pick<ShownJob, "hosts" | "startMs" | "endMs">;
 
-/** @param answer for each host, 1 at the steps at which it was allocated @returns an entry for each run of such steps */
-export function allocatedTimes({ results, startMs, stepMs }: ChartAnswer): Allocated[] {
+/**
+ * Returns an entry for each sequence of consecutive steps during which a host was allocated. The response must contain
+ * one series per host, with the value 1 at those steps.
+ */
+export function findAllocations({ results, startMs, stepMs }: ChartResponse): Allocation[] {
   return (results[0]?.series ?? []).flatMap(({ labels: { host = "" }, values }) => {
-    const times: Allocated[] = [];
+    const times: Allocation[] = [];
     for (let first = values.indexOf(1); first >= 0; ) {
       let end = first;
       while (values[end] === 1) end++;

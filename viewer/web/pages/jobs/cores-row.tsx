@@ -1,25 +1,25 @@
-/** Allocated and used cores: the gap between them is waste. */
 import { useMemo } from "preact/hooks";
 import { formatValue } from "../../../../core/chart/units.js";
 import type { Steps } from "../../../api/chart.js";
-import { metricColumns } from "../../../chart/strip-query.js";
+import { indexByMetric } from "../../../chart/strip-query.js";
 import type { Strip } from "../../../chart/strips.js";
-import { withEarlier } from "../../data/earlier.js";
+import { withEarlierPeriod } from "../../data/earlier.js";
 import { useEarlierTotals } from "../../data/use-cluster-strips.js";
 import { useClusterTotals } from "../../data/use-steps.js";
-import { Key } from "../../parts/key.jsx";
-import { StripRow, valueAt } from "../../parts/strip-row.jsx";
-import { coresStrip } from "./cores-strip.js";
-import { shareText } from "./job-text.js";
+import { LegendSwatch } from "../../parts/legend-swatch.jsx";
+import { getReadingValue, StripRow } from "../../parts/strip-row.jsx";
+import { buildCoresStrip } from "./cores-strip.js";
+import { formatFraction } from "./job-text.js";
 
 const HEIGHT_PX = 64;
 
+/** Charts allocated and used cores. The gap between them represents wasted capacity. */
 export function CoresRow({ cluster }: { cluster: string }) {
   const { data, error, retry } = useClusterTotals(cluster);
   const earlier = useEarlierTotals(cluster);
   const strip = useMemo(() => {
-    const now = data && coresStrip(metricColumns(data.results[0]?.series ?? []));
-    return now && withEarlier(now, data, earlier, coresStrip);
+    const now = data && buildCoresStrip(indexByMetric(data.results[0]?.series ?? []));
+    return now && withEarlierPeriod(now, data, earlier, buildCoresStrip);
   }, [data, earlier]);
   if (data !== undefined && strip === undefined) return null;
   return (
@@ -39,26 +39,27 @@ export function CoresRow({ cluster }: { cluster: string }) {
   );
 }
 
-/** "93 % used, allocated 100 %, idle 434" */
+/** Shows the values at the cursor: "93 % used, allocated 100 %, idle 434". */
 function Reading({ strip, steps }: { strip: Strip; steps: Steps | undefined }) {
-  const [used, idle, allocated, before] = strip.layers.map((layer) => valueAt(layer, steps));
-  const part = (value: number | undefined) => (value === undefined || !strip.whole ? undefined : value / strip.whole);
+  const [used, idle, allocated, before] = strip.layers.map((layer) => getReadingValue(layer, steps));
+  const toShare = (value: number | undefined) =>
+    value === undefined || !strip.whole ? undefined : value / strip.whole;
   return (
     <>
       <p class="reading-value" data-testid="reading">
-        {shareText(part(used))} <small>used</small>
+        {formatFraction(toShare(used))} <small>used</small>
       </p>
       <p class="flow legend">
         <span>
-          <Key colour={0} shape="line" /> allocated <b>{shareText(part(allocated))}</b>
+          <LegendSwatch colour={0} shape="line" /> allocated <b>{formatFraction(toShare(allocated))}</b>
         </span>
         <span>
-          <Key colour={2} /> idle{" "}
+          <LegendSwatch colour={2} /> idle{" "}
           <b>{formatValue(idle === undefined || used === undefined ? undefined : Math.round(idle - used), "")}</b>
         </span>
         {before !== undefined && (
           <span>
-            <Key colour={7} shape="most" /> before <b>{shareText(part(before))}</b>
+            <LegendSwatch colour={7} shape="most" /> before <b>{formatFraction(toShare(before))}</b>
           </span>
         )}
       </p>

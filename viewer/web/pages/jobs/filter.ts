@@ -1,7 +1,7 @@
-/** Filters jobs by state and text. Pure. */
+/** Pure functions that filter jobs by state and search text. */
 
 import { isIdle } from "../../../../core/jobs/allocation.js";
-import { isEnded, isFound } from "../../../../core/model/jobs/scheduler.js";
+import { isEnded, matchesJobSearch } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
 
 export const FILTERS = {
@@ -11,17 +11,17 @@ export const FILTERS = {
 } as const;
 export type FilterName = keyof typeof FILTERS;
 
-export interface Filtered {
+export interface FilterResult {
   readonly shown: readonly ShownJob[];
-  /** By filter, regardless of the chosen one. */
+  /** The number of jobs that each filter matches, regardless of which filter is selected. */
   readonly counts: Readonly<Record<FilterName, number>>;
 }
 
-/** @param text see isFound */
-export function filterJobs(jobs: readonly ShownJob[], state: FilterName | undefined, text: string): Filtered {
-  const wanted = text.trim().toLowerCase();
-  const found = jobs.filter((job) => isFound(job, wanted));
-  const count = (name: FilterName) => found.filter(FILTERS[name]).length;
+/** Filters jobs by state and search text, and counts the matches in each state. The search is case-insensitive. */
+export function filterJobs(jobs: readonly ShownJob[], state: FilterName | undefined, text: string): FilterResult {
+  const term = text.trim().toLowerCase();
+  const matches = jobs.filter((job) => matchesJobSearch(job, term));
+  const count = (name: FilterName) => matches.filter(FILTERS[name]).length;
   const counts = { running: count("running"), idle: count("idle"), ended: count("ended") };
-  return { shown: state === undefined ? found : found.filter(FILTERS[state]), counts };
+  return { shown: state === undefined ? matches : matches.filter(FILTERS[state]), counts };
 }

@@ -1,63 +1,71 @@
-/** Jobs as blocks over hosts and time, and beside them those that waste the most. */
 import { computed, type ReadonlySignal, useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { formatValue } from "../../../../core/chart/units.js";
-import { IDLE_SHARE, idleHostHours, usedShare } from "../../../../core/jobs/allocation.js";
+import { computeIdleHostHours, computeUsedFraction, IDLE_FRACTION } from "../../../../core/jobs/allocation.js";
 import type { ShownJob } from "../../../api/jobs.js";
 import type { ClusterColumns } from "../../../api/responses.js";
-import { selector } from "../../../chart/strip-query.js";
+import { buildSelector } from "../../../chart/strip-query.js";
 import { clusters, useServers } from "../../data/clusters.js";
-import { usePlaces } from "../../data/use-places.js";
+import { useHostLocations } from "../../data/use-host-locations.js";
 import { useChart } from "../../data/use-steps.js";
 import { JobLink } from "../../parts/job-link.jsx";
 import { plural } from "../../text/numbers.js";
 import { nowMs, view } from "../../time/time.js";
 import { BandNames } from "../cluster/carpet/band-names.jsx";
-import { byRack, without } from "../cluster/carpet/blocks.js";
-import { codesOf } from "../cluster/carpet/codes.js";
+import { groupByRack, withoutServers } from "../cluster/carpet/blocks.js";
+import { computeCodes } from "../cluster/carpet/codes.js";
 import { useColours } from "../cluster/carpet/colours.js";
-import { type Layout, layoutOf, pastEveryMs, type Room } from "../cluster/carpet/layout.js";
-import { scaleOf } from "../cluster/carpet/scale.js";
-import { type Silences, silenceCounts, silenceNow, useAway, useSilences } from "../cluster/carpet/silence.js";
+import { type AvailableSpace, computeLayout, getHistoryIntervalMs, type Layout } from "../cluster/carpet/layout.js";
+import { chooseScale } from "../cluster/carpet/scale.js";
+import {
+  countSilentHosts,
+  getSilenceCode,
+  type Silences,
+  usePlannedDowntime,
+  useSilences,
+} from "../cluster/carpet/silence.js";
 import { useCanvas } from "../cluster/carpet/use-canvas.js";
-import { allocatedTimes } from "./allocated-times.js";
+import { findAllocations } from "./allocated-times.js";
 import { JobBlocks } from "./job-blocks.jsx";
-import { STATE_WORDS, shareText } from "./job-text.js";
+import { formatFraction, STATE_LABELS } from "./job-text.js";
 
-/** Lines are thin, because there are no cells beside them. */
-const ROOM: Room = { gridPx: 252, linePxMin: 2 };
+/** Layout dimensions. Lines can be thin because there are no cells beside them. */
+const DIMENSIONS: AvailableSpace = { gridPx: 252, linePxMin: 2 };
 
 interface Props {
-  /** Fixed: use a key to show another cluster. */
+  /** The cluster name. It must not change; to show another cluster, remount the component with a different key. */
   readonly cluster: string;
   readonly jobs: readonly ShownJob[];
-  /** Other jobs have run too: hosts are marked wherever they were allocated. */
+  /** Whether the job list is truncated. If so, the map also marks all periods in which a host was allocated. */
   readonly isCut: boolean;
 }
 
+/** Shows jobs as blocks on a host-by-time grid, next to a list of the most wasteful jobs. */
 export function JobMap({ cluster, jobs, isCut }: Props) {
   const columns = useComputed(() => clusters.value.find(({ name }) => name === cluster));
   const version = useComputed(() => columns.value?.layout ?? 0).value;
   const hosts = useMemo(() => columns.peek()?.hosts ?? [], [version]);
-  const places = usePlaces(cluster, hosts, version);
-  const away = useAway(cluster, useComputed(() => columns.value?.down ?? 0).value);
+  const locations = useHostLocations(cluster, hosts, version);
+  const away = usePlannedDowntime(cluster, useComputed(() => columns.value?.down ?? 0).value);
   const { fromMs, toMs } = view.value;
-  const everyMs = pastEveryMs(hosts.length, toMs - fromMs);
+  const everyMs = getHistoryIntervalMs(hosts.length, toMs - fromMs);
   const silences = useSilences(cluster, hosts, { everyMs });
-  const query = `max by (host) (${selector({ __name__: "node_allocated", cluster })})`;
-  const { data } = useChart([query], { everyMs, isPastOnly: true, isWanted: isCut });
-  const unlisted = useMemo(() => (isCut && data ? allocatedTimes(data) : []), [data, isCut]);
+  const query = `max by (host) (${buildSelector({ __name__: "node_allocated", cluster })})`;
+  const { data } = useChart([query], { everyMs, isPastOnly: true, isEnabled: isCut });
+  const unlisted = useMemo(() => (isCut && data ? findAllocations(data) : []), [data, isCut]);
   const servers = useServers(cluster);
   const layout = useMemo(() => {
     const unused = servers.filter((server) => !jobs.some((job) => job.hosts.includes(server)));
-    return places && layoutOf(without(unused, hosts, byRack(hosts, places.racks)), ROOM, 0);
-  }, [hosts, places, servers, jobs]);
+    return (
+      locations && computeLayout(withoutServers(unused, hosts, groupByRack(hosts, locations.racks)), DIMENSIONS, 0)
+    );
+  }, [hosts, locations, servers, jobs]);
   if (layout === undefined) return null;
   return (
     <div class="carpet-body job-map">
       <BandNames layout={layout} hosts={hosts} />
-      <JobBlocks {...{ jobs, hosts, layout, unlisted }} silent={silences?.silent ?? []}>
-        <SilentHosts {...{ columns, hosts, layout, silences, away }} />
+      <JobBlocks jobs={jobs} hosts={hosts} layout={layout} unlisted={unlisted} silent={silences?.silent ?? []}>
+        <SilentHosts columns={columns} hosts={hosts} layout={layout} silences={silences} away={away} />
       </JobBlocks>
       <WasteList jobs={jobs} isCut={isCut} silent={silences?.silent ?? []} />
     </div>
@@ -72,18 +80,21 @@ interface SilentHostsProps {
   readonly away: ReadonlySet<string>;
 }
 
-/** No values are shown. */
-const SCALE = scaleOf("up", "", []);
+/** A placeholder scale, since no values are shown. */
+const PLACEHOLDER_SCALE = chooseScale("up", "", []);
 
-/** Marks the times at which hosts were down over the blocks of jobs. */
+/** Marks the periods when hosts were down, on top of the job blocks. */
 function SilentHosts({ columns, hosts, layout, silences, away }: SilentHostsProps) {
   const history = useMemo(() => silences && { ...silences, values: [], isComplete: true }, [silences]);
-  const codes = useMemo(() => history && codesOf(history, { hosts, cores: [], scale: SCALE }), [history, hosts]);
+  const codes = useMemo(
+    () => history && computeCodes(history, { hosts, cores: [], scale: PLACEHOLDER_SCALE }),
+    [history, hosts],
+  );
   const live = useMemo(
     () =>
       computed(() => {
         const now = columns.value;
-        return { codes: Uint8Array.from(now?.hosts ?? [], (_, host) => (now ? silenceNow(now, host, away) : 0)) };
+        return { codes: Uint8Array.from(now?.hosts ?? [], (_, host) => (now ? getSilenceCode(now, host, away) : 0)) };
       }),
     [columns, away],
   );
@@ -92,8 +103,8 @@ function SilentHosts({ columns, hosts, layout, silences, away }: SilentHostsProp
 }
 
 const SHOWN_MAX = 6;
-/** Every job needs some time to begin and to end. */
-const HOURS_MIN = 1;
+/** Minimum idle time worth reporting, since every job needs some time to start and finish. */
+const IDLE_HOURS_MIN = 1;
 
 interface WasteProps {
   readonly jobs: readonly ShownJob[];
@@ -101,19 +112,21 @@ interface WasteProps {
   readonly silent: Silences["silent"];
 }
 
-/** Jobs that leave most of their allocated hosts unused, and a legend for the blocks. */
+/** Lists jobs that leave most of their allocated hosts unused, and shows a legend for the blocks. */
 function WasteList({ jobs, isCut, silent }: WasteProps) {
-  const [down, planned] = silenceCounts(silent);
+  const [down, planned] = countSilentHosts(silent);
   const timeMs = nowMs();
   const worst = jobs
-    .map((job) => ({ job, hours: idleHostHours(job, timeMs) }))
-    .filter(({ hours }) => hours >= HOURS_MIN)
+    .map((job) => ({ job, hours: computeIdleHostHours(job, timeMs) }))
+    .filter(({ hours }) => hours >= IDLE_HOURS_MIN)
     .sort((a, b) => b.hours - a.hours)
     .slice(0, SHOWN_MAX);
   return (
     <div class="reading waste">
       <h2>Idle host-hours</h2>
-      <p class="quiet">{worst.length === 0 ? "Every job uses its hosts" : "jobs that use little of their hosts"}</p>
+      <p class="quiet">
+        {worst.length === 0 ? "No jobs are underusing their hosts" : "jobs that underuse their hosts"}
+      </p>
       <ol>
         {worst.map(({ job, hours }) => (
           <li key={job.run}>
@@ -122,9 +135,9 @@ function WasteList({ jobs, isCut, silent }: WasteProps) {
               <span class="quiet">
                 {job.user && `${job.user}, `}
                 {plural(job.hosts.length, "host")}
-                {job.endMs > 0 && `, ${STATE_WORDS[job.state]}`}
+                {job.endMs > 0 && `, ${STATE_LABELS[job.state]}`}
               </span>{" "}
-              <span class="quiet">{shareText(usedShare(job))} used</span>
+              <span class="quiet">{formatFraction(computeUsedFraction(job))} used</span>
             </JobLink>
           </li>
         ))}
@@ -132,9 +145,9 @@ function WasteList({ jobs, isCut, silent }: WasteProps) {
       <p class="job-legend">
         CPU use of a job
         <br />
-        {shareText(IDLE_SHARE)} <i class="ramp" /> {shareText(1)}
+        {formatFraction(IDLE_FRACTION)} <i class="ramp" /> {formatFraction(1)}
         <br />
-        <i class="key" data-look="idle" /> below {shareText(IDLE_SHARE)}
+        <i class="key" data-look="idle" /> below {formatFraction(IDLE_FRACTION)}
         {isCut && (
           <>
             <br />

@@ -1,105 +1,112 @@
-/** All jobs with their figures: those that run, then those that ended. */
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { formatValue } from "../../../../core/chart/units.js";
-import { idleHostHours, isIdle, lengthMs, mostMemoryMb, usedShare } from "../../../../core/jobs/allocation.js";
+import {
+  computeIdleHostHours,
+  computeRunTimeMs,
+  computeUsedFraction,
+  findPeakMemoryMb,
+  isIdle,
+} from "../../../../core/jobs/allocation.js";
 import { isEnded } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { selector } from "../../../chart/strip-query.js";
-import { getNow } from "../../data/api.js";
-import { useAnswer } from "../../data/use-response.js";
-import { choose, go, linkHere, linkToJob, parameter } from "../../frame/address.js";
+import { buildSelector } from "../../../chart/strip-query.js";
+import { getCurrentValues } from "../../data/api.js";
+import { useResponse } from "../../data/use-response.js";
+import { getParameter, linkToCurrentPage, linkToJob, navigate, setParameters } from "../../frame/address.js";
 import { JobLink } from "../../parts/job-link.jsx";
 import { formatCount } from "../../text/numbers.js";
 import { formatNear } from "../../time/format.js";
 import { nowMs } from "../../time/time.js";
-import { STATE_WORDS, shareText, timeText } from "./job-text.js";
+import { formatFraction, formatRunTime, STATE_LABELS } from "./job-text.js";
 
 interface Column {
   readonly id: string;
   readonly title: string;
-  /** Value to sort by, highest first. */
-  readonly of: (job: ShownJob, nowMs: number, figures: HostFigures) => number | undefined;
-  readonly show: (value: number | undefined, job: ShownJob, nowMs: number) => ComponentChildren;
-  /** Only known for running jobs. */
-  readonly isOfNow?: true;
+  /** Returns the value to sort by, highest first. */
+  readonly getValue: (job: ShownJob, nowMs: number, figures: HostUsage) => number | undefined;
+  readonly render: (value: number | undefined, job: ShownJob, nowMs: number) => ComponentChildren;
+  /** Whether the value is known only for running jobs. */
+  readonly isLiveOnly?: true;
 }
 
 const COLUMNS: readonly Column[] = [
-  { id: "hosts", title: "Hosts", of: (job) => job.hosts.length, show: (count) => count },
+  { id: "hosts", title: "Hosts", getValue: (job) => job.hosts.length, render: (count) => count },
   {
     id: "time",
     title: "Run time / limit",
-    of: lengthMs,
-    show: (length = 0, job, nowMs) => (
+    getValue: computeRunTimeMs,
+    render: (length = 0, job, nowMs) => (
       <>
-        {job.limitMs > 0 && <Bar part={length / job.limitMs} />} {timeText(job, nowMs)}
+        {job.limitMs > 0 && <Bar part={length / job.limitMs} />} {formatRunTime(job, nowMs)}
       </>
     ),
   },
   {
     id: "cpu",
     title: "CPU",
-    of: usedShare,
-    show: (share, job) => (
+    getValue: computeUsedFraction,
+    render: (fraction, job) => (
       <>
-        {share !== undefined && <Bar part={share} tone={isIdle(job) ? "idle" : "cpu"} />} {shareText(share)}
+        {fraction !== undefined && <Bar part={fraction} tone={isIdle(job) ? "idle" : "cpu"} />}{" "}
+        {formatFraction(fraction)}
       </>
     ),
   },
   {
     id: "memory",
     title: "Memory per host",
-    isOfNow: true,
-    // The memory of its hosts includes that of other jobs.
-    of: (job, _, { memory }) => usedKb(job) ?? perHost(job, memory),
-    show: (used) => formatValue(used, "KB"),
+    isLiveOnly: true,
+    // Prefer the job's own measurement, because host memory usage includes other jobs.
+    getValue: (job, _, { memory }) => getUsedKb(job) ?? averagePerHost(job, memory),
+    render: (used) => formatValue(used, "KB"),
   },
   {
     id: "network",
     title: "Network per host",
-    isOfNow: true,
-    of: (job, _, { received }) => perHost(job, received),
-    show: (rate) => formatValue(rate, "bytes/sec"),
+    isLiveOnly: true,
+    getValue: (job, _, { received }) => averagePerHost(job, received),
+    render: (rate) => formatValue(rate, "bytes/sec"),
   },
-  { id: "idle", title: "Idle host-hours", of: idleHostHours, show: (hours = 0) => Math.round(hours) },
+  { id: "idle", title: "Idle host-hours", getValue: computeIdleHostHours, render: (hours = 0) => Math.round(hours) },
 ];
 
-const SHOWN_FIRST = 30;
+const INITIAL_ROWS = 30;
 
 interface Props {
   readonly cluster: string;
   readonly jobs: readonly ShownJob[];
-  /** There are more. */
+  /** Whether the list is truncated. */
   readonly isCut?: boolean;
 }
 
+/** Shows tables of jobs and their usage: running jobs first, then finished jobs. */
 export function JobTable({ cluster, jobs, isCut = false }: Props) {
-  const figures = useHostFigures(cluster);
+  const figures = useHostUsage(cluster);
   return (
     <div class="job-tables off-axis">
-      <Part figures={figures} title="Running" jobs={jobs.filter((job) => !isEnded(job))} isOfNow />
-      <Part figures={figures} title="Ended" jobs={jobs.filter(isEnded)} isCut={isCut} />
+      <JobSection figures={figures} title="Running" jobs={jobs.filter((job) => !isEnded(job))} isLiveOnly />
+      <JobSection figures={figures} title="Ended" jobs={jobs.filter(isEnded)} isCut={isCut} />
       {jobs.length === 0 && <p class="empty quiet">No matching jobs in this range</p>}
     </div>
   );
 }
 
-interface PartProps extends Omit<Props, "cluster"> {
+interface JobSectionProps extends Omit<Props, "cluster"> {
   readonly title: string;
-  readonly figures: HostFigures;
-  readonly isOfNow?: boolean;
+  readonly figures: HostUsage;
+  readonly isLiveOnly?: boolean;
 }
 
-function Part({ title, jobs, figures, isCut, isOfNow = false }: PartProps) {
-  const [count, setCount] = useState(SHOWN_FIRST);
+function JobSection({ title, jobs, figures, isCut, isLiveOnly = false }: JobSectionProps) {
+  const [count, setCount] = useState(INITIAL_ROWS);
   if (jobs.length === 0) return null;
-  const columns = COLUMNS.filter((column) => isOfNow || column.isOfNow === undefined);
-  const column = columns.find(({ id }) => id === parameter("sort")) ?? columns[0];
+  const columns = COLUMNS.filter((column) => isLiveOnly || column.isLiveOnly === undefined);
+  const column = columns.find(({ id }) => id === getParameter("sort")) ?? columns[0];
   const timeMs = nowMs();
-  const rankOf = (job: ShownJob) => column?.of(job, timeMs, figures) ?? -1;
+  const getRank = (job: ShownJob) => column?.getValue(job, timeMs, figures) ?? -1;
   const sorted = jobs
-    .map((job) => ({ job, rank: rankOf(job) }))
+    .map((job) => ({ job, rank: getRank(job) }))
     .sort((a, b) => b.rank - a.rank || b.job.startMs - a.job.startMs);
   const more = jobs.length - count;
   return (
@@ -118,10 +125,10 @@ function Part({ title, jobs, figures, isCut, isOfNow = false }: PartProps) {
               <th scope="col">Job</th>
               <th scope="col">Name</th>
               <th scope="col">User</th>
-              {columns.map(({ id, title: head }) => (
+              {columns.map(({ id, title: heading }) => (
                 <th key={id} scope="col" data-column={id} aria-sort={id === column?.id ? "descending" : undefined}>
-                  <button type="button" class="link sort" onClick={() => choose({ sort: id }, false)}>
-                    {head}
+                  <button type="button" class="link sort" onClick={() => setParameters({ sort: id }, false)}>
+                    {heading}
                   </button>
                 </th>
               ))}
@@ -129,7 +136,7 @@ function Part({ title, jobs, figures, isCut, isOfNow = false }: PartProps) {
           </thead>
           <tbody>
             {sorted.slice(0, count).map(({ job }) => (
-              <JobRow key={job.run} {...{ job, columns, figures }} />
+              <JobRow key={job.run} job={job} columns={columns} figures={figures} />
             ))}
           </tbody>
         </table>
@@ -146,7 +153,7 @@ function Part({ title, jobs, figures, isCut, isOfNow = false }: PartProps) {
 interface RowProps {
   readonly job: ShownJob;
   readonly columns: readonly Column[];
-  readonly figures: HostFigures;
+  readonly figures: HostUsage;
 }
 
 function JobRow({ job, columns, figures }: RowProps) {
@@ -154,7 +161,10 @@ function JobRow({ job, columns, figures }: RowProps) {
   const href = linkToJob(job);
   const timeMs = nowMs();
   return (
-    <tr data-testid="job-row" onClick={({ target }) => (target as Element).closest("a") === null && href && go(href)}>
+    <tr
+      data-testid="job-row"
+      onClick={({ target }) => (target as Element).closest("a") === null && href && navigate(href)}
+    >
       <td>
         <JobLink job={job}>{id}</JobLink>
       </td>
@@ -162,20 +172,20 @@ function JobRow({ job, columns, figures }: RowProps) {
         <b title={name}>{name}</b>{" "}
         {endMs > 0 && (
           <span class="quiet">
-            {STATE_WORDS[state]} {formatNear(endMs, timeMs)}
+            {STATE_LABELS[state]} {formatNear(endMs, timeMs)}
           </span>
         )}
       </td>
       <td>
         {user !== "" && (
-          <a class="job-user" href={linkHere({ find: user })}>
+          <a class="job-user" href={linkToCurrentPage({ find: user })}>
             {user}
           </a>
         )}
       </td>
       {columns.map((column) => (
         <td key={column.id} data-column={column.id}>
-          {column.show(column.of(job, timeMs, figures), job, timeMs)}
+          {column.render(column.getValue(job, timeMs, figures), job, timeMs)}
         </td>
       ))}
     </tr>
@@ -190,37 +200,39 @@ function Bar({ part, tone }: { part: number; tone?: "cpu" | "idle" }) {
   );
 }
 
-/** By host; empty until they are known. */
-interface HostFigures {
-  /** KB, without caches. */
+/** Current values by host. The maps are empty until they have loaded. */
+interface HostUsage {
+  /** Used memory in KB, excluding caches. */
   readonly memory: ReadonlyMap<string, number>;
-  /** Bytes per second. */
+  /** Network receive rate in bytes per second. */
   readonly received: ReadonlyMap<string, number>;
 }
 
-/** Current memory and network use of the hosts of a cluster. */
-function useHostFigures(cluster: string): HostFigures {
-  const of = (name: string) => selector({ __name__: name, cluster });
-  const memory = ["mem_total", "mem_free", "mem_cached", "mem_buffers"].map(of).join(" - ");
-  const { answer } = useAnswer(cluster, (signal) => getNow([memory, of("bytes_in")], signal), { ignoresAlerts: true });
+/** Loads the current memory and network usage of a cluster's hosts. */
+function useHostUsage(cluster: string): HostUsage {
+  const select = (name: string) => buildSelector({ __name__: name, cluster });
+  const memory = ["mem_total", "mem_free", "mem_cached", "mem_buffers"].map(select).join(" - ");
+  const { response } = useResponse(cluster, (signal) => getCurrentValues([memory, select("bytes_in")], signal), {
+    ignoresAlerts: true,
+  });
   return useMemo(() => {
     const [used, received] = [0, 1].map((i) => {
-      const series = answer?.results[i]?.series ?? [];
+      const series = response?.results[i]?.series ?? [];
       return new Map(
         series.flatMap(({ labels, now }) => (typeof now === "number" ? [[labels["host"] ?? "", now]] : [])),
       );
     });
     return { memory: used ?? new Map(), received: received ?? new Map() };
-  }, [answer]);
+  }, [response]);
 }
 
-function usedKb(job: ShownJob): number | undefined {
-  const mb = mostMemoryMb(job);
+function getUsedKb(job: ShownJob): number | undefined {
+  const mb = findPeakMemoryMb(job);
   return mb && mb * 1_024;
 }
 
-/** @returns the mean of its hosts; undefined if unknown for all of them */
-function perHost({ hosts }: Pick<ShownJob, "hosts">, values: ReadonlyMap<string, number>): number | undefined {
+/** Returns the mean across a job's hosts, or undefined if no host has a value. */
+function averagePerHost({ hosts }: Pick<ShownJob, "hosts">, values: ReadonlyMap<string, number>): number | undefined {
   const known = hosts.flatMap((host) => values.get(host) ?? []);
   return known.length === 0 ? undefined : known.reduce((sum, value) => sum + value, 0) / known.length;
 }

@@ -1,12 +1,12 @@
-/** Descriptions of jobs. */
+/** Formats job descriptions. */
 import { formatValue } from "../../../../core/chart/units.js";
-import { hostsUsed, lengthMs } from "../../../../core/jobs/allocation.js";
+import { computeRunTimeMs, countUsedHosts } from "../../../../core/jobs/allocation.js";
 import type { JobState } from "../../../../core/model/jobs/scheduler.js";
 import type { ShownJob } from "../../../api/jobs.js";
-import { hostsUsedText } from "../../data/job-usage.js";
+import { formatHostsUsed } from "../../data/job-usage.js";
 import { formatAge } from "../../time/age.js";
 
-export const STATE_WORDS: Readonly<Record<JobState, string>> = {
+export const STATE_LABELS: Readonly<Record<JobState, string>> = {
   running: "running",
   suspended: "suspended",
   completed: "completed",
@@ -21,20 +21,20 @@ export const STATE_WORDS: Readonly<Record<JobState, string>> = {
 export const NO_USAGE_TEXT = "No usage data for this job.";
 export const GPU_UNKNOWN_TEXT = "The CPUs are mostly idle; GPU usage is unknown.";
 
-/** "13 %"; a dash if unknown */
-export function shareText(share: number | null | undefined): string {
-  return formatValue(typeof share === "number" ? Math.round(100 * share) : undefined, "%");
+/** Formats a fraction as a percentage, such as "13 %", or as a dash if it is unknown. */
+export function formatFraction(fraction: number | null | undefined): string {
+  return formatValue(typeof fraction === "number" ? Math.round(100 * fraction) : undefined, "%");
 }
 
-/** "1 of 8 hosts in use" */
-export function usageText(job: ShownJob): string {
-  const used = hostsUsed(job);
+/** Describes a job's host usage, such as "1 of 8 hosts in use", or explains why it is unknown. */
+export function describeUsage(job: ShownJob): string {
+  const used = countUsedHosts(job);
   if (used === undefined) return NO_USAGE_TEXT;
-  return used < job.hosts.length && job.gpus > 0 ? GPU_UNKNOWN_TEXT : hostsUsedText(used, job);
+  return used < job.hosts.length && job.gpus > 0 ? GPU_UNKNOWN_TEXT : formatHostsUsed(used, job);
 }
 
-/** "14 h 15 min of 24 h" */
-export function timeText(job: ShownJob, nowMs: number): string {
-  const length = formatAge(lengthMs(job, nowMs));
+/** Formats a job's run time along with its time limit, if any: "14 h 15 min of 24 h". */
+export function formatRunTime(job: ShownJob, nowMs: number): string {
+  const length = formatAge(computeRunTimeMs(job, nowMs));
   return job.limitMs === 0 ? length : `${length} of ${formatAge(job.limitMs)}`;
 }

@@ -1,71 +1,70 @@
-/** The head of the jobs page: counts and filters. */
-
-import { usedShare } from "../../../../core/jobs/allocation.js";
-import type { JobsAnswer, ShownJob } from "../../../api/jobs.js";
-import { csvOf } from "../../../chart/csv.js";
-import { choose, parameter } from "../../frame/address.js";
+import { computeUsedFraction } from "../../../../core/jobs/allocation.js";
+import type { JobsResponse, ShownJob } from "../../../api/jobs.js";
+import { formatCsv } from "../../../chart/csv.js";
+import { getParameter, setParameters } from "../../frame/address.js";
 import { CsvButton } from "../../parts/csv-button.jsx";
-import { chosenState, SearchField, StateChoice } from "../../parts/filters.jsx";
+import { getSelectedState, SearchField, StateChoice } from "../../parts/filters.jsx";
 import { formatCount } from "../../text/numbers.js";
 import { formatTime } from "../../time/format.js";
 import { nowMs } from "../../time/time.js";
-import type { Filtered, FilterName } from "./filter.js";
+import type { FilterName, FilterResult } from "./filter.js";
 
 const TITLES: Readonly<Record<FilterName, string>> = {
   running: "Running",
   idle: "Mostly idle",
   ended: "Ended",
 };
-/** Schedulers are asked twice a minute. */
-const SILENT_MS = 5 * 60_000;
+/** Time after which a scheduler is considered silent. Schedulers are polled twice a minute. */
+const SILENT_AFTER_MS = 5 * 60_000;
 const REASONS_MAX = 3;
 
-/** @returns the filter in the address */
-export function chosenFilter(): { readonly state: FilterName | undefined; readonly text: string } {
-  return { state: chosenState(TITLES), text: parameter("find") ?? "" };
+/** Reads the job filter from the URL. */
+export function getSelectedFilter(): { readonly state: FilterName | undefined; readonly text: string } {
+  return { state: getSelectedState(TITLES), text: getParameter("find") ?? "" };
 }
 
-interface Props extends Filtered, Pick<JobsAnswer, "schedulers" | "isCut"> {
+interface Props extends FilterResult, Pick<JobsResponse, "schedulers" | "isCut"> {
   readonly cluster: string;
 }
 
+/** The header of the jobs page, with counts and filters. */
 export function JobsBand({ cluster, shown, counts, isCut, schedulers }: Props) {
-  // The server counts all running jobs, but there may be more ended ones than it has sent.
-  const countOf = (name: FilterName) => `${formatCount(counts[name])}${isCut && name !== "running" ? "+" : ""}`;
-  const silent = schedulers.filter(({ timeMs }) => nowMs() - timeMs > SILENT_MS);
+  // The running count is exact, but the finished count may be too low because the server truncates the list.
+  const formatJobCount = (name: FilterName) => `${formatCount(counts[name])}${isCut && name !== "running" ? "+" : ""}`;
+  const silent = schedulers.filter(({ timeMs }) => nowMs() - timeMs > SILENT_AFTER_MS);
   return (
     <header class="now-band wide-middle">
       <div>
         <h1>Jobs</h1>
         <p class="quiet" data-testid="job-counts">
-          {formatCount(counts.running)} running, {countOf("ended")} ended
+          {formatCount(counts.running)} running, {formatJobCount("ended")} ended
         </p>
       </div>
       <div class="flow filters">
-        <StateChoice titles={TITLES} countOf={countOf} />
+        <StateChoice titles={TITLES} renderCount={formatJobCount} />
         <SearchField
-          label="User, job name or number"
-          value={chosenFilter().text}
-          onInput={(find) => choose({ find: find || undefined }, false)}
+          label="User, job name or job ID"
+          value={getSelectedFilter().text}
+          onInput={(find) => setParameters({ find: find || undefined }, false)}
         />
         {schedulers.map((scheduler) =>
-          scheduler.clusters.includes(cluster) ? <Waiting key={scheduler.source} {...scheduler} /> : null,
+          scheduler.clusters.includes(cluster) ? <WaitingJobs key={scheduler.source} {...scheduler} /> : null,
         )}
         {silent.map(({ source, timeMs }) => (
           <p key={source} data-tone="warning" role="status">
-            {source} has not answered since {formatTime(timeMs, nowMs())}
+            {source} has not responded since {formatTime(timeMs, nowMs())}
           </p>
         ))}
       </div>
       <p class="flow band-actions">
-        <CsvButton name="jobs" csv={() => csvOfJobs(shown)} />
+        <CsvButton name="jobs" csv={() => toJobsCsv(shown)} />
       </p>
     </header>
   );
 }
 
-/** The number of waiting jobs, and the most frequent reasons in the scheduler's words. */
-function Waiting({ waiting }: JobsAnswer["schedulers"][number]) {
+/** Shows the number of waiting jobs and the most common reasons reported by the scheduler. */
+function WaitingJobs({ waiting }: JobsResponse["schedulers"][number]) {
   if (waiting === undefined) return null;
   const reasons = waiting.reasons.slice(0, REASONS_MAX).map(({ reason, count }) => `${reason} ${formatCount(count)}`);
   return (
@@ -75,10 +74,23 @@ function Waiting({ waiting }: JobsAnswer["schedulers"][number]) {
   );
 }
 
-const HEADS = ["id", "name", "user", "account", "partition", "state", "start", "end", "hosts", "cores", "gpus", "used"];
+const CSV_COLUMNS = [
+  "id",
+  "name",
+  "user",
+  "account",
+  "partition",
+  "state",
+  "start",
+  "end",
+  "hosts",
+  "cores",
+  "gpus",
+  "used",
+];
 
-function csvOfJobs(jobs: readonly ShownJob[]): string {
-  const time = (timeMs: number) => (timeMs === 0 ? null : new Date(timeMs).toISOString());
+function toJobsCsv(jobs: readonly ShownJob[]): string {
+  const toIsoTime = (timeMs: number) => (timeMs === 0 ? null : new Date(timeMs).toISOString());
   const rows = jobs.map((job) => [
     job.id,
     job.name,
@@ -86,12 +98,12 @@ function csvOfJobs(jobs: readonly ShownJob[]): string {
     job.account,
     job.partition,
     job.state,
-    time(job.startMs),
-    time(job.endMs),
+    toIsoTime(job.startMs),
+    toIsoTime(job.endMs),
     job.hosts.join(" "),
     job.cores,
     job.gpus,
-    usedShare(job) ?? null,
+    computeUsedFraction(job) ?? null,
   ]);
-  return csvOf([HEADS, ...rows]);
+  return formatCsv([CSV_COLUMNS, ...rows]);
 }

@@ -1,8 +1,7 @@
-/** Whether jobs use their hosts, and if not, why. */
 import { useComputed } from "@preact/signals";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { clusters, shownCluster } from "../../data/clusters.js";
-import { hasAllRunning, missingJobsText } from "../../data/job-usage.js";
+import { describeMissingJobs, hasAllRunning } from "../../data/job-usage.js";
 import { useTimeline } from "../../data/timeline.js";
 import { type Jobs, useJobs } from "../../data/use-jobs.js";
 import { Copyable } from "../../parts/copyable.jsx";
@@ -13,36 +12,37 @@ import { CoresRow } from "./cores-row.jsx";
 import { filterJobs } from "./filter.js";
 import { JobMap } from "./job-map.jsx";
 import { JobTable } from "./job-table.jsx";
-import { chosenFilter, JobsBand } from "./jobs-band.jsx";
+import { getSelectedFilter, JobsBand } from "./jobs-band.jsx";
 import "./jobs.css";
 
+/** The jobs page, which shows how well jobs utilise their hosts and explains low utilisation. */
 export function JobsPage() {
   const cluster = useComputed(() => (shownCluster.value ?? clusters.value[0])?.name).value;
   useTimeline(cluster);
-  // Only if the running jobs do not fit in one answer can the server find more than the page has.
+  // A server-side search is needed only if the running jobs do not fit in one response.
   const [isLarge, setLarge] = useState(false);
-  const find = isLarge ? wantedText() : undefined;
-  const { answer, error, retry } = useJobs({ cluster, find }, cluster !== undefined);
+  const find = isLarge ? getSearchText() : undefined;
+  const { response, error, retry } = useJobs({ cluster, find }, cluster !== undefined);
   useEffect(() => {
-    if (answer !== undefined && !hasAllRunning(answer)) setLarge(true);
-  }, [answer]);
+    if (response !== undefined && !hasAllRunning(response)) setLarge(true);
+  }, [response]);
   if (cluster === undefined) return <NoHosts />;
-  if (answer === undefined) return <Pending error={error} retry={retry} />;
-  if (answer.schedulers.length + answer.jobs.length === 0) return <NoScheduler hasToken={answer.hasToken} />;
-  return <JobsOf cluster={cluster} answer={answer} />;
+  if (response === undefined) return <Pending error={error} retry={retry} />;
+  if (response.schedulers.length + response.jobs.length === 0) return <NoScheduler hasToken={response.hasToken} />;
+  return <ClusterJobs cluster={cluster} response={response} />;
 }
 
-const wantedText = () => chosenFilter().text.trim() || undefined;
+const getSearchText = () => getSelectedFilter().text.trim() || undefined;
 
-function JobsOf({ cluster, answer }: { cluster: string; answer: Jobs }) {
-  const { isCut, schedulers } = answer;
-  const { state, text } = chosenFilter();
-  const { shown, counts } = useMemo(() => filterJobs(answer.jobs, state, text), [answer, state, text]);
+function ClusterJobs({ cluster, response }: { cluster: string; response: Jobs }) {
+  const { isCut, schedulers } = response;
+  const { state, text } = getSelectedFilter();
+  const { shown, counts } = useMemo(() => filterJobs(response.jobs, state, text), [response, state, text]);
   // Unless the server has searched for this text, only the loaded jobs can be counted.
-  const running = answer.asked.find === wantedText() ? answer.running : counts.running;
+  const running = response.filter.find === getSearchText() ? response.running : counts.running;
   return (
     <article data-testid="jobs-page">
-      <JobsBand {...{ cluster, shown, isCut, schedulers }} counts={{ ...counts, running }} />
+      <JobsBand cluster={cluster} shown={shown} isCut={isCut} schedulers={schedulers} counts={{ ...counts, running }} />
       <TimeFrame>
         <TimeBar>
           <CompareChoice />
@@ -50,7 +50,7 @@ function JobsOf({ cluster, answer }: { cluster: string; answer: Jobs }) {
         <CoresRow cluster={cluster} />
         {isCut && (
           <p class="jobs-note quiet" data-testid="missing-jobs">
-            {missingJobsText(answer)}
+            {describeMissingJobs(response)}
           </p>
         )}
         <JobMap key={cluster} cluster={cluster} jobs={shown} isCut={isCut} />
@@ -60,7 +60,7 @@ function JobsOf({ cluster, answer }: { cluster: string; answer: Jobs }) {
   );
 }
 
-const LINES = `sources:
+const CONFIG_SNIPPET = `sources:
   - { name: slurm, type: scheduler, scheduler: slurm }`;
 const COMMAND = "grate viewer -c grate.yaml --state /var/lib/grate";
 
@@ -71,10 +71,10 @@ function NoScheduler({ hasToken }: { hasToken: boolean }) {
       <h1>{hasToken ? "No scheduler" : "No access to jobs"}</h1>
       <p class="quiet">
         {hasToken
-          ? "With these lines in its configuration the collector asks Slurm what runs where. PBS, Grid Engine and a file of your own work too."
+          ? "Add these lines to the collector's configuration to read job data from Slurm. PBS, Grid Engine and custom files are also supported."
           : "Job data is not public: start the viewer as the collector's user, with its state directory."}
       </p>
-      <Copyable text={hasToken ? LINES : COMMAND} label={hasToken ? "Configuration" : "Command"} />
+      <Copyable text={hasToken ? CONFIG_SNIPPET : COMMAND} label={hasToken ? "Configuration" : "Command"} />
     </section>
   );
 }

@@ -1,22 +1,21 @@
-/** Each core on its own line: one busy core of eight is only 12 % of the total, which is easily overlooked. */
 import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { type MetricColumn, newestOf } from "../../../../core/chart/column.js";
+import { findNewest, type MetricColumn } from "../../../../core/chart/column.js";
 import { formatValue } from "../../../../core/chart/units.js";
 import type { Steps } from "../../../api/chart.js";
 import type { MetricColumns } from "../../../chart/strips.js";
-import { valueAt } from "../../parts/strip-row.jsx";
+import { getReadingValue } from "../../parts/strip-row.jsx";
 import { formatCount } from "../../text/numbers.js";
-import { past, Row } from "../../time/columns.jsx";
+import { plotArea, Row } from "../../time/columns.jsx";
 import { isLive, view } from "../../time/time.js";
-import { coreCells } from "./core-cells.js";
+import { buildCorePaths } from "./core-cells.js";
 
-/** Names in gmond's mod_multicpu and our sensor. */
-const OF_CORE = /^multicpu_idle(\d+)$/;
+/** Matches the per-core metric names used by gmond's mod_multicpu and by our sensor. */
+const CORE_METRIC_PATTERN = /^multicpu_idle(\d+)$/;
 
 const ROW_PX_MAX = 12;
 const HEIGHT_PX_MAX = 192;
-/** Lower rows have no room for numbers. */
+/** Minimum row height needed to show numbers. */
 const TEXT_PX = 10;
 
 interface Core extends MetricColumn {
@@ -26,23 +25,26 @@ interface Core extends MetricColumn {
 interface Props {
   readonly columns: MetricColumns;
   readonly steps: Steps | undefined;
-  /** The values may still arrive: leave room for them. */
-  readonly isAwaited: boolean;
+  /** Whether per-core values may still arrive. If so, space is reserved for them. */
+  readonly isExpected: boolean;
 }
 
-export function CoresRow({ columns, steps, isAwaited }: Props) {
+/**
+ * Shows each core on its own line, because one busy core out of eight is only 12 % of the total and easily overlooked.
+ */
+export function CoresRow({ columns, steps, isExpected }: Props) {
   const cores = useMemo(() => {
-    const known = coresIn(columns);
-    const count = isAwaited && known.length === 0 ? (newestOf(columns.get("cpu_num")) ?? 0) : 0;
-    return count === 0 ? known : Array.from({ length: count }, (_, number): Core => ({ number, values: [] }));
-  }, [columns, isAwaited]);
-  const { widthPx } = past.value;
+    const measured = extractCores(columns);
+    const count = isExpected && measured.length === 0 ? (findNewest(columns.get("cpu_num")) ?? 0) : 0;
+    return count === 0 ? measured : Array.from({ length: count }, (_, number): Core => ({ number, values: [] }));
+  }, [columns, isExpected]);
+  const { widthPx } = plotArea.value;
   const { fromMs, toMs } = view.value;
   const rowPx = Math.max(2, Math.min(ROW_PX_MAX, Math.floor(HEIGHT_PX_MAX / Math.max(1, cores.length))));
   const paths = useMemo(() => {
     if (steps === undefined || widthPx === 0) return [];
     const rows = cores.map(({ values, now }) => (isLive.value ? [...values, now ?? null] : values));
-    return coreCells(rows, { steps, fromMs, toMs, widthPx, rowPx });
+    return buildCorePaths(rows, { steps, fromMs, toMs, widthPx, rowPx });
   }, [cores, steps, fromMs, toMs, widthPx, rowPx]);
   if (cores.length < 2) return null;
   const heightPx = cores.length * rowPx;
@@ -65,7 +67,7 @@ export function CoresRow({ columns, steps, isAwaited }: Props) {
       }
       reading={<CoreBars cores={cores} steps={steps} rowPx={rowPx} hasText={hasText} />}
     >
-      <svg class="cores" width={widthPx} height={heightPx} role="img" aria-label="Use of each core over time">
+      <svg class="cores" width={widthPx} height={heightPx} role="img" aria-label="Usage of each core over time">
         {paths.map((path, level) => (
           <path key={level} style={{ fill: `var(--carpet-${level})` }} d={path} />
         ))}
@@ -74,13 +76,13 @@ export function CoresRow({ columns, steps, isAwaited }: Props) {
   );
 }
 
-/** @returns in the order of their numbers */
-function coresIn(columns: MetricColumns): Core[] {
-  const used = (idle: number | null | undefined) => (typeof idle === "number" ? 100 - idle : null);
+/** Extracts the usage of each core, sorted by core number. */
+function extractCores(columns: MetricColumns): Core[] {
+  const toUsage = (idle: number | null | undefined) => (typeof idle === "number" ? 100 - idle : null);
   return [...columns]
     .flatMap(([name, { values, now }]) => {
-      const number = OF_CORE.exec(name)?.[1];
-      return number === undefined ? [] : [{ number: Number(number), values: values.map(used), now: used(now) }];
+      const number = CORE_METRIC_PATTERN.exec(name)?.[1];
+      return number === undefined ? [] : [{ number: Number(number), values: values.map(toUsage), now: toUsage(now) }];
     })
     .sort((a, b) => a.number - b.number);
 }
@@ -92,18 +94,18 @@ interface BarsProps {
   readonly hasText: boolean;
 }
 
-/** Values at the cursor, else now. */
+/** Shows the values at the cursor, or the current values if there is no cursor. */
 function CoreBars({ cores, steps, rowPx, hasText }: BarsProps) {
-  const uses = useMemo(() => computed(() => cores.map((core) => valueAt(core, steps))), [cores, steps]).value;
+  const usages = useMemo(() => computed(() => cores.map((core) => getReadingValue(core, steps))), [cores, steps]).value;
   return (
     <ul class="core-bars on-desk">
-      {uses.map((use, i) => (
+      {usages.map((usage, i) => (
         <li key={cores[i]?.number} style={{ height: `${rowPx}px` }}>
           <span class="hidden">Core {formatCount(cores[i]?.number ?? i)}</span>
           <span class="bar" aria-hidden="true">
-            <i style={{ width: `${Math.round(use ?? 0)}%` }} />
+            <i style={{ width: `${Math.round(usage ?? 0)}%` }} />
           </span>
-          <span class={hasText ? "" : "hidden"}>{formatValue(use && Math.round(use), "%")}</span>
+          <span class={hasText ? "" : "hidden"}>{formatValue(usage && Math.round(usage), "%")}</span>
         </li>
       ))}
     </ul>

@@ -1,30 +1,30 @@
-/** The state of the machine, and what kind of machine it is. */
-import type { HostAnswer, TriggersAnswer } from "../../../api/responses.js";
+import type { HostResponse, TriggersResponse } from "../../../api/responses.js";
 import { HostAlerts } from "../../parts/alert-box.jsx";
-import { shortFacts } from "../../parts/short-facts.js";
+import { listShortFacts } from "../../parts/short-facts.js";
 import { plural } from "../../text/numbers.js";
 
 interface Props {
   readonly name: string;
-  readonly host: HostAnswer;
-  /** undefined while loading. */
-  readonly triggers: TriggersAnswer | undefined;
+  readonly host: HostResponse;
+  /** The triggers; undefined while loading. */
+  readonly triggers: TriggersResponse | undefined;
 }
 
-/** Whether the browser runs on this machine: nothing else reaches a loopback address. */
-export const isHere = ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+/** Whether the browser is running on this machine. A loopback address cannot be reached from anywhere else. */
+export const isLocal = ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
 
+/** The machine page's header, which shows the machine's state and a short description. */
 export function MachineNow({ name, host, triggers }: Props) {
-  const isWell = host.alerts.length === 0;
+  const isHealthy = host.alerts.length === 0;
   const count = triggers?.triggers.length ?? 0;
   return (
     <header class="now-band">
       <div>
         <h1>{name}</h1>
-        <p class="quiet">{isHere ? "this machine" : "monitors itself"}</p>
+        <p class="quiet">{isLocal ? "this machine" : "monitors itself"}</p>
       </div>
-      <div class="machine-state" data-testid="machine-state" data-well={isWell ? "" : undefined}>
-        {isWell && (
+      <div class="machine-state" data-testid="machine-state" data-well={isHealthy ? "" : undefined}>
+        {isHealthy && (
           <div class="all-well">
             <svg viewBox="0 0 32 32" width="32" height="32" aria-hidden="true">
               <circle cx="16" cy="16" r="16" />
@@ -36,8 +36,8 @@ export function MachineNow({ name, host, triggers }: Props) {
                 {triggers !== undefined &&
                   plural(
                     count,
-                    "trigger watches this machine, and does not fire",
-                    "triggers watch this machine, none is firing",
+                    "trigger watches this machine and is not firing",
+                    "triggers watch this machine, and none are firing",
                   )}
               </p>
             </div>
@@ -45,7 +45,7 @@ export function MachineNow({ name, host, triggers }: Props) {
         )}
         <HostAlerts host={host} />
       </div>
-      <p class="machine-facts quiet">{shortFacts(host).join(" · ")}</p>
+      <p class="machine-facts quiet">{listShortFacts(host).join(" · ")}</p>
     </header>
   );
 }

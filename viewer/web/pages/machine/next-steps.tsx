@@ -1,42 +1,44 @@
-/** What to do next, with texts to copy. Each step can be closed, and it disappears once it is done. */
 import { useState } from "preact/hooks";
 import { Copyable } from "../../parts/copyable.jsx";
-import { isHere } from "./machine-now.jsx";
-import { CLUSTER_FILE, MAIL_FILE, START_FOR_ALL, START_WITH_FILE } from "./steps.js";
+import { isLocal } from "./machine-now.jsx";
+import { CLUSTER_CONFIG, MAIL_CONFIG, START_PUBLIC_COMMAND, START_WITH_CONFIG_COMMAND } from "./steps.js";
 
-/** @param receivers number of configured receivers of notifications */
+/**
+ * Suggests what to do next, with snippets to copy. Each step can be dismissed, and disappears once it is done.
+ * @param receivers the number of configured notification receivers
+ */
 export function NextSteps({ receivers }: { receivers: number }) {
-  const [closed, setClosed] = useState(readClosed);
+  const [closed, setClosed] = useState(readDismissedSteps);
   const close = (id: string) => {
     const next = [...closed, id];
     setClosed(next);
     writeClosed(next);
   };
-  const asFile = `Save it as grate.yaml, then run ${START_WITH_FILE}.`;
+  const saveNote = `Save it as grate.yaml, then run ${START_WITH_CONFIG_COMMAND}.`;
   const steps = [
     {
       id: "cluster",
       title: "Watch a whole cluster",
       text: "Enter one host that runs Ganglia's gmond; the others appear automatically.",
-      note: asFile,
-      code: CLUSTER_FILE,
+      note: saveNote,
+      code: CLUSTER_CONFIG,
       isDone: false,
     },
     {
       id: "mail",
       title: "Get an email when an alert fires",
       text: "Enter a mail server and the recipients.",
-      note: asFile,
-      code: MAIL_FILE,
+      note: saveNote,
+      code: MAIL_CONFIG,
       isDone: receivers > 0,
     },
     {
       id: "listen",
-      title: "Open it from other machines",
-      text: "So far only this machine can. There are no accounts: anyone who can open the page sees everything.",
+      title: "Access Grate from other machines",
+      text: "Currently, only this machine can connect. By default, anyone who can reach the page can view it without signing in; making changes requires signing in.",
       note: "",
-      code: START_FOR_ALL,
-      isDone: !isHere,
+      code: START_PUBLIC_COMMAND,
+      isDone: !isLocal,
     },
   ].filter(({ id, isDone }) => !isDone && !closed.includes(id));
   if (steps.length === 0) return null;
@@ -60,12 +62,12 @@ export function NextSteps({ receivers }: { receivers: number }) {
   );
 }
 
-const KEY = "grate.steps-closed";
+const STORAGE_KEY = "grate.steps-closed";
 
-/** Browsers may not allow any storage. */
-function readClosed(): string[] {
+/** Reads the IDs of the dismissed steps. The browser may block storage. */
+function readDismissedSteps(): string[] {
   try {
-    return (localStorage.getItem(KEY) ?? "").split(" ");
+    return (localStorage.getItem(STORAGE_KEY) ?? "").split(" ");
   } catch {
     return [];
   }
@@ -73,8 +75,8 @@ function readClosed(): string[] {
 
 function writeClosed(ids: readonly string[]): void {
   try {
-    localStorage.setItem(KEY, ids.join(" ").trim());
+    localStorage.setItem(STORAGE_KEY, ids.join(" ").trim());
   } catch {
-    // Closed steps then reappear on the next page.
+    // Without storage, dismissed steps reappear on the next page.
   }
 }

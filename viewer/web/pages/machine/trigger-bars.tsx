@@ -1,15 +1,14 @@
-/** Each trigger as a bar: what it watches, and how close that is to its limit. */
 import { formatValue } from "../../../../core/chart/units.js";
 import type { NearestToLimit, TriggerInfo } from "../../../../core/model/alerts/trigger-info.js";
-import type { HostAlert, TriggersAnswer } from "../../../api/responses.js";
+import type { HostAlert, TriggersResponse } from "../../../api/responses.js";
 
 interface Measure {
   readonly text: string;
-  /** For calculated values, whose unit is not known otherwise. */
+  /** The unit to display for a computed value, since a computed value has no declared unit. */
   readonly units?: string;
 }
 
-/** What the built-in triggers watch, in words. */
+/** Human-readable descriptions of what the built-in triggers monitor. */
 const MEASURES: Readonly<Record<string, Measure>> = {
   "load-too-high": { text: "load over 5 minutes" },
   "memory-almost-used-up": { text: "memory in use", units: "%" },
@@ -19,10 +18,11 @@ const MEASURES: Readonly<Record<string, Measure>> = {
 };
 
 interface Props {
-  readonly triggers: TriggersAnswer | undefined;
+  readonly triggers: TriggersResponse | undefined;
   readonly alerts: readonly HostAlert[];
 }
 
+/** Shows each trigger as a bar that indicates what it monitors and how close the value is to the limit. */
 export function TriggerBars({ triggers, alerts }: Props) {
   const firing = new Set(alerts.filter(({ state }) => state !== "pending").map(({ trigger }) => trigger));
   const bars = (triggers?.triggers ?? []).flatMap((trigger) => {
@@ -48,8 +48,8 @@ interface BarProps {
 
 function TriggerBar({ trigger: { name }, nearest, isFiring }: BarProps) {
   const { value, limit, share, measure } = nearest;
-  const known = Object.hasOwn(MEASURES, name) ? MEASURES[name] : undefined;
-  const units = known?.units ?? nearest.units;
+  const builtIn = Object.hasOwn(MEASURES, name) ? MEASURES[name] : undefined;
+  const units = builtIn?.units ?? nearest.units;
   return (
     <li
       data-testid="trigger-bar"
@@ -61,7 +61,7 @@ function TriggerBar({ trigger: { name }, nearest, isFiring }: BarProps) {
       <span class="bar" aria-hidden="true">
         <i style={{ width: `${Math.round(Math.min(1, share) * 1_000) / 10}%` }} />
       </span>
-      <span class="quiet">{known === undefined ? measure : known.text}</span>
+      <span class="quiet">{builtIn === undefined ? measure : builtIn.text}</span>
       <span class="quiet">limit {formatValue(limit, units)}</span>
     </li>
   );

@@ -1,67 +1,66 @@
-/** Tokens for scripts; for administrators also who is signed in, and who changed what. */
-
 import { useState } from "preact/hooks";
 import type { z } from "zod";
 import type { auditSchema, sessionsSchema, tokensSchema } from "../../../../core/control-port/people-response.js";
 import { ROLES, type Role } from "../../../../core/model/people/people.js";
 import { DAY_MS } from "../../../../core/model/util/duration.js";
-import { act, failureText, useAct } from "../../data/act.js";
-import { ApiError, answerOf } from "../../data/api.js";
+import { formatFailure, submitAction, useAction } from "../../data/actions.js";
+import { ApiError, createFetcher } from "../../data/api.js";
 import { now } from "../../data/clock.js";
-import { may, me } from "../../data/me.js";
-import { useAnswer } from "../../data/use-response.js";
-import { ActBar } from "../../forms/act-bar.jsx";
+import { hasPermission, me } from "../../data/me.js";
+import { useResponse } from "../../data/use-response.js";
+import { ActionBar } from "../../forms/action-bar.jsx";
 import { TextField } from "../../forms/text-field.jsx";
-import { showDone } from "../../frame/done.jsx";
-import { ROLE_WORDS, signInLink } from "../../frame/user-menu.jsx";
+import { showToast } from "../../frame/toast.jsx";
+import { linkToSignIn, ROLE_LABELS } from "../../frame/user-menu.jsx";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { Select } from "../../parts/select.jsx";
 import { Table } from "../../parts/table.jsx";
 import { formatAge, formatTime } from "../../time/format.js";
 
+/** The page for managing API tokens. Administrators can also see who is signed in and who changed what. */
 export function PeoplePage() {
-  const known = me.value;
-  if (known === undefined) return <Pending />;
+  const user = me.value;
+  if (user === undefined) return <Pending />;
   return (
     <article data-testid="people-page">
       <header class="now-band">
-        <h1>{may("people") ? "People" : "Tokens"}</h1>
+        <h1>{hasPermission("people") ? "People" : "Tokens"}</h1>
       </header>
       <div class="tables">
-        {known.name === "" ? <a href={signInLink()}>Sign in to see your tokens.</a> : <Tokens role={known.role} />}
-        {may("people") && <Sessions />}
+        {user.name === "" ? <a href={linkToSignIn()}>Sign in to see your tokens.</a> : <Tokens role={user.role} />}
+        {hasPermission("people") && <Sessions />}
       </div>
-      {may("people") && (
+      {hasPermission("people") && (
         <div class="tables">
-          <Audit />
+          <AuditLog />
         </div>
       )}
     </article>
   );
 }
 
-type TokensAnswer = z.output<typeof tokensSchema>;
-const LASTS = { 7: "7d", 30: "30d", 90: "90d", 365: "1y" } as const;
+type TokensResponse = z.output<typeof tokensSchema>;
+const LIFETIMES = { 7: "7d", 30: "30d", 90: "90d", 365: "1y" } as const;
 
 function Tokens({ role }: { role: Role }) {
-  const { answer, ...request } = useAnswer("tokens", answerOf<TokensAnswer>("/people/tokens"));
-  const change = request.retry;
+  const { response, ...request } = useResponse("tokens", createFetcher<TokensResponse>("/people/tokens"));
+  const reload = request.retry;
   return (
     <Table
       title="Tokens for scripts"
-      none="There are none."
-      rows={answer?.tokens ?? request}
+      emptyText="No tokens yet."
+      rows={response?.tokens ?? request}
       columns={[
         ["For", ({ title }) => title],
         ["Owner", ({ owner }) => owner],
-        ["Role", (token) => ROLE_WORDS[token.role]],
-        ["Used", ({ usedMs }) => (usedMs === 0 ? "never" : ago(usedMs))],
+        ["Role", (token) => ROLE_LABELS[token.role]],
+        ["Used", ({ usedMs }) => (usedMs === 0 ? "never" : formatAgo(usedMs))],
         ["Expires", ({ expiresMs }) => formatTime(expiresMs, now.value)],
-        ["", ({ id, title }) => <End action="token/end" id={id} what={title} onDone={change} />],
+        ["", ({ id, title }) => <RevokeButton action="token/end" id={id} subject={title} onDone={reload} />],
       ]}
     >
-      <NewToken roles={ROLES.slice(1, ROLES.indexOf(role) + 1)} onDone={change} />
+      <NewToken roles={ROLES.slice(1, ROLES.indexOf(role) + 1)} onDone={reload} />
     </Table>
   );
 }
@@ -70,18 +69,18 @@ function NewToken({ roles, onDone }: { roles: readonly Role[]; onDone: () => voi
   const [title, setTitle] = useState("");
   const [role, setRole] = useState<Role>("user");
   const [days, setDays] = useState<string>("90");
-  const [made, setMade] = useState("");
-  const { run, ...acting } = useAct<{ readonly secret: string }>("token");
-  if (made !== "") {
+  const [secret, setSecret] = useState("");
+  const { run, ...actionState } = useAction<{ readonly secret: string }>("token");
+  if (secret !== "") {
     return (
       <div class="fields" role="status">
-        <p>Copy the token now: it is not shown again.</p>
-        <Copyable text={made} label="Token" />
+        <p>Copy the token now: it will not be shown again.</p>
+        <Copyable text={secret} label="Token" />
         <p>
-          Scripts send it as a header: <code>authorization: Bearer grate_...</code>
+          Send the token in this header: <code>authorization: Bearer grate_...</code>
         </p>
         <p>
-          <button type="button" class="button" onClick={() => setMade("")}>
+          <button type="button" class="button" onClick={() => setSecret("")}>
             Done
           </button>
         </p>
@@ -93,106 +92,117 @@ function NewToken({ roles, onDone }: { roles: readonly Role[]; onDone: () => voi
       class="fields"
       onSubmit={async (event) => {
         event.preventDefault();
-        const answer = await run({ title: title.trim(), role, forMs: Number(days) * DAY_MS });
-        if (answer === undefined) return;
+        const response = await run({ title: title.trim(), role, forMs: Number(days) * DAY_MS });
+        if (response === undefined) return;
         setTitle("");
-        setMade(answer.secret);
+        setSecret(response.secret);
         onDone();
       }}
     >
       <h3>New token</h3>
-      <TextField label="For" value={title} onInput={setTitle} lengthMax={100} placeholder="which script uses it" />
+      <TextField label="Purpose" value={title} onInput={setTitle} lengthMax={100} placeholder="which script uses it" />
       <label>
         Role
-        <Select value={role} options={roles.map((one) => [one, ROLE_WORDS[one]])} onChoose={setRole} />
+        <Select value={role} options={roles.map((option) => [option, ROLE_LABELS[option]])} onChoose={setRole} />
       </label>
       <label>
         Lasts
-        <Select value={days} options={Object.entries(LASTS).map(([count, text]) => [count, text])} onChoose={setDays} />
+        <Select
+          value={days}
+          options={Object.entries(LIFETIMES).map(([count, text]) => [count, text])}
+          onChoose={setDays}
+        />
       </label>
-      <ActBar
+      <ActionBar
         permission="read"
-        acting={acting}
+        actionState={actionState}
         title="Create token"
-        missing={title.trim() === "" ? "Enter what it is for, so that you can tell later." : ""}
+        missing={title.trim() === "" ? "Describe what the token is for, so that you can identify it later." : ""}
       />
     </form>
   );
 }
 
 function Sessions() {
-  const { answer, ...request } = useAnswer("sessions", answerOf<z.output<typeof sessionsSchema>>("/people/sessions"));
+  const { response, ...request } = useResponse(
+    "sessions",
+    createFetcher<z.output<typeof sessionsSchema>>("/people/sessions"),
+  );
   return (
     <Table
       title="Signed in"
-      none="Nobody"
-      rows={answer?.sessions ?? request}
+      emptyText="Nobody"
+      rows={response?.sessions ?? request}
       columns={[
         ["Name", ({ name }) => name],
-        ["Role", ({ role }) => ROLE_WORDS[role]],
+        ["Role", ({ role }) => ROLE_LABELS[role]],
         ["From", ({ from, method }) => `${from} (${method})`],
-        ["Used", ({ usedMs }) => ago(usedMs)],
+        ["Used", ({ usedMs }) => formatAgo(usedMs)],
         [
           "",
           ({ id, name, isOwn }) =>
-            isOwn ? "this browser" : <End action="session/end" id={id} what={name} onDone={request.retry} />,
+            isOwn ? (
+              "this browser"
+            ) : (
+              <RevokeButton action="session/end" id={id} subject={name} onDone={request.retry} />
+            ),
         ],
       ]}
     />
   );
 }
 
-interface EndProps {
+interface RevokeButtonProps {
   readonly action: string;
   readonly id: string;
-  readonly what: string;
+  readonly subject: string;
   readonly onDone: () => void;
 }
 
-/** Cannot be undone, so it asks again. */
-function End({ action, id, what, onDone }: EndProps) {
-  const [isAsked, setAsked] = useState(false);
-  const end = async () => {
+/** A button that revokes a token or session. Revocation cannot be undone, so it requires a second click to confirm. */
+function RevokeButton({ action, id, subject, onDone }: RevokeButtonProps) {
+  const [isConfirming, setConfirming] = useState(false);
+  const revoke = async () => {
     try {
-      await act(action, { id });
-      showDone(`Ended: ${what}.`);
+      await submitAction(action, { id });
+      showToast(`Revoked: ${subject}.`);
       onDone();
     } catch (error) {
-      showDone(error instanceof ApiError ? failureText(error) : String(error));
+      showToast(error instanceof ApiError ? formatFailure(error) : String(error));
     }
   };
   return (
     <button
       type="button"
       class="link"
-      aria-label={`End: ${what}`}
-      onBlur={() => setAsked(false)}
-      onClick={() => (isAsked ? end() : setAsked(true))}
+      aria-label={`Revoke: ${subject}`}
+      onBlur={() => setConfirming(false)}
+      onClick={() => (isConfirming ? revoke() : setConfirming(true))}
     >
-      {isAsked ? "Really end it?" : "End"}
+      {isConfirming ? "Really revoke?" : "Revoke"}
     </button>
   );
 }
 
-type AuditAnswer = z.output<typeof auditSchema>;
-type AuditRecord = AuditAnswer["records"][number];
+type AuditResponse = z.output<typeof auditSchema>;
+type AuditRecord = AuditResponse["records"][number];
 
-/** What people changed or tried to change, newest first. */
-function Audit() {
+/** Shows the audit log of completed and attempted changes, newest first. */
+function AuditLog() {
   const [before, setBefore] = useState(0);
-  const { answer, ...request } = useAnswer(`audit ${before}`, (signal) =>
-    answerOf<AuditAnswer>(`/people/audit${before === 0 ? "" : `?before=${before}`}`)(signal),
+  const { response, ...request } = useResponse(`audit ${before}`, (signal) =>
+    createFetcher<AuditResponse>(`/people/audit${before === 0 ? "" : `?before=${before}`}`)(signal),
   );
   return (
     <Table
       title="Audit log"
-      none="There is nothing yet."
-      rows={answer?.records ?? request}
+      emptyText="No entries yet."
+      rows={response?.records ?? request}
       columns={[
         ["Time", ({ time }) => formatTime(Date.parse(time), now.value, true)],
-        ["Name", ({ by, via }) => by || ROLE_WORDS.anonymous + (via === "shell" ? ` (${via})` : "")],
+        ["Name", ({ by, via }) => by || ROLE_LABELS.anonymous + (via === "shell" ? ` (${via})` : "")],
         ["From", ({ from }) => from],
-        ["Action", (record) => <What record={record} />],
+        ["Action", (record) => <AuditAction record={record} />],
       ]}
     >
       <p class="flow">
@@ -201,8 +211,8 @@ function Audit() {
             Newest
           </button>
         )}
-        {answer !== undefined && answer.before !== 0 && (
-          <button type="button" class="button" onClick={() => setBefore(answer.before)}>
+        {response !== undefined && response.before !== 0 && (
+          <button type="button" class="button" onClick={() => setBefore(response.before)}>
             Older
           </button>
         )}
@@ -211,16 +221,18 @@ function Audit() {
   );
 }
 
-/** "silence hosts cn[001-004], forMs 7200000, why new firmware" */
-function What({ record: { action, asked, rejected } }: { record: AuditRecord }) {
-  const given = Object.entries(asked ?? {}).filter(([, value]) => value !== "" && value !== false);
-  const texts = given.map(([name, value]) => `${name} ${typeof value === "object" ? JSON.stringify(value) : value}`);
+/** Describes an audited action: "silence hosts cn[001-004], forMs 7200000, why new firmware". */
+function AuditAction({ record: { action, asked: parameters, rejected } }: { record: AuditRecord }) {
+  const entries = Object.entries(parameters ?? {}).filter(([, value]) => value !== "" && value !== false);
+  const formattedParameters = entries.map(
+    ([name, value]) => `${name} ${typeof value === "object" ? JSON.stringify(value) : value}`,
+  );
   return (
     <>
-      <b>{action.slice(1)}</b> {texts.join(", ")}
+      <b>{action.slice(1)}</b> {formattedParameters.join(", ")}
       {rejected !== undefined && <p data-tone="critical">rejected: {rejected}</p>}
     </>
   );
 }
 
-const ago = (timeMs: number) => `${formatAge(now.value - timeMs)} ago`;
+const formatAgo = (timeMs: number) => `${formatAge(now.value - timeMs)} ago`;

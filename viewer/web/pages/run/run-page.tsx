@@ -1,47 +1,46 @@
-/** Runs one of the configured commands on some hosts, after showing what that affects. */
-
 import { useState } from "preact/hooks";
 import type { z } from "zod";
 import { splitList } from "../../../../core/config/host-pattern.js";
 import type {
-  HandCommands,
+  ManualCommands,
   RunPreview,
   RunStatus,
   runRequestSchema,
 } from "../../../../core/control-port/run-response.js";
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
 import { groupBy } from "../../../../core/model/util/group-by.js";
-import { useAct } from "../../data/act.js";
+import { useAction } from "../../data/actions.js";
 import { now } from "../../data/clock.js";
 import { clusters } from "../../data/clusters.js";
 import { useDraft } from "../../data/draft.js";
-import { canSignIn, may, me } from "../../data/me.js";
+import { canSignIn, hasPermission, me } from "../../data/me.js";
 import { useTimeline } from "../../data/timeline.js";
 import { useCommands } from "../../data/use-commands.js";
 import { usePreview } from "../../data/use-preview.js";
-import { ActBar } from "../../forms/act-bar.jsx";
+import { ActionBar } from "../../forms/action-bar.jsx";
 import { TEXT_LENGTH_MAX, TextField } from "../../forms/text-field.jsx";
-import { choose, parameter } from "../../frame/address.js";
-import { showDone, undo } from "../../frame/done.jsx";
+import { getParameter, setParameters } from "../../frame/address.js";
+import { createUndo, showToast } from "../../frame/toast.jsx";
 import { DrainState } from "../../notes/drain-state.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { Select } from "../../parts/select.jsx";
-import { commandLine } from "../../text/commands.js";
+import { formatCommandLine } from "../../text/commands.js";
 import { formatCount, plural } from "../../text/numbers.js";
-import { shownHosts, writtenHosts } from "../../text/shown-hosts.js";
+import { listHostExamples, shortenHosts } from "../../text/shown-hosts.js";
 import { formatTime } from "../../time/format.js";
-import { parseLength } from "../../time/range.js";
+import { parseDuration } from "../../time/range.js";
 import { Outcomes, Runs, useRuns } from "./runs.jsx";
 import "./run.css";
 
 type RunRequest = z.input<typeof runRequestSchema>;
 
+/** The page that runs a configured command on selected hosts, after previewing what it would affect. */
 export function RunPage() {
-  const isAllowed = may("run");
-  const { answer, error, retry } = useCommands();
+  const isAllowed = hasPermission("run");
+  const { response, error, retry } = useCommands();
   const runs = useRuns();
-  const commands = answer?.commands ?? [];
-  const isKnown = answer !== undefined || (me.value !== undefined && !isAllowed);
+  const commands = response?.commands ?? [];
+  const isKnown = response !== undefined || (me.value !== undefined && !isAllowed);
   return (
     <article data-testid="run-page">
       <header class="now-band">
@@ -50,7 +49,7 @@ export function RunPage() {
       {commands.length > 0 || canSignIn() ? (
         <RunForm commands={commands} runs={runs} />
       ) : isKnown ? (
-        <p class="empty">There is no command that you may run. Those with by-hand in the configuration appear here.</p>
+        <p class="empty">No commands are available to you. Commands configured with by-hand appear here.</p>
       ) : (
         <Pending {...(me.value && { error, retry })} />
       )}
@@ -59,34 +58,36 @@ export function RunPage() {
   );
 }
 
-const LASTS = ["", "2h", "8h", "1d", "7d"];
+const DURATIONS = ["", "2h", "8h", "1d", "7d"];
 
-interface FormProps extends Pick<HandCommands, "commands"> {
+interface FormProps extends Pick<ManualCommands, "commands"> {
   readonly runs: readonly RunStatus[];
 }
 
 function RunForm({ commands, runs }: FormProps) {
-  const hosts = parameter("hosts") ?? "";
-  const cluster = parameter("cluster") ?? (clusters.value.length === 1 ? clusters.value[0]?.name : undefined);
-  const command = commands.find(({ name }) => name === parameter("command"));
+  const hosts = getParameter("hosts") ?? "";
+  const cluster = getParameter("cluster") ?? (clusters.value.length === 1 ? clusters.value[0]?.name : undefined);
+  const command = commands.find(({ name }) => name === getParameter("command"));
   const [why, setWhy, discard] = useDraft("run", "");
-  const [lasts, setLasts] = useState("");
+  const [duration, setDuration] = useState("");
   const [typed, setTyped] = useState("");
   const [latest, setLatest] = useState<{ readonly run: RunStatus; readonly hosts: string }>();
-  const { run, ...acting } = useAct<RunStatus>("run");
+  const { run, ...actionState } = useAction<RunStatus>("run");
   const request: RunRequest = { command: command?.name ?? "", hosts: splitList(hosts), cluster, why: why.trim() };
-  const { why: _, ...affecting } = request;
-  const isWhole = request.command !== "" && request.hosts.length > 0;
-  const { preview, error } = usePreview<RunPreview>("run/preview", isWhole ? affecting : undefined);
+  const { why: _, ...previewRequest } = request;
+  const isComplete = request.command !== "" && request.hosts.length > 0;
+  const { preview, error } = usePreview<RunPreview>("run/preview", isComplete ? previewRequest : undefined);
   const count = preview?.hosts.length ?? 0;
   const mustConfirm = preview?.mustConfirm === true && count > 0;
-  // The button says as much about a single host.
-  const mustType = mustConfirm && count > 1;
-  const isUnconfirmed = mustType && typed !== String(count);
-  const [example = "node[01-04]"] = writtenHosts(clusters.value.find((one) => one.name === cluster)?.hosts ?? []);
+  // For a single host, the button label is sufficient confirmation.
+  const requiresTypedConfirmation = mustConfirm && count > 1;
+  const isUnconfirmed = requiresTypedConfirmation && typed !== String(count);
+  const [example = "node[01-04]"] = listHostExamples(
+    clusters.value.find((entry) => entry.name === cluster)?.hosts ?? [],
+  );
   const onSubmit = async (event: SubmitEvent) => {
     event.preventDefault();
-    const forMs = parseLength(lasts);
+    const forMs = parseDuration(duration);
     const started = await run({
       ...request,
       ...(forMs && { forMs }),
@@ -97,13 +98,13 @@ function RunForm({ commands, runs }: FormProps) {
     setWhy("");
     discard();
     setTyped("");
-    const on = plural(started.hosts.length, "host");
-    showDone(
-      `${started.command} runs on ${on}.`,
-      ...(command?.canUndo ? [undo("run/undo", { id: started.id }, "Undoing it now.")] : []),
+    const hostCount = plural(started.hosts.length, "host");
+    showToast(
+      `${started.command} is running on ${hostCount}.`,
+      ...(command?.canUndo ? [createUndo("run/undo", { id: started.id }, "Undoing it now.")] : []),
     );
   };
-  // Until something else is filled in, the result replaces what would be done next.
+  // The result replaces the preview until the form is changed.
   const isDone = why === "" && latest?.hosts === hosts && latest.run.command === command?.name;
   const result = isDone ? (runs.find(({ id }) => id === latest.run.id) ?? latest.run) : undefined;
   return (
@@ -117,7 +118,7 @@ function RunForm({ commands, runs }: FormProps) {
                 key={name}
                 type="button"
                 aria-pressed={name === command?.name}
-                onClick={() => choose({ command: name }, false)}
+                onClick={() => setParameters({ command: name }, false)}
               >
                 {name}
               </button>
@@ -130,14 +131,14 @@ function RunForm({ commands, runs }: FormProps) {
             <Select
               value={cluster ?? ""}
               options={[["", "any"], ...clusters.value.map(({ name }) => [name, name] as const)]}
-              onChoose={(next) => choose({ cluster: next || undefined }, false)}
+              onChoose={(next) => setParameters({ cluster: next || undefined }, false)}
             />
           </label>
         )}
         <TextField
           label="Hosts"
           value={hosts}
-          onInput={(text) => choose({ hosts: text || undefined }, false)}
+          onInput={(text) => setParameters({ hosts: text || undefined }, false)}
           placeholder={example}
           spellcheck={false}
         />
@@ -146,13 +147,13 @@ function RunForm({ commands, runs }: FormProps) {
           <label>
             Lasts
             <Select
-              value={lasts}
-              options={LASTS.map((text) => [text, text === "" ? "until someone undoes it" : text])}
-              onChoose={setLasts}
+              value={duration}
+              options={DURATIONS.map((text) => [text, text === "" ? "until someone undoes it" : text])}
+              onChoose={setDuration}
             />
           </label>
         )}
-        {command?.run !== undefined && <code class="quiet">{commandLine(...command.run)}</code>}
+        {command?.run !== undefined && <code class="quiet">{formatCommandLine(...command.run)}</code>}
       </div>
       {result !== undefined ? (
         <Result run={result} />
@@ -160,7 +161,7 @@ function RunForm({ commands, runs }: FormProps) {
         <div class="fields" aria-live="polite">
           {error !== "" && <p data-tone="warning">{error}</p>}
           {preview !== undefined && <Preview preview={preview} />}
-          {mustType && (
+          {requiresTypedConfirmation && (
             <label class="confirm">
               Type {formatCount(count)} to confirm
               <input
@@ -172,16 +173,23 @@ function RunForm({ commands, runs }: FormProps) {
               />
             </label>
           )}
-          <ActBar
+          <ActionBar
             permission="run"
-            acting={acting}
+            actionState={actionState}
             title={command === undefined || count === 0 ? "Run" : `Run ${command.name} on ${plural(count, "host")}`}
-            missing={missingText({ ...request, preview, isUnconfirmed })}
-            isOff={preview === undefined}
+            missing={describeMissingInput({ ...request, preview, isUnconfirmed })}
+            isEmpty={preview === undefined}
             command={
               command === undefined || hosts === ""
                 ? undefined
-                : commandLine("grate", "run", command.name, hosts.replace(/^-/, "?"), "--why", why.trim() || "...")
+                : formatCommandLine(
+                    "grate",
+                    "run",
+                    command.name,
+                    hosts.replace(/^-/, "?"),
+                    "--why",
+                    why.trim() || "...",
+                  )
             }
           />
         </div>
@@ -190,7 +198,7 @@ function RunForm({ commands, runs }: FormProps) {
   );
 }
 
-/** What the command has done, and what that means for a single host. */
+/** Shows the outcome of a run and, for a single host, its drain state. */
 function Result({ run: { command, hosts } }: { run: RunStatus }) {
   const [only] = hosts.length === 1 ? hosts : [];
   useTimeline(only?.cluster, only?.host);
@@ -205,52 +213,53 @@ function Result({ run: { command, hosts } }: { run: RunStatus }) {
   );
 }
 
-interface Filled extends RunRequest {
-  /** undefined while loading. */
+interface FormState extends RunRequest {
+  /** The preview; undefined while loading. */
   readonly preview: RunPreview | undefined;
   readonly isUnconfirmed: boolean;
 }
 
-/** @returns what to fill in next; "" if nothing is missing */
-function missingText({ command, hosts, why, preview, isUnconfirmed }: Filled): string {
+/** Returns a prompt for what to fill in next, or "" if nothing is missing. */
+function describeMissingInput({ command, hosts, why, preview, isUnconfirmed }: FormState): string {
   if (command === "") return "Choose a command.";
   if (hosts.length === 0) return "Choose hosts.";
-  if (why === "") return "Enter a reason, so that others know.";
-  if (preview?.hosts.length === 0) return "No hosts are left to run it on.";
+  if (why === "") return "Enter a reason so that others know why.";
+  if (preview?.hosts.length === 0) return "The command cannot run on any of the selected hosts.";
   return isUnconfirmed ? "Type the number of hosts to confirm." : "";
 }
 
-/** The others are counted. */
-const JOBS_SHOWN = 5;
+/** Maximum number of jobs to list individually. Any additional jobs are shown as a count. */
+const JOBS_SHOWN_MAX = 5;
 
 function Preview({ preview }: { preview: RunPreview }) {
   const { description, hosts, excluded, jobs, moreJobs, capacity } = preview;
   const reasons = groupBy(excluded, ({ reason }) => reason);
-  const namesOf = (some: readonly { readonly host: string }[]) => shownHosts(foldHosts(some.map(({ host }) => host)));
-  const more = Math.max(0, jobs.length - JOBS_SHOWN) + moreJobs;
+  const formatNames = (group: readonly { readonly host: string }[]) =>
+    shortenHosts(foldHosts(group.map(({ host }) => host)));
+  const more = Math.max(0, jobs.length - JOBS_SHOWN_MAX) + moreJobs;
   return (
     <div class="fields" data-testid="run-preview">
       <p>
-        <b>{plural(hosts.length, "host")}</b> {namesOf(hosts)}
+        <b>{plural(hosts.length, "host")}</b> {formatNames(hosts)}
       </p>
-      {[...reasons].map(([reason, some]) => (
+      {[...reasons].map(([reason, group]) => (
         <p key={reason}>
-          Not on {namesOf(some)}: {reason}
+          Will not run on {formatNames(group)}: {reason}
         </p>
       ))}
       {jobs.length === 0 ? (
-        hosts.length > 0 && <p class="quiet">No jobs are running there.</p>
+        hosts.length > 0 && <p class="quiet">No jobs are running on these hosts.</p>
       ) : (
         <>
           <p data-tone="warning">
-            <b>{plural(jobs.length + moreJobs, "job is", "jobs are")} running there:</b>
+            <b>{plural(jobs.length + moreJobs, "job is", "jobs are")} running on these hosts:</b>
           </p>
           <ul>
-            {jobs.slice(0, JOBS_SHOWN).map(({ id, name, user, untilMs, hosts: on }) => (
+            {jobs.slice(0, JOBS_SHOWN_MAX).map(({ id, name, user, untilMs, hosts: jobHosts }) => (
               <li key={id}>
                 {id} <b>{name}</b> {user}{" "}
                 <span class="quiet">
-                  {shownHosts(foldHosts(on))}
+                  {shortenHosts(foldHosts(jobHosts))}
                   {untilMs > 0 && `, until ${formatTime(untilMs, now.value)}`}
                 </span>
               </li>

@@ -1,24 +1,27 @@
-/** What to do about a built-in trigger: `/runbooks/host-down?host=cn042`. The texts are English, like the commands in them. */
-import { aboutHost, runbookPath } from "../../../../core/model/alerts/runbook.js";
-import type { RunbooksAnswer } from "../../../api/responses.js";
+import { getRunbookPath, substituteHost } from "../../../../core/model/alerts/runbook.js";
+import type { RunbooksResponse } from "../../../api/responses.js";
 import { getRunbooks } from "../../data/api.js";
 import { useRequest } from "../../data/use-request.js";
-import { address, linkTo, parameter } from "../../frame/address.js";
+import { address, getParameter, linkTo } from "../../frame/address.js";
 import { NotFoundPage } from "../../frame/not-found.jsx";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import "./runbook.css";
 
+/**
+ * Shows the runbook for a built-in trigger, for example at `/runbooks/host-down?host=cn042`. Runbooks are in English,
+ * like the commands in them.
+ */
 export function RunbookPage() {
   const [, name] = address.value.path;
-  const { answer, error, retry } = useRequest(name ?? "", (signal) => getRunbooks(name, signal));
-  if (answer === undefined) return <Pending error={error} retry={retry} />;
-  if (name === undefined) return <AllRunbooks runbooks={answer.runbooks} />;
-  const text = answer.runbooks[0]?.text;
+  const { response, error, retry } = useRequest(name ?? "", (signal) => getRunbooks(name, signal));
+  if (response === undefined) return <Pending error={error} retry={retry} />;
+  if (name === undefined) return <AllRunbooks runbooks={response.runbooks} />;
+  const text = response.runbooks[0]?.text;
   if (text === undefined) return <NotFoundPage what="page" />;
   return (
     <article class="runbook" data-testid="runbook">
-      {aboutHost(text, parameter("host") ?? "")
+      {substituteHost(text, getParameter("host") ?? "")
         .trimEnd()
         .split("\n\n")
         .map((block) => (
@@ -28,7 +31,7 @@ export function RunbookPage() {
   );
 }
 
-/** The parts of Markdown that runbooks use: headings, paragraphs, commands and inline code. */
+/** Renders the subset of Markdown that runbooks use: headings, paragraphs, commands and inline code. */
 function Block({ text }: { text: string }) {
   if (text.startsWith("# ")) return <h1>{text.slice(2)}</h1>;
   if (text.startsWith("## ")) return <h2>{text.slice(3)}</h2>;
@@ -36,7 +39,7 @@ function Block({ text }: { text: string }) {
   return <p>{text.split("`").map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))}</p>;
 }
 
-function AllRunbooks({ runbooks }: RunbooksAnswer) {
+function AllRunbooks({ runbooks }: RunbooksResponse) {
   return (
     <article class="runbook" data-testid="runbook">
       <h1>Runbooks</h1>
@@ -44,7 +47,7 @@ function AllRunbooks({ runbooks }: RunbooksAnswer) {
         {runbooks.map(({ name, text }) => (
           <div key={name}>
             <dt>
-              <a href={linkTo(runbookPath(name))}>{name}</a>
+              <a href={linkTo(getRunbookPath(name))}>{name}</a>
             </dt>
             <dd>{text}</dd>
           </div>

@@ -1,39 +1,38 @@
-/** Signs people in by any method that the collector offers, and leads back to where they came from. */
-
 import { useEffect, useRef, useState } from "preact/hooks";
-import { failureText } from "../../data/act.js";
+import { formatFailure } from "../../data/actions.js";
 import { ApiError, post } from "../../data/api.js";
-import { loadMe, me, personChanged } from "../../data/me.js";
-import { address, BASE, go, linkTo, parameter } from "../../frame/address.js";
+import { loadMe, me, reloadForNewUser } from "../../data/me.js";
+import { address, BASE, getParameter, linkTo, navigate } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
-import { mungeCommand } from "../../text/commands.js";
+import { buildMungeCommand } from "../../text/commands.js";
 import "../../forms/form.css";
 import "./sign-in.css";
 
+/** Signs users in using any method that the collector offers, then redirects them to the page they came from. */
 export function SignInPage() {
   const { name = "", signInMethods = [], mungeUid } = me.value ?? {};
   const { code, error, isBusy, signIn } = useSignIn();
   const isKnown = me.value !== undefined;
-  const before = useRef<string | undefined>(undefined);
+  const previousName = useRef<string | undefined>(undefined);
   useEffect(() => {
-    // Signed in here, or by a link in another tab.
-    if (before.current !== undefined && name !== "" && name !== before.current) {
-      go(wayBack(), false);
-      sessionStorage.removeItem(BACK);
+    // The user has signed in here, or through a link in another tab.
+    if (previousName.current !== undefined && name !== "" && name !== previousName.current) {
+      navigate(getReturnUrl(), false);
+      sessionStorage.removeItem(RETURN_URL_KEY);
     }
-    if (isKnown) before.current = name;
+    if (isKnown) previousName.current = name;
   }, [name, isKnown]);
   useEffect(() => {
     addEventListener("focus", loadMe);
     return () => removeEventListener("focus", loadMe);
   }, []);
-  const back = parameter("back");
+  const back = getParameter("back");
   useEffect(() => {
-    if (back !== undefined) sessionStorage.setItem(BACK, back);
+    if (back !== undefined) sessionStorage.setItem(RETURN_URL_KEY, back);
   }, [back]);
   if (!isKnown && code === "") return <Pending />;
-  // The link signs in by itself.
+  // The link signs the user in automatically.
   if (code !== "" && name === "") return <p class="empty quiet">Please wait</p>;
   const has = (method: (typeof signInMethods)[number]) => signInMethods.includes(method);
   return (
@@ -54,16 +53,16 @@ export function SignInPage() {
       )}
       {code === "" && name !== "" && (
         <p>
-          You are signed in as {name}. <a href={wayBack()}>Continue</a>
+          You are signed in as {name}. <a href={getReturnUrl()}>Continue</a>
         </p>
       )}
       {has("password") && <PasswordForm isBusy={isBusy} onSubmit={(fields) => signIn("password", fields)} />}
       {mungeUid !== undefined && (
         <section>
           <h2>From a login node</h2>
-          <p>Run this there, and open the link that it prints:</p>
+          <p>Run this on a login node, and open the link that it prints:</p>
           <Copyable
-            text={mungeCommand(mungeUid, location.origin, `${location.origin}${BASE}api/v1`)}
+            text={buildMungeCommand(mungeUid, location.origin, `${location.origin}${BASE}api/v1`)}
             label="From a login node"
           />
         </section>
@@ -71,13 +70,13 @@ export function SignInPage() {
       {has("link") && (
         <section>
           <h2>As an administrator</h2>
-          <p>Run this where the collector runs, and open the link that it prints:</p>
+          <p>Run this on the collector's machine, and open the link that it prints:</p>
           <Copyable text="grate sign-in" label="As an administrator" />
-          <p class="quiet">This page then continues automatically.</p>
+          <p class="quiet">You will then be redirected automatically.</p>
         </section>
       )}
       {signInMethods.length > 0 && signInMethods.every((method) => method === "proxy") && name === "" && (
-        <p>Your site signs people in before they reach these pages. Open them at the site's usual address.</p>
+        <p>Your site signs users in before they reach Grate. Open Grate at your site's usual address.</p>
       )}
       {isKnown && signInMethods.length === 0 && (
         <p>Nobody can sign in here: the viewer cannot reach the collector's control port.</p>
@@ -86,7 +85,10 @@ export function SignInPage() {
   );
 }
 
-/** @returns with the code of the link that opened the page, until it has been used; "" if there is none */
+/**
+ * Manages the sign-in state. `code` comes from the link that opened the page; it is "" if the link had no code or the
+ * code has been used.
+ */
 function useSignIn() {
   const [code, setCode] = useState(() => location.hash.slice(1));
   const [error, setError] = useState("");
@@ -96,34 +98,40 @@ function useSignIn() {
     setError("");
     try {
       await post(`/sign-in/${method}`, fields);
-      await personChanged();
+      await reloadForNewUser();
     } catch (failure) {
-      setError(failure instanceof ApiError ? failureText(failure) : String(failure));
+      setError(failure instanceof ApiError ? formatFailure(failure) : String(failure));
     }
     setCode("");
     setBusy(false);
   };
   useEffect(() => {
-    const given = location.hash.slice(1);
-    if (given === "") return;
-    // It is a secret: it belongs neither in the history nor on the screen.
+    const linkCode = location.hash.slice(1);
+    if (linkCode === "") return;
+    // The code is a secret, so keep it out of the browser history and off the screen.
     history.replaceState(null, "", location.pathname + location.search);
-    setCode(given);
-    // Somebody who is already signed in is asked first: the link may belong to another person.
+    setCode(linkCode);
+    // A user who is already signed in must confirm first, because the link may belong to someone else.
     void loadMe().then(() => {
-      if (!me.peek()?.name) void signIn("link", { code: given });
+      if (!me.peek()?.name) void signIn("link", { code: linkCode });
     });
   }, [address.value]);
   return { code, error, isBusy, signIn };
 }
 
-/** Where people came from. A link that signs them in may open in the same tab, and does not contain it. */
-const BACK = "grate-back";
+/**
+ * Storage key for the URL to return to after signing in. The URL is stored because a sign-in link opened in the same
+ * tab does not include it.
+ */
+const RETURN_URL_KEY = "grate-back";
 
-/** Only leads to pages of this site, because anybody can write such an address. */
-function wayBack(): string {
+/**
+ * Returns the URL to redirect to after signing in. Only pages on this site are accepted, because anyone can craft the
+ * parameter.
+ */
+function getReturnUrl(): string {
   const home = new URL(linkTo("/"), location.origin);
-  const back = parameter("back") ?? sessionStorage.getItem(BACK) ?? "";
+  const back = getParameter("back") ?? sessionStorage.getItem(RETURN_URL_KEY) ?? "";
   const url = URL.canParse(back, home) ? new URL(back, home) : home;
   return url.origin === home.origin && url.pathname.startsWith(BASE) ? url.href : home.href;
 }
@@ -136,7 +144,9 @@ interface PasswordProps {
 function PasswordForm({ isBusy, onSubmit }: PasswordProps) {
   if (!isSecureContext) {
     return (
-      <p data-tone="warning">Signing in with a password needs HTTPS: otherwise others on the network could read it.</p>
+      <p data-tone="warning">
+        Signing in with a password requires HTTPS; otherwise, others on the network could read it.
+      </p>
     );
   }
   return (
@@ -148,7 +158,7 @@ function PasswordForm({ isBusy, onSubmit }: PasswordProps) {
         onSubmit({ name: String(fields.get("name")).trim(), password: String(fields.get("password")) });
       }}
     >
-      <p>With your account on the cluster:</p>
+      <p>Use your cluster account:</p>
       <label>
         Name <input name="name" type="text" autocomplete="username" spellcheck={false} required />
       </label>

@@ -1,101 +1,117 @@
-/** What is wrong with Grate itself, and what to do about it. Pure. */
+/** Pure functions that identify problems with Grate itself and suggest remedies. */
 
 import { foldHosts } from "../../../../core/model/hosts/host-list.js";
-import { isClockOff, type SourceHealth } from "../../../../core/model/hosts/source.js";
+import { isClockSkewed, type SourceHealth } from "../../../../core/model/hosts/source.js";
 import { DISAGREEMENT_TEXTS, type Disagreement } from "../../../../core/model/jobs/disagreements.js";
-import { fillBraces } from "../../../../core/model/util/braces.js";
-import type { StatusAnswer } from "../../../api/responses.js";
-import { commandLine } from "../../text/commands.js";
+import { fillTemplate } from "../../../../core/model/util/braces.js";
+import type { StatusResponse } from "../../../api/responses.js";
+import { formatCommandLine } from "../../text/commands.js";
 import { formatCount, plural } from "../../text/numbers.js";
-import { shownHosts } from "../../text/shown-hosts.js";
+import { shortenHosts } from "../../text/shown-hosts.js";
 import { formatAge } from "../../time/age.js";
 
 export interface Problem {
-  readonly what: string;
-  /** What to do; may be empty. */
+  readonly summary: string;
+  /** The suggested remedy; may be empty. */
   readonly advice: string;
-  /** A command that helps, to copy. */
+  /** A helpful command for the user to copy. */
   readonly command?: string;
-  /** Whether data or notifications are missing, or soon will be. */
-  readonly isGrave: boolean;
+  /** Whether data or notifications are being lost, or soon will be. */
+  readonly isSevere: boolean;
 }
 
-export function disagreementProblem({ kind, source, hosts }: Disagreement): Problem {
+/** Converts a disagreement between data sources into a problem that includes advice. */
+export function describeDisagreement({ kind, source, hosts }: Disagreement): Problem {
   const { one, many, advice } = DISAGREEMENT_TEXTS[kind];
-  const words = { count: formatCount(hosts.length), source, hosts: shownHosts(foldHosts(hosts)) };
+  const values = { count: formatCount(hosts.length), source, hosts: shortenHosts(foldHosts(hosts)) };
   return {
-    what: fillBraces(hosts.length === 1 ? one : many, words),
+    summary: fillTemplate(hosts.length === 1 ? one : many, values),
     advice,
-    isGrave: kind === "allocated-but-dead",
+    isSevere: kind === "allocated-but-dead",
   };
 }
 
-/** Stores get new samples every ten minutes. */
-const BEHIND_MS_MAX = 30 * 60_000;
+/** Maximum store lag before a problem is reported. Stores receive new samples every ten minutes. */
+const STORE_LAG_MS_MAX = 30 * 60_000;
 
-/** @returns the most severe first */
-export function problemsOf(status: StatusAnswer): Problem[] {
+/** Lists the problems found in a status response, most severe first. */
+export function findProblems(status: StatusResponse): Problem[] {
   const { collector, viewer, sources, stores, receivers, receiverCount } = status;
   const problems: Problem[] = [];
-  const add = (what: string, advice: string, isGrave = true, command?: string) =>
-    problems.push({ what, advice, isGrave, ...(command !== undefined && { command }) });
+  const add = (summary: string, advice: string, isSevere = true, command?: string) =>
+    problems.push({ summary, advice, isSevere, ...(command !== undefined && { command }) });
   if (!collector.connected) {
-    const what = `The collector does not answer: ${collector.error}`;
-    add(what, `Is it running, and does it listen at ${collector.address}?`);
+    const summary = `The collector is not responding: ${collector.error}`;
+    add(summary, `Is it running and listening on ${collector.address}?`);
     return problems;
   }
-  if (sources.length === 0) add("Nothing is monitored: no sources are configured.", "");
+  if (sources.length === 0) add("Nothing is being monitored: no sources are configured.", "");
   for (const source of sources) {
     if (source.state === "failing") {
-      add(`${source.name}: ${source.message || "failing"}`, sourceAdvice(source));
+      add(`${source.name}: ${source.message || "failing"}`, getSourceAdvice(source));
     }
-    if (isClockOff(source.skewMs)) {
-      const what = `The clock of ${source.name} is ${formatAge(Math.abs(source.skewMs))} ${source.skewMs > 0 ? "ahead" : "behind"}`;
-      add(what, "Values are not affected, but its logs are: set the clock by NTP.", false);
+    if (isClockSkewed(source.skewMs)) {
+      const summary = `The clock of ${source.name} is ${formatAge(Math.abs(source.skewMs))} ${source.skewMs > 0 ? "ahead" : "behind"}`;
+      add(
+        summary,
+        "Metrics are not affected, but that machine's log timestamps are wrong. Synchronise its clock with NTP.",
+        false,
+      );
     }
   }
   for (const { name, isFailing, behindMs } of stores) {
-    if (!isFailing && behindMs <= BEHIND_MS_MAX) continue;
-    const what =
-      behindMs > 0 ? `History in ${name} lacks the last ${formatAge(behindMs)}` : `History in ${name} has a problem`;
+    if (!isFailing && behindMs <= STORE_LAG_MS_MAX) continue;
+    const summary =
+      behindMs > 0
+        ? `History in ${name} is missing the last ${formatAge(behindMs)}`
+        : `History in ${name} has a problem`;
     add(
-      what,
-      "Is its disk full, or the other machine unreachable? Missing data is kept and written later.",
+      summary,
+      "Is the disk full, or is the remote server unreachable? The missing data is buffered and will be written later.",
       true,
-      STATUS,
+      STATUS_COMMAND,
     );
   }
   for (const { name, isFailing, queued } of receivers) {
     if (!isFailing) continue;
-    const what = `Notifications for ${name} cannot be delivered, ${plural(queued, "waits", "wait")}`;
-    add(what, "Send a test to see what is wrong:", true, commandLine("grate", "notify-test", name));
+    const summary = `Notifications for ${name} cannot be delivered, ${plural(queued, "is waiting", "are waiting")}`;
+    add(
+      summary,
+      "Send a test notification to diagnose the problem:",
+      true,
+      formatCommandLine("grate", "notify-test", name),
+    );
   }
   if (receiverCount === 0) {
     add("Nobody is notified of alerts: no receivers are configured.", "Add one, such as an email address.", false);
   }
   if (viewer.version !== "" && collector.version !== "" && viewer.version !== collector.version) {
-    add(`The viewer is version ${viewer.version}, the collector ${collector.version}`, "Restart both.", false);
+    add(
+      `The viewer is version ${viewer.version}, but the collector is version ${collector.version}`,
+      "Restart both.",
+      false,
+    );
   }
   const { faultCount, noteCount } = collector;
   if (faultCount + noteCount > 0) {
     add(
       `The collector has ${plural(faultCount + noteCount, "message")} for you`,
-      "They may name files and servers, so they are only shown on its machine:",
+      "They may contain file and server names, so they are only shown on the collector's machine:",
       faultCount > 0,
-      STATUS,
+      STATUS_COMMAND,
     );
   }
-  return problems.sort((a, b) => Number(b.isGrave) - Number(a.isGrave));
+  return problems.sort((a, b) => Number(b.isSevere) - Number(a.isSevere));
 }
 
-const STATUS = "grate status";
+const STATUS_COMMAND = "grate status";
 
-function sourceAdvice({ message }: SourceHealth): string {
+function getSourceAdvice({ message }: SourceHealth): string {
   if (message.includes("refused"))
     return "Is gmond or gmetad running there, and does its configuration allow this machine?";
-  if (/no answer|does not answer|no route|unreachable/.test(message)) {
-    return "Is the machine up, and does a firewall let this port through?";
+  if (/no response|(is|does) not respond|no route|unreachable/.test(message)) {
+    return "Is the machine up, and is this port open in the firewall?";
   }
-  if (message.includes("no such host name")) return "Is the name in the configuration spelled right?";
-  return "It is retried automatically.";
+  if (message.includes("no such host name")) return "Is the name in the configuration spelled correctly?";
+  return "Grate will retry automatically.";
 }

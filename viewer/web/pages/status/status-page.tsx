@@ -1,49 +1,51 @@
-/** The status of Grate itself. */
-
 import { clusterPath } from "../../../../core/model/util/page-paths.js";
-import type { StatusAnswer } from "../../../api/responses.js";
+import type { StatusResponse } from "../../../api/responses.js";
 import { getDisagreements, getStatus } from "../../data/api.js";
 import { now } from "../../data/clock.js";
-import { useAnswer } from "../../data/use-response.js";
+import { useResponse } from "../../data/use-response.js";
 import { linkTo } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
 import { Pending } from "../../parts/pending.jsx";
 import { Table } from "../../parts/table.jsx";
 import { formatCount, plural } from "../../text/numbers.js";
 import { formatAge, formatExact, formatNear } from "../../time/format.js";
-import { disagreementProblem, type Problem, problemsOf } from "./problems.js";
+import { describeDisagreement, findProblems, type Problem } from "./problems.js";
 import "./status.css";
 
-const EVERY_MS = 10_000;
+const REFRESH_INTERVAL_MS = 10_000;
 
+/** The page that shows the health of Grate itself: its problems first, then the state of each component. */
 export function StatusPage() {
-  const { answer, error, retry } = useAnswer("status", getStatus, { everyMs: EVERY_MS });
-  const compared = useAnswer("disagreements", getDisagreements);
+  const { response, error, retry } = useResponse("status", getStatus, { everyMs: REFRESH_INTERVAL_MS });
+  const disagreementsRequest = useResponse("disagreements", getDisagreements);
   // The viewer is still waiting for the collector's status.
-  const isAwaited = answer?.collector.connected === true && answer.collector.version === "";
-  if (answer === undefined || isAwaited) return <Pending error={error} retry={retry} />;
-  const problems = [...problemsOf(answer), ...(compared.answer?.disagreements ?? []).map(disagreementProblem)];
-  const isLookedAt = compared.answer !== undefined && error + compared.error === "";
+  const isWaiting = response?.collector.connected === true && response.collector.version === "";
+  if (response === undefined || isWaiting) return <Pending error={error} retry={retry} />;
+  const problems = [
+    ...findProblems(response),
+    ...(disagreementsRequest.response?.disagreements ?? []).map(describeDisagreement),
+  ];
+  const isFullyChecked = disagreementsRequest.response !== undefined && error + disagreementsRequest.error === "";
   return (
     <article class="status-page" data-testid="status-page">
       <header class="now-band status-band">
-        <h1>Status of Grate</h1>
+        <h1>Grate status</h1>
         <p>
           {problems.length > 0 && `${plural(problems.length, "thing needs", "things need")} attention`}
-          {problems.length === 0 && isLookedAt && (
+          {problems.length === 0 && isFullyChecked && (
             <b class="tone" data-tone="good" data-testid="all-works">
-              ✓ Everything works
+              ✓ Everything is working
             </b>
           )}
         </p>
       </header>
       <Problems problems={problems} />
       <div class="tables">
-        <Sources {...answer} />
-        <Clusters {...answer} />
-        <Stores {...answer} />
-        <Notifications {...answer} />
-        <Programs {...answer} />
+        <Sources {...response} />
+        <Clusters {...response} />
+        <Stores {...response} />
+        <Notifications {...response} />
+        <Programs {...response} />
       </div>
     </article>
   );
@@ -52,15 +54,15 @@ export function StatusPage() {
 function Problems({ problems }: { problems: readonly Problem[] }) {
   return (
     <ul class="problems">
-      {problems.map(({ what, advice, command, isGrave }) => (
-        <li key={what} data-testid="problem" data-tone={isGrave ? "critical" : "warning"}>
+      {problems.map(({ summary, advice, command, isSevere }) => (
+        <li key={summary} data-testid="problem" data-tone={isSevere ? "critical" : "warning"}>
           <span class="tone" aria-hidden="true">
-            {isGrave ? "▲" : "◆"}
+            {isSevere ? "▲" : "◆"}
           </span>
           <div>
-            <b>{what}</b>
+            <b>{summary}</b>
             {advice !== "" && <p>{advice}</p>}
-            {command !== undefined && <Copyable text={command} label={what} />}
+            {command !== undefined && <Copyable text={command} label={summary} />}
           </div>
         </li>
       ))}
@@ -81,23 +83,23 @@ function Ago({ timeMs }: { timeMs: number }) {
   return <span title={formatExact(timeMs)}>{formatAge(now.value - timeMs)} ago</span>;
 }
 
-const SOURCE_WORDS = {
+const SOURCE_LABELS = {
   ok: "works",
   failing: "failing",
   starting: "starting",
   stopped: "stopped",
 } as const;
 
-function Sources({ sources }: StatusAnswer) {
+function Sources({ sources }: StatusResponse) {
   return (
     <Table
       title="Sources"
-      none="There are none."
+      emptyText="No sources are configured."
       rows={sources}
       columns={[
         ["Name", ({ name }) => name],
-        ["State", ({ state }) => <State isGood={state !== "failing"} word={SOURCE_WORDS[state]} />],
-        ["Last answer", ({ lastFrameMs }) => <Ago timeMs={lastFrameMs} />],
+        ["State", ({ state }) => <State isGood={state !== "failing"} word={SOURCE_LABELS[state]} />],
+        ["Last response", ({ lastFrameMs }) => <Ago timeMs={lastFrameMs} />],
         ["Hosts", ({ hosts }) => hosts],
         ["Address", ({ address, type }) => address || type],
       ]}
@@ -105,11 +107,11 @@ function Sources({ sources }: StatusAnswer) {
   );
 }
 
-function Clusters({ clusters, summaries }: StatusAnswer) {
+function Clusters({ clusters, summaries }: StatusResponse) {
   return (
     <Table
       title="Clusters"
-      none="There are none yet."
+      emptyText="No clusters yet."
       rows={[...clusters, ...summaries]}
       columns={[
         ["Name", (row) => ("metrics" in row ? <a href={linkTo(clusterPath(row.name))}>{row.name}</a> : row.name)],
@@ -122,35 +124,38 @@ function Clusters({ clusters, summaries }: StatusAnswer) {
   );
 }
 
-const workState = ({ isFailing }: { readonly isFailing: boolean }) => (
+const renderHealth = ({ isFailing }: { readonly isFailing: boolean }) => (
   <State isGood={!isFailing} word={isFailing ? "failing" : "works"} />
 );
 
-/** The last hour is in memory, and in a log on the disk until it is stored. */
-function Stores({ stores }: StatusAnswer) {
+/**
+ * Lists the history stores. Until it is written to a store, the last hour of data is kept in memory and in an on-disk
+ * log.
+ */
+function Stores({ stores }: StatusResponse) {
   return (
     <Table
       title="History"
-      none="Only the last hour is kept."
+      emptyText="Only the last hour is kept."
       rows={stores}
       columns={[
         ["Store", ({ name }) => name],
-        ["State", workState],
+        ["State", renderHealth],
         ["Stored up to", ({ behindMs }) => (behindMs === 0 ? "now" : `${formatAge(behindMs)} ago`)],
       ]}
     />
   );
 }
 
-function Notifications({ receivers, undelivered, triggers }: StatusAnswer) {
+function Notifications({ receivers, undelivered, triggers }: StatusResponse) {
   return (
     <Table
       title="Notifications"
-      none="There are no receivers."
+      emptyText="There are no receivers."
       rows={receivers}
       columns={[
         ["Receiver", ({ name }) => name],
-        ["State", workState],
+        ["State", renderHealth],
         ["Waiting", ({ queued }) => queued],
       ]}
     >
@@ -169,14 +174,14 @@ function Notifications({ receivers, undelivered, triggers }: StatusAnswer) {
       )}
       {triggers !== undefined && (
         <p>
-          <a href={linkTo("/alerts")}>{plural(triggers, "trigger is", "triggers are")} on</a>
+          <a href={linkTo("/alerts")}>{plural(triggers, "trigger is", "triggers are")} enabled</a>
         </p>
       )}
     </Table>
   );
 }
 
-function Programs({ collector, viewer }: StatusAnswer) {
+function Programs({ collector, viewer }: StatusResponse) {
   const pages = plural(viewer.listeners, "open page");
   const rows = [
     { ...collector, name: "Collector", details: collector.address },
@@ -189,7 +194,7 @@ function Programs({ collector, viewer }: StatusAnswer) {
       columns={[
         ["Name", ({ name }) => name],
         ["Version", ({ version }) => version || "unknown"],
-        ["Running", ({ connected, uptimeMs }) => (connected ? formatAge(uptimeMs) : "does not answer")],
+        ["Uptime", ({ connected, uptimeMs }) => (connected ? formatAge(uptimeMs) : "not responding")],
         ["Details", ({ details }) => details],
       ]}
     />

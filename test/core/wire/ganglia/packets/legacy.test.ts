@@ -1,11 +1,11 @@
-/** The datagrams of Ganglia 3.0 and 2.5. */
+/** Tests decoding of Ganglia 3.0 and 2.5 datagrams. */
 import { describe, expect, it } from "vitest";
 import { DECIMALS_SHORTEST } from "../../../../../core/model/hosts/number-text.js";
-import { type LegacySystem, legacyMetrics } from "../../../../../core/wire/ganglia/packets/legacy-metrics.js";
+import { type LegacySystem, listLegacyMetrics } from "../../../../../core/wire/ganglia/packets/legacy-metrics.js";
 import { type GangliaPacket, PacketDecoder } from "../../../../../core/wire/ganglia/packets/packet-decoder.js";
 import { LEGACY_EXAMPLES } from "../../../../support/packet-examples.js";
 
-const bytes = (hex: string) => Buffer.from(hex.replaceAll(/\s/g, ""), "hex");
+const fromHex = (hex: string) => Buffer.from(hex.replaceAll(/\s/g, ""), "hex");
 const decode = (datagram: Uint8Array, system: LegacySystem = "linux"): GangliaPacket => ({
   ...new PacketDecoder(system).decode(datagram),
 });
@@ -23,7 +23,7 @@ const CPU_USER = {
   extra: [["GROUP", "cpu"]],
 };
 
-describe("a packet of 3.0 or 2.5", () => {
+describe("a packet from Ganglia 3.0 or 2.5", () => {
   it.each([
     ["cpuUser", { kind: "value", spoof: false, metric: "cpu_user", value: 12.5, decimals: 1, meta: CPU_USER }],
     ["heartbeat", { kind: "value", spoof: false, metric: "heartbeat", isText: false, value: 1_700_000_000 }],
@@ -31,7 +31,7 @@ describe("a packet of 3.0 or 2.5", () => {
     ["gmetric25", { ...GMETRIC, spoof: false }],
     ["spoofedGmetric", { ...GMETRIC, ...PDU9 }],
     ["spoofedHeartbeat", { kind: "value", ...PDU9, metric: "heartbeat", isText: false, value: 0 }],
-  ] as const)("is decoded, worked example %s", (name, expected) => {
+  ] as const)("is decoded as in worked example %s", (name, expected) => {
     expect(decode(LEGACY_EXAMPLES[name])).toMatchObject({ family: "legacy", reason: "", ...expected });
   });
 
@@ -45,8 +45,8 @@ describe("a packet of 3.0 or 2.5", () => {
     ["string", "00000008 00000005 4c696e75 78000000", "Linux"],
     ["string with a NUL", "00000008 00000006 4c696e75 78000000", "Linux"],
     ["empty string", "00000007 00000000", ""],
-  ])("with a %s contains its text", (_, hex, text) => {
-    expect(decode(bytes(hex))).toMatchObject({ kind: "value", isText: true, text, decimals: DECIMALS_SHORTEST });
+  ])("with a %s is decoded to its string value", (_, hex, text) => {
+    expect(decode(fromHex(hex))).toMatchObject({ kind: "value", isText: true, text, decimals: DECIMALS_SHORTEST });
   });
 
   it.each([
@@ -56,8 +56,8 @@ describe("a packet of 3.0 or 2.5", () => {
     ["a double", "00000022 4059d000 00000000", "disk_free", 103.25, 3],
     ["a value that is not a number", "0000000f 7fc00000", "load_one", Number.NaN, 2],
     ["infinity", "0000000f 7f800000", "load_one", Number.NaN, 2],
-  ])("with %s contains its number", (_, hex, metric, value, decimals) => {
-    expect(decode(bytes(hex))).toMatchObject({ kind: "value", isText: false, metric, value, decimals });
+  ])("with %s is decoded to its numeric value", (_, hex, metric, value, decimals) => {
+    expect(decode(fromHex(hex))).toMatchObject({ kind: "value", isText: false, metric, value, decimals });
   });
 
   it.each([
@@ -65,27 +65,27 @@ describe("a packet of 3.0 or 2.5", () => {
     ["positive", "00000001", "both"],
     ["derivative", "00000005", "both"],
     ["an unknown number", "ffffffff", "both"],
-  ])("of gmetric with slope %s has the slope that gmond 3.0 reports", (_, slope, expected) => {
+  ])("from gmetric with slope %s has the slope that gmond 3.0 reports", (_, slope, expected) => {
     const datagram = Buffer.from(LEGACY_EXAMPLES.gmetric);
-    bytes(slope).copy(datagram, datagram.length - 12);
+    fromHex(slope).copy(datagram, datagram.length - 12);
     expect(decode(datagram).meta?.slope).toBe(expected);
   });
 
   it.each([
-    ["truncated", "0000000a 4148", "it ends inside a number"],
-    ["only a number", "0000000a", "it ends inside a number"],
-    ["too long", "0000000a 41480000 00000000", "4 bytes follow where it should end"],
-    ["all zeros", "00000000 00000000 00000000 00000000 00000000 00000000 00000000 00000000", "its type is not one"],
-    ["a truncated string", "00000008 00000005 4c69", "it ends inside a string"],
+    ["truncated", "0000000a 4148", "unexpected end of data in a number"],
+    ["missing its value", "0000000a", "unexpected end of data in a number"],
+    ["too long", "0000000a 41480000 00000000", "4 unexpected trailing bytes"],
+    ["all zeros", "00000000 00000000 00000000 00000000 00000000 00000000 00000000 00000000", "unknown metric type"],
+    ["truncated within a string", "00000008 00000005 4c69", "unexpected end of data in a string"],
     [
-      "an unknown type",
+      "of an unknown type",
       "00000000 00000003 666f6f00 00000001 61000000 00000001 31000000 00000000 00000003 0000003c 00000000",
-      "its type is not one",
+      "unknown metric type",
     ],
-    ["spoofed without a name", "00001001 00000000 00000008 31302e30 2e302e39", "no address or no name"],
-    ["spoofed without an address", "00001001 00000004 70647539 00000001 00000000", "no address or no name"],
-  ])("that is %s is malformed", (_, hex, reason) => {
-    const packet = decode(bytes(hex));
+    ["spoofed without a name", "00001001 00000000 00000008 31302e30 2e302e39", "missing an address or a name"],
+    ["spoofed without an address", "00001001 00000004 70647539 00000001 00000000", "missing an address or a name"],
+  ])("is reported as malformed if it is %s", (_, hex, reason) => {
+    const packet = decode(fromHex(hex));
     expect([packet.kind, packet.meta]).toEqual(["malformed", undefined]);
     expect(packet.reason).toContain(reason);
   });
@@ -94,7 +94,7 @@ describe("a packet of 3.0 or 2.5", () => {
     for (const datagram of Object.values(LEGACY_EXAMPLES)) {
       for (let length = 0; length < datagram.length; length++) {
         const { kind } = decode(datagram.subarray(0, length));
-        // Only the padding of a string may be missing at the very end, because nothing is lost.
+        // Only string padding may be missing from the end of a packet, because padding carries no data.
         expect(kind).toBe(length < 4 ? "junk" : "malformed");
       }
     }
@@ -102,14 +102,14 @@ describe("a packet of 3.0 or 2.5", () => {
 });
 
 describe("the numbered metrics", () => {
-  const names = (system: LegacySystem) => legacyMetrics(system).map((metric) => metric?.meta.name);
+  const listMetricNames = (system: LegacySystem) => listLegacyMetrics(system).map((metric) => metric?.meta.name);
 
-  it("are fifty in 3.0, and the first 28 are the same on all systems", () => {
-    expect(names("linux")).toHaveLength(51);
-    expect(new Set(names("linux")).size).toBe(51);
+  it("version 3.0 has fifty metrics, and the first 28 are the same on all systems", () => {
+    expect(listMetricNames("linux")).toHaveLength(51);
+    expect(new Set(listMetricNames("linux")).size).toBe(51);
     for (const system of ["solaris", "hpux"] as const) {
-      expect(names(system)).toHaveLength(51);
-      expect(names(system).slice(0, 29)).toEqual(names("linux").slice(0, 29));
+      expect(listMetricNames(system)).toHaveLength(51);
+      expect(listMetricNames(system).slice(0, 29)).toEqual(listMetricNames("linux").slice(0, 29));
     }
   });
 
@@ -141,21 +141,21 @@ describe("the numbered metrics", () => {
     [46, "cpu_sintr", "float", "%", 90, "both"],
     [47, "mem_arm", "uint32", "KB", 180, "both"],
     [50, "mem_vm", "uint32", "KB", 180, "both"],
-  ] as const)("%i is %s", (key, name, type, units, tmaxS, slope) => {
-    expect(legacyMetrics("linux")[key]?.meta).toMatchObject({ name, type, units, tmaxS, dmaxS: 0, slope });
+  ] as const)("metric ID %i is %s", (key, name, type, units, tmaxS, slope) => {
+    expect(listLegacyMetrics("linux")[key]?.meta).toMatchObject({ name, type, units, tmaxS, dmaxS: 0, slope });
   });
 
   it.each([
     ["solaris", 29, "cpu_wio bread_sec bwrite_sec lread_sec lwrite_sec rcache wcache phread_sec phwrite_sec"],
     ["hpux", 29, "cpu_intr cpu_ssys cpu_wait mem_arm mem_rm mem_avm mem_vm"],
     ["linux", 29, "bytes_out bytes_in pkts_in pkts_out disk_total disk_free part_max_used"],
-  ] as const)("of 2.5 on %s have their own names from number %i", (system, first, expected) => {
-    const wanted = expected.split(" ");
-    expect(names(system).slice(first, first + wanted.length)).toEqual(wanted);
+  ] as const)("version 2.5 on %s has system-specific metric names starting at ID %i", (system, first, expected) => {
+    const expectedNames = expected.split(" ");
+    expect(listMetricNames(system).slice(first, first + expectedNames.length)).toEqual(expectedNames);
   });
 
   it("are decoded according to the configured system", () => {
-    const packet = bytes("0000001d 41480000");
+    const packet = fromHex("0000001d 41480000");
     expect(decode(packet, "solaris")).toMatchObject({ metric: "cpu_wio", value: 12.5, meta: { units: "%" } });
     expect(decode(packet, "hpux")).toMatchObject({ metric: "cpu_intr", value: 12.5 });
     expect(decode(packet)).toMatchObject({ metric: "bytes_out", value: 12.5, decimals: 2 });

@@ -16,7 +16,7 @@ import { mutatePacket } from "../../../../support/mutations.js";
 import { CURRENT_EXAMPLES, PACKET_EXAMPLES } from "../../../../support/packet-examples.js";
 import { SeededRandom } from "../../../../support/seeded-random.js";
 
-const bytes = (hex: string) => Buffer.from(hex.replaceAll(/\s/g, ""), "hex");
+const fromHex = (hex: string) => Buffer.from(hex.replaceAll(/\s/g, ""), "hex");
 const decode = (datagram: Uint8Array): GangliaPacket => ({ ...new PacketDecoder().decode(datagram) });
 
 const NUMBER = { kind: "value", reason: "", host: "node1", spoof: false, isText: false, text: "" };
@@ -38,7 +38,7 @@ describe("PacketDecoder", () => {
           slope: "both",
           tmaxS: 60,
           dmaxS: 0,
-          // In gmond's order, which is reversed.
+          // gmond sends the extra data in reverse order.
           extra: [
             ["TITLE", "CPU temp"],
             ["GROUP", "thermal"],
@@ -113,26 +113,22 @@ describe("PacketDecoder", () => {
   });
 
   it.each([
-    ["an empty datagram", "", "it is shorter than 4 bytes"],
-    ["three bytes", "000000", "it is shorter than 4 bytes"],
-    ["key 51", "00000033 00000000", "it does not begin like a message of Ganglia"],
-    ["id 127", "0000007f 00000000", "it does not begin like a message of Ganglia"],
-    ["id 137", "00000089 00000000", "it does not begin like a message of Ganglia"],
-    [
-      "an HTTP request",
-      Buffer.from("GET / HTTP/1.1\r\n\r\n").toString("hex"),
-      "it does not begin like a message of Ganglia",
-    ],
+    ["an empty datagram", "", "datagram is shorter than 4 bytes"],
+    ["three bytes", "000000", "datagram is shorter than 4 bytes"],
+    ["key 51", "00000033 00000000", "not a Ganglia message"],
+    ["id 127", "0000007f 00000000", "not a Ganglia message"],
+    ["id 137", "00000089 00000000", "not a Ganglia message"],
+    ["an HTTP request", Buffer.from("GET / HTTP/1.1\r\n\r\n").toString("hex"), "not a Ganglia message"],
   ])("reports %s as junk", (_name, hex, reason) => {
-    expect(decode(bytes(hex))).toMatchObject({ kind: "junk", reason });
+    expect(decode(fromHex(hex))).toMatchObject({ kind: "junk", reason });
   });
 
   it.each([
     ["no ':' in a spoofed host", stringPacket({ host: "pdu9", metric: "m", spoof: true }, "1"), "spoofed"],
     ["no address", stringPacket({ host: ":pdu9", metric: "m", spoof: true }, "1"), "spoofed"],
     ["no name", stringPacket({ host: "10.0.0.9:", metric: "m", spoof: true }, "1"), "spoofed"],
-    ["a name of 1,025 bytes", stringPacket({ host: "n", metric: "m".repeat(1_025) }, "1"), "has 1025 bytes"],
-    ["a format of 65 bytes", stringPacket(load, "1", "%".repeat(65)), "has 65 bytes"],
+    ["a name of 1,025 bytes", stringPacket({ host: "n", metric: "m".repeat(1_025) }, "1"), "string length 1025"],
+    ["a format of 65 bytes", stringPacket(load, "1", "%".repeat(65)), "string length 65"],
     [
       "an unknown type",
       metadataPacket(load, { type: "float", units: "", slope: "both", tmaxS: 0, dmaxS: 0, extra: [] }).fill(
@@ -140,7 +136,7 @@ describe("PacketDecoder", () => {
         28,
         33,
       ),
-      "its type is not one of Ganglia's",
+      "unknown metric type",
     ],
     [
       "65 extra pairs",
@@ -152,15 +148,15 @@ describe("PacketDecoder", () => {
         dmaxS: 0,
         extra: new Array(65).fill(["k", "v"]),
       }),
-      "it has 65 items",
+      "item count 65",
     ],
-  ])("reports the fault: %s", (_name, datagram, reason) => {
+  ])("reports a malformed packet: %s", (_name, datagram, reason) => {
     const packet = decode(datagram);
     expect(packet.kind).toBe("malformed");
     expect(packet.reason).toContain(reason);
   });
 
-  it("keeps no data of the previous message", () => {
+  it("does not retain data from the previous message", () => {
     const decoder = new PacketDecoder();
     decoder.decode(CURRENT_EXAMPLES.metadata);
     decoder.decode(CURRENT_EXAMPLES.spoofed);
@@ -174,19 +170,19 @@ describe("PacketDecoder", () => {
     });
   });
 
-  it("reuses the returned object", () => {
+  it("reuses the same result object for every packet", () => {
     const decoder = new PacketDecoder();
     expect(decoder.decode(CURRENT_EXAMPLES.float)).toBe(decoder.decode(CURRENT_EXAMPLES.double));
   });
 });
 
-describe("PacketDecoder, packets of a real channel", () => {
+describe("PacketDecoder with packets from a real channel", () => {
   const lines = readFileSync("test/fixtures/ganglia-3.7.2/multicast-8649.jsonl", "utf8").trim().split("\n");
-  const datagrams = lines.map((line) => bytes((JSON.parse(line) as { hex: string }).hex));
+  const datagrams = lines.map((line) => fromHex((JSON.parse(line) as { hex: string }).hex));
   const decoder = new PacketDecoder();
   const packets = datagrams.map((datagram) => ({ ...decoder.decode(datagram) }));
 
-  it("are all decoded", () => {
+  it("decodes every packet", () => {
     const counts = new Map<string, number>();
     for (const { kind, id } of packets) counts.set(`${kind} ${id}`, (counts.get(`${kind} ${id}`) ?? 0) + 1);
     expect(Object.fromEntries(counts)).toEqual({
@@ -199,35 +195,35 @@ describe("PacketDecoder, packets of a real channel", () => {
     });
   });
 
-  it("can be encoded to the same bytes", () => {
-    const written = packets.map((packet, i) => {
+  it("re-encodes packets to the same bytes", () => {
+    const encoded = packets.map((packet, i) => {
       const { host, metric, spoof, meta } = packet;
       const identity = { host, metric, spoof };
       if (meta !== undefined) return metadataPacket(identity, meta);
-      // The format follows id, host, metric and spoof flag.
-      const at = 4 + 4 + padded(host) + 4 + padded(metric) + 4;
+      // The format string follows the ID, host, metric and spoof flag.
+      const at = 4 + 4 + getPaddedLength(host) + 4 + getPaddedLength(metric) + 4;
       const datagram = datagrams[i] as Buffer;
       const format = datagram.toString("latin1", at + 4, at + 4 + datagram.readUInt32BE(at));
       if (packet.id === 129) return uShortPacket(identity, packet.value, format);
       if (packet.id === 132) return uIntPacket(identity, packet.value, format);
       if (packet.id === 133) return stringPacket(identity, packet.text, format);
-      // Rounding changes the bytes of a float, so only the rest is compared.
-      const rest = datagram.subarray(at + 4 + padded(format));
+      // Rounding changes the bytes of a float, so only the remaining fields are compared.
+      const rest = datagram.subarray(at + 4 + getPaddedLength(format));
       return Buffer.concat([floatPacket(identity, 0, format).subarray(0, -4), rest]).fill(packet.id, 3, 4);
     });
-    expect(written.map((datagram) => datagram.toString("hex"))).toEqual(
+    expect(encoded.map((datagram) => datagram.toString("hex"))).toEqual(
       datagrams.map((datagram) => datagram.toString("hex")),
     );
   });
 
-  it("have the same values as in gmond's output", () => {
+  it("decodes the same values that gmond reports", () => {
     const load = packets.filter((packet) => packet.metric === "load_five" && packet.kind === "value");
     expect(load.length).toBeGreaterThan(3);
     for (const { value, decimals } of load) expect([decimals, Number(value.toFixed(2))]).toEqual([2, value]);
   });
 });
 
-describe("PacketDecoder, damaged datagrams", () => {
+describe("PacketDecoder with damaged datagrams", () => {
   const whole = Object.values(CURRENT_EXAMPLES);
 
   it("detects truncation at every byte", () => {
@@ -236,11 +232,11 @@ describe("PacketDecoder, damaged datagrams", () => {
       for (let length = 0; length < datagram.length; length++) {
         const packet = decode(datagram.subarray(0, length));
         // Zeros at the end may be padding or the lower half of a number; only padding may be missing.
-        const cutPadding = packet.kind === expected.kind;
-        if (cutPadding) expect(packet).toEqual(expected);
+        const isPaddingTruncated = packet.kind === expected.kind;
+        if (isPaddingTruncated) expect(packet).toEqual(expected);
         else
           expect([packet.kind, packet.reason]).toEqual([length < 4 ? "junk" : "malformed", expect.stringMatching(/./)]);
-        if (cutPadding) expect(datagram.length - length).toBeLessThan(4);
+        if (isPaddingTruncated) expect(datagram.length - length).toBeLessThan(4);
       }
     }
   });
@@ -254,7 +250,7 @@ describe("PacketDecoder, damaged datagrams", () => {
       kinds.add(kind === "junk" ? kind : `${family} ${kind}`);
       expect(kind === "malformed" || kind === "junk").toBe(reason !== "");
     }
-    // The test is only meaningful if all results have occurred.
+    // The test is only meaningful if every kind of result has occurred.
     expect([...kinds].sort()).toEqual([
       "current malformed",
       "current metadata",
@@ -267,6 +263,6 @@ describe("PacketDecoder, damaged datagrams", () => {
   });
 });
 
-function padded(text: string): number {
+function getPaddedLength(text: string): number {
   return Math.ceil(text.length / 4) * 4;
 }

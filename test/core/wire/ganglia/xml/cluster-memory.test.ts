@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { ClusterIndex } from "../../../../../core/model/hosts/cluster-index.js";
 import type { MetricMeta } from "../../../../../core/model/hosts/metric.js";
 import { openDocument } from "../../../../../core/wire/ganglia/xml/characters.js";
-import { ClusterMemory, type ElementPlace } from "../../../../../core/wire/ganglia/xml/cluster-memory.js";
+import { ClusterMemory, type ElementSpan } from "../../../../../core/wire/ganglia/xml/cluster-memory.js";
 
 const META: MetricMeta = { name: "m", type: "float", units: "", slope: "both", tmaxS: 0, dmaxS: 0, extra: [] };
 
-/** Creates an element; "|" marks the positions of its changing values. */
-function element(text: string): { document: ReturnType<typeof openDocument>; place: ElementPlace } {
+/** Creates an element from text in which "|" marks the positions of the variable values. */
+function createElement(text: string): { document: ReturnType<typeof openDocument>; place: ElementSpan } {
   const [prefix = "", first = "", middle = "", second = ""] = text.split("|");
   const bytes = Buffer.from(text.replaceAll("|", ""));
   const firstEnd = prefix.length + first.length;
@@ -25,44 +25,44 @@ function element(text: string): { document: ReturnType<typeof openDocument>; pla
   };
 }
 
-const metricElement = (units: string, value = "1") =>
-  element(`<METRIC NAME="m" VAL="|${value}|" UNITS="${units}" TN="|5|">\n</METRIC>\n`);
+const formatMetricElement = (units: string, value = "1") =>
+  createElement(`<METRIC NAME="m" VAL="|${value}|" UNITS="${units}" TN="|5|">\n</METRIC>\n`);
 
 function learn(memory: ClusterMemory, units: string, value?: string) {
-  const { document, place } = metricElement(units, value);
-  return memory.learn(document, place, 0, META);
+  const { document, place } = formatMetricElement(units, value);
+  return memory.getOrCreateTemplate(document, place, 0, META);
 }
 
-const memoryOf = (bytesMax: number) => new ClusterMemory(new ClusterIndex("c"), "test", bytesMax);
+const createMemory = (bytesMax: number) => new ClusterMemory(new ClusterIndex("c"), "test", bytesMax);
 
 describe("ClusterMemory", () => {
-  it("recognizes a template with any value, and distinguishes others", () => {
-    const memory = memoryOf(10_000);
+  it("matches an element that differs from its template only in its values", () => {
+    const memory = createMemory(10_000);
     const first = learn(memory, "C");
     expect(learn(memory, "C", "-22.5")).toBe(first);
     expect(learn(memory, "F")).not.toBe(first);
-    const { document } = metricElement("C", "7");
-    expect(memory.candidates(document.bytes, 0)).toHaveLength(2);
-    expect(memory.candidates(Buffer.from('<METRIC NAME="n" '), 0)).toBe(undefined);
+    const { document } = formatMetricElement("C", "7");
+    expect(memory.findCandidates(document.bytes, 0)).toHaveLength(2);
+    expect(memory.findCandidates(Buffer.from('<METRIC NAME="n" '), 0)).toBe(undefined);
   });
 
-  it("learns nothing more if there is no space", () => {
-    const memory = memoryOf(100);
+  it("stops learning templates when it is full", () => {
+    const memory = createMemory(100);
     expect(learn(memory, "C")).toBeDefined();
     expect(learn(memory, "F")).toBe(undefined);
     expect(memory.store.used).toBeLessThanOrEqual(100);
   });
 
-  it("does not fill up with text that never returns", () => {
-    const memory = memoryOf(64 * 1_024 * 1_024);
-    let most = 0;
+  it("does not fill up with strings that never recur", () => {
+    const memory = createMemory(64 * 1_024 * 1_024);
+    let peakBytes = 0;
     for (let document = 1; document <= 500; document++) {
       learn(memory, `${document}`.padEnd(16_000, "u"));
-      memory.tidy(document, 0);
-      most = Math.max(most, memory.store.used);
+      memory.prune(document, 0);
+      peakBytes = Math.max(peakBytes, memory.store.used);
     }
-    // Twice the size of one document, and the megabyte below which the store is not cleared.
-    expect(most).toBeLessThan(1_200_000);
-    expect(most).toBeGreaterThan(1_000_000);
+    // The bound is twice the size of one document, plus the 1 MB threshold below which the store is not cleared.
+    expect(peakBytes).toBeLessThan(1_200_000);
+    expect(peakBytes).toBeGreaterThan(1_000_000);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { conditionText } from "../../../../../viewer/web/pages/alerts/entry-text.js";
+import { formatCondition } from "../../../../../viewer/web/pages/alerts/entry-text.js";
 
 test.each([
   ["cpu_temp > 90", "Celsius", "cpu_temp over 90 °C"],
@@ -11,6 +11,6 @@ test.each([
   ["swap_free / swap_total < 0.1", "", "swap_free / swap_total < 0.1"],
   ["load_one > 2 * cpu_num", "", "load_one > 2 * cpu_num"],
   ["", "", ""],
-])("%s in %j: %s", (condition, units, expected) => {
-  expect(conditionText(condition, units).replaceAll("\u202f", " ")).toBe(expected);
+])("formats %s with units %j as %s", (condition, units, expected) => {
+  expect(formatCondition(condition, units).replaceAll("\u202f", " ")).toBe(expected);
 });

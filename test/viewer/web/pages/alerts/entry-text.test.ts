@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { HistoryEntry } from "../../../../../viewer/api/incidents.js";
-import { entryText } from "../../../../../viewer/web/pages/alerts/entry-text.js";
+import { formatEntry } from "../../../../../viewer/web/pages/alerts/entry-text.js";
 
 test.each<[HistoryEntry["kind"], Record<string, string>, string]>([
   ["fired", { evidence: "cpu_temp = 95 Celsius" }, "cpu_temp = 95 Celsius"],
@@ -16,11 +16,11 @@ test.each<[HistoryEntry["kind"], Record<string, string>, string]>([
   ["acknowledged", { by: "eva", ended: "true" }, "as recorded"],
   ["acknowledged", { by: "eva", note: "fan ordered" }, "eva: fan ordered"],
   ["command-unknown", {}, "as recorded"],
-])("%s with %j", (kind, details, text) => {
-  expect(entryText({ timeMs: 0, kind, count: 1, place: "cn1", message: "as recorded", details })).toBe(text);
+])("describes a %s entry with %j", (kind, details, text) => {
+  expect(formatEntry({ timeMs: 0, kind, count: 1, place: "cn1", message: "as recorded", details })).toBe(text);
 });
 
-test("several events show their place", () => {
+test("an entry with several events shows their location", () => {
   const entry = { timeMs: 0, kind: "fired", count: 40, place: "40 hosts in rack 4", message: "", details: {} } as const;
-  expect(entryText(entry)).toBe("40 hosts in rack 4");
+  expect(formatEntry(entry)).toBe("40 hosts in rack 4");
 });

@@ -27,18 +27,18 @@ test.each<[string, Partial<Filter>, string[]]>([
   ["nothing", {}, ["hot", "disk", "rack", "source"]],
   ["a state", { state: "handled" }, ["disk"]],
   ["a severity", { severity: "warning" }, ["disk"]],
-  ["a part of a trigger", { text: " FULL " }, ["disk"]],
-  ["a part of a place", { text: "rack 4" }, ["rack"]],
+  ["part of a trigger name", { text: " FULL " }, ["disk"]],
+  ["part of a location", { text: "rack 4" }, ["rack"]],
   ["a cluster", { text: "khab" }, ["hot", "disk", "rack"]],
-  ["a part of a host", { text: "cn12" }, ["rack"]],
+  ["part of a host name", { text: "cn12" }, ["rack"]],
   ["a list of hosts", { text: "cn[117-121]" }, ["hot", "rack"]],
   ["a pattern", { text: "cn*4" }, ["disk"]],
   ["two things", { severity: "critical", text: "cn" }, ["hot", "rack"]],
-])("filtered by %s", (_what, filter, ids) => {
+])("filters by %s", (_label, filter, ids) => {
   expect(filterIncidents(INCIDENTS, { ...ALL, ...filter }).shown.map(({ id }) => id)).toEqual(ids);
 });
 
-test("counts cover all states, regardless of the chosen one", () => {
+test("counts incidents in every state, regardless of the selected state", () => {
   const { counts } = filterIncidents(INCIDENTS, { ...ALL, state: "over", text: "cn" });
   expect(counts).toEqual({ firing: 1, handled: 1, over: 1 });
 });

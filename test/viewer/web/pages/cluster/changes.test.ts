@@ -1,36 +1,42 @@
 import { expect, test } from "vitest";
 import type { Change } from "../../../../../core/model/history/difference.js";
 import { parseQuery } from "../../../../../core/promql/parse/parse.js";
-import { averageOf, factorText, queriesOf } from "../../../../../viewer/web/pages/cluster/why/changes.js";
+import {
+  buildChangeQueries,
+  computeAverages,
+  formatFactor,
+} from "../../../../../viewer/web/pages/cluster/why/changes.js";
 
-const queries = (change: Partial<Change>) =>
-  queriesOf({ of: "hosts", cluster: "c", metric: "m", isRate: false, hosts: ["n1"], ...change } as Change, ["nfs"]);
+const buildQueries = (change: Partial<Change>) =>
+  buildChangeQueries({ of: "hosts", cluster: "c", metric: "m", isRate: false, hosts: ["n1"], ...change } as Change, [
+    "nfs",
+  ]);
 
 test.each<[Partial<Change>, string]>([
   [{}, 'sum({__name__="m",cluster="c",host=~"n1"})'],
   [{ isRate: true }, 'sum(rate({__name__="m",cluster="c",host=~"n1"}[5m]))'],
   [{ of: "cluster" }, 'sum({__name__="m",cluster="c",host!~"nfs"})'],
   [{ metric: 'm{gpu="0"}' }, 'sum({__name__="m",cluster="c",gpu="0",host=~"n1"})'],
-])("the chart of a change with %j is %s", (change, query) => {
-  expect(queries(change)[0]).toBe(query);
+])("the chart query for a change with %j is %s", (change, query) => {
+  expect(buildQueries(change)[0]).toBe(query);
 });
 
-test("hosts in service, and very long lists of hosts, make valid queries that fit into one request", () => {
+test("builds valid queries that fit into one request for hosts in service and for very long host lists", () => {
   const hosts = Array.from({ length: 300 }, (_, i) => `${i}+${"n".repeat(100)}`);
-  for (const all of [queries({ of: "service", metric: "up" }), queries({ hosts })]) {
+  for (const all of [buildQueries({ of: "service", metric: "up" }), buildQueries({ hosts })]) {
     expect(all.length).toBeLessThanOrEqual(16);
     for (const query of all) expect(() => parseQuery(query)).not.toThrow();
   }
 });
 
-test("groups of hosts are averaged by their size; without any host there is a gap", () => {
+test("averages host groups weighted by size, and leaves a gap where there are no hosts", () => {
   const results = [
     [30, null],
     [3, null],
     [2, null],
     [1, null],
   ].map((values) => ({ series: [{ labels: {}, values }] }));
-  expect(averageOf({ startMs: 0, stepMs: 1, count: 2, results })).toEqual([8, null]);
+  expect(computeAverages({ startMs: 0, stepMs: 1, count: 2, results })).toEqual([8, null]);
 });
 
 test.each([
@@ -42,6 +48,6 @@ test.each([
   [0, 5, "↑"],
   [1e-4, 5, "↑"],
   [3, -1, "↓"],
-])("from %d to %d is %s", (before, during, text) => {
-  expect(factorText({ before, during })).toBe(text);
+])("a change from %d to %d is shown as %s", (before, during, text) => {
+  expect(formatFactor({ before, during })).toBe(text);
 });

@@ -1,46 +1,46 @@
 import { describe, expect, test } from "vitest";
 import {
-  AWAY,
-  BEYOND,
   BLANK,
-  coderOf,
-  codesOf,
+  computeCodes,
+  createEncoder,
   DOWN,
   LEVELS,
-  LOWEST,
+  LOWEST_LEVEL,
+  OVER_LIMIT,
+  PLANNED_DOWN,
   UNKNOWN,
 } from "../../../../../viewer/web/pages/cluster/carpet/codes.js";
-import { scaleOf } from "../../../../../viewer/web/pages/cluster/carpet/scale.js";
+import { chooseScale } from "../../../../../viewer/web/pages/cluster/carpet/scale.js";
 
-const FULL = LOWEST + LEVELS - 1;
+const FULL = LOWEST_LEVEL + LEVELS - 1;
 
-describe("the codes of a host", () => {
+describe("a host's codes", () => {
   const steps = { startMs: 0, stepMs: 60_000, count: 5, isComplete: true };
   const hosts = ["n1", "n2", "n3", "n4"];
-  const options = { hosts, cores: [8, 8, 8, 8], scale: scaleOf("load_one", " ", []) };
-  const rowsOf = (codes: Uint8Array) => hosts.map((_, i) => [...codes.slice(i * 6, i * 6 + 6)]);
+  const options = { hosts, cores: [8, 8, 8, 8], scale: chooseScale("load_one", " ", []) };
+  const toRows = (codes: Uint8Array) => hosts.map((_, i) => [...codes.slice(i * 6, i * 6 + 6)]);
 
-  test("idle, full, overloaded; down; overdue; not there yet", () => {
+  test("distinguish idle, full, overloaded, down, overdue and not yet present", () => {
     const values = [[0, 8, 40, 4, 0], [1, null, null, 8, 8], [null, null, 8, null, 8], undefined];
     const silent = [undefined, [null, 0, 0, null, null], undefined, undefined];
-    expect(rowsOf(codesOf({ ...steps, values, silent }, options))).toEqual([
-      [LOWEST, FULL, BEYOND, LOWEST + LEVELS / 2, LOWEST, BLANK],
-      [LOWEST + 8, DOWN, DOWN, FULL, FULL, BLANK],
+    expect(toRows(computeCodes({ ...steps, values, silent }, options))).toEqual([
+      [LOWEST_LEVEL, FULL, OVER_LIMIT, LOWEST_LEVEL + LEVELS / 2, LOWEST_LEVEL, BLANK],
+      [LOWEST_LEVEL + 8, DOWN, DOWN, FULL, FULL, BLANK],
       [BLANK, BLANK, FULL, UNKNOWN, FULL, BLANK],
       [BLANK, BLANK, BLANK, BLANK, BLANK, BLANK],
     ]);
   });
 
-  test("at times without any data, hosts do not count as overdue", () => {
+  test("do not mark hosts as overdue at times when there is no data at all", () => {
     const values = hosts.map(() => [8, null, null, 8, 8]);
-    const codes = codesOf({ ...steps, values, silent: [] }, options);
-    expect(rowsOf(codes)[0]).toEqual([FULL, BLANK, BLANK, FULL, FULL, BLANK]);
+    const codes = computeCodes({ ...steps, values, silent: [] }, options);
+    expect(toRows(codes)[0]).toEqual([FULL, BLANK, BLANK, FULL, FULL, BLANK]);
   });
 
-  test("silent hosts are away if that was planned, else down", () => {
+  test("mark silent hosts as away if their absence was planned, and as down otherwise", () => {
     const silent = [undefined, [null, 1, 1, 0, null]];
-    const codes = codesOf({ ...steps, values: [], silent }, options);
-    expect(rowsOf(codes)[1]?.slice(0, 5)).toEqual([BLANK, AWAY, AWAY, DOWN, BLANK]);
+    const codes = computeCodes({ ...steps, values: [], silent }, options);
+    expect(toRows(codes)[1]?.slice(0, 5)).toEqual([BLANK, PLANNED_DOWN, PLANNED_DOWN, DOWN, BLANK]);
   });
 });
 
@@ -51,20 +51,20 @@ describe("a scale", () => {
     ["a temperature begins near its lowest value", "cpu_temp", "Celsius", [43, 71], { min: 40, max: 80 }],
     ["ends at a round number in the shown unit", "bytes_in", "bytes/sec", [0, 7.3e6], { min: 0, max: 8e6 }],
     ["memory ends at a power of two", "mem_free", "KB", [0, 100 * 2 ** 20], { min: 0, max: 128 * 2 ** 20 }],
-    ["nothing but zeros", "x", "", [0, 0], { min: 0, max: 1 }],
+    ["handles values that are all zero", "x", "", [0, 0], { min: 0, max: 1 }],
     ["no values", "x", "", [], { min: 0, max: 1 }],
-  ])("%s", (_what, metric, units, values, expected) => {
-    expect(scaleOf(metric, units, [values])).toMatchObject(expected);
+  ])("%s", (_label, metric, units, values, expected) => {
+    expect(chooseScale(metric, units, [values])).toMatchObject(expected);
   });
 
   test("a single peak does not change the scale", () => {
     const all = Array.from({ length: 200 }, () => [1, 2, 3, 4, 5]);
-    expect(scaleOf("x", "", [...all, [1e9]]).max).toBe(5);
+    expect(chooseScale("x", "", [...all, [1e9]]).max).toBe(5);
   });
 
-  test("marks values beyond a trigger's limit, and hosts with an unknown number of cores", () => {
-    const scale = scaleOf("cpu_temp", "Celsius", [[40, 70]], 80);
-    expect([10, 80, 81].map(coderOf(null, scale))).toEqual([LOWEST, FULL, BEYOND]);
-    expect(coderOf(null, scaleOf("load_one", "", []))(3)).toBe(UNKNOWN);
+  test("marks values beyond a trigger's threshold, and hosts with an unknown number of cores", () => {
+    const scale = chooseScale("cpu_temp", "Celsius", [[40, 70]], 80);
+    expect([10, 80, 81].map(createEncoder(null, scale))).toEqual([LOWEST_LEVEL, FULL, OVER_LIMIT]);
+    expect(createEncoder(null, chooseScale("load_one", "", []))(3)).toBe(UNKNOWN);
   });
 });

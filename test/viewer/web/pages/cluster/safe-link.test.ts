@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { safeLink } from "../../../../../viewer/web/pages/cluster/several/safe-link.js";
+import { toSafeLink } from "../../../../../viewer/web/pages/cluster/several/safe-link.js";
 
 test.each([
   ["https://ganglia.example.org/x", "https://ganglia.example.org/x"],
@@ -8,6 +8,6 @@ test.each([
   ["data:text/html,x", undefined],
   ["ganglia.example.org", undefined],
   ["", undefined],
-])("%s", (text, href) => {
-  expect(safeLink(text)?.href).toBe(href);
+])("checks whether %s is safe to link to", (text, href) => {
+  expect(toSafeLink(text)?.href).toBe(href);
 });

@@ -14,6 +14,6 @@ test.each([
   ["fan ipmi", 1],
   ["minute", 1],
   ["fan load", 0],
-])("%j finds %i", (text, count) => {
+])("searching for %j finds %i metrics", (text, count) => {
   expect(findMetrics(METRICS, text)).toHaveLength(count);
 });

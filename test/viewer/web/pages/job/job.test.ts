@@ -1,20 +1,20 @@
-/** What the page of a job says about it. */
+/** Tests what the job page reports about a job. */
 
 import { describe, expect, test } from "vitest";
 import { diagnoseJob } from "../../../../../core/jobs/diagnosis.js";
 import type { IdleFinding } from "../../../../../core/model/jobs/idle.js";
 import { HOUR_MS, MINUTE_MS } from "../../../../../core/model/util/duration.js";
 import { parseQuery } from "../../../../../core/promql/parse/parse.js";
-import type { JobAnswer, ShownJob } from "../../../../../viewer/api/jobs.js";
-import { barsOf } from "../../../../../viewer/web/pages/job/bars.js";
-import { mailTo } from "../../../../../viewer/web/pages/job/job-mail.js";
+import type { JobResponse, ShownJob } from "../../../../../viewer/api/jobs.js";
+import { buildBars } from "../../../../../viewer/web/pages/job/bars.js";
+import { buildJobMailLink } from "../../../../../viewer/web/pages/job/job-mail.js";
 import {
+  buildJobQueries,
   METRIC_NAMES,
-  type Measured,
+  type Measurements,
   type MetricName,
-  measuredOf,
-  queriesOf,
-  tellingMetric,
+  pickKeyMetric,
+  toMeasurements,
 } from "../../../../../viewer/web/pages/job/job-metrics.js";
 import { describeDiagnosis, type Verdict } from "../../../../../viewer/web/pages/job/verdict.js";
 import { makeJob } from "../../../support/fake-control.js";
@@ -24,42 +24,44 @@ const HOSTS = ["cn1", "cn2", "cn3", "cn4"];
 const STEPS = { startMs: 0, stepMs: 10 * MINUTE_MS, count: 60 };
 const GIB = 2 ** 20;
 
-const job = (more: Partial<ShownJob> = {}): ShownJob => ({
-  ...makeJob({ id: "1", hosts: HOSTS, startMs: HOUR_MS, ...more }),
+const createJob = (overrides: Partial<ShownJob> = {}): ShownJob => ({
+  ...makeJob({ id: "1", hosts: HOSTS, startMs: HOUR_MS, ...overrides }),
   run: "1",
 });
-const plain = (text: string) => text.replaceAll("\u202f", " ");
+const normalizeSpaces = (text: string) => text.replaceAll("\u202f", " ");
 
 type Lines = Partial<Record<MetricName, (host: string, hour: number) => number>>;
 
-/** The answer also has another host, and the hour before the job. */
-function measured(lines: Lines, averages: Measured["averages"] = {}, of = job()): Measured {
-  const over = (valueAt: (hour: number) => number) => Array.from({ length: STEPS.count }, (_, i) => valueAt(i / 6));
+/** Creates measurements that also include another host and the hour before the job. */
+function createMeasurements(lines: Lines, averages: Measurements["averages"] = {}, of = createJob()): Measurements {
+  const sampleByHour = (valueAt: (hour: number) => number) =>
+    Array.from({ length: STEPS.count }, (_, i) => valueAt(i / 6));
   const results = METRIC_NAMES.map((name) => {
     const line = lines[name];
     const series =
-      line && [...HOSTS, "other"].map((host) => ({ labels: { host }, values: over((hour) => line(host, hour)) }));
+      line &&
+      [...HOSTS, "other"].map((host) => ({ labels: { host }, values: sampleByHour((hour) => line(host, hour)) }));
     return { series: series ?? [] };
   });
   const series = Object.entries(averages).map(([name, value]) => ({
     labels: { __name__: name },
-    values: over(() => value),
+    values: sampleByHour(() => value),
   }));
-  return measuredOf({ ...STEPS, results: [...results, { series }] }, of);
+  return toMeasurements({ ...STEPS, results: [...results, { series }] }, of);
 }
 
-const NONE = { jobs: [], isCut: false };
-const ANSWER: JobAnswer = {
-  job: job(),
+const NO_JOBS = { jobs: [], isCut: false };
+const RESPONSE: JobResponse = {
+  job: createJob(),
   nodes: ["n1", "n2", "n3", "n4"],
   scheduler: "slurm",
   findings: [],
-  others: NONE,
-  earlier: NONE,
+  others: NO_JOBS,
+  earlier: NO_JOBS,
 };
 
-function verdictFor(answer: Partial<JobAnswer>, history = measured({})) {
-  const evidence = { ...ANSWER, ...answer, history, hasAlerts: false };
+function getVerdict(response: Partial<JobResponse>, history = createMeasurements({})) {
+  const evidence = { ...RESPONSE, ...response, history, hasAlerts: false };
   return describeDiagnosis(diagnoseJob(evidence, NOW_MS), evidence.job);
 }
 
@@ -69,37 +71,37 @@ test.each<[string, Lines["cpu"], string | undefined]>([
   ["all hosts differ", (host) => 20 * Number(host.at(-1)), undefined],
   ["a host differs before the job", (host, hour) => (host === "cn3" && hour < 1 ? 0 : 90), undefined],
   ["a host of another job differs", (host) => (host === "other" ? 0 : 90), undefined],
-])("the outlier if %s", (_, cpu = () => 0, host) => {
-  expect(measured({ cpu }).metrics.cpu?.outlier?.host).toBe(host);
+])("picks the outlier, if any, when %s", (_, cpu = () => 0, host) => {
+  expect(createMeasurements({ cpu }).metrics.cpu?.outlier?.host).toBe(host);
 });
 
-const slowOn3 = (usual: number) => (host: string) => (host === "cn3" ? usual / 2 : usual);
+const halveOnCn3 = (usual: number) => (host: string) => (host === "cn3" ? usual / 2 : usual);
 
 test.each<[string, MetricName, Lines]>([
   ["no host differs", "cpu", { clock: () => 2_900 }],
-  ["one has a slow clock", "clock", { clock: slowOn3(2_900) }],
-  ["it also uses less CPU", "cpu", { clock: slowOn3(2_900), cpu: slowOn3(90) }],
+  ["one host has a slow clock", "clock", { clock: halveOnCn3(2_900) }],
+  ["that host also uses less CPU", "cpu", { clock: halveOnCn3(2_900), cpu: halveOnCn3(90) }],
 ])("if %s, hosts are ranked by %s", (_, name, lines) => {
-  expect(tellingMetric(measured(lines))).toBe(name);
+  expect(pickKeyMetric(createMeasurements(lines))).toBe(name);
 });
 
-test("queries fit into an address, however scattered the hosts are", () => {
-  const queries = queriesOf(job({ hosts: Array.from({ length: 2_000 }, (_, i) => `cn${3 * i}`) }));
-  for (const query of [...queries, ...queriesOf(job())]) parseQuery(query);
+test("queries fit into a URL, however scattered the hosts are", () => {
+  const queries = buildJobQueries(createJob({ hosts: Array.from({ length: 2_000 }, (_, i) => `cn${3 * i}`) }));
+  for (const query of [...queries, ...buildJobQueries(createJob())]) parseQuery(query);
   expect(queries.join().length).toBeLessThan(1_000);
 });
 
-test.each<[string, Partial<ShownJob>, Lines, Measured["averages"]]>([
+test.each<[string, Partial<ShownJob>, Lines, Measurements["averages"]]>([
   ["CPU 97 % of 128 cores, on average", {}, {}, {}],
   ["Memory – not measured", {}, {}, {}],
   [
-    "Memory 25 % at most 32 GiB of 128 GiB per host",
+    "Memory 25 % peak 32 GiB of 128 GiB per host",
     {},
     { memory: (_, hour) => (hour < 1 ? 99 : 32) * GIB },
     { mem_total: 128 * GIB },
   ],
   [
-    "Memory 75 % at most 12 GiB of 16 GiB per host",
+    "Memory 75 % peak 12 GiB of 16 GiB per host",
     { usedMemoryMb: [1, 12_288], memoryMb: 65_536 },
     { memory: () => 99 * GIB },
     {},
@@ -111,12 +113,12 @@ test.each<[string, Partial<ShownJob>, Lines, Measured["averages"]]>([
   ["Disk 3 % 1 MB/s written per host", {}, { disk: () => 1e6 }, { io_busymax: 3 }],
   ["Time 38 % 9 h of 24 h requested", {}, {}, {}],
   ["Time 9 h no time limit", { limitMs: 0 }, {}, {}],
-])("bar: %s", (text, more, lines, averages) => {
-  const bars = barsOf(job(more), measured(lines, averages), NOW_MS);
-  expect(bars.map(({ title, value, note }) => plain(`${title} ${value} ${note}`))).toContain(text);
+])('shows the bar "%s"', (text, overrides, lines, averages) => {
+  const bars = buildBars(createJob(overrides), createMeasurements(lines, averages), NOW_MS);
+  expect(bars.map(({ title, value, note }) => normalizeSpaces(`${title} ${value} ${note}`))).toContain(text);
 });
 
-const finding = (host: string, reason: IdleFinding["reason"]): IdleFinding => ({
+const createFinding = (host: string, reason: IdleFinding["reason"]): IdleFinding => ({
   cluster: "khab",
   host,
   jobs: ["1"],
@@ -126,73 +128,82 @@ const finding = (host: string, reason: IdleFinding["reason"]): IdleFinding => ({
   evidence: [{ measure: "gpu", words: { busy: `${host} %` } }],
 });
 
-describe("the mail to the owner", () => {
+describe("the email to the owner", () => {
   const parts = {
-    verdict: verdictFor({ findings: [finding("cn2", "paging")] }),
+    verdict: getVerdict({ findings: [createFinding("cn2", "paging")] }),
     link: "https://monitor/job/1",
     nowMs: NOW_MS,
   };
 
-  test("has cause, figures and link", () => {
-    const text = decodeURIComponent(mailTo({ ...parts, job: job({}) }));
+  test("includes the cause, figures and a link", () => {
+    const text = decodeURIComponent(buildJobMailLink({ ...parts, job: createJob({}) }));
     expect(text).toContain("mailto:lchen?subject=Your job 1 (solve)&body=Job 1 (solve) runs on cn[1-4].");
-    expect(text).toMatch(/cn2 needs more memory .*\r\nGPU: cn2 % busy\r\nAsk for .*\r\n#SBATCH .*\r\n\r\nhttps:/);
-  });
-
-  test.each(["a@b", "x?bcc=all@example.org", "-v", "a,b", ""])("the user %j is not used as an address", (user) => {
-    expect(mailTo({ ...parts, job: job({ user, name: "&to=x" }) })).toMatch(
-      /^mailto:\?subject=Your%20job[^&]*&body=[^&]*$/,
+    expect(text).toMatch(
+      /cn2 needs more memory .*\r\nGPU: cn2 % busy\r\nRequest more memory .*\r\n#SBATCH .*\r\n\r\nhttps:/,
     );
   });
+
+  test.each(["a@b", "x?bcc=all@example.org", "-v", "a,b", ""])(
+    "does not use the user name %j as an email address",
+    (user) => {
+      expect(buildJobMailLink({ ...parts, job: createJob({ user, name: "&to=x" }) })).toMatch(
+        /^mailto:\?subject=Your%20job[^&]*&body=[^&]*$/,
+      );
+    },
+  );
 });
 
 describe("the verdict", () => {
-  const ended = (state: ShownJob["state"], more: Partial<ShownJob> = {}) => job({ state, endMs: NOW_MS, ...more });
-  const idle = ["cn2", "cn3", "cn4"].map((host) => finding(host, "few-hosts-used"));
-  const linesOf = ({ headline, evidence = [] }: Verdict) => [headline, ...evidence].map(plain);
+  const createEndedJob = (state: ShownJob["state"], overrides: Partial<ShownJob> = {}) =>
+    createJob({ state, endMs: NOW_MS, ...overrides });
+  const idle = ["cn2", "cn3", "cn4"].map((host) => createFinding(host, "few-hosts-used"));
+  const getLines = ({ headline, evidence = [] }: Verdict) => [headline, ...evidence].map(normalizeSpaces);
 
-  test.each<[string, string[], Partial<JobAnswer>]>([
+  test.each<[string, string[], Partial<JobResponse>]>([
     [
       "The job uses 97 % of its cores",
       [
         "4 of 4 hosts in use",
-        "Its hosts show no problem. Its effect on file servers and other jobs is not examined here.",
+        "No problems were found on the job's hosts. Its effect on file servers and other jobs is not analysed here.",
       ],
       {},
     ],
     [
       "The job used 97 % of its cores",
-      ["4 of 4 hosts in use", "Causes are only looked for after half an hour."],
-      { job: ended("completed", { startMs: NOW_MS - MINUTE_MS }) },
+      ["4 of 4 hosts in use", "Causes are only analysed after the first half hour."],
+      { job: createEndedJob("completed", { startMs: NOW_MS - MINUTE_MS }) },
     ],
     [
       "The job uses 30 % of its cores",
-      ["The measurements of its last half hour do not show why."],
-      { job: job({ usedShares: [0.3, null] }) },
+      ["The metrics from the job's last half hour do not reveal the cause."],
+      { job: createJob({ usedShares: [0.3, null] }) },
     ],
-    ["No usage data for this job.", [], { job: job({ usedShares: [null] }) }],
-    ["The CPUs are mostly idle; GPU usage is unknown.", [], { job: job({ gpus: 1, usedShares: [0] }) }],
+    ["No usage data for this job.", [], { job: createJob({ usedShares: [null] }) }],
+    ["The CPUs are mostly idle; GPU usage is unknown.", [], { job: createJob({ gpus: 1, usedShares: [0] }) }],
     [
-      "cn2 is not used: the job works on 1 of its 3 hosts",
+      "cn2 is unused: the job is active on 1 of its 3 hosts",
       ["The same applies to cn[3-4].", "GPU: cn2 % busy"],
       { findings: idle },
     ],
-    ["cn2 was working, but is now idle", ["GPU: cn2 % busy"], { findings: [finding("cn2", "stopped")] }],
-    ["The job ran out of memory", [], { job: ended("out-of-memory") }],
-    ["The job reached its time limit of 24 h", [], { job: ended("timed-out") }],
-    ["The job ended because a host failed", [], { job: ended("node-failed") }],
-    ["The job failed: exit code 3", [], { job: ended("failed", { exitCode: 3 }) }],
-  ])("%s", (headline, evidence, answer) => {
-    expect(linesOf(verdictFor(answer))).toEqual([headline, ...evidence]);
+    ["cn2 was working, but is now idle", ["GPU: cn2 % busy"], { findings: [createFinding("cn2", "stopped")] }],
+    ["The job ran out of memory", [], { job: createEndedJob("out-of-memory") }],
+    ["The job reached its time limit of 24 h", [], { job: createEndedJob("timed-out") }],
+    ["The job ended because a host failed", [], { job: createEndedJob("node-failed") }],
+    ["The job failed: exit code 3", [], { job: createEndedJob("failed", { exitCode: 3 }) }],
+  ])("%s", (headline, evidence, response) => {
+    expect(getLines(getVerdict(response))).toEqual([headline, ...evidence]);
   });
 
-  test("names a slow host that the charts single out", () => {
-    const clock = (host: string, hour: number) => (host === "cn3" && hour >= 7 ? 1_700 : 2_900);
-    const slow = verdictFor({}, measured({ clock, cpu: (host, hour) => (host !== "cn3" && hour >= 7 ? 58 : 98) }));
+  test("names a slow host that stands out in the charts", () => {
+    const getClockSpeed = (host: string, hour: number) => (host === "cn3" && hour >= 7 ? 1_700 : 2_900);
+    const slow = getVerdict(
+      {},
+      createMeasurements({ clock: getClockSpeed, cpu: (host, hour) => (host !== "cn3" && hour >= 7 ? 58 : 98) }),
+    );
     expect(slow).toMatchObject({ sinceMs: 7 * HOUR_MS, command: "#SBATCH --exclude=n3" });
-    expect(linesOf(slow)).toEqual([
+    expect(getLines(slow)).toEqual([
       "cn3 is slower than the other hosts: 1.7 GHz instead of 2.9 GHz",
-      "The others have used 58 % of their CPUs since, and 98 % before.",
+      "CPU usage on the other hosts has been 58 % since then, compared with 98 % before.",
     ]);
   });
 });

@@ -1,24 +1,24 @@
 import { describe, expect, test } from "vitest";
 import type { ShownJob } from "../../../../../viewer/api/jobs.js";
-import { missingJobsText } from "../../../../../viewer/web/data/job-usage.js";
+import { describeMissingJobs } from "../../../../../viewer/web/data/job-usage.js";
 import { joinJobs } from "../../../../../viewer/web/data/join-jobs.js";
-import { matchingJobs } from "../../../../../viewer/web/frame/matching-jobs.js";
-import { allocatedTimes } from "../../../../../viewer/web/pages/jobs/allocated-times.js";
-import { coresStrip } from "../../../../../viewer/web/pages/jobs/cores-strip.js";
+import { findMatchingJobs } from "../../../../../viewer/web/frame/matching-jobs.js";
+import { findAllocations } from "../../../../../viewer/web/pages/jobs/allocated-times.js";
+import { buildCoresStrip } from "../../../../../viewer/web/pages/jobs/cores-strip.js";
 import { filterJobs } from "../../../../../viewer/web/pages/jobs/filter.js";
 import { makeJob } from "../../../support/fake-control.js";
 
 const HOSTS = ["cn1", "cn2"];
-const job = (more: Partial<ShownJob>): ShownJob => ({
-  ...makeJob({ id: "1", hosts: HOSTS, startMs: 1_000, ...more }),
+const createJob = (overrides: Partial<ShownJob>): ShownJob => ({
+  ...makeJob({ id: "1", hosts: HOSTS, startMs: 1_000, ...overrides }),
   run: "1",
 });
 
 describe("the filter", () => {
   const jobs = [
-    job({ id: "48213", name: "relax.py", user: "gweber", usedShares: [0.01, 0.02] }),
-    job({ id: "48214", name: "GROMACS", user: "lchen", account: "bio", hosts: ["cn3"] }),
-    job({ id: "7_12", endMs: 2_000, state: "failed" }),
+    createJob({ id: "48213", name: "relax.py", user: "gweber", usedShares: [0.01, 0.02] }),
+    createJob({ id: "48214", name: "GROMACS", user: "lchen", account: "bio", hosts: ["cn3"] }),
+    createJob({ id: "7_12", endMs: 2_000, state: "failed" }),
   ];
 
   test.each([
@@ -31,7 +31,7 @@ describe("the filter", () => {
     ["running", "bio", "48214"],
     [undefined, "cn3", "48214"],
     [undefined, "nobody", ""],
-  ] as const)("%s %j: %s", (state, text, ids) => {
+  ] as const)("with state %s and text %j finds %s", (state, text, ids) => {
     expect(
       filterJobs(jobs, state, text)
         .shown.map(({ id }) => id)
@@ -39,7 +39,7 @@ describe("the filter", () => {
     ).toBe(ids);
   });
 
-  test("counts do not depend on the chosen state", () => {
+  test("counts do not depend on the selected state", () => {
     expect(filterJobs(jobs, "ended", "").counts).toEqual({ running: 2, idle: 1, ended: 1 });
   });
 });
@@ -51,21 +51,27 @@ test.each([
   ["all", ""],
 ])("searching for %j finds %s", (text, ids) => {
   const jobs = [
-    job({ id: "over", name: "gromacs", hosts: ["a", "b", "c"], endMs: 2_000 }),
-    job({ id: "small", name: "Gromacs", hosts: ["a"] }),
-    job({ id: "large", name: "gromacs" }),
+    createJob({ id: "over", name: "gromacs", hosts: ["a", "b", "c"], endMs: 2_000 }),
+    createJob({ id: "small", name: "Gromacs", hosts: ["a"] }),
+    createJob({ id: "large", name: "gromacs" }),
   ];
-  const found = matchingJobs(jobs, text).map(({ id }) => id);
+  const found = findMatchingJobs(jobs, text).map(({ id }) => id);
   expect(found.join(" ")).toBe(ids);
 });
 
-describe("changes are applied to the jobs that a page has", () => {
-  const run = (id: string, more: Partial<ShownJob> = {}) => ({
-    ...job({ id, ...more }),
-    run: more.endMs ? `${id}@1000` : id,
+describe("applies changes to a page's cached jobs", () => {
+  const run = (id: string, overrides: Partial<ShownJob> = {}) => ({
+    ...createJob({ id, ...overrides }),
+    run: overrides.endMs ? `${id}@1000` : id,
   });
-  const answer = (jobs: ShownJob[], isCut = false) => ({ hasToken: true, schedulers: [], running: 0, isCut, jobs });
-  const held = answer([run("a"), run("old", { endMs: 2_000 }), run("b", { endMs: 4_000 })], true);
+  const createResponse = (jobs: ShownJob[], isCut = false) => ({
+    hasToken: true,
+    schedulers: [],
+    running: 0,
+    isCut,
+    jobs,
+  });
+  const cached = createResponse([run("a"), run("old", { endMs: 2_000 }), run("b", { endMs: 4_000 })], true);
   const update = (name: string) => ({ run: name, state: "running", limitMs: 0, usedShares: [0.5] }) as const;
 
   test.each<[string, ShownJob[], string[], string | undefined]>([
@@ -73,18 +79,18 @@ describe("changes are applied to the jobs that a page has", () => {
     ["a job begins", [run("c")], ["a"], "c 0.97, a 0.5, b@1000 0.97"],
     ["a job ends", [run("a", { endMs: 5_000 })], [], "a@1000 0.97, b@1000 0.97"],
     ["a job is sent again", [run("a"), run("b", { endMs: 4_000 })], [], "a 0.97, b@1000 0.97"],
-    ["a job vanishes", [], [], undefined],
+    ["a job disappears", [], [], undefined],
     ["a job's start is reported late", [], ["a", "c"], undefined],
-  ])("%s", (_, jobs, updated, expected) => {
-    const joined = joinJobs(held, { ...answer(jobs), updates: updated.map(update) }, 3_000);
-    expect(joined?.jobs.map((one) => `${one.run} ${one.usedShares[0]}`).join(", ")).toBe(expected);
+  ])("when %s", (_, jobs, updated, expected) => {
+    const joined = joinJobs(cached, { ...createResponse(jobs), updates: updated.map(update) }, 3_000);
+    expect(joined?.jobs.map((entry) => `${entry.run} ${entry.usedShares[0]}`).join(", ")).toBe(expected);
     expect(joined?.isCut).toBe(expected === undefined ? undefined : true);
   });
 });
 
-test("jobs that are not listed are drawn where hosts were allocated", () => {
+test("draws unlisted jobs wherever hosts were allocated", () => {
   const series = [{ labels: { host: "cn1" }, values: [1, 1, 0, null, 1] }];
-  expect(allocatedTimes({ startMs: 100, stepMs: 10, count: 5, results: [{ series }] })).toEqual([
+  expect(findAllocations({ startMs: 100, stepMs: 10, count: 5, results: [{ series }] })).toEqual([
     { hosts: ["cn1"], startMs: 95, endMs: 115 },
     { hosts: ["cn1"], startMs: 135, endMs: 145 },
   ]);
@@ -94,19 +100,19 @@ test.each([
   [false, 1, /^$/],
   [true, 1, /^The shortest jobs/],
   [true, 2, /^Only the newest running/],
-])("cut: %s, %i running: %s", (isCut, running, text) => {
-  expect(missingJobsText({ hasToken: true, schedulers: [], jobs: [job({})], running, isCut })).toMatch(text);
+])("with isCut %s and %i running jobs, the notice matches %s", (isCut, running, text) => {
+  expect(describeMissingJobs({ hasToken: true, schedulers: [], jobs: [createJob({})], running, isCut })).toMatch(text);
 });
 
-test("cores: used, allocated but idle, allocated, and the total", () => {
+test("the cores strip shows used, allocated but idle, allocated and total cores", () => {
   const columns = new Map([
     ["cpu_user", { values: [50, 10], now: 25 }],
     ["cpu_system", { values: [10, null], now: 0 }],
     ["cpu_num", { values: [100, 100], now: 100 }],
   ]);
-  expect(coresStrip(columns)).toBeUndefined();
+  expect(buildCoresStrip(columns)).toBeUndefined();
   columns.set("node_cores_allocated", { values: [80, 5], now: 90 });
-  const strip = coresStrip(columns);
+  const strip = buildCoresStrip(columns);
   expect(strip?.layers.map(({ values, now }) => [...values, now])).toEqual([
     [60, 10, 25],
     [80, 10, 90],

@@ -1,11 +1,11 @@
-/** The configurations that the start page offers must work unchanged. */
+/** Tests that the example configurations on the start page work without modification. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { loadCollectorConfiguration } from "../../../../../app/config/configuration.js";
-import { embeddedConfiguration } from "../../../../../app/process/embedded.js";
-import { CLUSTER_FILE, MAIL_FILE } from "../../../../../viewer/web/pages/machine/steps.js";
+import { generateEmbeddedConfiguration } from "../../../../../app/process/embedded.js";
+import { CLUSTER_CONFIG, MAIL_CONFIG } from "../../../../../viewer/web/pages/machine/steps.js";
 
 const folder = mkdtempSync(join(tmpdir(), "grate-steps-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -16,13 +16,13 @@ function load(text: string) {
   return loadCollectorConfiguration(file).config;
 }
 
-test("watches a cluster through one of its hosts", () => {
-  expect(load(CLUSTER_FILE).sources).toMatchObject([{ type: "ganglia-xml", address: [{ port: 8649 }] }]);
+test("the cluster example monitors a cluster through one of its hosts", () => {
+  expect(load(CLUSTER_CONFIG).sources).toMatchObject([{ type: "ganglia-xml", address: [{ port: 8649 }] }]);
 });
 
-test("sends mails, and watches the machine as before", () => {
-  const { receivers, ...config } = load(MAIL_FILE);
-  const usual = load(embeddedConfiguration(false));
+test("the email example sends emails, and still monitors the machine", () => {
+  const { receivers, ...config } = load(MAIL_CONFIG);
+  const usual = load(generateEmbeddedConfiguration(false));
   expect(Object.keys(receivers)).toEqual(["ops"]);
   expect({ ...config, receivers: {} }).toEqual(usual);
 });

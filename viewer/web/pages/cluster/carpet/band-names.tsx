@@ -1,43 +1,43 @@
-/** The left column of a carpet: the name of each rack, and its hosts if there is room. */
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import { foldHosts } from "../../../../../core/model/hosts/host-list.js";
-import { abbreviations } from "../../../text/abbreviations.js";
-import { shownHosts } from "../../../text/shown-hosts.js";
+import { abbreviateNames } from "../../../text/abbreviations.js";
+import { shortenHosts } from "../../../text/shown-hosts.js";
 import { px } from "../../../time/columns.jsx";
-import { rackTitle } from "./blocks.js";
+import { formatRackTitle } from "./blocks.js";
 import type { Band, Layout } from "./layout.js";
 
-/** Height of a line of text, and the letters that fit on it even on the wall display. */
+/** Height of a line of text, and the maximum number of characters per line (chosen to fit on the wall display). */
 const TEXT_PX = 17;
 const LINE_LENGTH = 18;
-/** Letters of a rack's name: between "Rack" and "12 down", and on a phone. */
+/** Maximum length of a rack name in a label such as "Rack <name> 12 down", and the maximum length on phones. */
 const RACK_LENGTH = 10;
-const PHONE_LENGTH = 3;
+const PHONE_RACK_LENGTH = 3;
 
 interface Props {
   readonly layout: Layout;
   readonly hosts: readonly string[];
-  /** Up to two short lines after the name. */
-  readonly noteOf?: (band: Band) => ComponentChildren;
+  /** Renders up to two short lines after the name. */
+  readonly renderNote?: (band: Band) => ComponentChildren;
 }
 
-export function BandNames({ layout: { bands }, hosts, noteOf }: Props) {
-  const named = useMemo(() => {
+/** The left column of a carpet: the name of each rack, and its hosts if there is room. */
+export function BandNames({ layout: { bands }, hosts, renderNote }: Props) {
+  const labels = useMemo(() => {
     const racks = bands.map(({ rack = "" }) => rack);
-    const [brief, tiny] = [abbreviations(racks, RACK_LENGTH), abbreviations(racks, PHONE_LENGTH)];
+    const [brief, tiny] = [abbreviateNames(racks, RACK_LENGTH), abbreviateNames(racks, PHONE_RACK_LENGTH)];
     return bands.flatMap((band) => {
       const { rack, namePx } = band;
       if (namePx === 0) return [];
-      const list = shownHosts(foldHosts(band.hosts.map((host) => hosts[host] ?? "")));
+      const list = shortenHosts(foldHosts(band.hosts.map((host) => hosts[host] ?? "")));
       const hasList = namePx >= TEXT_PX * (2 + Math.ceil(list.length / LINE_LENGTH));
-      const title = rackTitle(brief.get(rack ?? "") ?? rack);
+      const title = formatRackTitle(brief.get(rack ?? "") ?? rack);
       return { band, title, short: tiny.get(rack ?? "")?.replace(/^…|…$/g, "") ?? rack, list: hasList && list };
     });
   }, [bands, hosts]);
   return (
     <div class="band-names">
-      {named.map(({ band, title, short, list }) => (
+      {labels.map(({ band, title, short, list }) => (
         <div
           key={band.rack}
           class="band-name"
@@ -49,7 +49,7 @@ export function BandNames({ layout: { bands }, hosts, noteOf }: Props) {
             <span class="on-desk">{title}</span>
             <span class="on-phone">{short}</span>
           </h2>
-          {noteOf?.(band)}
+          {renderNote?.(band)}
           {list !== false && <p class="quiet">{list}</p>}
         </div>
       ))}

@@ -2,8 +2,8 @@
 
 import { compareHosts } from "../../../../../core/model/hosts/host-list.js";
 import { groupBy } from "../../../../../core/model/util/group-by.js";
-import type { ChartAnswer } from "../../../../api/chart.js";
-import { DOWN, IDLE, LOWEST } from "./codes.js";
+import type { ChartResponse } from "../../../../api/chart.js";
+import { DOWN, IDLE, LOWEST_LEVEL } from "./codes.js";
 
 export const SORTS = ["rack", "name", "value", "similarity"] as const;
 export type Sort = (typeof SORTS)[number];
@@ -11,37 +11,40 @@ export type Sort = (typeof SORTS)[number];
 export interface Block {
   /** The rack; undefined if hosts are not grouped. */
   readonly rack: string | undefined;
-  /** Positions in the cluster. */
+  /** Indices of the hosts in the cluster. */
   readonly hosts: readonly number[];
 }
 
-/** @returns hosts in the answer that are no longer in the cluster */
-export function formerHosts({ results }: ChartAnswer, current: readonly string[]): string[] {
+/** Returns the hosts in the response that are no longer in the cluster. */
+export function findFormerHosts({ results }: ChartResponse, current: readonly string[]): string[] {
   const known = new Set(current);
   return (
     results[0]?.series.flatMap(({ labels: { host = "" } }) => (host === "" || known.has(host) ? [] : [host])) ?? []
   );
 }
 
-/** @returns positions, sorted by name */
-export function byName(hosts: readonly string[]): number[] {
+/** Returns the hosts' indices, sorted by name. */
+export function sortByName(hosts: readonly string[]): number[] {
   return hosts.map((_, i) => i).sort((a, b) => compareHosts(hosts[a] ?? "", hosts[b] ?? ""));
 }
 
 /**
- * @param racks of each host; "" if unknown
- * @returns a single block if no host has a rack
+ * Groups hosts into one block per rack, or a single block if no host has a rack.
+ * @param racks the rack of each host; "" if unknown
  */
-export function byRack(hosts: readonly string[], racks: readonly string[]): Block[] {
-  const blocks = groupBy(byName(hosts), (host) => racks[host] ?? "");
+export function groupByRack(hosts: readonly string[], racks: readonly string[]): Block[] {
+  const blocks = groupBy(sortByName(hosts), (host) => racks[host] ?? "");
   if (blocks.size === 1 && blocks.has("")) return [{ rack: undefined, hosts: blocks.get("") ?? [] }];
   // Hosts without a rack come last.
   const order = [...blocks.keys()].sort((a, b) => Number(a === "") - Number(b === "") || compareHosts(a, b));
   return order.map((rack) => ({ rack, hosts: blocks.get(rack) ?? [] }));
 }
 
-/** Servers have lines of their own. @returns the blocks unchanged if all hosts are servers */
-export function without(servers: readonly string[], hosts: readonly string[], blocks: Block[]): Block[] {
+/**
+ * Removes servers from the blocks, because they have their own rows. If all hosts are servers, the blocks are returned
+ * unchanged.
+ */
+export function withoutServers(servers: readonly string[], hosts: readonly string[], blocks: Block[]): Block[] {
   const rest = blocks
     .map((block) => ({ ...block, hosts: block.hosts.filter((host) => !servers.includes(hosts[host] ?? "")) }))
     .filter((block) => block.hosts.length > 0);
@@ -49,68 +52,77 @@ export function without(servers: readonly string[], hosts: readonly string[], bl
   return rest.length === 0 ? blocks : rest;
 }
 
-/** @param codes `width` for each host @returns positions, highest average first, hosts without values last */
-export function byValue(order: readonly number[], codes: Uint8Array, width: number): number[] {
-  const averages = new Map(order.map((host) => [host, averageOf(codes, host * width, width)]));
+/**
+ * Sorts host indices by average value, highest first; hosts without values come last.
+ * @param codes `width` codes per host
+ */
+export function sortByValue(order: readonly number[], codes: Uint8Array, width: number): number[] {
+  const averages = new Map(order.map((host) => [host, computeAverage(codes, host * width, width)]));
   return [...order].sort((a, b) => (averages.get(b) ?? 0) - (averages.get(a) ?? 0));
 }
 
-function averageOf(codes: Uint8Array, from: number, width: number): number {
+function computeAverage(codes: Uint8Array, from: number, width: number): number {
   let sum = 0;
   for (let i = from; i < from + width; i++) {
     const code = codes[i] ?? 0;
-    sum += code === DOWN ? 0 : code === IDLE ? LOWEST : code;
+    sum += code === DOWN ? 0 : code === IDLE ? LOWEST_LEVEL : code;
   }
   return sum / width;
 }
 
-/** Number of points in time that are compared. */
-const POINTS = 24;
-/** Similar hosts have similar averages, so only this many neighbours by average are compared. */
-const NEIGHBOURS = 200;
+/** Number of points in time at which hosts are compared when sorting by similarity. */
+const PROFILE_POINTS = 24;
+/**
+ * Number of candidates to compare for each host. Similar hosts have similar averages, so only those with the closest
+ * averages are considered.
+ */
+const NEIGHBOURS_MAX = 200;
 
 /**
- * Starts with the busiest host; each host is followed by the one most similar to it.
- * @param codes `width` for each host
+ * Sorts host indices so that the busiest host comes first and each host is followed by the one most similar to it.
+ * @param codes `width` codes per host
  */
-export function bySimilarity(order: readonly number[], codes: Uint8Array, width: number): number[] {
-  const rest = byValue(order, codes, width);
-  const profiles = new Map(rest.map((host) => [host, profileOf(codes, host * width, width)]));
-  const found: number[] = [];
-  let at = 0;
+export function sortBySimilarity(order: readonly number[], codes: Uint8Array, width: number): number[] {
+  const rest = sortByValue(order, codes, width);
+  const profiles = new Map(rest.map((host) => [host, computeProfile(codes, host * width, width)]));
+  const sorted: number[] = [];
+  let index = 0;
   while (rest.length > 0) {
-    const [host = 0] = rest.splice(at, 1);
-    found.push(host);
+    const [host = 0] = rest.splice(index, 1);
+    sorted.push(host);
     const profile = profiles.get(host);
     if (profile === undefined) break;
-    const first = Math.max(0, at - NEIGHBOURS);
-    let least = Number.POSITIVE_INFINITY;
-    for (let i = first; i < Math.min(rest.length, at + NEIGHBOURS); i++) {
-      const distance = distanceOf(profile, profiles.get(rest[i] ?? 0) ?? profile, least);
-      if (distance < least) [least, at] = [distance, i];
+    const first = Math.max(0, index - NEIGHBOURS_MAX);
+    let minDistance = Number.POSITIVE_INFINITY;
+    for (let i = first; i < Math.min(rest.length, index + NEIGHBOURS_MAX); i++) {
+      const distance = computeDistance(profile, profiles.get(rest[i] ?? 0) ?? profile, minDistance);
+      if (distance < minDistance) [minDistance, index] = [distance, i];
     }
   }
-  return found;
+  return sorted;
 }
 
-function profileOf(codes: Uint8Array, from: number, width: number): Float32Array {
-  const profile = new Float32Array(POINTS);
+function computeProfile(codes: Uint8Array, from: number, width: number): Float32Array {
+  const profile = new Float32Array(PROFILE_POINTS);
   for (let i = 0; i < width; i++) {
-    const point = Math.floor((i * POINTS) / width);
+    const point = Math.floor((i * PROFILE_POINTS) / width);
     profile[point] = (profile[point] ?? 0) + (codes[from + i] ?? 0);
   }
   return profile;
 }
 
-/** @param most stops once the distance is larger */
-function distanceOf(a: Float32Array, b: Float32Array, most: number): number {
+/** Computes the squared distance between two profiles, stopping early once it reaches `max`. */
+function computeDistance(a: Float32Array, b: Float32Array, max: number): number {
   let sum = 0;
-  for (let i = 0; i < POINTS && sum < most; i++) sum += ((a[i] ?? 0) - (b[i] ?? 0)) ** 2;
+  for (let i = 0; i < PROFILE_POINTS && sum < max; i++) sum += ((a[i] ?? 0) - (b[i] ?? 0)) ** 2;
   return sum;
 }
 
-/** @param rack undefined if hosts are not grouped; "" for those without one */
-export function rackTitle(rack: string | undefined): string {
+/**
+ * Returns the heading for a block of hosts.
+ * @param rack undefined if hosts are not grouped; "" for hosts without a rack
+ */
+export function formatRackTitle(rack: string | undefined): string {
   if (rack === undefined) return "All hosts";
   if (rack === "") return "No rack";
   // Avoids "Rack rack-7".

@@ -1,13 +1,12 @@
-/** The head of the carpet: metric, order and legend. */
 import { formatValue } from "../../../../../core/chart/units.js";
-import { choose, parameter } from "../../../frame/address.js";
+import { getParameter, setParameters } from "../../../frame/address.js";
 import { MetricChoice } from "../../../parts/metric-choice.jsx";
 import { Select } from "../../../parts/select.jsx";
 import { formatCount, plural } from "../../../text/numbers.js";
 import { formatAge } from "../../../time/format.js";
 import { SORTS } from "./blocks.js";
-import { timeText } from "./reading.js";
-import { type Carpet, sortOf } from "./use-carpet.js";
+import { formatSelectedTime } from "./reading.js";
+import { type Carpet, parseSort } from "./use-carpet.js";
 
 const SORT_TITLES = {
   rack: "by rack",
@@ -16,6 +15,7 @@ const SORT_TITLES = {
   similarity: "by similarity",
 };
 
+/** The carpet's header: the metric and sort order selectors, and the legend. */
 export function CarpetHead({ metric, carpet }: { metric: string; carpet: Carpet | undefined }) {
   return (
     <div class="row carpet-head">
@@ -24,35 +24,38 @@ export function CarpetHead({ metric, carpet }: { metric: string; carpet: Carpet 
         <Select
           label="Order"
           testId="sort"
-          value={sortOf(parameter("sort"))}
+          value={parseSort(getParameter("sort"))}
           options={SORTS.map((sort) => [sort, SORT_TITLES[sort]])}
-          onChoose={(sort) => choose({ sort: sort === "rack" ? undefined : sort })}
+          onChoose={(sort) => setParameters({ sort: sort === "rack" ? undefined : sort })}
         />
       </div>
       <div class="flow carpet-legend">{carpet !== undefined && <Legend carpet={carpet} />}</div>
       <h2 class="reading">
-        <AllHosts />
+        <AllHostsTitle />
       </h2>
     </div>
   );
 }
 
-/** The title of the cells, with their time. A component of its own, since it follows the cursor. */
-export function AllHosts() {
-  return <>All hosts {timeText()}</>;
+/**
+ * The heading above the host cells, which includes the selected time. This is a separate component because it
+ * re-renders as the cursor moves.
+ */
+export function AllHostsTitle() {
+  return <>All hosts {formatSelectedTime()}</>;
 }
 
 function Legend({ carpet }: { carpet: Carpet }) {
-  const { scale, units, cores, layout, history, hasAway, jobs, missingJobs } = carpet;
+  const { scale, units, cores, layout, history, hasPlannedDowntime: hasAway, jobs, missingJobs } = carpet;
   const counts = new Set(cores.filter((count) => count !== null));
-  const [core = 0] = counts;
-  const perCore = counts.size === 1 ? plural(core, "core") : "all cores";
-  const most = scale.isPerCore ? perCore : formatValue(scale.max, units);
+  const [coreCount = 0] = counts;
+  const perCore = counts.size === 1 ? plural(coreCount, "core") : "all cores";
+  const maxLabel = scale.isPerCore ? perCore : formatValue(scale.max, units);
   const limit = scale.isPerCore ? "overloaded" : `over ${formatValue(scale.limit, units)}`;
   const lines =
     layout.hostsPerLine === 1
       ? "One line per host"
-      : `One line for ${formatCount(layout.hostsPerLine)} hosts, the highest of them`;
+      : `One line per ${formatCount(layout.hostsPerLine)} hosts, showing the highest value`;
   const marks = [
     ["beyond", scale.limit !== undefined && limit],
     ["idle", scale.isPerCore && jobs.length > 0 && "allocated but idle"],
@@ -66,7 +69,7 @@ function Legend({ carpet }: { carpet: Carpet }) {
         {history !== undefined && `, one column per ${formatAge(history.stepMs)}`}
       </span>
       <span class="ramp-legend">
-        {scale.min === 0 ? "0" : formatValue(scale.min, units)} <i class="ramp" /> {most}
+        {scale.min === 0 ? "0" : formatValue(scale.min, units)} <i class="ramp" /> {maxLabel}
       </span>
       {marks.map(
         ([look, text]) =>

@@ -1,36 +1,38 @@
-/** All hosts over time, and beside them all hosts at the selected time, in the same order. */
-
 import { useComputed } from "@preact/signals";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { overview } from "../../../data/live.js";
 import { BandNames } from "./band-names.jsx";
 import { CarpetHead } from "./carpet-head.jsx";
-import { CarpetPast } from "./carpet-history.jsx";
+import { CarpetHistory } from "./carpet-history.jsx";
 import { useColours } from "./colours.js";
-import { Collected, HostCard } from "./host-card.jsx";
-import { BandCountTexts, HeldCounts, HostCells, useBandCounts } from "./host-cells.jsx";
-import type { Band, Room } from "./layout.js";
+import { HostCard, HostSelectionBar } from "./host-card.jsx";
+import { AllocationCounts, BandCountLabels, HostCells, useBandCounts } from "./host-cells.jsx";
+import type { AvailableSpace, Band } from "./layout.js";
 import { type Carpet, useCarpet } from "./use-carpet.js";
 import "./carpet.css";
 
 export interface HostCarpetProps {
-  /** Fixed: use a key to show another cluster. */
+  /** The cluster name. It must not change; to show another cluster, remount the component with a different key. */
   readonly cluster: string;
-  /** Fills the available height. */
+  /** Whether to fill the available height. */
   readonly isOnWall?: boolean;
 }
 
+/**
+ * Shows the history of all hosts. Next to the history, each host's state at the selected time is shown in the same
+ * order.
+ */
 export function HostCarpet({ cluster, isOnWall = false }: HostCarpetProps) {
   const metric = useComputed(() => overview.value?.metric ?? "").value;
-  // State of one metric must not be painted as another.
-  return <OneMetric key={metric} {...{ cluster, metric, isOnWall }} />;
+  // The key prevents state from the previous metric from being painted for the new one.
+  return <MetricCarpet key={metric} cluster={cluster} metric={metric} isOnWall={isOnWall} />;
 }
 
-const ROOM: Room = { gridPx: 252 };
+const DEFAULT_ROOM: AvailableSpace = { gridPx: 252 };
 
-function OneMetric({ cluster, metric, isOnWall }: Required<HostCarpetProps> & { readonly metric: string }) {
+function MetricCarpet({ cluster, metric, isOnWall }: Required<HostCarpetProps> & { readonly metric: string }) {
   const body = useRef<HTMLDivElement>(null);
-  const [room, setRoom] = useState(ROOM);
+  const [room, setRoom] = useState(DEFAULT_ROOM);
   const carpet = useCarpet(cluster, metric, room);
   const colours = useColours();
   useLayoutEffect(() => {
@@ -38,9 +40,11 @@ function OneMetric({ cluster, metric, isOnWall }: Required<HostCarpetProps> & { 
     if (element === null) return;
     const measure = () => {
       const cells = element.querySelector(".host-cells");
-      const gridPx = cells?.clientWidth || ROOM.gridPx;
+      const gridPx = cells?.clientWidth || DEFAULT_ROOM.gridPx;
       const heightPx = isOnWall ? element.clientHeight : undefined;
-      setRoom((before) => (before.gridPx === gridPx && before.heightPx === heightPx ? before : { gridPx, heightPx }));
+      setRoom((previous) =>
+        previous.gridPx === gridPx && previous.heightPx === heightPx ? previous : { gridPx, heightPx },
+      );
     };
     measure();
     const observer = new ResizeObserver(measure);
@@ -56,20 +60,20 @@ function OneMetric({ cluster, metric, isOnWall }: Required<HostCarpetProps> & { 
             <BandNames
               layout={carpet.layout}
               hosts={carpet.hosts}
-              noteOf={(band) => <BandCounts band={band} carpet={carpet} />}
+              renderNote={(band) => <BandCounts band={band} carpet={carpet} />}
             />
-            <CarpetPast carpet={carpet} colours={colours} />
+            <CarpetHistory carpet={carpet} colours={colours} />
             <HostCells carpet={carpet} colours={colours} />
             <HostCard carpet={carpet} />
-            {!isOnWall && carpet.jobs.length > 0 && <HeldCounts carpet={carpet} />}
+            {!isOnWall && carpet.jobs.length > 0 && <AllocationCounts carpet={carpet} />}
           </>
         )}
       </div>
-      <Collected cluster={cluster} />
+      <HostSelectionBar cluster={cluster} />
     </section>
   );
 }
 
 function BandCounts({ band, carpet }: { band: Band; carpet: Carpet }) {
-  return <BandCountTexts {...useBandCounts(band, carpet)} />;
+  return <BandCountLabels {...useBandCounts(band, carpet)} />;
 }

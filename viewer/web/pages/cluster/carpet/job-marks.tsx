@@ -1,69 +1,85 @@
-/** Jobs among the lines of their hosts: a fine line where one begins or meets another, its name where it fits. */
 import "./job-marks.css";
 import { useMemo } from "preact/hooks";
 import { isIdle } from "../../../../../core/jobs/allocation.js";
-import { jobsOn, timeOf } from "../../../data/job-usage.js";
+import { findJobsOnHost, getJobSpan } from "../../../data/job-usage.js";
 import { JobLink } from "../../../parts/job-link.jsx";
 import { useTextWidth } from "../../../parts/use-text-width.js";
-import { type Edges, edgesOf, past, px } from "../../../time/columns.jsx";
+import { computeEdges, type Edges, plotArea, px } from "../../../time/columns.jsx";
 import { nowMs, readingMs } from "../../../time/time.js";
-import { type Piece, piecesOf } from "./job-pieces.js";
-import { pointed } from "./pointed.js";
+import { hoveredHost } from "./hover.js";
+import { computeSegments, type Segment } from "./job-segments.js";
 import type { Carpet } from "./use-carpet.js";
 
-/** Height of a line of text, and free space on both sides of it. */
+/** Text line height, and total horizontal padding. */
 const TEXT_PX = 16;
-const AROUND_PX = 12;
-/** Lower pieces would consist of edges only. */
+const PADDING_PX = 12;
+/** Minimum segment size for drawing edges. A smaller segment would consist of nothing but edges. */
 const EDGE_PX = 4;
 
-type Placed = Piece & Edges;
+type PlacedSegment = Segment & Edges;
 
-/** Filter first: a day of 1,000 hosts has tens of thousands of pieces, and few of them are drawn. */
-function place(pieces: readonly Piece[]): Placed[] {
-  return pieces.map((piece) => ({ ...piece, ...edgesOf(timeOf(piece.job)) })).filter(({ widthPx }) => widthPx > 0);
+/**
+ * Positions segments on the time axis. Callers should filter the segments first: 1,000 hosts produce tens of thousands
+ * per day, and few of them are drawn.
+ */
+function placeSegments(segments: readonly Segment[]): PlacedSegment[] {
+  return segments
+    .map((segment) => ({ ...segment, ...computeEdges(getJobSpan(segment.job)) }))
+    .filter(({ widthPx }) => widthPx > 0);
 }
 
+/**
+ * Marks jobs on their hosts' lines. Draws a thin edge where a job starts or borders another job, and shows the job name
+ * if there is room.
+ */
 export function JobMarks({ carpet }: { carpet: Carpet }) {
   const { jobs, hosts, layout, scale } = carpet;
-  const pieces = useMemo(() => piecesOf(jobs, hosts, layout), [jobs, hosts, layout]);
-  const placed = place(pieces.filter(({ heightPx }) => heightPx >= EDGE_PX));
-  const textPxOf = useTextWidth();
+  const segments = useMemo(() => computeSegments(jobs, hosts, layout), [jobs, hosts, layout]);
+  const placed = placeSegments(segments.filter(({ heightPx }) => heightPx >= EDGE_PX));
+  const measureText = useTextWidth();
   return (
     <div class="job-marks">
-      <svg width={past.value.widthPx} height={layout.heightPx} aria-hidden="true">
-        <path d={placed.map(linesAround).join("")} />
-        <PointedJob carpet={carpet} pieces={pieces} />
+      <svg width={plotArea.value.widthPx} height={layout.heightPx} aria-hidden="true">
+        <path d={placed.map(formatEdgePath).join("")} />
+        <HoveredJob carpet={carpet} segments={segments} />
       </svg>
       {placed
         .filter(({ heightPx }) => heightPx >= TEXT_PX)
-        .map((piece) => (
-          <JobName key={`${piece.job.run} ${piece.topPx}`} {...piece} textPxOf={textPxOf} hasLoad={scale.isPerCore} />
+        .map((segment) => (
+          <JobName
+            key={`${segment.job.run} ${segment.topPx}`}
+            {...segment}
+            measureText={measureText}
+            hasLoad={scale.isPerCore}
+          />
         ))}
     </div>
   );
 }
 
-/** An edge on the left where the job begins, and one above unless it is on the first line of its rack. */
-function linesAround({ topPx, heightPx, leftPx, widthPx, isCut, isFirst }: Placed): string {
+/**
+ * Returns the SVG path for a segment's edges: a left edge where the job starts, and a top edge unless the segment is on
+ * its rack's first line.
+ */
+function formatEdgePath({ topPx, heightPx, leftPx, widthPx, isCut, isFirst }: PlacedSegment): string {
   const [x, y] = [Math.round(leftPx) + 0.5, Math.round(topPx) + 0.5];
   return `${isCut ? "" : `M${x} ${y}v${Math.round(heightPx)}`}${isFirst ? "" : `M${x} ${y}h${Math.round(widthPx)}`}`;
 }
 
-interface NameProps extends Placed {
-  /** The carpet shows the load: names of idle jobs have the colour of idle hosts. */
+interface NameProps extends PlacedSegment {
+  /** Whether the carpet shows a load metric, in which case idle jobs' names are drawn in the idle colour. */
   readonly hasLoad: boolean;
-  readonly textPxOf: (text: string) => number;
+  readonly measureText: (text: string) => number;
 }
 
-function JobName({ job, topPx, leftPx, widthPx, textPxOf, hasLoad }: NameProps) {
+function JobName({ job, topPx, leftPx, widthPx, measureText, hasLoad }: NameProps) {
   const { name, user } = job;
-  const roomPx = widthPx - AROUND_PX;
-  if (roomPx < textPxOf(name)) return null;
+  const roomPx = widthPx - PADDING_PX;
+  if (roomPx < measureText(name)) return null;
   return (
     <JobLink
       job={job}
-      // Not in the tab order: arrow keys read hosts here, and the jobs page lists all jobs.
+      // Exclude the link from the tab order: arrow keys step through the hosts here, and the jobs page lists all jobs.
       tabIndex={-1}
       draggable={false}
       data-testid="job-name"
@@ -71,25 +87,25 @@ function JobName({ job, topPx, leftPx, widthPx, textPxOf, hasLoad }: NameProps) 
       style={{ left: px(leftPx + 6), top: px(topPx + 1) }}
     >
       <b>{name}</b>
-      {roomPx >= textPxOf(`${name} ${user}`) && ` ${user}`}
+      {roomPx >= measureText(`${name} ${user}`) && ` ${user}`}
     </JobLink>
   );
 }
 
-/** Outlines the job under the pointer. A component of its own, since it follows the cursor. */
-function PointedJob({ carpet, pieces }: { carpet: Carpet; pieces: readonly Piece[] }) {
-  const host = carpet.hosts[pointed.value?.host ?? -1];
-  const [job] = host === undefined ? [] : jobsOn(carpet.jobs, host, readingMs.value ?? nowMs());
+/** Outlines the hovered job. This is a separate component because it re-renders as the cursor moves. */
+function HoveredJob({ carpet, segments }: { carpet: Carpet; segments: readonly Segment[] }) {
+  const host = carpet.hosts[hoveredHost.value?.host ?? -1];
+  const [job] = host === undefined ? [] : findJobsOnHost(carpet.jobs, host, readingMs.value ?? nowMs());
   return (
     <>
-      {place(pieces.filter((piece) => piece.job === job)).map((piece) => (
+      {placeSegments(segments.filter((segment) => segment.job === job)).map((segment) => (
         <rect
-          key={piece.topPx}
+          key={segment.topPx}
           data-testid="pointed-job"
-          x={piece.leftPx + 0.5}
-          y={piece.topPx + 0.5}
-          width={Math.max(1, piece.widthPx - 1)}
-          height={Math.max(1, piece.heightPx - 1)}
+          x={segment.leftPx + 0.5}
+          y={segment.topPx + 0.5}
+          width={Math.max(1, segment.widthPx - 1)}
+          height={Math.max(1, segment.heightPx - 1)}
           rx={2}
         />
       ))}

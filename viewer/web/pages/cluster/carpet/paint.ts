@@ -1,35 +1,38 @@
-/** The carpet as pixels: one line per host, one column per step. Pure, so that it can be tested without a screen. */
+/**
+ * Paints the carpet into a pixel buffer: one line per host, one column per step. This module does not use the DOM, so
+ * it can be tested without a browser.
+ */
 import type { Span } from "../../../time/range.js";
-import { AWAY, DOWN, type History, UNKNOWN } from "./codes.js";
+import { DOWN, type History, PLANNED_DOWN, UNKNOWN } from "./codes.js";
 import type { Band } from "./layout.js";
 
-/** A colour for each code, in the byte order of a canvas: ABGR. */
+/** The colour for each code, in canvas byte order (ABGR). */
 export interface Palette {
   readonly solid: Uint32Array;
-  /** Stripes and dots on top of the solid colour; 0 for none. */
+  /** Colour of the stripes or dots drawn over the solid colour; 0 for none. */
   readonly marks: Uint32Array;
 }
 
 export interface PaintOptions {
-  /** From codesOf, `width` for each host. */
+  /** The result of computeCodes: `width` codes per host. */
   readonly codes: Uint8Array;
   readonly width: number;
   readonly columns: Uint16Array;
   readonly hostsPerLine: number;
   readonly palette: Palette;
-  /** Device pixels per px. */
+  /** Device pixels per CSS pixel. */
   readonly density: number;
 }
 
 const STRIPE_PX = 6;
-/** There are no gaps between lower lines. */
+/** Minimum line height at which lines are separated by gaps. */
 const GAP_LINE_PX = 6;
 
 /**
- * The step that is shown at each pixel from left to right: the nearest one; after the last one, the current values.
- * @param isLive whether the shown time ends now
+ * Maps each pixel, from left to right, to the nearest step. Pixels after the last step show the current values.
+ * @param isLive whether the visible range ends now
  */
-export function columnsOf(
+export function mapPixelsToSteps(
   { startMs, stepMs, count }: History,
   { fromMs, toMs }: Span,
   widthPx: number,
@@ -43,13 +46,14 @@ export function columnsOf(
 }
 
 /**
- * @param pixels of the whole carpet, rows from top to bottom; reused, because allocating them takes longer than painting
+ * Paints the lines of one band into the pixel buffer.
+ * @param pixels the whole carpet, in rows from top to bottom; reused, because allocating it takes longer than painting
  * @param left first column to paint
  */
 export function paintBand(pixels: Uint32Array, band: Band, options: PaintOptions, left = 0): void {
   const { codes, width, columns, hostsPerLine, palette, density } = options;
   const widthPx = columns.length;
-  // One more, which is blank, for times without data.
+  // The extra entry stays blank and is used for times without data.
   const line = new Uint8Array(width + 1);
   const shades = new Uint32Array(width + 1);
   const { hosts, heightPx, topPx } = band;
@@ -57,7 +61,7 @@ export function paintBand(pixels: Uint32Array, band: Band, options: PaintOptions
   const linePx = (heightPx / lines) * density;
   const gapPx = linePx >= GAP_LINE_PX * density ? Math.round(density) : 0;
   for (let i = 0; i < lines; i++) {
-    const isMarked = takeLine(hosts, i * hostsPerLine, hostsPerLine, codes, width, line, shades, palette);
+    const isMarked = fillLine(hosts, i * hostsPerLine, hostsPerLine, codes, width, line, shades, palette);
     const top = Math.round(topPx * density + i * linePx);
     const bottom = Math.min(pixels.length / widthPx, Math.round(topPx * density + (i + 1) * linePx) - gapPx);
     if (bottom <= top) continue;
@@ -68,8 +72,11 @@ export function paintBand(pixels: Uint32Array, band: Band, options: PaintOptions
   }
 }
 
-/** Fills in what a line shows at each step. @returns whether stripes or dots are part of it */
-function takeLine(
+/**
+ * Fills in the code that a line shows at each step.
+ * @returns whether the line contains stripes or dots
+ */
+function fillLine(
   hosts: readonly number[],
   from: number,
   count: number,
@@ -116,9 +123,12 @@ function paintMarks(
   }
 }
 
-/** The stripes of hosts that are down lean to one side, and to the other if that was planned, so that colour is not needed. */
+/**
+ * Returns whether a pixel is part of a code's pattern. Stripes slant one way for hosts that are down and the other way
+ * for planned downtime, so the two are distinguishable without colour.
+ */
 function isOnMark(code: number, x: number, y: number): boolean {
   if (code === DOWN) return (x + y) % STRIPE_PX < 2;
-  if (code === AWAY) return (((x - y) % STRIPE_PX) + STRIPE_PX) % STRIPE_PX < 1;
+  if (code === PLANNED_DOWN) return (((x - y) % STRIPE_PX) + STRIPE_PX) % STRIPE_PX < 1;
   return code === UNKNOWN && x % 4 === 0 && y % 2 === 0;
 }

@@ -1,14 +1,17 @@
-/** What the line of each server shows, and which servers get one. Pure. */
+/** Pure functions that determine what each server's row shows, and which servers get a row. */
 
 import type { MetricColumn } from "../../../../../core/chart/column.js";
 import { groupBy } from "../../../../../core/model/util/group-by.js";
 import type { ChartSeries } from "../../../../api/chart.js";
-import { metricColumns } from "../../../../chart/strip-query.js";
-import { type Layer, type Part, stripOf } from "../../../../chart/strips.js";
+import { indexByMetric } from "../../../../chart/strip-query.js";
+import { createStrip, type Layer, type Part } from "../../../../chart/strips.js";
 
 export interface Measure extends Part {
   readonly units: string;
-  /** The top of its scale: a number, or a metric of the same host. Absent: the highest value of all servers. */
+  /**
+   * The top of the scale: a number, or the name of another metric on the same host. Defaults to the highest value
+   * across all servers.
+   */
   readonly whole?: string | number;
 }
 
@@ -22,31 +25,41 @@ export const SERVER_METRICS = [...MEASURES.flatMap(({ plus }) => plus), "cpu_num
 
 export interface ServerLine {
   readonly host: string;
-  /** In the order of MEASURES; undefined if the server does not report it. */
+  /** One entry per item in MEASURES; undefined if the server does not report that measure. */
   readonly measures: readonly ({ readonly layer: Layer; readonly whole: number } | undefined)[];
 }
 
-const highestOf = ({ values, now }: MetricColumn) =>
-  values.reduce<number>((most, value) => Math.max(most, value ?? 0), now ?? 0);
+const findMax = ({ values, now }: MetricColumn) =>
+  values.reduce<number>((max, value) => Math.max(max, value ?? 0), now ?? 0);
 
-/** @param series of SERVER_METRICS, by metric and host */
-export function serverLines(servers: readonly string[], series: readonly ChartSeries[]): ServerLine[] {
+/**
+ * Builds a line for each server, with a layer and a scale for every measure.
+ * @param series the series of SERVER_METRICS, one per metric and host
+ */
+export function createServerLines(servers: readonly string[], series: readonly ChartSeries[]): ServerLine[] {
   const byHost = groupBy(series, ({ labels }) => labels["host"]);
   const columns = MEASURES.map((measure) => {
     const kind = { ...measure, id: "", title: "", merge: "avg", parts: [measure] } as const;
-    const strips = servers.map((host) => stripOf(kind, metricColumns(byHost.get(host) ?? [])));
-    const highest = Math.max(0, ...strips.flatMap((strip) => strip?.layers.map(highestOf) ?? []));
+    const strips = servers.map((host) => createStrip(kind, indexByMetric(byHost.get(host) ?? [])));
+    const highest = Math.max(0, ...strips.flatMap((strip) => strip?.layers.map(findMax) ?? []));
     return strips.map((strip) => strip?.layers[0] && { layer: strip.layers[0], whole: strip.whole ?? highest });
   });
   return servers.map((host, i) => ({ host, measures: columns.map((column) => column[i]) }));
 }
 
-/** @returns `count` of the lines, in their order: servers that are down, then those that came closest to the top of a scale */
-export function mostImportant(lines: readonly ServerLine[], down: readonly string[], count: number): ServerLine[] {
-  const weightOf = ({ host, measures }: ServerLine) =>
+/**
+ * Selects the `count` most important lines, preserving their order. Servers that are down come first in priority,
+ * followed by those with the highest peak relative to the scale.
+ */
+export function selectMostImportant(
+  lines: readonly ServerLine[],
+  down: readonly string[],
+  count: number,
+): ServerLine[] {
+  const getWeight = ({ host, measures }: ServerLine) =>
     down.includes(host)
       ? Number.MAX_VALUE
-      : Math.max(...measures.map((one) => (one?.whole ? highestOf(one.layer) / one.whole : 0)));
-  const kept = lines.toSorted((a, b) => weightOf(b) - weightOf(a)).slice(0, count);
-  return lines.filter((line) => kept.includes(line));
+      : Math.max(...measures.map((measure) => (measure?.whole ? findMax(measure.layer) / measure.whole : 0)));
+  const selected = lines.toSorted((a, b) => getWeight(b) - getWeight(a)).slice(0, count);
+  return lines.filter((line) => selected.includes(line));
 }

@@ -1,27 +1,27 @@
-/** Several clusters, one row each. */
 import { useComputed } from "@preact/signals";
 import { formatValue } from "../../../../../core/chart/units.js";
-import type { SummariesAnswer } from "../../../../api/responses.js";
+import type { SummariesResponse } from "../../../../api/responses.js";
 import { now } from "../../../data/clock.js";
 import { clusters } from "../../../data/clusters.js";
 import { overview } from "../../../data/live.js";
 import { useTimeline } from "../../../data/timeline.js";
 import { useClusterStrips } from "../../../data/use-cluster-strips.js";
-import { linkTo, parameter } from "../../../frame/address.js";
+import { getParameter, linkTo } from "../../../frame/address.js";
 import { StripRow } from "../../../parts/strip-row.jsx";
 import { formatCount, plural } from "../../../text/numbers.js";
 import { Row, TimeFrame } from "../../../time/columns.jsx";
 import { formatAge } from "../../../time/format.js";
 import { TimeBar } from "../../../time/time-bar.jsx";
 import { EventsRow } from "../events-row.jsx";
-import { FiringLinks, firingIn, HostsUp } from "../now-band.jsx";
-import { safeLink } from "./safe-link.js";
+import { FiringLinks, HostsUp, listFiringIncidents } from "../now-band.jsx";
+import { toSafeLink } from "./safe-link.js";
 
+/** The multi-cluster overview: the combined state, the events, and one row per cluster. */
 export function ClustersPage() {
   useTimeline();
   return (
     <>
-      <AllNow />
+      <AllClustersBand />
       <TimeFrame>
         <TimeBar />
         <EventsRow />
@@ -31,16 +31,16 @@ export function ClustersPage() {
   );
 }
 
-/** All clusters together, now. */
-function AllNow() {
-  const known = [...clusters.value, ...(overview.value?.summaries ?? [])];
-  const up = known.reduce((sum, one) => sum + one.up, 0);
+/** Shows the current state of all clusters combined. */
+function AllClustersBand() {
+  const entries = [...clusters.value, ...(overview.value?.summaries ?? [])];
+  const up = entries.reduce((sum, entry) => sum + entry.up, 0);
   const unknown = clusters.value.reduce((sum, { unanswered }) => sum + (unanswered?.up ?? 0), 0);
-  const count = known.reduce((sum, one) => sum + one.up + one.down, unknown);
+  const count = entries.reduce((sum, entry) => sum + entry.up + entry.down, unknown);
   return (
     <div class="now-band">
       <div>
-        <h1>{plural(known.length, "cluster")}</h1>
+        <h1>{plural(entries.length, "cluster")}</h1>
         <p class="quiet">
           {formatCount(up)} of {plural(count, "host")} up{unknown > 0 && `, ${formatCount(unknown)} unknown`}
         </p>
@@ -50,10 +50,13 @@ function AllNow() {
   );
 }
 
-/** Of these, the first one that a cluster has metrics for is shown. */
-const KINDS = ["cpu", "load"];
+/** Strip kinds in order of preference. Each row shows the first kind for which the cluster has metrics. */
+const PREFERRED_STRIP_KINDS = ["cpu", "load"];
 
-/** @param heightPx of each line; absent: the usual height of a strip */
+/**
+ * Shows a row for each cluster, followed by the summary rows.
+ * @param heightPx height of each row; defaults to the standard strip height
+ */
 export function ClusterLines({ heightPx }: { heightPx?: number }) {
   const names = useComputed(() => JSON.stringify(clusters.value.map(({ name }) => name))).value;
   return (
@@ -67,7 +70,7 @@ export function ClusterLines({ heightPx }: { heightPx?: number }) {
 }
 
 function ClusterLine({ cluster, heightPx }: { cluster: string; heightPx?: number }) {
-  const { steps, strips, error, retry } = useClusterStrips(cluster, KINDS);
+  const { steps, strips, error, retry } = useClusterStrips(cluster, PREFERRED_STRIP_KINDS);
   const shown = strips.find(({ strip }) => strip !== undefined);
   return (
     <StripRow
@@ -79,33 +82,33 @@ function ClusterLine({ cluster, heightPx }: { cluster: string; heightPx?: number
       steps={steps}
       error={error}
       retry={retry}
-      below={<FiringLinks firing={firingIn(cluster).filter((one) => one.cluster === cluster)} most={1} />}
+      below={<FiringLinks firing={listFiringIncidents(cluster).filter((entry) => entry.cluster === cluster)} max={1} />}
       {...(heightPx === undefined ? {} : { heightPx })}
     />
   );
 }
 
-/** Grids and clusters for which only summaries are known: they have a current state, but no hosts and no history. */
+/** Shows summary-only grids and clusters, which have a current state but no hosts or history. */
 export function SummaryRows() {
   const summaries = overview.value?.summaries ?? [];
   return (
     <>
-      {summaries.map((one) => (
-        <SummaryRow key={`${one.kind} ${one.name}`} one={one} />
+      {summaries.map((entry) => (
+        <SummaryRow key={`${entry.kind} ${entry.name}`} entry={entry} />
       ))}
     </>
   );
 }
 
-function SummaryRow({ one }: { one: SummariesAnswer }) {
-  const { kind, name, source, timeMs, live, up, down, cpus, load1 } = one;
-  const link = safeLink(one.url);
-  const share = load1 === null || !cpus ? null : (load1 / cpus) * 100;
+function SummaryRow({ entry }: { entry: SummariesResponse }) {
+  const { kind, name, source, timeMs, live, up, down, cpus, load1 } = entry;
+  const link = toSafeLink(entry.url);
+  const loadPercent = load1 === null || !cpus ? null : (load1 / cpus) * 100;
   return (
     <Row
       testId="summary"
       title={
-        // In a new window: the address may be on this site, but it is not one of these pages.
+        // Open the link in a new window: the URL may be on this site, but it is not one of this app's pages.
         link === undefined ? (
           name
         ) : (
@@ -119,26 +122,26 @@ function SummaryRow({ one }: { one: SummariesAnswer }) {
         live && (
           <>
             <p class="reading-value">
-              {formatValue(share, "%")} <small>load</small>
+              {formatValue(loadPercent, "%")} <small>load</small>
             </p>
             {cpus !== null && <p class="quiet">of {formatCount(cpus)} cores</p>}
-            <ChosenMean one={one} />
+            <MetricAverage entry={entry} />
           </>
         )
       }
     >
       <p class="summary-note" data-tone={live ? undefined : "critical"}>
         {live
-          ? `${kind === "grid" ? "Grid" : "Cluster"}: only its summary is known, from ${source}`
+          ? `${kind === "grid" ? "Grid" : "Cluster"}: only a summary is available, from ${source}`
           : `Silent: ${source} last reported it ${formatAge(now.value - timeMs)} ago`}
       </p>
     </Row>
   );
 }
 
-/** The average of the metric in the address, since the hosts themselves are not known. */
-function ChosenMean({ one: { sum, num } }: { one: SummariesAnswer }) {
-  const metric = parameter("metric");
+/** Shows the average of the metric named in the URL. Summaries do not include per-host values. */
+function MetricAverage({ entry: { sum, num } }: { entry: SummariesResponse }) {
+  const metric = getParameter("metric");
   if (metric === undefined || sum === null || num === 0) return null;
   const units = overview.value?.metrics.find(({ name }) => name === metric)?.units ?? "";
   return (

@@ -1,9 +1,8 @@
 /**
- * Addresses come from the network: `javascript:` must never become a link, and `http://bank.example@elsewhere/` must not look
- * like another site.
- * @returns the address as a browser reads it; undefined unless it is a plain web address
+ * Parses an untrusted URL as a browser would, returning undefined unless it is a plain HTTP(S) URL. This prevents
+ * `javascript:` links and spoofed URLs such as `http://bank.example@elsewhere/`, since the URLs come from the network.
  */
-export function safeLink(text: string): URL | undefined {
+export function toSafeLink(text: string): URL | undefined {
   if (!URL.canParse(text)) return undefined;
   const url = new URL(text);
   return /^https?:$/.test(url.protocol) && url.username + url.password === "" ? url : undefined;

@@ -1,5 +1,3 @@
-/** The cluster on a wall display: readable from four metres, without controls, and always on one screen. */
-
 import { useComputed } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { now } from "../../../data/clock.js";
@@ -15,21 +13,25 @@ import { TimeFrame } from "../../../time/columns.jsx";
 import { formatClock, formatTime } from "../../../time/format.js";
 import { Axis } from "../../../time/time-bar.jsx";
 import { HostCarpet } from "../carpet/carpet.jsx";
-import { FiringLinks, firingIn } from "../now-band.jsx";
+import { FiringLinks, listFiringIncidents } from "../now-band.jsx";
 import { ClusterLines } from "../several/clusters-page.jsx";
 import "./wall.css";
 
-/** More would be too small to be read. */
+/** Maximum number of alerts shown. With more, the text would be too small to read. */
 const ALERTS_MAX = 2;
-/** A longer name is smaller, and may take several lines. */
+/** Maximum title length at full size. Longer names use a smaller font and may wrap. */
 const TITLE_LENGTH = 7;
 const STRIP_PX = 60;
-/** Height for the lines of all clusters, with the gaps between them. */
+/** Total height for the rows of all clusters, including the gaps between them. */
 const LINES_PX = 650;
 const SUMMARY_PX = 66;
 const LINE_GAP_PX = 11;
 const LINE_PX_MIN = 30;
 
+/**
+ * Shows the cluster on a wall display. The view is readable from four metres, has no controls and always fits on one
+ * screen.
+ */
 export function Wall() {
   const name = useComputed(() => shownCluster.value?.name).value;
   const zoom = useZoom();
@@ -38,10 +40,10 @@ export function Wall() {
     return Math.max(LINE_PX_MIN, freePx / Math.max(1, clusters.value.length) - LINE_GAP_PX);
   }).value;
   useTimeline(name);
-  const isKnown = useComputed(() => overview.value !== undefined).value;
-  if (!isKnown) return <Pending />;
+  const isLoaded = useComputed(() => overview.value !== undefined).value;
+  if (!isLoaded) return <Pending />;
   return (
-    // Nothing on it reacts to the mouse or the keyboard.
+    // The wall display does not respond to mouse or keyboard input.
     <main class="wall" style={{ zoom }} inert data-testid="wall">
       <WallBand cluster={name} />
       <TimeFrame>
@@ -52,7 +54,7 @@ export function Wall() {
   );
 }
 
-/** CPU use, and power if it is measured. */
+/** The strips to show if power is measured. */
 const STRIPS = ["cpu", "power"];
 const STRIPS_WITHOUT_POWER = ["cpu", "memory"];
 
@@ -79,17 +81,17 @@ function WallCluster({ cluster }: { cluster: string }) {
 
 function WallBand({ cluster }: { cluster: string | undefined }) {
   const shown = clusters.value.filter(({ name }) => cluster === undefined || name === cluster);
-  // While no source responds, hosts are shown as they were.
+  // While no source is responding, hosts are shown in their last known state.
   const isCurrent = connected.value && !(shown.length > 0 && shown.every(({ unanswered }) => unanswered !== undefined));
-  const up = shown.reduce((sum, one) => sum + one.up + (one.unanswered?.up ?? 0), 0);
-  const count = shown.reduce((sum, one) => sum + one.down, up);
-  const firing = cluster === undefined ? (overview.value?.firing ?? []) : firingIn(cluster);
+  const up = shown.reduce((sum, item) => sum + item.up + (item.unanswered?.up ?? 0), 0);
+  const count = shown.reduce((sum, item) => sum + item.down, up);
+  const firing = cluster === undefined ? (overview.value?.firing ?? []) : listFiringIncidents(cluster);
   const title = cluster ?? plural(shown.length, "cluster");
-  const takenMs = Math.max(0, ...shown.map(({ frameTimeMs, unanswered }) => unanswered?.sinceMs ?? frameTimeMs));
+  const lastDataMs = Math.max(0, ...shown.map(({ frameTimeMs, unanswered }) => unanswered?.sinceMs ?? frameTimeMs));
   return (
     <header class="now-band" data-stale={isCurrent ? undefined : ""}>
       <h1 data-long={title.length > TITLE_LENGTH ? "" : undefined}>{title}</h1>
-      <FiringLinks firing={firing} most={ALERTS_MAX} />
+      <FiringLinks firing={firing} max={ALERTS_MAX} />
       <div class="wall-hosts">
         <p>
           {formatCount(up)} of {formatCount(count)} up
@@ -99,38 +101,41 @@ function WallBand({ cluster }: { cluster: string | undefined }) {
       <p class="wall-clock" data-testid="clock">
         {isCurrent
           ? formatClock(now.value)
-          : takenMs > 0
-            ? `no data since ${formatTime(takenMs, now.value)}`
+          : lastDataMs > 0
+            ? `no data since ${formatTime(lastDataMs, now.value)}`
             : "no data"}
       </p>
     </header>
   );
 }
 
-/** "24 jobs, 27 waiting"; nothing without a scheduler. */
+/** Shows "24 jobs, 27 waiting", or nothing if there is no scheduler. */
 function JobCounts({ cluster }: { cluster: string }) {
-  const { answer } = useJobs({ cluster, limit: 1 });
-  const own = answer?.schedulers.filter(({ clusters }) => clusters.includes(cluster)) ?? [];
-  if (answer === undefined || own.length === 0) return null;
-  const waiting = own.reduce((sum, one) => sum + (one.waiting?.count ?? 0), 0);
+  const { response } = useJobs({ cluster, limit: 1 });
+  const schedulers = response?.schedulers.filter(({ clusters }) => clusters.includes(cluster)) ?? [];
+  if (response === undefined || schedulers.length === 0) return null;
+  const waiting = schedulers.reduce((sum, item) => sum + (item.waiting?.count ?? 0), 0);
   return (
     <p class="quiet">
-      {plural(answer.running, "job")}
+      {plural(response.running, "job")}
       {waiting > 0 && `, ${formatCount(waiting)} waiting`}
     </p>
   );
 }
 
-/** Every screen shows this much, zoomed to its size: the smallest text, 11 px, becomes 20 px on 1,440 lines. */
+/**
+ * Logical size of the wall display, which is zoomed to fit the screen. The smallest text (11 px) becomes 20 px on a
+ * screen 1,440 pixels tall.
+ */
 const HEIGHT_PX = 792;
 const WIDTH_PX = 1_300;
 
-const zoomNow = () => Math.min(innerHeight / HEIGHT_PX, innerWidth / WIDTH_PX);
+const computeZoom = () => Math.min(innerHeight / HEIGHT_PX, innerWidth / WIDTH_PX);
 
 function useZoom(): number {
-  const [zoom, setZoom] = useState(zoomNow);
+  const [zoom, setZoom] = useState(computeZoom);
   useEffect(() => {
-    const resize = () => setZoom(zoomNow());
+    const resize = () => setZoom(computeZoom());
     addEventListener("resize", resize);
     return () => removeEventListener("resize", resize);
   }, []);

@@ -1,42 +1,48 @@
-/** The changes as charts on the axis of the page: a strip for each, and a line for each host of the most widespread one. */
+/**
+ * Charts the changes on the page's time axis: one strip per change, plus one line per host for the most widespread
+ * change.
+ */
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { formatValue, readingOf } from "../../../../../core/chart/units.js";
+import { formatValue, toReading } from "../../../../../core/chart/units.js";
 import type { Change } from "../../../../../core/model/history/difference.js";
 import { foldHosts } from "../../../../../core/model/hosts/host-list.js";
-import { type Colour, plainStrip } from "../../../../chart/strips.js";
+import { type Colour, createPlainStrip } from "../../../../chart/strips.js";
 import { clusters, useServers } from "../../../data/clusters.js";
 import { overview } from "../../../data/live.js";
 import { useChart } from "../../../data/use-steps.js";
-import { go, linkTo, linkToHost } from "../../../frame/address.js";
+import { linkTo, linkToHost, navigate } from "../../../frame/address.js";
 import { Pending } from "../../../parts/pending.jsx";
-import { StripRow, valueAt } from "../../../parts/strip-row.jsx";
+import { getReadingValue, StripRow } from "../../../parts/strip-row.jsx";
 import { formatCount, plural } from "../../../text/numbers.js";
-import { shownHosts } from "../../../text/shown-hosts.js";
+import { shortenHosts } from "../../../text/shown-hosts.js";
 import { Row } from "../../../time/columns.jsx";
 import { formatRange } from "../../../time/range.js";
 import { cursorMs, selection, view } from "../../../time/time.js";
 import { formatHosts } from "../../compare/chosen-hosts.js";
-import { codesOf } from "../carpet/codes.js";
+import { computeCodes } from "../carpet/codes.js";
 import { useColours } from "../carpet/colours.js";
-import { hostAt, layoutOf } from "../carpet/layout.js";
-import { scaleOf } from "../carpet/scale.js";
+import { computeLayout, findHostAt } from "../carpet/layout.js";
+import { chooseScale } from "../carpet/scale.js";
 import { useCanvas } from "../carpet/use-canvas.js";
 import { useHistory } from "../carpet/use-history.js";
-import { averageOf, factorText, METRIC_NAMES, queriesOf } from "./changes.js";
+import { buildChangeQueries, computeAverages, formatFactor, METRIC_NAMES } from "./changes.js";
 
 const LIST_LENGTH_MAX = 24;
 
-/** "cn[001-024,…" */
-export function shortList(hosts: readonly string[]): string {
-  const list = shownHosts(foldHosts(hosts));
+/** Formats hosts as a folded list, truncated if it is long: "cn[001-024,…]". */
+export function formatShortList(hosts: readonly string[]): string {
+  const list = shortenHosts(foldHosts(hosts));
   const end = list.lastIndexOf(",", LIST_LENGTH_MAX);
   if (list.length <= LIST_LENGTH_MAX || end < 0) return list;
   const start = list.slice(0, end);
   return `${start},…${start.lastIndexOf("[") > start.lastIndexOf("]") ? "]" : ""}`;
 }
 
-/** The linked page shows the same axis, so that the time before can be seen there too. */
+/**
+ * Returns a link to the given hosts. The link preserves the time range, so that the target page also shows the
+ * preceding period.
+ */
 function linkToHosts({ cluster, metric }: Change, hosts: readonly string[]): string {
   const shown = { ...formatRange(view.value), metric };
   const [host = "", other] = hosts;
@@ -46,29 +52,32 @@ function linkToHosts({ cluster, metric }: Change, hosts: readonly string[]): str
 
 const COLOURS: readonly Colour[] = [4, 3, 5, 2, 8, 6];
 
-/** @param place in the ranking, from 0 */
-export function ChangeRow({ change, place }: { change: Change; place: number }) {
+/**
+ * Shows one change as a chart, with its value during and before the marked period.
+ * @param rank zero-based position in the ranking
+ */
+export function ChangeRow({ change, rank }: { change: Change; rank: number }) {
   const { of, metric, units, hosts, sameDays } = change;
-  const { data, error, retry } = useChart(queriesOf(change, useServers(change.cluster)));
+  const { data, error, retry } = useChart(buildChangeQueries(change, useServers(change.cluster)));
   const strip = useMemo(() => {
     if (data === undefined) return undefined;
-    const colour = sameDays > 0 ? 7 : (COLOURS[place % COLOURS.length] ?? 1);
-    return plainStrip(metric, units, [{ label: metric, colour, shape: "area", values: averageOf(data) }]);
-  }, [data, place]);
+    const colour = sameDays > 0 ? 7 : (COLOURS[rank % COLOURS.length] ?? 1);
+    return createPlainStrip(metric, units, [{ label: metric, colour, shape: "area", values: computeAverages(data) }]);
+  }, [data, rank]);
   const name =
-    METRIC_NAMES.get(metric) ?? (overview.peek()?.metrics.find((one) => one.name === metric)?.title || metric);
-  const who = hosts.length === 1 ? shortList(hosts) : plural(hosts.length, "host");
-  const link = <a href={linkToHosts(change, hosts)}>{who}</a>;
+    METRIC_NAMES.get(metric) ?? (overview.peek()?.metrics.find((entry) => entry.name === metric)?.title || metric);
+  const hostsLabel = hosts.length === 1 ? formatShortList(hosts) : plural(hosts.length, "host");
+  const link = <a href={linkToHosts(change, hosts)}>{hostsLabel}</a>;
   const [layer] = strip?.layers ?? [];
   const Reading = () => {
-    const isPointed = cursorMs.value !== undefined || selection.value !== undefined;
-    const shown = readingOf(isPointed ? layer && valueAt(layer, data) : change.during, units);
+    const hasCursor = cursorMs.value !== undefined || selection.value !== undefined;
+    const shown = toReading(hasCursor ? layer && getReadingValue(layer, data) : change.during, units);
     return (
       <>
         <p class="reading-value" data-testid="reading">
           {shown.number}
           <small> {shown.units}</small>
-          {!isPointed && <b data-tone={sameDays > 0 ? "quiet" : "critical"}>{factorText(change)}</b>}
+          {!hasCursor && <b data-tone={sameDays > 0 ? "quiet" : "critical"}>{formatFactor(change)}</b>}
         </p>
         <p class="legend">
           before {formatValue(change.before, units)}
@@ -80,10 +89,10 @@ export function ChangeRow({ change, place }: { change: Change; place: number }) 
   return (
     <StripRow
       kind="change"
-      name={of === "cluster" ? name : `${who}: ${name}`}
+      name={of === "cluster" ? name : `${hostsLabel}: ${name}`}
       title={
         <>
-          <span class="why-place">{place + 1}</span> {of === "server" && <>{link}: </>}
+          <span class="why-place">{rank + 1}</span> {of === "server" && <>{link}: </>}
           {name}
         </>
       }
@@ -94,7 +103,9 @@ export function ChangeRow({ change, place }: { change: Change; place: number }) 
           {of === "server" ? metric : of !== "service" && `, ${metric}`}
         </>
       }
-      {...{ strip, units, retry }}
+      strip={strip}
+      units={units}
+      retry={retry}
       steps={data}
       heightPx={48}
       error={error}
@@ -105,10 +116,11 @@ export function ChangeRow({ change, place }: { change: Change; place: number }) 
 
 const CARPET_PX = 140;
 const HOST_PX_MAX = 8;
-/** Hosts of each kind that Compare opens. */
-const COMPARED = 4;
+/** Maximum number of changed hosts, and of unchanged hosts, included in the link to the Compare page. */
+const COMPARED_HOSTS_MAX = 4;
 const NO_LIVE_CODES = signal({ codes: new Uint8Array() });
 
+/** Shows a carpet of the changed metric with the most divergent hosts first, and links to compare them. */
 export function HostsRow({ change }: { change: Change }) {
   const { cluster, metric, units } = change;
   const servers = useServers(cluster);
@@ -120,45 +132,48 @@ export function HostsRow({ change }: { change: Change }) {
   const layout = useMemo(() => {
     const shown = hosts.flatMap((host, i) => (servers.includes(host) ? [] : [i]));
     const heightPx = Math.min(CARPET_PX, HOST_PX_MAX * shown.length);
-    return layoutOf([{ rack: undefined, hosts: shown }], { gridPx: 1, heightPx }, 0);
+    return computeLayout([{ rack: undefined, hosts: shown }], { gridPx: 1, heightPx }, 0);
   }, [hosts, servers]);
   const codes = useMemo(() => {
-    // The colours span the values of this change, however small they are; single hosts exceed the average of all.
+    // Scale the colours to the values of this change, however small they are. Individual hosts can exceed the overall
+    // average.
     const max = (change.of === "cluster" ? 2 : 1) * Math.max(change.during, change.before) || 1;
-    const scale = { min: Math.min(scaleOf(metric, units, [[change.during, change.before]]).min, max - 1e-9), max };
-    return history && codesOf(history, { hosts, cores: [], scale: { ...scale, isPerCore: false, limit: undefined } });
+    const scale = { min: Math.min(chooseScale(metric, units, [[change.during, change.before]]).min, max - 1e-9), max };
+    return (
+      history && computeCodes(history, { hosts, cores: [], scale: { ...scale, isPerCore: false, limit: undefined } })
+    );
   }, [history, hosts, change]);
   const canvas = useCanvas({ codes, history, layout, live: NO_LIVE_CODES }, useColours());
   const others = current.slice(change.hosts.length).filter((host) => !servers.includes(host));
   const open = (event: MouseEvent) => {
-    const host = hosts[hostAt(layout, event.offsetY) ?? -1];
-    if (host !== undefined) go(linkToHosts(change, [host]));
+    const host = hosts[findHostAt(layout, event.offsetY) ?? -1];
+    if (host !== undefined) navigate(linkToHosts(change, [host]));
   };
   return (
     <Row
       testId="why-hosts"
       title="Which hosts"
-      detail={`${metric}, the most different first`}
+      detail={`${metric}, most different first`}
       heightPx={layout.heightPx}
       reading={
         <>
           <p>
             {metric} changed on {formatCount(change.hosts.length)} of {formatCount(change.measured)} hosts:{" "}
-            <a href={linkToHosts(change, change.hosts)}>{shortList(change.hosts)}</a>
+            <a href={linkToHosts(change, change.hosts)}>{formatShortList(change.hosts)}</a>
           </p>
           {others.length > 0 && (
             <>
               <p>
-                The others: <a href={linkToHosts(change, others)}>{shortList(others)}</a>
+                The others: <a href={linkToHosts(change, others)}>{formatShortList(others)}</a>
               </p>
               <p>
                 <a
                   href={linkToHosts(
                     change,
-                    [change.hosts, others].flatMap((some) => some.slice(0, COMPARED)),
+                    [change.hosts, others].flatMap((group) => group.slice(0, COMPARED_HOSTS_MAX)),
                   )}
                 >
-                  Compare some of each
+                  Compare hosts from both groups
                 </a>
               </p>
             </>

@@ -1,12 +1,12 @@
-/** How a change is drawn and labelled. Pure. */
+/** Pure functions for charting and labelling a change. */
 import { formatNumber } from "../../../../../core/chart/units.js";
 import { type Change, IN_SERVICE, OUT_OF_SERVICE } from "../../../../../core/model/history/difference.js";
-import { quoted } from "../../../../../core/promql/parse/literals.js";
-import type { ChartAnswer } from "../../../../api/chart.js";
-import { selector } from "../../../../chart/strip-query.js";
-import { hostExpressions } from "../../compare/chosen-hosts.js";
+import { quoteString } from "../../../../../core/promql/parse/literals.js";
+import type { ChartResponse } from "../../../../api/chart.js";
+import { buildSelector } from "../../../../chart/strip-query.js";
+import { buildHostPatterns } from "../../compare/chosen-hosts.js";
 
-/** Plain words for gmond's metrics, whose own titles are often cryptic. */
+/** Plain-language names for gmond's metrics, whose own titles are often cryptic. */
 export const METRIC_NAMES = new Map([
   ["io_busymax", "Disk busy"],
   ["io_nread", "Read from disk"],
@@ -19,20 +19,27 @@ export const METRIC_NAMES = new Map([
   [IN_SERVICE, "In service"],
 ]);
 
-/** A request takes 16 queries. With the halves that hostExpressions makes, that is several thousand hosts. */
+/**
+ * Maximum number of host groups. A request can contain 16 queries, which is enough for several thousand hosts grouped
+ * by buildHostPatterns.
+ */
 const GROUPS_MAX = 8;
 
 /**
- * @param servers left out of the cluster's average, as in the ranking
- * @returns a sum and a count for each group of hosts, because one query cannot name them all; see averageOf
+ * Builds the queries for a change's chart: a sum and a count for each group of hosts, because a single query cannot
+ * list all hosts. See computeAverages.
+ * @param servers hosts to exclude from the cluster average, to match the ranking
  */
-export function queriesOf({ of, cluster, metric, isRate, hosts }: Change, servers: readonly string[]): string[] {
+export function buildChangeQueries(
+  { of, cluster, metric, isRate, hosts }: Change,
+  servers: readonly string[],
+): string[] {
   const matchers =
     of === "server" || of === "hosts"
-      ? hostExpressions(hosts).map((pattern) => [`host=~${quoted(pattern)}`])
-      : [hostExpressions(servers).map((pattern) => `host!~${quoted(pattern)}`)];
-  return matchers.slice(0, GROUPS_MAX).flatMap((more) => {
-    const selected = selector({ __name__: metric, cluster }, more);
+      ? buildHostPatterns(hosts).map((pattern) => [`host=~${quoteString(pattern)}`])
+      : [buildHostPatterns(servers).map((pattern) => `host!~${quoteString(pattern)}`)];
+  return matchers.slice(0, GROUPS_MAX).flatMap((extraMatchers) => {
+    const selected = buildSelector({ __name__: metric, cluster }, extraMatchers);
     if (of === "service") {
       const absent = `node_state{state=~"${OUT_OF_SERVICE}"} == 1 or host_silence_seconds > 0`;
       return [`sum(${selected} unless on (cluster, host) (${absent}))`, "vector(1)"];
@@ -42,8 +49,8 @@ export function queriesOf({ of, cluster, metric, isRate, hosts }: Change, server
   });
 }
 
-/** @param answer to queriesOf */
-export function averageOf({ results, count }: ChartAnswer): (number | null)[] {
+/** Computes the average at each step from the response to buildChangeQueries. */
+export function computeAverages({ results, count }: ChartResponse): (number | null)[] {
   return Array.from({ length: count }, (_, step) => {
     const totals = [0, 0];
     for (const [i, { series }] of results.entries())
@@ -53,11 +60,13 @@ export function averageOf({ results, count }: ChartAnswer): (number | null)[] {
   });
 }
 
-/** Larger factors only say that there was next to nothing before. */
+/** Largest factor to display. A larger factor only means that the earlier value was close to zero. */
 const FACTOR_MAX = 1_000;
 
-/** @returns "× 3.6", "−42 %" for a smaller change, "↑" or "↓" if there is no meaningful ratio */
-export function factorText({ during, before }: Pick<Change, "during" | "before">): string {
+/**
+ * Formats the size of a change: "× 3.6", "−42 %" for a smaller change, or "↑" or "↓" if there is no meaningful ratio.
+ */
+export function formatFactor({ during, before }: Pick<Change, "during" | "before">): string {
   const factor = during / before;
   if (!(before > 0 && factor >= 0 && factor < FACTOR_MAX)) return during > before ? "↑" : "↓";
   if (factor >= 2) return `× ${formatNumber(Number(factor.toPrecision(2)))}`;

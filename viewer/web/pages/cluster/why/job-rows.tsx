@@ -1,47 +1,47 @@
-/** The jobs that used the most in the marked time. */
 import { formatValue } from "../../../../../core/chart/units.js";
-import type { DifferenceAnswer, JobShare, Resource } from "../../../../../core/model/history/difference.js";
-import { linkHere, linkToJob, parameter } from "../../../frame/address.js";
+import type { DifferenceResponse, JobShare, Resource } from "../../../../../core/model/history/difference.js";
+import { getParameter, linkToCurrentPage, linkToJob } from "../../../frame/address.js";
 import { plural } from "../../../text/numbers.js";
 import { formatNear } from "../../../time/format.js";
 
-/** The name of its tab, and what is counted. */
-const TEXTS: Readonly<Record<Resource, readonly [name: string, counted: string]>> = {
-  network: ["network", "traffic that left or entered the job's hosts"],
-  rdma: ["RDMA", "traffic that left or entered the job's hosts"],
-  disk: ["disk", "what their hosts read and wrote on their own disks"],
-  memory: ["memory", "memory in use on their hosts"],
-  swap: ["swap", "swap space in use on their hosts"],
-  cpu: ["CPU", "busy cores of their hosts"],
+/** The tab name for each resource, and a description of what is measured. */
+const RESOURCE_LABELS: Readonly<Record<Resource, readonly [name: string, description: string]>> = {
+  network: ["network", "traffic to and from each job's hosts"],
+  rdma: ["RDMA", "traffic to and from each job's hosts"],
+  disk: ["disk", "reads and writes on the local disks of each job's hosts"],
+  memory: ["memory", "memory in use on each job's hosts"],
+  swap: ["swap", "swap space in use on each job's hosts"],
+  cpu: ["CPU", "busy cores on each job's hosts"],
 };
 
-export function JobRows({ answer }: { answer: DifferenceAnswer }) {
-  const rankings = answer.jobs ?? [];
-  const shown = rankings.find(({ resource }) => resource === parameter("use")) ?? rankings[0];
+/** Ranks jobs by their usage of the selected resource during the marked period. */
+export function JobRows({ response }: { response: DifferenceResponse }) {
+  const rankings = response.jobs ?? [];
+  const shown = rankings.find(({ resource }) => resource === getParameter("use")) ?? rankings[0];
   if (shown === undefined) {
     return (
       <section class="row why-list">
         <h2 class="row-name">Jobs</h2>
-        <p class="quiet">What jobs used in this time is not known.</p>
+        <p class="quiet">Job usage in this period is unknown.</p>
       </section>
     );
   }
   const { resource, units, top, rest } = shown;
-  const most = Math.max(...top.flatMap(({ during, before }) => [during, before ?? 0]));
-  const width = (value: number) => ({ width: `${Math.max(0, (100 * value) / most) || 0}%` });
+  const max = Math.max(...top.flatMap(({ during, before }) => [during, before ?? 0]));
+  const getBarStyle = (value: number) => ({ width: `${Math.max(0, (100 * value) / max) || 0}%` });
   return (
     <section class="row why-list why-jobs" data-testid="why-jobs">
       <div class="row-name">
-        <h2>Jobs that used the most</h2>
-        <p class="quiet">{TEXTS[resource][1]}</p>
+        <h2>Top jobs by usage</h2>
+        <p class="quiet">{RESOURCE_LABELS[resource][1]}</p>
       </div>
       <ul>
         {top.map((share) => (
           <li key={`${share.jobs[0]?.run} ${share.hosts[0]}`} data-different={share.isDifferent ? "" : undefined}>
-            <Jobs share={share} answer={answer} />
+            <Jobs share={share} response={response} />
             <span class="why-bars" aria-hidden="true">
-              <i style={width(share.during)} />
-              {share.before !== null && <i style={width(share.before)} />}
+              <i style={getBarStyle(share.during)} />
+              {share.before !== null && <i style={getBarStyle(share.before)} />}
             </span>
             <span class="why-amount" title={`before ${formatValue(share.before, units)}`}>
               {formatValue(share.during, units)}
@@ -51,17 +51,17 @@ export function JobRows({ answer }: { answer: DifferenceAnswer }) {
             </span>
           </li>
         ))}
-        {top.length === 0 && <li class="quiet">No job used any.</li>}
+        {top.length === 0 && <li class="quiet">No job used this resource.</li>}
       </ul>
       <div class="why-actions">
-        <nav class="choices" aria-label="Jobs that used the most">
-          {rankings.map((one) => (
+        <nav class="choices" aria-label="Top jobs by usage">
+          {rankings.map((ranking) => (
             <a
-              key={one.resource}
-              href={linkHere({ use: one.resource })}
-              aria-current={one === shown ? "true" : undefined}
+              key={ranking.resource}
+              href={linkToCurrentPage({ use: ranking.resource })}
+              aria-current={ranking === shown ? "true" : undefined}
             >
-              {TEXTS[one.resource][0]}
+              {RESOURCE_LABELS[ranking.resource][0]}
             </a>
           ))}
         </nav>
@@ -72,22 +72,22 @@ export function JobRows({ answer }: { answer: DifferenceAnswer }) {
               <br />
             </>
           )}
-          thin line: the same hosts before
+          thin line: the same hosts in the earlier period
         </p>
       </div>
     </section>
   );
 }
 
-/** Several jobs share a line if they shared the hosts. */
-function Jobs({ share: { jobs, hosts }, answer }: { share: JobShare; answer: DifferenceAnswer }) {
+/** Lists the jobs in one row of the ranking. Jobs share a row if they ran on the same hosts. */
+function Jobs({ share: { jobs, hosts }, response }: { share: JobShare; response: DifferenceResponse }) {
   const [first, other] = jobs;
   return (
     <>
       <span class="why-job">
         {first === undefined && "without a job"}
         {jobs.map((job) => {
-          const href = linkToJob({ ...job, cluster: answer.cluster });
+          const href = linkToJob({ ...job, cluster: response.cluster });
           return href === undefined ? (
             <span key={job.run}>private</span>
           ) : (
@@ -100,7 +100,7 @@ function Jobs({ share: { jobs, hosts }, answer }: { share: JobShare; answer: Dif
       <span class="quiet cut">
         {plural(hosts.length, "host")}
         {other !== undefined && ", shared"}
-        {first && !other && `, since ${formatNear(first.startMs, answer.fromMs)}`}
+        {first && !other && `, since ${formatNear(first.startMs, response.fromMs)}`}
       </span>
     </>
   );

@@ -1,47 +1,58 @@
-/** What was different in the marked time: the facts in a sentence, each as a chart, then jobs, hosts, and what did not change. */
-
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { jobText, summaryOf } from "../../../../../core/difference/summary.js";
-import type { Comparison, DifferenceAnswer, NamedJob } from "../../../../../core/model/history/difference.js";
+import { formatJob, summarizeDifference } from "../../../../../core/difference/summary.js";
+import type { Comparison, DifferenceResponse, NamedJob } from "../../../../../core/model/history/difference.js";
 import { DAY_MS, HOUR_MS } from "../../../../../core/model/util/duration.js";
 import { getDifference } from "../../../data/api.js";
 import { useRequest } from "../../../data/use-request.js";
 import { linkToJob } from "../../../frame/address.js";
 import { AddNote } from "../../../notes/add-note.jsx";
 import { Pending } from "../../../parts/pending.jsx";
-import { mailLink } from "../../../text/mail-link.js";
+import { buildMailLink } from "../../../text/mail-link.js";
 import { formatCount, plural } from "../../../text/numbers.js";
 import { formatAge, formatNear, formatTime } from "../../../time/format.js";
 import { isOpen, type Span } from "../../../time/range.js";
-import { chooseRange, compareMs, isMarking, mark, marked, pinMs, range, unmark, view } from "../../../time/time.js";
+import {
+  chooseRange,
+  clearMarkedSpan,
+  compareMs,
+  isMarking,
+  markedSpan,
+  markSpan,
+  pinMs,
+  range,
+  view,
+} from "../../../time/time.js";
 import { RangeForm } from "../../../time/time-bar.jsx";
 import { EventsRow } from "../events-row.jsx";
-import { ChangeRow, HostsRow, shortList } from "./change-rows.jsx";
+import { ChangeRow, formatShortList, HostsRow } from "./change-rows.jsx";
 import { JobRows } from "./job-rows.jsx";
 import "./why.css";
 
-/** The jobs should be visible without scrolling; a button shows the other charts. */
-const CHARTS_FIRST = 4;
+/**
+ * Number of charts shown initially, chosen so that the jobs are visible without scrolling. A button reveals the
+ * remaining charts.
+ */
+const INITIAL_CHARTS = 4;
 
-/** Marks a time without a mouse. */
+/** A form for marking a period without a mouse. */
 export function WhyForm() {
   const atMs = pinMs.peek() ?? view.peek().toMs - HOUR_MS / 2;
   const hour = { fromMs: atMs - HOUR_MS / 2, toMs: atMs + HOUR_MS / 2 };
-  const span = marked.peek() ?? (isOpen(range.peek()) || pinMs.peek() ? hour : view.peek());
+  const span = markedSpan.peek() ?? (isOpen(range.peek()) || pinMs.peek() ? hour : view.peek());
   const close = () => {
     isMarking.value = false;
   };
-  const question = useRef<HTMLParagraphElement>(null);
-  // A later effect would take the focus from somebody who is already typing.
+  const promptRef = useRef<HTMLParagraphElement>(null);
+  // Set the focus in a layout effect. A deferred effect could steal the focus after the user has started typing.
   useLayoutEffect(() => {
-    question.current?.focus();
+    promptRef.current?.focus();
     return close;
   }, []);
   return (
-    <RangeForm class="flow why-band why-form" span={span} onChoose={mark} onDone={close}>
-      <p ref={question} tabIndex={-1}>
-        <b>Which time?</b> Drag across it in any chart below, or enter it.
+    <RangeForm class="flow why-band why-form" span={span} onChoose={markSpan} onDone={close}>
+      <p ref={promptRef} tabIndex={-1}>
+        <b>Which period?</b> Drag across any chart below, or enter the start and end times.
       </p>
     </RangeForm>
   );
@@ -50,26 +61,35 @@ export function WhyForm() {
 interface Props {
   readonly cluster: string;
   readonly span: Span;
-  /** The strips of the whole cluster, CPU first. */
+  /** The cluster-wide strips, with CPU first. */
   readonly totals: readonly ComponentChildren[];
 }
 
+/**
+ * Shows what was different in the marked period: a summary sentence, a chart for each change, then the jobs, the hosts,
+ * and what did not change.
+ */
 export function WhyView({ cluster, span, totals }: Props) {
   const earlierMs = compareMs.value;
   const comparison: Comparison = earlierMs === undefined ? "before" : earlierMs > DAY_MS ? "week" : "yesterday";
-  const asked = useRequest(`${cluster} ${comparison}`, (signal) =>
+  const request = useRequest(`${cluster} ${comparison}`, (signal) =>
     getDifference({ cluster, cmp: comparison }, span, signal),
   );
-  const { answer } = asked;
-  const [isAll, setAll] = useState(false);
-  const head = useKeys(span);
+  const { response } = request;
+  const [showsAll, setShowsAll] = useState(false);
+  const head = useShortcuts(span);
   const sentences =
-    answer && summaryOf(answer, { count: formatCount, time: (ms) => formatNear(ms, span.fromMs), hosts: shortList });
-  const changes = answer === undefined ? [] : [...answer.changes, ...answer.asUsual];
-  const hidden = isAll ? 0 : Math.max(0, changes.length - CHARTS_FIRST);
-  const omitted = answer?.omitted.changes ?? 0;
-  const owned = answer && namedJob(answer);
-  const widest = answer?.changes
+    response &&
+    summarizeDifference(response, {
+      count: formatCount,
+      time: (ms) => formatNear(ms, span.fromMs),
+      hosts: formatShortList,
+    });
+  const changes = response === undefined ? [] : [...response.changes, ...response.asUsual];
+  const hidden = showsAll ? 0 : Math.max(0, changes.length - INITIAL_CHARTS);
+  const omitted = response?.omitted.changes ?? 0;
+  const linkedJob = response && findNamedJob(response);
+  const widest = response?.changes
     .filter(({ of, isRate, hosts }) => (of === "hosts" || of === "cluster") && !isRate && hosts.length > 1)
     .sort((a, b) => b.hosts.length - a.hosts.length)[0];
   return (
@@ -79,41 +99,41 @@ export function WhyView({ cluster, span, totals }: Props) {
           <h1 id="why-title">What was different?</h1>
           <p class="quiet">
             {formatTime(span.fromMs)} – {formatTime(span.toMs, span.fromMs)}
-            {answer && (
+            {response && (
               <>
                 <br />
-                {comparedText(answer)}
+                {describeBaseline(response)}
               </>
             )}
           </p>
         </div>
         <div class="why-summary" aria-live="polite" data-testid="why-summary">
           {sentences === undefined ? (
-            <Pending {...asked} class="">
+            <Pending {...request} class="">
               Comparing all metrics of all hosts …
             </Pending>
           ) : (
             <>
               <h2>{sentences[0]?.replace(/\.$/, "")}</h2>
-              <Facts text={sentences.slice(1).join(" ")} owned={owned} />
+              <Facts text={sentences.slice(1).join(" ")} linkedJob={linkedJob} />
             </>
           )}
         </div>
         <div class="why-actions">
           <div class="flow">
-            {owned && sentences && owned.job.user !== "" && (
+            {linkedJob && sentences && linkedJob.job.user !== "" && (
               <a
                 class="button main"
-                href={mailLink(owned.job, [...sentences, "", location.href])}
+                href={buildMailLink(linkedJob.job, [...sentences, "", location.href])}
                 data-testid="write-to"
               >
-                Write to {owned.job.user}
+                Email {linkedJob.job.user}
               </a>
             )}
             <AddNote cluster={cluster} atMs={span.fromMs} />
           </div>
           <p class="flow">
-            <button type="button" class="link" onClick={unmark}>
+            <button type="button" class="link" onClick={clearMarkedSpan}>
               <kbd class="on-desk">Esc</kbd> Back
             </button>
             <button type="button" class="link" onClick={() => chooseRange(span)}>
@@ -126,32 +146,35 @@ export function WhyView({ cluster, span, totals }: Props) {
         <ChangeRow
           key={`${change.of} ${change.metric} ${change.hosts[0]} ${change.sameDays}`}
           change={change}
-          place={i}
+          rank={i}
         />
       ))}
       {hidden + omitted > 0 && (
         <div class="row why-list">
           <span />
-          <button type="button" class="link" disabled={hidden === 0} onClick={() => setAll(true)}>
+          <button type="button" class="link" disabled={hidden === 0} onClick={() => setShowsAll(true)}>
             {plural(hidden + omitted, "smaller change")}
           </button>
         </div>
       )}
       {changes.length === 0 ? totals : totals[0]}
-      {answer && (
+      {response && (
         <>
-          <JobRows answer={answer} />
+          <JobRows response={response} />
           {widest && <HostsRow change={widest} />}
           <EventsRow />
-          <Unchanged answer={answer} />
+          <UnchangedMetrics response={response} />
         </>
       )}
     </>
   );
 }
 
-/** Esc goes back and Enter zooms, unless they mean something else where the focus is. @returns for what gets the focus first */
-function useKeys(span: Span) {
+/**
+ * Binds Esc to go back and Enter to zoom in, unless the focused element handles those keys itself.
+ * @returns a ref for the element that receives the initial focus
+ */
+function useShortcuts(span: Span) {
   const first = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     scrollTo(0, 0);
@@ -159,7 +182,7 @@ function useKeys(span: Span) {
     const onKey = (event: KeyboardEvent) => {
       const isIn = (selector: string) => event.target instanceof Element && event.target.closest(selector) !== null;
       if (isIn("form, input, select, dialog, [aria-expanded=true]")) return;
-      if (event.key === "Escape") unmark();
+      if (event.key === "Escape") clearMarkedSpan();
       else if (event.key === "Enter" && !isIn("a, button, summary")) chooseRange(span);
     };
     document.addEventListener("keydown", onKey, true);
@@ -168,9 +191,9 @@ function useKeys(span: Span) {
   return first;
 }
 
-function comparedText({ comparison, baseline }: DifferenceAnswer): string {
-  if (comparison === "before") return `against the ${formatAge(baseline.toMs - baseline.fromMs)} before`;
-  return comparison === "week" ? "against the week before" : "against the day before";
+function describeBaseline({ comparison, baseline }: DifferenceResponse): string {
+  if (comparison === "before") return `compared with the previous ${formatAge(baseline.toMs - baseline.fromMs)}`;
+  return comparison === "week" ? "compared with the previous week" : "compared with the previous day";
 }
 
 interface LinkedJob {
@@ -178,33 +201,33 @@ interface LinkedJob {
   readonly href: string;
 }
 
-/** @returns the job that the summary names, if it is a single one and the reader may see it */
-function namedJob({ jobs, cluster }: DifferenceAnswer): LinkedJob | undefined {
+/** Finds the job mentioned in the summary, provided that there is exactly one and the user is allowed to see it. */
+function findNamedJob({ jobs, cluster }: DifferenceResponse): LinkedJob | undefined {
   const [job, other] = jobs?.[0]?.top.find(({ isDifferent }) => isDifferent)?.jobs ?? [];
   const href = job && linkToJob({ ...job, cluster });
   return job && href && !other ? { job, href } : undefined;
 }
 
-/** The job's name in the text links to its page. */
-function Facts({ text, owned }: { text: string; owned: LinkedJob | undefined }) {
-  const name = owned && jobText(owned.job);
+/** Shows the summary text, with the job's name linked to its page. */
+function Facts({ text, linkedJob }: { text: string; linkedJob: LinkedJob | undefined }) {
+  const name = linkedJob && formatJob(linkedJob.job);
   const [before, after] = name === undefined ? [text] : text.split(name);
   return (
     <p>
       {before}
-      {owned && after !== undefined && <a href={owned.href}>{name}</a>}
+      {linkedJob && after !== undefined && <a href={linkedJob.href}>{name}</a>}
       {after}
     </p>
   );
 }
 
-/** Metrics that are named before the others are unfolded. */
-const NAMED_FIRST = 8;
+/** Number of metrics shown while the list is collapsed. */
+const INITIAL_NAMES = 8;
 
-function Unchanged({ answer }: { answer: DifferenceAnswer }) {
-  const { slight, unchanged, unmeasured, omitted } = answer;
+function UnchangedMetrics({ response }: { response: DifferenceResponse }) {
+  const { slight, unchanged, unmeasured, omitted } = response;
   const missing = unmeasured.map(({ metric, hosts }) =>
-    hosts.length > 0 ? `${metric} (${shortList(hosts)})` : metric,
+    hosts.length > 0 ? `${metric} (${formatShortList(hosts)})` : metric,
   );
   const lists = [
     ["Slightly different", slight],
@@ -216,15 +239,15 @@ function Unchanged({ answer }: { answer: DifferenceAnswer }) {
 }
 
 function Names({ title, names }: { title: string; names: readonly string[] }) {
-  const [isAll, setAll] = useState(names.length <= NAMED_FIRST + 1);
+  const [showsAll, setShowsAll] = useState(names.length <= INITIAL_NAMES + 1);
   return (
     <section class="row why-list" data-testid="why-list">
       <h2 class="row-name">{title}</h2>
       <p class="quiet">
-        {(isAll ? names : names.slice(0, NAMED_FIRST)).join(" · ")}{" "}
-        {!isAll && (
-          <button type="button" class="link" onClick={() => setAll(true)}>
-            and {formatCount(names.length - NAMED_FIRST)} more
+        {(showsAll ? names : names.slice(0, INITIAL_NAMES)).join(" · ")}{" "}
+        {!showsAll && (
+          <button type="button" class="link" onClick={() => setShowsAll(true)}>
+            and {formatCount(names.length - INITIAL_NAMES)} more
           </button>
         )}
       </p>
