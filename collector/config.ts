@@ -136,7 +136,7 @@ const limitsSchema = z
 export const collectorShape = {
   window: duration({ minMs: 60_000, maxMs: 30 * DAY_MS })
     .optional()
-    .describe("How much history is kept in memory; by default 10m"),
+    .describe("How much history is kept in memory (default: 10m)"),
   "window-memory": size()
     .refine(
       (bytes) => bytes >= MEMORY_LIMITS.minBytes && bytes <= MEMORY_LIMITS.maxBytes,

@@ -207,8 +207,8 @@ const gangliaUdpSchema = z
     "receive-buffer": size()
       .refine((bytes) => bytes >= 4096 && bytes <= RECEIVE_BUFFER_MAX, "out of range, expected 4K to 1G")
       .optional()
-      .describe("Size of the socket's receive buffer; by default 4M"),
-    allow: createSendersSchema().describe("Addresses or networks whose datagrams are accepted; by default all"),
+      .describe("Size of the socket's receive buffer (default: 4M)"),
+    allow: createSendersSchema().describe("Addresses or networks to accept datagrams from (default: all)"),
     "require-privileged-port": z
       .boolean("expected true or false")
       .default(false)
@@ -248,7 +248,7 @@ const sensorSchema = z.strictObject({
   cluster: displayName().describe("The cluster in which this machine is shown"),
   every: createIntervalSchema().describe("Interval between measurements"),
   "each-core": z.boolean("expected true or false").optional().describe("Also report the idle time of each CPU"),
-  host: displayName().optional().describe("The name under which this machine is shown; by default its host name"),
+  host: displayName().optional().describe("The name under which this machine is shown (default: its host name)"),
   procfs: z
     .string()
     .startsWith("/", "expected an absolute path")

@@ -147,7 +147,7 @@ const triggerFields = z.strictObject({
       except: hostPatterns(0).prefault([]).describe("Hosts to exclude"),
     })
     .optional()
-    .describe("Which hosts the trigger covers; by default all"),
+    .describe("Which hosts the trigger covers (default: all)"),
   description: createTemplateSchema().optional(),
   runbook: createRunbookSchema().optional(),
   notify: createNameListSchema()

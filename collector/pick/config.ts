@@ -25,7 +25,7 @@ const poolSchema = z.strictObject({
     )
     .transform((name) => name.replace(/\.$/, "").toLowerCase())
     .describe("The fully qualified DNS name, such as free.cluster.example"),
-  hosts: hostPatterns().prefault("*").describe("The hosts to choose from; by default all except those in infra"),
+  hosts: hostPatterns().prefault("*").describe("The hosts to choose from (default: all except those in infra)"),
   best: z.number().int().min(1).max(20).default(5).describe("Number of hosts that the DNS name resolves to"),
   server: z
     .string(`expected ${INVALID_SERVER_MESSAGE}`)

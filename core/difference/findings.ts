@@ -46,7 +46,7 @@ const BROKEN_HOST_FRACTION = 0.02;
 /** Factor by which traffic must exceed the peak of all hosts, because even an ordinary job often sets a new record. */
 const TRAFFIC_FACTOR = 3;
 /** Brief changes below this magnitude are classified as slight. */
-const BRIEF_MAGNITUDE_MIN = 0.75;
+const BRIEF_CHANGE_MAGNITUDE_MIN = 0.75;
 
 /**
  * Returns a variant of the plan for detecting brief changes: a change needs to last only two steps, and the usual
@@ -78,7 +78,7 @@ export async function compareSeries(
       verdicts.push(judgeDeparture(values, slight, days, metric, plan));
       continue;
     }
-    const isHuge = (entry: Verdict) => computeMagnitude(entry.departure, metric) >= BRIEF_MAGNITUDE_MIN;
+    const isHuge = (entry: Verdict) => computeMagnitude(entry.departure, metric) >= BRIEF_CHANGE_MAGNITUDE_MIN;
     const brief = isHuge(slight) ? judgeDeparture(values, slight, await earlier(), metric, toBriefPlan(plan)) : slight;
     verdicts.push(brief.verdict === "changed" && isHuge(brief) ? { ...brief, isBrief: true } : slight);
   }

@@ -20,7 +20,7 @@ export interface HostEvidence {
   readonly peakPercent?: number | undefined;
 }
 
-/** CPU time in cores: a core that is always busy, or always waiting, counts as 1. */
+/** CPU usage in cores: a core that is always busy, or always waiting, counts as 1. */
 interface Work {
   readonly busy: number;
   readonly system: number;

@@ -46,7 +46,7 @@ function sendToSocket({ argv: [address = "", ...args], env, timeoutMs }: Process
     const line = await readLine(socket, clock, { timeMs: timeoutMs, bytesMax: () => OUTPUT_BYTES_MAX });
     socket.destroy();
     const response = line.kind === "line" ? parseResponse(line.bytes) : undefined;
-    const output = response?.message ?? (error || "it did not send a JSON response with ok and message");
+    const output = response?.message ?? (error || 'it did not send a JSON response with the fields "ok" and "message"');
     return {
       exitCode: isConnected ? Number(response?.ok !== true) : undefined,
       signal: undefined,

@@ -23,8 +23,8 @@ export function generateLimitsPage(): string {
     .map((row) => ({ ...row, entry: `${row.entry}: ${row.names.map(code).join(" ")}` }));
   const sources = Object.entries(SOURCES).map(([type, row]) => ({ ...row, entry: `${code(type)}: ${row.entry}` }));
   return formatPage("Limits", "`scripts/reference/entry-points.ts`", [
-    "This page lists everything that can be reached from outside, how much of it one client or source can use, and what remains for\n" +
-      "other clients in the meantime. A client is an address; all addresses of this machine count as one client, and so does an IPv6 network\n" +
+    "This page lists every external entry point, its limits for each client or source, and the capacity that is left for\n" +
+      "other clients. A client is an address; all addresses of this machine count as one client, and so does an IPv6 network\n" +
       "(/64). Limits in `code` are [settings](configuration.md). **No limit** marks resources that are unbounded.",
     "## Ports",
     formatRows(PORTS),

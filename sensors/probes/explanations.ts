@@ -152,7 +152,7 @@ export const METRIC_TOPICS: readonly MetricTopic[] = [
       fs_silent: "The shared file systems that are not responding.",
     },
     notes: [
-      "A file system is missing if `/etc/fstab` lists it without `noauto` and it is not mounted, even with `nofail`. A local disk also counts as missing if it has become read-only, as happens after a disk error. A shared file system (AFS, BeeGFS, Ceph, CIFS, GlusterFS, GPFS, Lustre, NFS, PanFS, WekaFS) that disappears after being mounted for at least an hour is reported as missing for one day.",
+      "A file system is missing if it is in `/etc/fstab` but not mounted. `noauto` entries are ignored; `nofail` entries are not. A local disk also counts as missing if it has become read-only, as happens after a disk error. A shared file system (AFS, BeeGFS, Ceph, CIFS, GlusterFS, GPFS, Lustre, NFS, PanFS, WekaFS) that disappears after being mounted for at least an hour is reported as missing for one day.",
       "Automounted file systems, mounts nested under a shared file system, and users' FUSE mounts never count as missing. A local disk counts as missing if its mount point in `/etc/fstab` is a symbolic link, so use the real path in that file. At most 32 entries of `/etc/fstab` and 16 shared file systems are checked.",
     ],
   },

@@ -22,7 +22,7 @@ export const schedulerSchema = z
       .array(displayName())
       .max(CLUSTERS_MAX)
       .default([])
-      .describe("Ganglia clusters that contain the scheduler's nodes; by default all"),
+      .describe("Ganglia clusters that contain the scheduler's nodes (default: all)"),
     every: duration({ minMs: 5_000, maxMs: HOUR_MS }).prefault("30s").describe("How often to query the scheduler"),
     commands: z
       .string()

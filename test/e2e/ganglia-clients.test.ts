@@ -1,5 +1,6 @@
 /**
- * Clients of gmetad can read Grate: gstat, another gmetad, the queries of ganglia-web, and a peer on another machine over TLS.
+ * Tests that gmetad clients can query Grate: gstat, another gmetad, a remote peer over TLS, and ganglia-web (by
+ * replaying its requests).
  * All responses are compared with those of a real gmetad that polls the same gmonds at the same time.
  *
  *   gmond x 3 (cluster "the rig") ──► gmetad G ──► grate Y

@@ -418,10 +418,10 @@ function buildAdvice(
   const hosts = foldHosts(items.map(({ labels }) => labels["host"] ?? ""));
   // Users will paste the command into a shell. If there are many hosts, the trigger name alone is enough.
   const isShort = /^[A-Za-z0-9][\w.,[\]-]*$/.test(hosts) && hosts.length <= HOSTS_ADVISED_MAX && items.length === count;
-  const where = !isShort ? "" : /[,[]/.test(hosts) ? `'${hosts}' ` : `${hosts} `;
+  const hostsArgument = !isShort ? "" : /[,[]/.test(hosts) ? `'${hosts}' ` : `${hosts} `;
   const getFormUrl = (action: string) => (link === "" ? "" : `${link}${incidentPath(incident)}&do=${action}`);
   const acknowledge = `grate ack ${formatIncidentReference({ id: incident, version })} --note "..."`;
-  const silence = `grate silence ${where}--trigger ${trigger} --for 2h --why "..."`;
+  const silence = `grate silence ${hostsArgument}--trigger ${trigger} --for 2h --why "..."`;
   return [
     { what: "Stop reminders", command: acknowledge, form: getFormUrl("ack") },
     { what: "Silence for 2 hours", command: silence, form: getFormUrl("silence") },

@@ -168,7 +168,7 @@ export const routesSchema = z
           ...filterShape,
         })
         .prefault({})
-        .describe("Which alerts the route applies to; by default all"),
+        .describe("Which alerts the route applies to (default: all)"),
       notify: z.array(name()).max(100).optional().describe("Receivers of these alerts"),
       send: createSendingModeSchema()
         .optional()
@@ -206,7 +206,7 @@ export const maintenanceSchema = z
   .array(
     z.strictObject({
       ...recurrence,
-      on: filterSchema.prefault({}).describe("Which alerts the maintenance window covers; by default all"),
+      on: filterSchema.prefault({}).describe("Which alerts the maintenance window covers (default: all)"),
       why: createReasonSchema().describe("The reason, visible to all users"),
     }),
   )

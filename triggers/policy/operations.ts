@@ -144,7 +144,10 @@ export class Operations {
       const { id } = parseBody(endSchema, body);
       const silence = states.silences.get(id);
       if (silence === undefined) {
-        throw new Rejection("conflict", `there is no silence ${printableName(id)}; it may have ended`);
+        throw new Rejection(
+          "conflict",
+          `there is no silence ${printableName(id)}; it may have expired or been cancelled`,
+        );
       }
       const description = printableName(formatFilter(silence.filter));
       transaction.add({ k: "silence-ended", id });

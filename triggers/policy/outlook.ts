@@ -99,7 +99,7 @@ export class Outlook {
   }
 
   /** Returns why the alert is currently suppressed regardless of the receiver, or "" if it is not. */
-  getReason(alert: FiredAlert): string {
+  getSuppressionReason(alert: FiredAlert): string {
     return this.#suppression.getReasonFor(alert, () => true);
   }
 

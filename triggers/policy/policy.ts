@@ -212,7 +212,7 @@ export class Policy {
     const outlook = this.#createOutlook(states, nowMs);
     return [...states.incidents.values()]
       .filter((incident) => incident.trigger === trigger)
-      .flatMap(({ firing }) => [...firing.values()].filter((alert) => outlook.getReason(alert) === ""));
+      .flatMap(({ firing }) => [...firing.values()].filter((alert) => outlook.getSuppressionReason(alert) === ""));
   }
 
   /** Lists silences for the web pages and the CLI, sorted by end time. */
@@ -323,7 +323,7 @@ export class Policy {
     const receivers = [...outlook.getRoutes(alert).sending].flatMap(([name, sending]) =>
       sending === "at-once" ? [name] : [],
     );
-    if (receivers.length === 0) return outlook.getReason(alert);
+    if (receivers.length === 0) return outlook.getSuppressionReason(alert);
     const reasons = receivers.map((receiver) => outlook.getReasonFor(alert, receiver));
     return reasons.includes("") ? "" : (reasons[0] as string);
   }

@@ -96,7 +96,7 @@ const groupSchema = z
     interval: createDurationSchema()
       .optional()
       .describe(
-        "How often the results of the group's recording rules are stored; by default 1m. Alerting rules are evaluated whenever values arrive",
+        "How often the results of the group's recording rules are stored (default: 1m). Alerting rules are evaluated whenever values arrive",
       ),
     limit: z
       .int()

@@ -117,9 +117,9 @@ export class Frame {
 export interface FrameSink {
   /**
    * Returns a cluster's index, creating it if needed.
-   * @param source the source that reports the cluster; only passed if the cluster name is chosen by that source's peer
+   * @param source the source that reports the cluster; only passed if the cluster name comes from the remote side
    * @returns undefined if the name is invalid, there are too many clusters, or the cluster belongs to another source;
-   *   the source then counts and skips the cluster
+   *   the source then skips the cluster and counts it as skipped
    */
   index(clusterName: string, source?: string): ClusterIndex | undefined;
   /** Accepts a frame. All data is copied before this returns, so the caller may immediately reuse the frame. */

@@ -39,8 +39,8 @@ export interface ClusterReachability {
 }
 
 /**
- * The state of a host. "unmeasured" means that it is running but not sending data. "unknown" means that it was up when
- * its cluster's sources last responded.
+ * The state of a host. "unmeasured" means that it is running but not sending data. "unknown" means that its cluster's
+ * sources are not responding, and that the host was up when they last did.
  */
 export type HostState = "up" | "unmeasured" | "down" | "unknown";
 

@@ -2,7 +2,7 @@ import type { FrameSink } from "../../model/hosts/frame.js";
 import { type ClusterFacts, NO_CLUSTER_FACTS, UNSPECIFIED } from "../../model/hosts/host.js";
 import { findNameProblem, quoteName } from "../../model/hosts/names.js";
 import { GREATER_THAN, isTagAt, LESS_THAN, MALFORMED, openDocument, skipSpace, TRUNCATED } from "./xml/characters.js";
-import { ClusterMemory } from "./xml/cluster-memory.js";
+import { ClusterCache } from "./xml/cluster-cache.js";
 import { ClusterReader, findHostOrEnd, isHostAt } from "./xml/cluster-reader.js";
 import { ErrorList } from "./xml/error-list.js";
 import { GridStack, type SummaryLocation } from "./xml/grid-stack.js";
@@ -85,7 +85,7 @@ export class GangliaXmlReader {
   readonly #rename: ReadonlyMap<string, string>;
   readonly #only: readonly string[] | undefined;
   readonly #detail: boolean;
-  readonly #clusterCaches = new Map<string, ClusterMemory>();
+  readonly #clusterCaches = new Map<string, ClusterCache>();
   readonly #tag: TagScanner;
   readonly #clusters: ClusterReader;
   readonly #summaries: SummaryReporter;
@@ -266,7 +266,7 @@ export class GangliaXmlReader {
     return next;
   }
 
-  #emitFrame(document: DocumentState, cache: ClusterMemory, isTruncated: boolean): void {
+  #emitFrame(document: DocumentState, cache: ClusterCache, isTruncated: boolean): void {
     const { frame } = cache;
     const isEmpty = frame.count === 0 && frame.seenCount === 0;
     if (!(isTruncated && isEmpty)) {
@@ -280,13 +280,13 @@ export class GangliaXmlReader {
   }
 
   /** Returns the cached state of a cluster, prepared for this document; undefined if the cluster is rejected. */
-  #prepareCache(name: string): ClusterMemory | undefined {
+  #prepareCache(name: string): ClusterCache | undefined {
     const index = this.#sink.index(name, this.#source);
     if (index === undefined) return undefined;
     let cache = this.#clusterCaches.get(name);
     // If the same name now has a different index, the cluster was removed and has since reappeared.
     if (cache === undefined || cache.index !== index) {
-      cache = new ClusterMemory(index, this.#source, this.#limits.rememberedBytesMax);
+      cache = new ClusterCache(index, this.#source, this.#limits.rememberedBytesMax);
       this.#clusterCaches.set(name, cache);
     }
     if (cache.seenIn !== this.#documentNumber) {

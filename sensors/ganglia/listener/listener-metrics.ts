@@ -116,7 +116,7 @@ export class ListenerMetrics {
   }
 
   /** Retries the lookup of missing metadata, which may have been added to the index since. */
-  retryWaiting(): void {
+  retryMetadataLookups(): void {
     for (const slot of this.#waiting) {
       // If the host was removed from the index, its row may have been reused.
       const isCurrent = this.#index.host(slot.host.row)?.name === slot.host.name;

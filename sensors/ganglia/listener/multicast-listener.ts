@@ -309,7 +309,7 @@ export class GangliaMulticastListener implements Source {
 
   async #runSeed(seed: ListenerSeed): Promise<void> {
     await seed.run(this.#abort.signal);
-    if (!this.#abort.signal.aborted) this.#reader?.retryWaiting();
+    if (!this.#abort.signal.aborted) this.#reader?.retryMetadataLookups();
   }
 
   #retryIfSilent(): void {

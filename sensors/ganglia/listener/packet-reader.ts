@@ -177,8 +177,8 @@ export class PacketReader {
   }
 
   /** Retries values that are waiting for metadata. Call this when the index may have gained new metadata. */
-  retryWaiting(): void {
-    this.#metrics.retryWaiting();
+  retryMetadataLookups(): void {
+    this.#metrics.retryMetadataLookups();
   }
 
   #handlePacket(packet: GangliaPacket, datagram: Uint8Array, { sender, port, timeMs }: Arrival): void {

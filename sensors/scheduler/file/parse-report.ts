@@ -39,7 +39,7 @@ export function parseReport(text: string, entries: EntryReader): FileReport {
 function parseDocument(text: string): unknown {
   const isJson = /^\s*\{/.test(text);
   if (!isJson && text.length > YAML_LENGTH_MAX) {
-    throw new Error(`more than ${YAML_LENGTH_MAX} characters of YAML: use JSON, which parses a hundred times faster`);
+    throw new Error(`YAML input exceeds ${YAML_LENGTH_MAX} characters; use JSON, which parses a hundred times faster`);
   }
   try {
     return isJson ? JSON.parse(text) : parseYaml(text, { prettyErrors: false, logLevel: "error" });

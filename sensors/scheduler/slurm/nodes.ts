@@ -58,7 +58,7 @@ function parseEntries(text: string): JsonObject[] {
     const { description, error } = asObject(errors[0]);
     throw new Error(`sinfo got no response: ${toDisplayText(asText(description) || asText(error)) || "unknown error"}`);
   }
-  if (!Array.isArray(nodes)) throw new Error("the JSON output of sinfo has no nodes or sinfo list");
+  if (!Array.isArray(nodes)) throw new Error('the JSON output of sinfo has neither a "nodes" nor a "sinfo" array');
   return nodes.map(asObject);
 }
 

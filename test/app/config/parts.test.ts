@@ -180,7 +180,7 @@ describe("collector health", () => {
     expect(port.health()).toEqual({ ready, messages, counters: { frames: 7 } });
   });
 
-  test("reports store delays and receiver queue lengths, but not failure reasons", () => {
+  test("reports storage lag and receiver queue lengths, but not failure reasons", () => {
     const counters = { unarchivedSinceMs: 60_000, archiveFailing: 0 };
     const port = createPort(
       { receivers: [{ receiver: "ops", queued: 3, message: "refused by 10.0.0.1" }] },

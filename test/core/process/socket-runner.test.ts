@@ -46,7 +46,7 @@ test("a program receives one line of JSON, and responds with one line", async ()
   expect(received).toBe('{"arguments":["drain","cn07"],"environment":{"GRATE_USER":"op1"}}\n');
 });
 
-const NO_RESPONSE = "it did not send a JSON response with ok and message";
+const NO_RESPONSE = 'it did not send a JSON response with the fields "ok" and "message"';
 
 test.each<[string, string, string]>([
   ["a negative response", '{"ok":false,"message":"no such node"}\n', "no such node"],

@@ -27,7 +27,7 @@ describeNodeProbe("links", (read) => {
     ]);
   });
 
-  it("scans for ports every five minutes", async () => {
+  it("checks for new network interfaces every five minutes", async () => {
     const values = await read(["links/first", ["links/omni-path", 299_999], ["links/omni-path", 300_000]]);
     expect(values.map((reading) => reading?.["net_ports"])).toEqual([PORTS, undefined, "eth0 hfi1_0/1"]);
   });

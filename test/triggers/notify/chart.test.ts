@@ -45,7 +45,7 @@ describe("a chart", () => {
     expect(countSegments(renderSvg([1, 2, 3], {}, 120_000))).toBe(4);
   });
 
-  test("is not drawn without at least one value", () => {
+  test("is not drawn if there are no values", () => {
     expect(renderSvg([])).toBeUndefined();
     expect(renderSvg([Number.NaN])).toBeUndefined();
   });

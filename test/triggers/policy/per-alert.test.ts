@@ -55,7 +55,7 @@ class Scenario {
 }
 
 describe("a growing incident", () => {
-  test("is reported again after 5 minutes if it grew by half and after 30 minutes otherwise, slowing to every 2 hours after three updates", async () => {
+  test("is reported again after 5 minutes if it has grown by half, otherwise after 30 minutes, and every 2 hours after the third update", async () => {
     const scenario = await Scenario.start();
     scenario.set(createHostNames(1, 10), 90);
     await scenario.runUntil(1);

@@ -61,8 +61,8 @@ describe("a response", () => {
   });
 
   test.each<[string, readonly SummariesDelta[] | undefined]>([
-    ["no list", undefined],
-    ["an empty list", []],
+    ["no summary list", undefined],
+    ["an empty summary list", []],
   ])("removes all summaries if it has %s", (_label, summaries) => {
     const store = createStore(createFarGrid(true, { load: 1 }));
     store.apply(createDocument(summaries));

@@ -65,7 +65,7 @@ export const emailSchema = z
         'expected a host name such as "monitor.example.org"',
       )
       .optional()
-      .meta({ description: "Host name sent in the EHLO command; by default the machine's host name" }),
+      .meta({ description: "Host name sent in the EHLO command (default: the machine's host name)" }),
     tls: z.enum(["verified", "opportunistic", "never"]).optional().meta({
       description:
         "verified: encrypted, with a verified certificate (the default with smtps or a password); opportunistic: encrypted if the server offers it (the default otherwise); never: unencrypted",

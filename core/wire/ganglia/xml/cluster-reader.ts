@@ -8,7 +8,7 @@ import {
   TRUNCATED,
   type XmlDocument,
 } from "./characters.js";
-import type { ClusterMemory, HostMemory } from "./cluster-memory.js";
+import type { ClusterCache, HostCache } from "./cluster-cache.js";
 import { ErrorList } from "./error-list.js";
 import { HostReader } from "./host-reader.js";
 import type { ReaderLimits } from "./limits.js";
@@ -67,10 +67,10 @@ export class ClusterReader {
    * @param start position of the first host, or of the end of the cluster
    * @returns the position after the end of the cluster, or TRUNCATED
    */
-  read(memory: ClusterMemory, start: number, clock: SourceClock): number {
+  read(memory: ClusterCache, start: number, clock: SourceClock): number {
     const { bytes } = this.#document;
     let expected = memory.first;
-    let last: HostMemory | undefined;
+    let last: HostCache | undefined;
     let at = start;
     while (at !== TRUNCATED && isHostAt(bytes, at)) {
       const next = this.#readHost(memory, expected, at, clock);
@@ -92,7 +92,7 @@ export class ClusterReader {
     return at === TRUNCATED ? TRUNCATED : this.#readEnd(memory, at);
   }
 
-  #readHost(memory: ClusterMemory, expected: HostMemory | undefined, at: number, clock: SourceClock): number {
+  #readHost(memory: ClusterCache, expected: HostCache | undefined, at: number, clock: SourceClock): number {
     if (this.hosts >= this.#limits.hostsMax) {
       this.#errors.add(`more than ${this.#limits.hostsMax} hosts in one document`);
       return MALFORMED;
@@ -106,7 +106,7 @@ export class ClusterReader {
     return next;
   }
 
-  #readEnd(memory: ClusterMemory, at: number): number {
+  #readEnd(memory: ClusterCache, at: number): number {
     const { bytes } = this.#document;
     if (isTagAt(bytes, at, CLUSTER_END_TAG)) {
       const close = bytes.indexOf(GREATER_THAN, at);

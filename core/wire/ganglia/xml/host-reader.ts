@@ -11,7 +11,7 @@ import {
   TRUNCATED,
   type XmlDocument,
 } from "./characters.js";
-import { type ClusterMemory, type ElementSpan, HostMemory } from "./cluster-memory.js";
+import { type ClusterCache, type ElementSpan, HostCache } from "./cluster-cache.js";
 import type { ErrorList } from "./error-list.js";
 import type { ReaderLimits } from "./limits.js";
 import { MetricReader } from "./metric-reader.js";
@@ -37,7 +37,7 @@ export class HostReader {
   /** Describes the error after read() has returned MALFORMED. */
   error = "";
   /** The host whose element was last read, whether or not it was valid; undefined if unknown. */
-  host: HostMemory | undefined;
+  host: HostCache | undefined;
   /** Whether the host has already appeared in this document, in which case this element replaces the earlier one. */
   isDuplicate = false;
 
@@ -83,16 +83,16 @@ export class HostReader {
    * @param expected the host at this position in the previous document
    * @returns the position after the element, TRUNCATED, or MALFORMED
    */
-  read(memory: ClusterMemory, expected: HostMemory | undefined, at: number, clock: SourceClock): number {
+  read(memory: ClusterCache, expected: HostCache | undefined, at: number, clock: SourceClock): number {
     const { frame } = memory;
     const cells = frame.count;
     const texts = frame.texts.length;
     this.host = undefined;
     let next = this.#matchTag(memory, expected, at);
     if (next === MISMATCH) next = this.#readTag(memory, at);
-    const host = this.host as HostMemory | undefined;
+    const host = this.host as HostCache | undefined;
     if (next < 0 || host === undefined) return next;
-    const seenMs = clock.computeSeenMs(this.#reportedS, this.#tnS);
+    const seenMs = clock.computeLastSeenMs(this.#reportedS, this.#tnS);
     this.isDuplicate = host.seenIn === this.#documentNumber;
     if (this.isDuplicate) {
       // gmond identifies hosts by address, so a host whose address has changed appears twice, in any order.
@@ -114,7 +114,7 @@ export class HostReader {
     return MALFORMED;
   }
 
-  #matchTag(memory: ClusterMemory, expected: HostMemory | undefined, at: number): number {
+  #matchTag(memory: ClusterCache, expected: HostCache | undefined, at: number): number {
     const stored = expected?.tag;
     if (stored === undefined) return MISMATCH;
     const { bytes, view } = this.#document;
@@ -135,7 +135,7 @@ export class HostReader {
     return number.end + stored.suffixLength;
   }
 
-  #readTag(memory: ClusterMemory, at: number): number {
+  #readTag(memory: ClusterCache, at: number): number {
     const tag = this.#tag;
     const { bytes } = this.#document;
     const tagEnd = tag.scan(bytes, at + OPENING_TAG.length);
@@ -161,14 +161,14 @@ export class HostReader {
     this.#selfClosing = tag.selfClosing;
     this.#isExpected = false;
     this.#tagSpan = tag.selfClosing ? undefined : tag.getSpan(at, next, "REPORTED", "TN");
-    this.host = this.#getHostMemory(memory, facts);
+    this.host = this.#getHostCache(memory, facts);
     return next;
   }
 
-  #getHostMemory(memory: ClusterMemory, facts: HostFacts): HostMemory {
+  #getHostCache(memory: ClusterCache, facts: HostFacts): HostCache {
     const existing = memory.hosts.get(facts.name);
     if (existing === undefined) {
-      const host = new HostMemory(facts);
+      const host = new HostCache(facts);
       host.templates = memory.lastTemplates;
       return host;
     }
@@ -182,13 +182,13 @@ export class HostReader {
   }
 
   /** Reads the metrics and the end tag. Returns the position after "</HOST>", TRUNCATED, or MALFORMED. */
-  #readContent(memory: ClusterMemory, host: HostMemory, start: number, referenceMs: number): number {
+  #readContent(memory: ClusterCache, host: HostCache, start: number, referenceMs: number): number {
     const next = this.#metrics.read(memory, host, start, referenceMs);
     if (next === MALFORMED) return this.#failHost(host, this.#metrics.error);
     return next === TRUNCATED ? TRUNCATED : this.#readEnd(host, next);
   }
 
-  #readEnd(host: HostMemory, at: number): number {
+  #readEnd(host: HostCache, at: number): number {
     const { bytes } = this.#document;
     if (isTagAt(bytes, at, CLOSING_TAG)) {
       const next = this.#tag.scan(bytes, at + CLOSING_TAG.length);
@@ -203,7 +203,7 @@ export class HostReader {
   }
 
   /** Adds a complete host: finds its row, updates its metadata, and records when it was seen. */
-  #commit(memory: ClusterMemory, host: HostMemory, firstCell: number, seenMs: number): boolean {
+  #commit(memory: ClusterCache, host: HostCache, firstCell: number, seenMs: number): boolean {
     const { index, frame } = memory;
     host.templates = this.#metrics.templates;
     // If the facts object differs, either the row was freed or another source has updated the host.
@@ -230,14 +230,14 @@ export class HostReader {
     return true;
   }
 
-  #storeTag(memory: ClusterMemory, host: HostMemory): void {
+  #storeTag(memory: ClusterCache, host: HostCache): void {
     if (this.#isExpected) return;
     const span = this.#tagSpan;
     const same = span !== undefined && host.tag !== undefined && memory.matches(this.#document, span, host.tag);
     if (!same) host.tag = span === undefined ? undefined : memory.storeParts(this.#document, span);
   }
 
-  #failHost(host: HostMemory, reason: string): number {
+  #failHost(host: HostCache, reason: string): number {
     return this.#fail(`host ${quoteName(host.name)}: ${reason}`);
   }
 

@@ -13,7 +13,7 @@ import {
   TRUNCATED,
   type XmlDocument,
 } from "./characters.js";
-import type { ClusterMemory, HostMemory, MetricTemplate } from "./cluster-memory.js";
+import type { ClusterCache, HostCache, MetricTemplate } from "./cluster-cache.js";
 import type { ErrorList } from "./error-list.js";
 import type { ReaderLimits } from "./limits.js";
 import { MetricScanner } from "./metric-scanner.js";
@@ -95,7 +95,7 @@ export class MetricReader {
    * @param referenceMs the reference time for ages
    * @returns the position of the first element that is not a METRIC, or TRUNCATED or MALFORMED
    */
-  read(memory: ClusterMemory, host: HostMemory, start: number, referenceMs: number): number {
+  read(memory: ClusterCache, host: HostCache, start: number, referenceMs: number): number {
     this.clear();
     this.#texts = host.texts;
     this.#textsRead = 0;
@@ -141,7 +141,7 @@ export class MetricReader {
   }
 
   /** Compares the element with a template and adds its value if it matches. Returns true on a match. */
-  #match(memory: ClusterMemory, template: MetricTemplate, at: number): boolean {
+  #match(memory: ClusterCache, template: MetricTemplate, at: number): boolean {
     const { bytes, view } = this.#document;
     const store = memory.store.view;
     const number = this.#number;
@@ -169,7 +169,7 @@ export class MetricReader {
   }
 
   /** Adds a text value, reusing the same string object as long as the text does not change. */
-  #pushText(memory: ClusterMemory, template: MetricTemplate, start: number, end: number, timeMs: number): void {
+  #pushText(memory: ClusterCache, template: MetricTemplate, start: number, end: number, timeMs: number): void {
     const { bytes } = this.#document;
     const position = this.#textsRead++;
     let text = this.#texts[position];
@@ -182,7 +182,7 @@ export class MetricReader {
   }
 
   /** Reads an unexpected metric. Returns its template (undefined if it has none), or TRUNCATED or MALFORMED. */
-  #readUnexpected(memory: ClusterMemory, host: HostMemory, at: number): MetricTemplate | undefined | number {
+  #readUnexpected(memory: ClusterCache, host: HostCache, at: number): MetricTemplate | undefined | number {
     const matched = this.#matchCandidates(memory, at);
     if (matched !== undefined) return matched;
     this.#metricEnd = this.#scanner.scan(this.#document.bytes, at);
@@ -191,7 +191,7 @@ export class MetricReader {
   }
 
   /** Tries the templates of other hosts. If one matches, adds the value and returns that template. */
-  #matchCandidates(memory: ClusterMemory, at: number): MetricTemplate | undefined {
+  #matchCandidates(memory: ClusterCache, at: number): MetricTemplate | undefined {
     const candidates = memory.findCandidates(this.#document.bytes, at);
     if (candidates === undefined) return undefined;
     for (let i = candidates.length - 1; i >= Math.max(0, candidates.length - CANDIDATES_MAX); i--) {
@@ -207,7 +207,7 @@ export class MetricReader {
    * Adds the metric that was just scanned.
    * @returns its template, or undefined if the metric was rejected or cannot be used as a template
    */
-  #addScanned(memory: ClusterMemory, host: HostMemory): MetricTemplate | undefined {
+  #addScanned(memory: ClusterCache, host: HostCache): MetricTemplate | undefined {
     const { meta, isText: asText, text, value, decimals, tnS } = this.#scanner;
     if (meta === undefined) return this.#reject(host, this.#scanner.rejection);
     const column = memory.index.column(meta.name, getValueKind(meta.type), memory.frame.source);
@@ -221,7 +221,7 @@ export class MetricReader {
     return template;
   }
 
-  #cacheTemplate(memory: ClusterMemory, column: number, meta: MetricMeta): MetricTemplate | undefined {
+  #cacheTemplate(memory: ClusterCache, column: number, meta: MetricMeta): MetricTemplate | undefined {
     const { span, text } = this.#scanner;
     // At the end of an incomplete document, the whitespace after the element may be missing.
     if (span === undefined || span.end >= this.#document.bytes.length) return undefined;
@@ -230,7 +230,7 @@ export class MetricReader {
     return template;
   }
 
-  #reject(host: HostMemory, reason: string): undefined {
+  #reject(host: HostCache, reason: string): undefined {
     this.#errors.add(`host ${quoteName(host.name)}: ${reason}`);
     return undefined;
   }

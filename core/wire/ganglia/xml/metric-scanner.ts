@@ -9,7 +9,7 @@ import { type ExtraPair, getValueKind, isMetricType, isSlope, type MetricMeta } 
 import { findNameProblem, quoteName } from "../../../model/hosts/names.js";
 import { countDecimals, parseNumber } from "../../../model/hosts/number-text.js";
 import { skipSpace } from "./characters.js";
-import type { ElementSpan } from "./cluster-memory.js";
+import type { ElementSpan } from "./cluster-cache.js";
 import { ExtraReader } from "./extra-reader.js";
 import type { ReaderLimits } from "./limits.js";
 import { TagScanner } from "./tag-scanner.js";

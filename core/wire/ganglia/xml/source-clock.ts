@@ -46,7 +46,7 @@ export class SourceClock {
    * @param reportedS when the host was seen, by its cluster's clock, epoch seconds; 0 if missing
    * @param tnS seconds since then; -1 if missing, as in versions before 2.5
    */
-  computeSeenMs(reportedS: number, tnS: number): number {
+  computeLastSeenMs(reportedS: number, tnS: number): number {
     // Without TN, use the absolute difference between the two times, as gmetad does.
     const silenceS = tnS >= 0 ? tnS : Math.abs(this.#clusterTimeS - reportedS);
     const byAgeMs = Math.max(0, this.referenceMs - silenceS * 1_000);

@@ -11,7 +11,7 @@ import {
   skipSpace,
   TRUNCATED,
 } from "./characters.js";
-import type { ElementSpan } from "./cluster-memory.js";
+import type { ElementSpan } from "./cluster-cache.js";
 import { decodeValue } from "./value-text.js";
 
 const ATTRIBUTE_NAMES = [

@@ -65,7 +65,7 @@ describe("a client receives the whole document, followed by EOF", () => {
   });
 });
 
-describe("a client that does not read", () => {
+describe("a slow or stalled client", () => {
   test("is dropped after a stall and does not delay others", async () => {
     const { server, clock, documents } = await startServer(LARGE_DOCUMENT);
     const stalled = await openConnection(server.port);

@@ -308,7 +308,7 @@ describe("metadata", () => {
     state.receive(textPacket("temp", "40"), NODE1, T);
     frame();
     index.setMetricMeta(row, index.column("temp", "number"), createMeta("temp"));
-    state.retryWaiting();
+    state.retryMetadataLookups();
     expect(frame()?.cells).toMatchObject([{ metric: "temp", value: 40, timeMs: T }]);
     expect(state.counters().heldForMetadata).toBe(0);
   });
@@ -551,7 +551,7 @@ describe("limits", () => {
     index.freeRow(row);
     expect(addKnownHost("10.0.0.2", "node2")).toBe(row);
     index.setMetricMeta(row, index.column("unknown", "number"), createMeta("unknown"));
-    state.retryWaiting();
+    state.retryMetadataLookups();
     frame();
     expect(sink.frames).toEqual([]);
   });

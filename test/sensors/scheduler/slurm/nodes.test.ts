@@ -137,7 +137,7 @@ describe("parseNodes", () => {
     ],
     ["a table", "PARTITION AVAIL", "sinfo did not print a complete JSON document"],
     ["a list", "[]", "sinfo did not print a complete JSON document"],
-    ["an unrelated document", '{"jobs":[]}', "the JSON output of sinfo has no nodes or sinfo list"],
+    ["an unrelated document", '{"jobs":[]}', 'the JSON output of sinfo has neither a "nodes" nor a "sinfo" array'],
     [
       "an error",
       '{"errors":[{"error":"Socket timed out","errno":5004}],"nodes":[]}',

@@ -50,7 +50,7 @@ const OTHER_ROWS_PX = 90;
 /** Minimum number of other hosts needed to draw a band. */
 const OTHER_HOSTS_MIN = 3;
 
-/** Shows one of the host's firing or user-selected metrics as a strip, and compares it with other hosts. */
+/** Charts a metric that has a firing alert or that the user selected, and compares it with other hosts. */
 export function MetricRow({ host, columns, steps, error, retry, peers, metric, alert, isFirst = false }: Props) {
   const definition = host.metrics.find(({ name }) => name === metric);
   const units = definition === undefined ? "" : getDisplayUnits(definition);

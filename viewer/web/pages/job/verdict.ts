@@ -45,7 +45,7 @@ export function describeDiagnosis(diagnosis: Diagnosis, job: ShownJob): Verdict 
     }
     case "idle-hosts": {
       const { finding, hosts } = diagnosis;
-      // Format the advice again, because the diagnosis's version has no thousands separators.
+      // Reformat the advice, because the text in the diagnosis has no thousands separators.
       const { summary, evidence, advice } = formatIdleExplanation(finding, formatCount);
       const otherHostLines =
         hosts.length > 1 ? [`The same applies to ${shortenHosts(foldHosts(hosts.slice(1)))}.`] : [];

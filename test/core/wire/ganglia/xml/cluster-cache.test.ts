@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ClusterIndex } from "../../../../../core/model/hosts/cluster-index.js";
 import type { MetricMeta } from "../../../../../core/model/hosts/metric.js";
 import { openDocument } from "../../../../../core/wire/ganglia/xml/characters.js";
-import { ClusterMemory, type ElementSpan } from "../../../../../core/wire/ganglia/xml/cluster-memory.js";
+import { ClusterCache, type ElementSpan } from "../../../../../core/wire/ganglia/xml/cluster-cache.js";
 
 const META: MetricMeta = { name: "m", type: "float", units: "", slope: "both", tmaxS: 0, dmaxS: 0, extra: [] };
 
@@ -28,14 +28,14 @@ function createElement(text: string): { document: ReturnType<typeof openDocument
 const formatMetricElement = (units: string, value = "1") =>
   createElement(`<METRIC NAME="m" VAL="|${value}|" UNITS="${units}" TN="|5|">\n</METRIC>\n`);
 
-function learn(memory: ClusterMemory, units: string, value?: string) {
+function learn(memory: ClusterCache, units: string, value?: string) {
   const { document, place } = formatMetricElement(units, value);
   return memory.getOrCreateTemplate(document, place, 0, META);
 }
 
-const createMemory = (bytesMax: number) => new ClusterMemory(new ClusterIndex("c"), "test", bytesMax);
+const createMemory = (bytesMax: number) => new ClusterCache(new ClusterIndex("c"), "test", bytesMax);
 
-describe("ClusterMemory", () => {
+describe("ClusterCache", () => {
   it("matches an element that differs from its template only in its values", () => {
     const memory = createMemory(10_000);
     const first = learn(memory, "C");

@@ -44,7 +44,7 @@ export interface MetricTemplate extends StoredParts {
 }
 
 /** The cached state of a host. */
-export class HostMemory {
+export class HostCache {
   readonly name: string;
   facts: HostFacts;
   row = NONE;
@@ -63,7 +63,7 @@ export class HostMemory {
   /** The host's last-seen time according to the last document that contained it, in epoch ms. */
   seenMs = 0;
   /** The host that followed this one in the previous document. */
-  next: HostMemory | undefined;
+  next: HostCache | undefined;
 
   constructor(facts: HostFacts) {
     this.name = facts.name;
@@ -83,16 +83,16 @@ const COLLISIONS_MAX = 16;
 const RECLAIM_BYTES_MIN = 1_048_576;
 
 /** The templates and hosts that the reader caches for one cluster between documents. */
-export class ClusterMemory {
+export class ClusterCache {
   readonly name: string;
   readonly index: ClusterIndex;
   readonly frame: Frame;
   facts: ClusterFacts = NO_CLUSTER_FACTS;
   /** Whether the source's clock skew exceeds the tolerance. */
   skewed = false;
-  readonly hosts = new Map<string, HostMemory>();
+  readonly hosts = new Map<string, HostCache>();
   /** The host that is expected to come first in a document. */
-  first: HostMemory | undefined;
+  first: HostCache | undefined;
   /** The metric templates of the previously read host. They are used to predict the metrics of a new host. */
   lastTemplates: readonly MetricTemplate[] = [];
   /** Sequence number of the last document that contained the cluster. */
