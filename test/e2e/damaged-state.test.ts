@@ -86,7 +86,7 @@ describeWithPeers("after a crash that lost or damaged files", ["ip"], () => {
     expect(alert).toMatchObject({ labels: { collector: expect.any(String) }, severity: "warning" });
     const { status, body } = await httpGet("/readyz");
     expect(status).toBe(200);
-    expect(body).toMatch(/storage sqlite: .*history\.db\.damaged-\d{8}T\d{6}Z: damaged/);
+    expect(body).toMatch(/storage sqlite: .*history\.db\.damaged-\d{8}T\d{6}Z: this file is damaged/);
     const metrics = (await httpGet("/metrics")).body;
     expect(metrics).toMatch(/grate_storage_damaged_files\{store="sqlite"\} 1/);
     expect(metrics).toMatch(/grate_storage_up\{store="sqlite"\} 0/);

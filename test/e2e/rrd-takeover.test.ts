@@ -209,7 +209,7 @@ storage:
       const collector = startCollector("rejected", writing, "10s");
       await eventually("the reason", () =>
         expect(collector.stderr()).toMatch(
-          /process \d+ is also writing to that directory \(it is the gmetad that uses this directory as its rrd_rootdir\); stop it/,
+          /process \d+ is also writing to that directory \(it is the gmetad that uses this directory as its rrd_rootdir\); stop that process/,
         ),
       );
       await eventually("a spill that waits", () =>

@@ -37,7 +37,8 @@ export class RequestValues {
       const equals = pair.indexOf("=");
       if (equals < 1) throw new RequestError(`invalid parameter ${quoteName(pair)}, expected key=value`);
       const key = pair.slice(0, equals);
-      if (this.#values.has(key)) throw new RequestError(`${quoteName(key)} appears more than once in the request`);
+      if (this.#values.has(key))
+        throw new RequestError(`${quoteName(key)} appears more than once, expected each key only once`);
       this.#values.set(key, decode(key, pair.slice(equals + 1)));
     }
   }

@@ -116,7 +116,7 @@ test("never evicts a token, because a program may depend on it", () => {
   for (let i = 0; i < LIMITS.token.each; i++) create("token");
   expect(() => create("token")).toThrow("there are already 20 tokens for eva; revoke one first");
   for (let i = LIMITS.token.each; i < LIMITS.token.all; i++) create("token", `user${i}`);
-  expect(() => create("token", "bob")).toThrow("there are 200 tokens; revoke one first");
+  expect(() => create("token", "bob")).toThrow("there are already 200 tokens; revoke one first");
 });
 
 test("deletes expired credentials when a new one is created", () => {

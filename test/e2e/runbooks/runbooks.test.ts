@@ -126,7 +126,11 @@ const STATE_DISK_FULL_PATTERN = /100% \/var\/lib/;
 
 const HEAD_RUNBOOKS: readonly Runbook[] = [
   ["collector-archive", {}, [/ERROR: archive sqlite: .*no space is left/, STATE_DISK_FULL_PATTERN, NO_SPACE]],
-  ["collector-history", {}, [/history\.db\.damaged-\S+ damaged/, /1\dM .*damaged-/, /I\/O error, dev sda/]],
+  [
+    "collector-history",
+    {},
+    [/history\.db\.damaged-\S+ this file is damaged/, /1\dM .*damaged-/, /I\/O error, dev sda/],
+  ],
   ["collector-journal", {}, [/ERROR: alerts: .*ENOSPC/, STATE_DISK_FULL_PATTERN, /triggers-00000001\.log/]],
   ["collector-log", {}, [/ERROR: log: .*ENOSPC/, STATE_DISK_FULL_PATTERN, /1\dM.*damaged-/]],
   ["upgrade-failed", {}, [/upgrade failed: version 9\.0\.0/, NO_SPACE, STATE_DISK_FULL_PATTERN]],
