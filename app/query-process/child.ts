@@ -27,7 +27,7 @@ export type QueryMessage =
   /** A record from a FrameFeed. */
   | { readonly kind: "record"; readonly type: number; readonly payload: Uint8Array }
   | ({ readonly kind: "context" } & QueryContext)
-  | { readonly kind: "question"; readonly id: number; readonly request: DataRequest; readonly client: string }
+  | { readonly kind: "request"; readonly id: number; readonly request: DataRequest; readonly client: string }
   | { readonly kind: "cancel"; readonly id: number };
 
 /**
@@ -61,7 +61,7 @@ async function serve(settings: QuerySettings): Promise<(message: QueryMessage) =
   const replica = new Replica({ ...settings, archive, clock: systemClock, logger });
   const pending = new Map<number, AbortController>();
 
-  const handleRequest = async ({ id, request, client }: Extract<QueryMessage, { kind: "question" }>) => {
+  const handleRequest = async ({ id, request, client }: Extract<QueryMessage, { kind: "request" }>) => {
     const controller = new AbortController();
     pending.set(id, controller);
     const { error, build } = await replica.dataRequests.handle(request, controller.signal, client);
@@ -78,7 +78,7 @@ async function serve(settings: QuerySettings): Promise<(message: QueryMessage) =
   };
 
   return (message) => {
-    if (message.kind === "question") void handleRequest(message);
+    if (message.kind === "request") void handleRequest(message);
     else if (message.kind === "cancel") pending.get(message.id)?.abort();
     else if (message.kind === "context") replica.setContext(message);
     else if (message.kind === "record") replica.apply(message.type, message.payload);

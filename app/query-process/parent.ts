@@ -110,7 +110,7 @@ export class QueryProcess implements DataRequestPort, Component {
     if (pending.size === 0) running.activeMs = this.#options.clock.monotonicMs();
     const id = this.#nextId++;
     const response = new Promise<QueryPortResponse>((resolve) => pending.set(id, { texts: [], resolve }));
-    waiting.push({ kind: "question", id, request, client });
+    waiting.push({ kind: "request", id, request, client });
     const cancel = () => {
       waiting.push({ kind: "cancel", id });
       this.#feed(running);

@@ -1,7 +1,7 @@
 /**
  * Measures the cluster page in Chromium, and opens all other pages, using `grate demo` with 1,000 hosts and a day of
  * history with 10,000 jobs. HOSTS=200 uses fewer hosts; ADDRESS=http://127.0.0.1:8660/ uses pages that are already
- * being served; PICTURES=directory saves screenshots.
+ * being served; SCREENSHOT_DIR=directory saves screenshots.
  *
  * Budgets: interactive within 1 s, no task above 50 ms, less than 8 ms of script per tick, and the carpet on the screen
  * within 500 ms. Tasks and script are measured in CPU time, the others in wall time, which is meaningless on a busy
@@ -216,7 +216,7 @@ test.each(PAGES)(
         formatKb(received()),
       );
       await expect.poll(() => isBusy(newPage), { timeout: MINUTE_MS }).toBe(false);
-      const screenshotDir = process.env["PICTURES"];
+      const screenshotDir = process.env["SCREENSHOT_DIR"];
       if (screenshotDir)
         await newPage.screenshot({
           path: join(screenshotDir, `${name}-${display.viewport.width}.png`),

@@ -512,7 +512,7 @@ export function describeArchive(
       async function readMany(names: { host?: string; metric?: string }, overrides: Partial<ManySamplesQuery> = {}) {
         const query = { cluster: "khab", ...names, ...range(), samplesMax: 1e6, ...overrides };
         const actual = await archive.readMany?.(query);
-        if (actual === undefined) throw new Error("it does not answer");
+        if (actual === undefined) throw new Error("no response");
         return new Map(actual.map(({ name, series }) => [name, series]));
       }
 
@@ -526,7 +526,7 @@ export function describeArchive(
 
       async function bucketMany(query: Omit<ManyBucketsQuery, "cluster" | "cellsMax">) {
         const actual = await archive.bucketMany?.({ cluster: "khab", cellsMax: 1e6, ...query });
-        if (actual === undefined) throw new Error("it does not answer");
+        if (actual === undefined) throw new Error("no response");
         return actual;
       }
 

@@ -70,9 +70,9 @@ const TORTURE_TESTS = {
     "ganglia-web",
   ),
   hostile: defineTortureTest("100,000 hostile inputs to all entry points", "hostile"),
-  "late-answers": {
+  "late-responses": {
     description: "the browser tests, with every response delayed by 300 ms",
-    steps: [{ files: [".browser.test.ts"], env: { ANSWER_DELAY_MS: "300" } }],
+    steps: [{ files: [".browser.test.ts"], env: { RESPONSE_DELAY_MS: "300" } }],
   },
   layout: defineTortureTest("finds unreadable text on every page, with many hosts and long names", "layout"),
   "many-sensors": {

@@ -1,6 +1,6 @@
 /**
  * Opens every page with varying numbers of hosts, racks and alerts, and with long names, and reports unreadable text.
- * `-t "200 hosts.*wall"` runs a subset. PICTURES=/tmp/pictures saves a screenshot of each page.
+ * `-t "200 hosts.*wall"` runs a subset. SCREENSHOT_DIR=/tmp/pictures saves a screenshot of each page.
  */
 
 import { join } from "node:path";
@@ -74,7 +74,7 @@ for (const [count, racks, alerts, length] of SCENARIOS) {
         await settle(pages);
         const found = await findTextProblems(page, [...hosts, ...rackNames]);
         problems.push(...found.map((problem) => `${size.width} px: ${problem}`));
-        const folder = process.env["PICTURES"];
+        const folder = process.env["SCREENSHOT_DIR"];
         const file = `${name}-${count}-${length}-${size.width}.png`;
         const clip = { x: 0, y: 0, width: size.width, height: 1_800 };
         if (folder !== undefined) await page.screenshot({ path: join(folder, file), fullPage: true, clip });

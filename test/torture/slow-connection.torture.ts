@@ -1,7 +1,7 @@
 /**
  * Loads every page and runs the main flows of `grate demo` over a 50 kB/s connection with 400 ms of latency, on a
  * desktop and a phone, in dark and light mode. Each page must finish loading without a spurious empty state, an error
- * or horizontal overflow. PICTURES=directory saves screenshots. HOSTS=40 overrides the default of 200 hosts.
+ * or horizontal overflow. SCREENSHOT_DIR=directory saves screenshots. HOSTS=40 overrides the default of 200 hosts.
  * ADDRESS=http://127.0.0.1:8660/ uses a running demo without signing in.
  */
 import { join } from "node:path";
@@ -135,7 +135,7 @@ describe.each(VISITS)("%s", (name, path, ...steps) => {
     const session = await page.context().newCDPSession(page);
     await session.send("Network.enable");
     await session.send("Network.emulateNetworkConditions", SLOW_NETWORK);
-    const screenshotDir = process.env["PICTURES"];
+    const screenshotDir = process.env["SCREENSHOT_DIR"];
     const timesS: string[] = [];
     const takeScreenshot = async (label: string) => {
       if (screenshotDir)

@@ -44,9 +44,9 @@ function replay(name: string, file: (name: string) => Buffer): void {
   });
   expect(findDifference(readFileSync(path), file("final.rrd")), `${name}: at the end`).toBeUndefined();
 
-  const [, ...questions] = `\n${readText("fetch.txt")}`.split("\n$ ");
-  expect(questions.length).toBeGreaterThan(0);
-  for (const query of questions) {
+  const [, ...queries] = `\n${readText("fetch.txt")}`.split("\n$ ");
+  expect(queries.length).toBeGreaterThan(0);
+  for (const query of queries) {
     const end = query.indexOf("\n");
     const { output, result } = send(query.slice(0, end));
     expect(`${output}${result}`, `${name}: ${query.slice(0, end)}`).toBe(query.slice(end + 1).trimEnd());

@@ -96,12 +96,12 @@ test("starts a process on the first request and sends the required data before f
   const responses = [sendRequest(), sendRequest()];
   expect(children).toHaveLength(1);
   const [child = new FakeChild()] = children;
-  expect(child.kinds).toEqual(["settings", "record", "record", "context", "question", "question"]);
+  expect(child.kinds).toEqual(["settings", "record", "record", "context", "request", "request"]);
   child.emitMessage({ id: 1, text: "long " });
   child.emitMessage({ id: 2, text: "short", end: { error: undefined } });
-  child.emitMessage({ id: 1, text: "answer", end: { error: "internal" } });
+  child.emitMessage({ id: 1, text: "response", end: { error: "internal" } });
   expect(await Promise.all(responses)).toEqual([
-    ["internal", "long answer"],
+    ["internal", "long response"],
     [undefined, "short"],
   ]);
 });
@@ -112,7 +112,7 @@ test("applies backpressure when the process is slow, and sends the request after
   const [child = new FakeChild()] = children;
   expect(child.kinds).toEqual(["settings", "record", "record"]);
   child.receiveAll();
-  expect(child.kinds.slice(3)).toEqual(["record", "context", "question"]);
+  expect(child.kinds.slice(3)).toEqual(["record", "context", "request"]);
 });
 
 test("when a process exits, fails only its pending requests and restarts it with backoff", async () => {

@@ -28,10 +28,10 @@ export const DESKTOP = { width: 1_440, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 
 /**
- * Artificial response delay. Set by `npm run torture -- late-answers` to find tests that pass only if the collector
+ * Artificial response delay. Set by `npm run torture -- late-responses` to find tests that pass only if the collector
  * responds quickly.
  */
-const DELAY_MS = Number(process.env["ANSWER_DELAY_MS"] ?? 0);
+const DELAY_MS = Number(process.env["RESPONSE_DELAY_MS"] ?? 0);
 
 function withDelay<T extends object>(client: T): T {
   if (DELAY_MS === 0) return client;

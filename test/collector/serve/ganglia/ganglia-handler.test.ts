@@ -27,7 +27,7 @@ function setUp() {
     if (query === undefined) throw new Error(`${line} is no query`);
     return [...handler.handle(query).build()].join("");
   };
-  return { clock, current, khab, answers: handler, document: renderDocument };
+  return { clock, current, khab, handler, document: renderDocument };
 }
 
 /** Outlines the tags inside the outer GRID, indenting children and showing each tag's most important attributes. */
@@ -139,7 +139,7 @@ describe("a grid that is reported only as summaries", () => {
   });
 
   test("is updated immediately by new summaries, even within the same frame and second", () => {
-    const { answers: handler, current } = withSummaries();
+    const { handler, current } = withSummaries();
     const key = () => handler.handle({ path: [], summary: false }).key;
     const before = key();
     expect(key()).toBe(before);

@@ -539,12 +539,12 @@ describe("a long poll", () => {
       socket.end();
       return Buffer.concat(chunks).toString();
     });
-    return { socket, answer: reply };
+    return { socket, reply };
   }
 
   test("returns the next frame as soon as it arrives", async () => {
     const { port, extension: handler, next, khab } = await startServer();
-    const { answer: reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
+    const { reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
     await waitUntil(() => handler.waiting === 1);
     next(() => khab.set("a", createMeta("temp"), 99));
     const changes = readChanges(await reply);
@@ -555,14 +555,14 @@ describe("a long poll", () => {
   test("returns immediately if changes are already available", async () => {
     const { port, next, extension: handler } = await startServer();
     next();
-    const { answer: reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
+    const { reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
     expect(readChanges(await reply).frame).toBe(2);
     expect(handler.waiting).toBe(0);
   });
 
   test("returns without changes when the wait times out", async () => {
     const { port, clock, extension: handler } = await startServer();
-    const { answer: reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=20s");
+    const { reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=20s");
     await waitUntil(() => handler.waiting === 1);
     await clock.advance(20_000);
     const changes = readChanges(await reply);
@@ -574,7 +574,7 @@ describe("a long poll", () => {
     const { port, current, extension: handler, next } = await startServer();
     const other = new FakeCluster("other");
     current.clusters.push(other);
-    const { answer: reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s&cluster=khab");
+    const { reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s&cluster=khab");
     await waitUntil(() => handler.waiting === 1);
     current.emitFrame(other.frame(2, START_MS));
     await turn();
@@ -592,7 +592,7 @@ describe("a long poll", () => {
 
   test("releases its resources if the connection is reset", async () => {
     const { port, extension: handler, clock, server } = await startServer();
-    const { socket, answer: reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
+    const { socket, reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
     reply.catch(() => {});
     await waitUntil(() => handler.waiting === 1);
     socket.resetAndDestroy();
@@ -603,7 +603,7 @@ describe("a long poll", () => {
 
   test("ends when the port is closed", async () => {
     const { port, extension: handler, clock, server } = await startServer();
-    const { answer: reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
+    const { reply } = await startLongPoll(port, "grate:2/changes?since=i1-1&wait=30s");
     reply.catch(() => {});
     await waitUntil(() => handler.waiting === 1);
     await server.stop();
@@ -618,7 +618,7 @@ describe("a long poll", () => {
     );
     await waitUntil(() => handler.waiting === WAITERS_MAX);
     next();
-    const frames = await Promise.all(clients.map(async ({ answer: reply }) => readChanges(await reply).frame));
+    const frames = await Promise.all(clients.map(async ({ reply }) => readChanges(await reply).frame));
     expect(frames).toEqual(Array.from({ length: WAITERS_MAX }, () => 2));
   });
 });

@@ -56,7 +56,7 @@ test.each(responses)("parses the example response %s", (text) => {
 });
 
 test("a collector responds to every example request", async () => {
-  const { sendLine: answer, current, clock } = createQueryPort();
+  const { sendLine, current, clock } = createQueryPort();
   for (const name of ["khab", "a/b"]) {
     const cluster = new FakeCluster(name).frame(1, clock.nowMs());
     for (const host of ["node 1", "x y"]) {
@@ -65,7 +65,7 @@ test("a collector responds to every example request", async () => {
     }
     current.clusters.push(cluster);
   }
-  for (const line of lines) expect([line, (await answer(line)).error]).toEqual([line, undefined]);
+  for (const line of lines) expect([line, (await sendLine(line)).error]).toEqual([line, undefined]);
 });
 
 test("the specification describes every element and attribute in the DTD", () => {
