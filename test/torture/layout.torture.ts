@@ -1,6 +1,6 @@
 /**
  * Opens every page with varying numbers of hosts, racks and alerts, and with long names, and reports unreadable text.
- * `-t "200 hosts.*wall"` runs a subset. SCREENSHOT_DIR=/tmp/pictures saves a screenshot of each page.
+ * `-t "200 hosts.*wall"` runs a subset. SCREENSHOT_DIR=/tmp/screenshots saves a screenshot of each page.
  */
 
 import { join } from "node:path";
