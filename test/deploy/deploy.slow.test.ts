@@ -5,11 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { read, UNITS } from "./deploy-support.js";
 import { readFullSample } from "./full-sample.js";
-
-const UNITS = ["grate-collector.service", "grate-viewer.service"] as const;
-
-const read = (name: string) => readFileSync(join("deploy", name), "utf8");
 
 const hasAnalyze = spawnSync("systemd-analyze", ["--version"]).status === 0;
 

@@ -4,9 +4,8 @@ import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../app/config/configuration.js";
 import { ALLOCATOR_ENVIRONMENT } from "../../app/process/allocator.js";
 import { RECEIVER_SCHEMAS } from "../../triggers/notify/list.js";
+import { read, UNITS } from "./deploy-support.js";
 import { readFullSample } from "./full-sample.js";
-
-const UNITS = ["grate-collector.service", "grate-viewer.service"] as const;
 
 /**
  * Parses a unit file into sections, keys and values. Each key maps to a list of values because keys can be repeated.
@@ -30,8 +29,6 @@ function parseUnit(text: string): Map<string, Map<string, string[]>> {
   }
   return sections;
 }
-
-const read = (name: string) => readFileSync(join("deploy", name), "utf8");
 
 /** Settings that both units must have; undefined accepts any value. */
 const REQUIRED: readonly (readonly [key: string, value: string | undefined])[] = [

@@ -1,17 +1,13 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { GrateError } from "../../../core/base/errors.js";
 import { claimStateDir, makeStateDir, resolveStateDir } from "../../../core/base/state-dir.js";
+import { createTestDirectory } from "./state-dir-support.js";
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "grate-state-"));
-});
-afterEach(() => {
-  chmodSync(directory, 0o700);
-  rmSync(directory, { recursive: true });
+  directory = createTestDirectory();
 });
 
 test.each([

@@ -1,30 +1,18 @@
 /** Tests the ownership and permissions of RRD files. Needs root. */
 
-import { chmodSync, existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { parseArchives } from "../../../storage/gmetad/archive/archives.js";
-import { RrdArchive, type RrdArchiveOptions } from "../../../storage/gmetad/archive/rrd-archive.js";
+import { beforeEach, describe, expect, test } from "vitest";
 import { createPipe } from "../../../storage/rrd-ts/test/support/our-pipe.js";
-import { createBatch, KEY, RRAS, START_S, STEP_S } from "../../storage/gmetad/archive/rrd-samples.js";
-import { VirtualClock } from "../../support/virtual-clock.js";
+import {
+  createArchiveDirectory,
+  createArchiveFixture,
+  fetchFinestRows,
+  RRD_FILE,
+} from "../../storage/gmetad/archive/rrd-archive-support.js";
+import { createBatch, KEY, START_S } from "../../storage/gmetad/archive/rrd-samples.js";
 
-const clock = new VirtualClock();
-let warnings: string[] = [];
-function open(directory: string, more: Partial<RrdArchiveOptions> = {}): RrdArchive {
-  return new RrdArchive({
-    directory,
-    mode: "write",
-    stepS: STEP_S,
-    getArchives: (stepS) => parseArchives(RRAS, stepS),
-    lowerCaseHosts: false,
-    clock,
-    log: { info: () => {}, warn: (message) => warnings.push(message) },
-    random: () => 0,
-    ...more,
-  });
-}
+const { open } = createArchiveFixture();
 
 async function asNobody<T>(work: () => Promise<T>): Promise<T> {
   process.seteuid?.(65_534);
@@ -39,21 +27,11 @@ describe("gmetad's layout", () => {
   let directory: string;
   let runRrdtool: ReturnType<typeof createPipe>;
   beforeEach(() => {
-    warnings = [];
-    directory = mkdtempSync(join(tmpdir(), "grate-rrd-archive-"));
+    directory = createArchiveDirectory();
     runRrdtool = createPipe(directory);
   });
-  afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-  const FILE = "khab/Node1/load_one.rrd";
-  /** Returns the rows of the finest archive as "offset:value", with offsets in seconds after START_S. */
-  const fetchRows = (fromS: number, toS: number) =>
-    runRrdtool(`fetch ${FILE} AVERAGE -s ${START_S + fromS} -e ${START_S + toS - 1} -r 1`)
-      .output.split("\n")
-      .filter((line) => /^\d/.test(line.trim()))
-      .map((line) => line.trim().split(": "))
-      .map(([time, value]) => `${Number(time) - START_S}:${value === "-nan" ? "-" : Number(value)}`)
-      .join(" ");
+  const fetchRows = (fromS: number, toS: number) => fetchFinestRows(directory, fromS, toS);
 
   describe.skipIf(process.geteuid?.() !== 0)("permissions", () => {
     test("an append fails with a retryable error when none of the files are writable", async () => {
@@ -79,7 +57,7 @@ describe("gmetad's layout", () => {
       const archive = open(directory);
       await archive.append([createBatch([[START_S, 1]])]);
       chmodSync(directory, 0o755);
-      chmodSync(join(directory, FILE), 0o666);
+      chmodSync(join(directory, RRD_FILE), 0o666);
       const more = [createBatch([[START_S + 15, 2]])];
       await expect(asNobody(() => archive.append(more))).rejects.toMatchObject({
         code: "storage-io",

@@ -1,17 +1,12 @@
 /** Tests a state directory that belongs to another user. Needs root. */
-import { chmodSync, chownSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { chownSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { claimStateDir, makeStateDir } from "../../../core/base/state-dir.js";
+import { createTestDirectory } from "../../core/base/state-dir-support.js";
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "grate-state-"));
-});
-afterEach(() => {
-  chmodSync(directory, 0o700);
-  rmSync(directory, { recursive: true });
+  directory = createTestDirectory();
 });
 
 describe("claiming the state directory", () => {

@@ -1,45 +1,22 @@
 /** Tests access to exporters over TLS. Needs openssl. */
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { systemClock } from "../../../core/base/clock.js";
-import { type AccessConfig, createAccess } from "../../../sensors/openmetrics/access.js";
-import { createScrape } from "../../../sensors/openmetrics/scrape.js";
+import { beforeAll, describe, expect, test } from "vitest";
+import type { AccessConfig } from "../../../sensors/openmetrics/access.js";
 import { findProgram } from "../../setup/peers.mjs";
 import { type Authority, makeAuthority } from "../../support/certificates.js";
+import { idleSignal, scrapeWith, useTestFolder } from "./scrape-support.js";
 
-const idleSignal = new AbortController().signal;
-const scrapeWith = (config: AccessConfig) =>
-  createScrape({
-    clock: systemClock,
-    timeoutMs: 5_000,
-    sizeLimitBytes: 1_000,
-    tls: undefined,
-    access: createAccess(config),
-  });
-
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "grate-access-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
-
-function writeTestFile(name: string, text: string): string {
-  const path = join(folder, name);
-  writeFileSync(path, text);
-  return path;
-}
+const { getFolder, writeTestFile } = useTestFolder();
 
 describe.skipIf(findProgram("openssl") === undefined)("an exporter that does not require a client certificate", () => {
   let authority: Authority;
   let url: string;
 
   beforeAll(async () => {
-    authority = makeAuthority(folder);
+    authority = makeAuthority(getFolder());
     const { cert, key } = authority.sign("exporter");
     const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (_request, response) =>
       response.end("a 1\n"),
@@ -61,14 +38,14 @@ describe.skipIf(findProgram("openssl") === undefined)("an exporter that does not
   test.each<[string, () => AccessConfig, RegExp]>([
     ["another name", () => ({ ca: authority.ca, "server-name": "another" }), /does not match certificate's altnames/],
     ["its address instead of a name", () => ({ ca: authority.ca }), /does not match certificate's altnames/],
-    ["another CA", () => ({ ca: makeAuthority(folder, "other").ca, "server-name": "exporter" }), /certificate/],
+    ["another CA", () => ({ ca: makeAuthority(getFolder(), "other").ca, "server-name": "exporter" }), /certificate/],
     ["the system's CAs", () => ({}), /certificate/],
   ])("is rejected when verified with %s", async (_what, config, reason) => {
     await expect(scrapeWith(config())(url, idleSignal)).rejects.toThrow(reason);
   });
 
   test("is verified against a new CA as soon as the file changes", async () => {
-    const ca = writeTestFile("ca-of-exporters.pem", readFileSync(makeAuthority(folder, "old").ca, "latin1"));
+    const ca = writeTestFile("ca-of-exporters.pem", readFileSync(makeAuthority(getFolder(), "old").ca, "latin1"));
     const scrape = scrapeWith({ ca, "server-name": "exporter" });
     await expect(scrape(url, idleSignal)).rejects.toThrow("certificate");
     writeFileSync(ca, readFileSync(authority.ca));

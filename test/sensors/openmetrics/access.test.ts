@@ -1,39 +1,17 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { sourcesSchema } from "../../../sensors/config.js";
-import { type AccessConfig, createAccess } from "../../../sensors/openmetrics/access.js";
+import type { AccessConfig } from "../../../sensors/openmetrics/access.js";
 import type { OpenMetricsConfig } from "../../../sensors/openmetrics/config.js";
 import { OpenMetricsSource } from "../../../sensors/openmetrics/openmetrics-source.js";
-import { createScrape } from "../../../sensors/openmetrics/scrape.js";
 import { respondWith, startHttpServer } from "../../support/http-server.js";
 import { RecordingSink } from "../../support/recording-sink.js";
+import { idleSignal, scrapeWith, useTestFolder } from "./scrape-support.js";
 
 const SECRET = "s3cret-of-the-test";
-const idleSignal = new AbortController().signal;
-const scrapeWith = (config: AccessConfig) =>
-  createScrape({
-    clock: systemClock,
-    timeoutMs: 5_000,
-    sizeLimitBytes: 1_000,
-    tls: undefined,
-    access: createAccess(config),
-  });
-
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "grate-access-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
-
-function writeTestFile(name: string, text: string): string {
-  const path = join(folder, name);
-  writeFileSync(path, text);
-  return path;
-}
+const { getFolder, writeTestFile } = useTestFolder();
 
 const formatBasicAuth = (password: string) => `Basic ${Buffer.from(`grate:${password}`).toString("base64")}`;
 
@@ -70,7 +48,7 @@ test.each<[string, (path: string) => AccessConfig, string | undefined, string]>(
   "reports the file name and skips the request when a credential or CA file has %s",
   async (what, config, text, reason) => {
     const server = await startHttpServer();
-    const path = text === undefined ? join(folder, "missing") : writeTestFile(what, text);
+    const path = text === undefined ? join(getFolder(), "missing") : writeTestFile(what, text);
     const error: unknown = await scrapeWith(config(path))(server.url, idleSignal).catch((reason: unknown) => reason);
     expect(error).toMatchObject({ problem: expect.stringContaining("is not scraped (cannot") });
     expect(String(error)).toContain(reason);

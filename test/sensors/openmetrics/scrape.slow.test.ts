@@ -6,14 +6,11 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { systemClock } from "../../../core/base/clock.js";
-import { createAccess } from "../../../sensors/openmetrics/access.js";
-import { createScrape, NO_RESPONSE } from "../../../sensors/openmetrics/scrape.js";
+import { NO_RESPONSE } from "../../../sensors/openmetrics/scrape.js";
 import { makeAuthority } from "../../support/certificates.js";
+import { idleSignal, scrapeWith } from "./scrape-support.js";
 
-const common = { clock: systemClock, sizeLimitBytes: 1_000, access: createAccess({}) };
-const scrape = createScrape({ ...common, timeoutMs: 500, tls: undefined });
-const idleSignal = new AbortController().signal;
+const scrape = scrapeWith({}, { timeoutMs: 500 });
 
 test("authenticates both sides over TLS and rejects untrusted certificates", async () => {
   const folder = mkdtempSync(join(tmpdir(), "grate-scrape-"));
@@ -29,7 +26,7 @@ test("authenticates both sides over TLS and rejects untrusted certificates", asy
   try {
     const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
     const peer = { ...ours, ca: authority.ca, serverName: "exporter" };
-    const scrapeOverTls = (tls: typeof peer) => createScrape({ ...common, timeoutMs: 5_000, tls })(url, idleSignal);
+    const scrapeOverTls = (tls: typeof peer) => scrapeWith({}, { tls })(url, idleSignal);
     expect(Buffer.from((await scrapeOverTls(peer)).bytes).toString()).toBe("a 1\n");
     await expect(scrapeOverTls({ ...peer, serverName: "another" })).rejects.toThrow("its certificate is not valid for");
     await expect(scrapeOverTls({ ...peer, ca: makeAuthority(folder, "other").ca })).rejects.toThrow(

@@ -3,10 +3,7 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { systemClock } from "../../../core/base/clock.js";
-import { createAccess } from "../../../sensors/openmetrics/access.js";
 import {
-  createScrape,
   describeStatus,
   INTERRUPTED,
   NO_METRICS,
@@ -16,11 +13,10 @@ import {
 } from "../../../sensors/openmetrics/scrape.js";
 import { respondWith, startHttpServer } from "../../support/http-server.js";
 import { findFreePort } from "../../support/loopback.js";
+import { idleSignal, scrapeWith } from "./scrape-support.js";
 
 const OPEN_METRICS = { "content-type": "application/openmetrics-text; version=1.0.0; charset=utf-8" };
-const common = { clock: systemClock, sizeLimitBytes: 1_000, access: createAccess({}) };
-const scrape = createScrape({ ...common, timeoutMs: 500, tls: undefined });
-const idleSignal = new AbortController().signal;
+const scrape = scrapeWith({}, { timeoutMs: 500 });
 
 test("sends the same request as Prometheus and returns the response format", async () => {
   const server = await startHttpServer(respondWith(200, "a 1\n# EOF\n", OPEN_METRICS));

@@ -10,13 +10,11 @@ import { ERASED, type StoredJob } from "../../../core/model/jobs/stored-job.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { JobTables } from "../../../storage/jobs/job-tables.js";
 import { ensureTables } from "../../../storage/jobs/schema.js";
-import { SqliteJobStore } from "../../../storage/jobs/sqlite-job-store.js";
+import type { SqliteJobStore } from "../../../storage/jobs/sqlite-job-store.js";
 import { createStoredJob, START_MS } from "../../support/fake-job.js";
-import { VirtualClock } from "../../support/virtual-clock.js";
 import { RecordingLog } from "../support/sqlite.js";
 import { createTemporaryDirectory, type TemporaryDirectory } from "../support/temporary.js";
-
-const ANY: JobFilter = { fromMs: 0, toMs: 9e15, limit: 10_000 };
+import { ALL_JOBS as ANY, createEndedJob, openJobStore } from "./job-store-support.js";
 
 let directory: TemporaryDirectory;
 let log: RecordingLog;
@@ -32,9 +30,7 @@ afterEach(() => {
 });
 
 const getDatabasePath = () => join(directory.path, "jobs.sqlite");
-const open = (path = getDatabasePath()) => new SqliteJobStore({ file: path, clock: new VirtualClock(START_MS), log });
-const createEndedJob = (id: string, overrides: Partial<StoredJob> = {}) =>
-  createStoredJob({ id, state: "completed", endMs: START_MS + HOUR_MS, exitCode: 0, ...overrides });
+const open = () => openJobStore(getDatabasePath(), log);
 
 test("creates the database and its companion files lazily, with owner-only permissions", () => {
   expect([store.running(), store.get(createStoredJob(), 9e15), store.ended(ANY), store.forget(9e15)]).toEqual([

@@ -1,44 +1,16 @@
 /** Tests that a bulk update produces the same bytes as individual text updates. */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { copyFileSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { beforeEach, describe, expect, test } from "vitest";
 import { SeededRandom } from "../../../../test/support/seeded-random.js";
 import { parseNumber } from "../../arithmetic/number-text.js";
 import { toReading } from "../../arithmetic/reading-value.js";
-import { RrdFleet } from "../../bulk/fleet.js";
+import type { RrdFleet } from "../../bulk/fleet.js";
 import { createRrdFile } from "../../file/create-file.js";
-import { type RrdFile, withRrdFile } from "../../file/rrd-file.js";
-import { createPipe, type PipeResponse } from "../support/our-pipe.js";
+import { withRrdFile } from "../../file/rrd-file.js";
 import { findDifference } from "../support/rrd-file.js";
+import { GMETAD_ARCHIVES, START, useFleetDirectory } from "./fleet-support.js";
 
-const GMETAD_ARCHIVES = "RRA:AVERAGE:0.5:1:97 RRA:AVERAGE:0.5:4:40 RRA:AVERAGE:0.5:40:20";
-const START = 999_999_999;
-
-let directory: string;
-let send: (line: string) => PipeResponse;
-const getPath = (name: string) => join(directory, name);
-
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "grate-rrd-"));
-  send = createPipe(directory);
-});
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
-
-/**
- * Creates a fleet from the definition of the given file. Also returns an update function that assumes there are no
- * other writers.
- */
-function createFleet(name: string) {
-  const fleet = withRrdFile(getPath(name), "r", name, (file: RrdFile) => new RrdFleet(file.header));
-  const lastUpdates = new Map<string, number>();
-  const update = (file: string, timesS: ArrayLike<number>, values: ArrayLike<number>, count?: number) => {
-    const outcome = fleet.updateMany(getPath(file), lastUpdates.get(file) ?? START, timesS, values, count);
-    lastUpdates.set(file, fleet.lastUpdateS);
-    return outcome;
-  };
-  return { fleet, update };
-}
+const { send, getPath, createFleet } = useFleetDirectory();
 
 /** Returns a random number drawn from the kinds of values that occur in metrics. */
 function randomNumber(random: SeededRandom): number {

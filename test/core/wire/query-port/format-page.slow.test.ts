@@ -1,15 +1,12 @@
 /** Validates the examples in the query port specification with xmllint. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { DTD } from "../../../../core/wire/query-port/index.js";
 import { findProgram } from "../../../setup/peers.mjs";
-
-const page = readFileSync("core/wire/query-port/FORMAT.md", "utf8");
-const blocks = [...page.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(([, kind, text]) => ({ kind, text: text ?? "" }));
-const documents = blocks.filter(({ kind }) => kind === "xml").map(({ text }) => text);
+import { documents } from "./format-page-support.js";
 
 const xmllint = findProgram("xmllint");
 const folder = mkdtempSync(join(tmpdir(), "grate-dtd-"));

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import {
   alertsResponse,
@@ -14,10 +13,8 @@ import {
 import { VERBS } from "../../../../core/wire/query-port/request.js";
 import { createMeta, FakeCluster } from "../../../support/fake-cluster.js";
 import { createQueryPort } from "../../../support/query-port-server.js";
+import { blocks, documents, page } from "./format-page-support.js";
 
-const page = readFileSync("core/wire/query-port/FORMAT.md", "utf8");
-const blocks = [...page.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(([, kind, text]) => ({ kind, text: text ?? "" }));
-const documents = blocks.filter(({ kind }) => kind === "xml").map(({ text }) => text);
 const responses = blocks.filter(({ kind }) => kind === "json").map(({ text }) => text);
 const lines = blocks
   .filter(({ kind }) => kind === "")

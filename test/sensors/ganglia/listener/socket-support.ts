@@ -1,6 +1,12 @@
 import type { Address } from "../../../../core/net/address.js";
 import { type Channel, openChannel } from "../../../../sensors/ganglia/listener/socket.js";
+
 export const cleanUp: (() => Promise<unknown> | unknown)[] = [];
+
+/** Runs and removes the registered cleanup functions, most recent first. */
+export async function runCleanups(): Promise<void> {
+  for (const cleanup of cleanUp.splice(0).reverse()) await cleanup();
+}
 
 export interface TestChannel {
   readonly channel: Channel;

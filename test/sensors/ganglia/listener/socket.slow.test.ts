@@ -2,11 +2,9 @@
 import { createSocket } from "node:dgram";
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, it } from "vitest";
-import { cleanUp, listen } from "./socket-support.js";
+import { cleanUp, listen, runCleanups } from "./socket-support.js";
 
-afterEach(async () => {
-  for (const cleanups of cleanUp.splice(0).reverse()) await cleanups();
-});
+afterEach(runCleanups);
 
 /** Finds an IPv6 interface that supports multicast. The loopback interface has no multicast route. */
 function findIpv6Interface(): { readonly name: string; readonly address: string } | undefined {

@@ -3,13 +3,11 @@ import { createSocket, type Socket } from "node:dgram";
 import { afterEach, describe, expect, it } from "vitest";
 import type { Address } from "../../../../core/net/address.js";
 import { openSender, UnusableAddressError } from "../../../../sensors/ganglia/listener/socket.js";
-import { cleanUp, listen } from "./socket-support.js";
+import { cleanUp, listen, runCleanups } from "./socket-support.js";
 
 const GROUP = "239.2.11.71";
 
-afterEach(async () => {
-  for (const cleanups of cleanUp.splice(0).reverse()) await cleanups();
-});
+afterEach(runCleanups);
 
 /** Finds a free UDP port on the loopback interface. */
 async function findFreePort(): Promise<number> {

@@ -14,30 +14,16 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { MINUTE_MS } from "../../../../core/model/util/duration.js";
-import { parseArchives } from "../../../../storage/gmetad/archive/archives.js";
-import { RrdArchive, type RrdArchiveOptions } from "../../../../storage/gmetad/archive/rrd-archive.js";
+import type { RrdArchive } from "../../../../storage/gmetad/archive/rrd-archive.js";
 import { createPipe } from "../../../../storage/rrd-ts/test/support/our-pipe.js";
 import { describeArchive } from "../../../contract/archive-contract.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
-import { createBatch, KEY, RRAS, START_S, STEP_S } from "./rrd-samples.js";
+import { createArchiveDirectory, createArchiveFixture, fetchFinestRows, RRD_FILE } from "./rrd-archive-support.js";
+import { createBatch, KEY, START_S, STEP_S } from "./rrd-samples.js";
 
-const clock = new VirtualClock();
-let warnings: string[] = [];
-function open(directory: string, overrides: Partial<RrdArchiveOptions> = {}): RrdArchive {
-  return new RrdArchive({
-    directory,
-    mode: "write",
-    stepS: STEP_S,
-    getArchives: (stepS) => parseArchives(RRAS, stepS),
-    lowerCaseHosts: false,
-    clock,
-    log: { info: () => {}, warn: (message) => warnings.push(message) },
-    random: () => 0,
-    ...overrides,
-  });
-}
+const { clock, warnings, open } = createArchiveFixture();
 
 describeArchive("rrd", async () => {
   const directory = mkdtempSync(join(tmpdir(), "grate-rrd-archive-"));
@@ -65,21 +51,12 @@ describe("gmetad's layout", () => {
   let directory: string;
   let send: ReturnType<typeof createPipe>;
   beforeEach(() => {
-    warnings = [];
-    directory = mkdtempSync(join(tmpdir(), "grate-rrd-archive-"));
+    warnings.length = 0;
+    directory = createArchiveDirectory();
     send = createPipe(directory);
   });
-  afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-  const RRD_FILE = "khab/Node1/load_one.rrd";
-  /** Formats rows of the finest archive as "offset:value", with offsets in seconds after START_S. */
-  const formatRows = (fromS: number, toS: number) =>
-    send(`fetch ${RRD_FILE} AVERAGE -s ${START_S + fromS} -e ${START_S + toS - 1} -r 1`)
-      .output.split("\n")
-      .filter((line) => /^\d/.test(line.trim()))
-      .map((line) => line.trim().split(": "))
-      .map(([time, value]) => `${Number(time) - START_S}:${value === "-nan" ? "-" : Number(value)}`)
-      .join(" ");
+  const formatRows = (fromS: number, toS: number) => fetchFinestRows(directory, fromS, toS);
 
   test("resumes repeating rarely sent values after a restart if the host is reporting, even in new files", async () => {
     const createCpuBatch = (host: string, metric = "cpu_num") =>
