@@ -53,7 +53,7 @@ export class RequestValues {
 
   takeRequired<T>(key: string, parseValue: (text: string, key: string) => T): T {
     const value = this.take(key, parseValue);
-    if (value === undefined) throw new RequestError(`${key}=<value> is required`);
+    if (value === undefined) throw new RequestError(`missing parameter, expected ${key}=<value>`);
     return value;
   }
 
@@ -70,7 +70,7 @@ function decode(key: string, text: string): string {
     return decodeURIComponent(text);
   } catch {
     throw new RequestError(
-      `the value of ${quoteName(key)} is not valid percent-encoded UTF-8; use %25 for a percent sign`,
+      `the value of ${quoteName(key)} is not valid percent-encoded UTF-8, expected %25 for a percent sign`,
     );
   }
 }

@@ -257,10 +257,10 @@ function getFields(verb: Verb): [name: string, field: Field<unknown>][] {
 /** Rejects combinations of keys that are meaningless, such as `start` without `step`. */
 function checkCombinations(request: QueryPortRequest): void {
   if (request.verb === "history" && request.metric === undefined && request.stepMs === undefined) {
-    throw new RequestError("either metric=<name> or step=<duration> is required");
+    throw new RequestError("expected either metric=<name> or step=<duration>");
   }
   if (request.verb === "query" && (request.start === undefined) !== (request.stepMs === undefined)) {
-    throw new RequestError("start=<time> and step=<duration> must be given together; omit both for an instant query");
+    throw new RequestError("expected start=<time> and step=<duration> together; omit both for an instant query");
   }
 }
 

@@ -85,7 +85,7 @@ test(`responds to each of ${MUTATION_COUNT} mutated requests, describing the exp
     kinds.set(error ?? "answered", (kinds.get(error ?? "answered") ?? 0) + 1);
     const message = extractErrorMessage(text);
     expect(message === undefined, line).toBe(error === undefined);
-    if (message !== undefined) expect(message, line).toMatch(/expected|is required|must be given|use %25|at most/);
+    if (message !== undefined) expect(message, line).toMatch(/expected|at most/);
   }
   // Successes and rejections are both common, and there are no internal errors.
   expect(kinds.get("answered")).toBeGreaterThan(MUTATION_COUNT / 20);
