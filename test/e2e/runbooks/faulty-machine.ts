@@ -62,7 +62,8 @@ function createExhaustedMeminfo(): string {
 /**
  * Commands that cause the problems. /mnt is filled by a core dump, and by a trace that was deleted while a process
  * still has it open. A process whose child has not called exec yet (CLONE_VFORK) waits in state D, as it would for a
- * file server. web1 has its own network, with no sensor running in it.
+ * file server. web1 has its own network, with no sensor running in it. The shell opens the trace before it forks, so
+ * that the file exists when it is deleted.
  */
 const PROBLEM_SETUP_SCRIPT = `
 hostname head
@@ -85,12 +86,12 @@ mount -t tmpfs -o size=10m tmpfs /mnt
 mkdir -p /mnt/home/eva /mnt/log
 head -c 9900000 /dev/zero > /mnt/home/eva/core.4711
 truncate -s 2G /mnt/home/eva/image.qcow2
-sleep infinity > /mnt/log/trace &
+{ sleep infinity & } > /mnt/log/trace
+rm /mnt/log/trace
 perl -e '$x = "x" x 2e8; sleep' matlab &
 setpriv --reuid nobody --clear-groups perl -e '1 while (times)[0] < 5; sleep' leftover &
 setpriv --reuid nobody --clear-groups perl -e sleep relax.py &
 for i in 1 2 3 4 5 6 7 8; do perl -e 'syscall($ARGV[0], 0x4000 | 17, 0, 0, 0, 0); sleep' ${process.arch === "x64" ? 56 : 220} & done
-rm /mnt/log/trace
 `;
 
 /**
