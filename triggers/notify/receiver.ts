@@ -54,6 +54,11 @@ export interface Receiver {
   /** Whether the receiver is a chat service. Chats are also notified when an incident is acknowledged. */
   readonly isChat?: boolean;
   /**
+   * Whether the receiver is a machine that gets every start and end of an alert at once. Its notifications must be
+   * delivered in order, and must never be merged or skipped.
+   */
+  readonly isUnpaced?: boolean;
+  /**
    * Sends a notification to the given recipients. It may be resent after a crash, so the message must include
    * notification.id if the remote service can detect duplicates. Never rejects; the result lists each recipient exactly
    * once, or is NOTHING_SENT. Stops when the signal is aborted.
@@ -108,6 +113,7 @@ export function withAmendments(
   return {
     recipients: receiver.recipients,
     isChat: receiver.isChat === true,
+    isUnpaced: receiver.isUnpaced === true,
     deliver: async (notification, recipients, signal) =>
       receiver.deliver(await amend(notification), recipients, signal),
     ...(repeat && { repeat: (firing, signal) => repeat(() => amendRepeated(firing()), signal) }),

@@ -59,6 +59,7 @@ export const createAlertmanagerReceiver: ReceiverFactory<typeof alertmanagerSche
 
   return {
     recipients: [...members.keys()],
+    isUnpaced: true,
     async deliver(notification, recipients, signal) {
       // Alertmanager only handles alerts, and the weekly report is not an alert.
       if (notification.letter?.isWeekly) return NOTHING_SENT;
