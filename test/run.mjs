@@ -12,9 +12,17 @@ import { createInterface } from "node:readline";
 import { parseArgs, stripVTControlCharacters } from "node:util";
 import { buildIfStale } from "./setup/build.mjs";
 import { runChecks } from "./setup/checks.mjs";
-import { CHROMIUM_FLAGS, canInstall, findProgram, installPackages, listMissingPackages } from "./setup/peers.mjs";
+import {
+  CHROMIUM_FLAGS,
+  canInstall,
+  findProgram,
+  installPackages,
+  listMissingPackages,
+  updatePackageLists,
+} from "./setup/peers.mjs";
 import { formatFiles, Progress } from "./setup/progress.mjs";
 import { findSuite, listTestFiles, SUITES, selectFiles } from "./setup/suites.mjs";
+import { ensureSystemdRoot, findSystemdRoot } from "./setup/systemd-root.mjs";
 
 const HELP = `Usage: npm test -- [options] [filter ...]
 
@@ -22,7 +30,8 @@ Runs the tests that need nothing but Node.js. Builds first if dist/ is out of da
 
 Options:
   --all               run every kind of test and, without a filter, the static checks
-  --install           install missing Debian packages first (needs root; starts no daemon)
+  --install           install missing Debian packages first, and create a Debian root
+                      for the systemd tests in ~/.cache (needs root; starts no daemon)
   --strict            count a skipped test as a failure
   -t, --name PATTERN  run only the tests whose name matches
   -u, --update        rewrite snapshots
@@ -95,6 +104,18 @@ function preparePeers(install) {
   } else {
     print(`Tests that need these Debian packages will be skipped: ${missing.join(" ")}`);
     print("To install them, run this as root on Debian, with --install.");
+  }
+}
+
+/** Creates the root that the systemd tests share. If that fails, they are skipped. */
+function prepareSystemdRoot() {
+  if (!canInstall() || findSystemdRoot() !== undefined) return;
+  try {
+    // The mirror's address comes from apt's package lists, which a fresh machine may not have.
+    updatePackageLists();
+    ensureSystemdRoot();
+  } catch (error) {
+    print(`Cannot create a Debian root for the systemd tests: ${/** @type {Error} */ (error).message}`);
   }
 }
 
@@ -196,6 +217,7 @@ async function main() {
   const isEverything = all && filters.length === 0;
 
   if (install || selected.some((file) => findSuite(file) !== "unit")) preparePeers(install);
+  if (install && selected.some((file) => findSuite(file) === "e2e")) prepareSystemdRoot();
   if (!buildIfStale()) {
     print("\nThe build failed, so no test was run.\n0 passed, 1 failed");
     process.exit(1);

@@ -67,6 +67,20 @@ export function ensureRuntime() {
   });
 }
 
+/** @param {string} suite @param {readonly string[]} packages */
+const formatRootName = (suite, packages) => [suite, ...packages].join("-");
+
+/**
+ * Finds a Debian root that `ensureDebianRoot` has created.
+ * @param {string} suite
+ * @param {readonly string[]} packages
+ * @returns {string | undefined} its directory
+ */
+export function findDebianRoot(suite, packages) {
+  const directory = join(CACHE, formatRootName(suite, packages));
+  return existsSync(directory) ? directory : undefined;
+}
+
 /**
  * Installs a minimal Debian from the mirror that this machine uses, unless it is cached. Requires root.
  * @param {string} suite such as "bullseye"
@@ -74,7 +88,7 @@ export function ensureRuntime() {
  * @returns {string} its directory
  */
 export function ensureDebianRoot(suite, packages) {
-  return ensureCached([suite, ...packages].join("-"), (directory) =>
+  return ensureCached(formatRootName(suite, packages), (directory) =>
     sh(
       `mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
       unshare --mount debootstrap --variant=minbase --include=${packages} ${suite} "$directory" "\${mirror:?run apt-get update}"

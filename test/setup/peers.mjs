@@ -46,6 +46,8 @@ export const PEERS = Object.freeze({
   sshd: "openssh-server",
   named: "bind9",
   nsupdate: "bind9-dnsutils",
+  // Creates the root file system in which a real systemd runs the units.
+  debootstrap: "debootstrap",
   // Used to build the node sensor and to build its tests with AddressSanitizer.
   "musl-gcc": "musl-tools",
   gcc: "gcc",
@@ -115,6 +117,19 @@ const POLICY = "/usr/sbin/policy-rc.d";
 const POLICY_BACKUP = "/usr/sbin/policy-rc.d.kept-by-grate-tests";
 const POLICY_MARK = "# Made by Grate's tests for the time of an installation.";
 
+/** @param {string[]} args */
+function runApt(args) {
+  return spawnSync("apt-get", ["-q", "-o", "DPkg::Lock::Timeout=120", ...args], {
+    env: { ...process.env, DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" },
+    stdio: ["ignore", "ignore", "inherit"],
+  });
+}
+
+/** Downloads the current package lists. */
+export function updatePackageLists() {
+  runApt(["update"]);
+}
+
 /**
  * Installs Debian packages. During the installation, policy-rc.d exits with 101 ("not allowed"), so that no daemon is
  * started, stopped or restarted.
@@ -124,14 +139,8 @@ const POLICY_MARK = "# Made by Grate's tests for the time of an installation.";
 export function installPackages(packages) {
   forbidDaemons();
   try {
-    const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" };
-    const apt = (/** @type {string[]} */ args) =>
-      spawnSync("apt-get", ["-q", "-o", "DPkg::Lock::Timeout=120", ...args], {
-        env,
-        stdio: ["ignore", "ignore", "inherit"],
-      });
-    apt(["update"]);
-    return apt(["install", "-y", "--no-install-recommends", "--no-upgrade", ...packages]).status === 0;
+    updatePackageLists();
+    return runApt(["install", "-y", "--no-install-recommends", "--no-upgrade", ...packages]).status === 0;
   } finally {
     allowDaemons();
   }
