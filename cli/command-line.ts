@@ -3,6 +3,7 @@ import { readVersion } from "../app/process/version.js";
 import { ConfigError, EXIT, GrateError } from "../core/base/errors.js";
 import { printableLines } from "../core/base/printable.js";
 import { COMMANDS_BY_HEADING, type ListedCommand } from "./commands/list.js";
+import { fitLine, getWidth } from "./terminal/width.js";
 
 const COMMANDS = new Map(
   Object.values(COMMANDS_BY_HEADING).flatMap((commands) => commands.map((entry) => [entry.name, entry])),
@@ -70,7 +71,9 @@ function reportError(error: unknown): number {
     // Errors in a file start with the file name and line number, like compiler errors, so that editors can jump to the
     // location.
     const message = printableLines(error.message);
-    process.stderr.write(error instanceof ConfigError ? `${message}\n` : `grate: ${message}\n`);
+    const lines =
+      error instanceof ConfigError ? [message] : fitLine(`grate: ${message}`, getWidth(process.stderr, process.env));
+    process.stderr.write(`${lines.join("\n")}\n`);
     return error.exitCode;
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);

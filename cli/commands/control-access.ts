@@ -8,7 +8,7 @@ import { resolveStateDir } from "../../core/base/state-dir.js";
 import { CollectorRejected, CollectorUnreachable, MalformedResponse } from "../../viewer/client/client.js";
 import { ControlClient, type Parameters } from "../../viewer/client/control-client.js";
 import { printable } from "../terminal/printable.js";
-import { findCollectorAddresses, type TerminalOptions } from "./terminal.js";
+import { findCollectorAddresses, printNote, type TerminalOptions } from "./terminal.js";
 
 export interface ControlAccess {
   readonly client: ControlClient;
@@ -83,7 +83,7 @@ async function findToken({ state }: TerminalOptions): Promise<string | undefined
   const stateDir = resolveStateDir(state, process.env);
   if (state === undefined) return readFirstToken([stateDir, SERVICE_STATE_DIR], () => {});
   // Report an unusable token only if the directory was specified explicitly.
-  return readFirstToken([stateDir], (message) => process.stderr.write(`grate: ${printable(message)}\n`));
+  return readFirstToken([stateDir], (message) => printNote(`grate: ${printable(message)}`));
 }
 
 /**

@@ -13,6 +13,7 @@ import type { OutputOptions } from "../terminal/output.js";
 import { withTimes } from "../terminal/output.js";
 import { printable, printableJson } from "../terminal/printable.js";
 import { shouldUseColor } from "../terminal/style.js";
+import { fitLine, getWidth } from "../terminal/width.js";
 
 /** Options that select a collector. */
 export interface TargetOptions {
@@ -79,8 +80,8 @@ async function loadConfiguredAddresses(file: string): Promise<CollectorAddresses
 /** Derives the output settings from the options and from whether stdout is a terminal. */
 export function getOutputOptions(options: TerminalOptions): OutputOptions {
   const isTerminal = process.stdout.isTTY === true;
-  // Machine-readable output is never wrapped.
-  const width = isTerminal ? process.stdout.columns : Number.POSITIVE_INFINITY;
+  // Output without a header is meant for scripts, which expect one line per record.
+  const width = options.header ? getWidth(process.stdout, process.env) : Number.POSITIVE_INFINITY;
   return {
     json: options.json === true,
     header: options.header,
@@ -89,9 +90,23 @@ export function getOutputOptions(options: TerminalOptions): OutputOptions {
   };
 }
 
-/** Prints lines to stdout. Does nothing if the list is empty. */
-export function printLines(lines: readonly string[]): void {
+/**
+ * Prints lines to stdout, wrapping those that are too wide. Does nothing if the list is empty.
+ * @param options the command's options, if it has --no-header, which turns wrapping off
+ */
+export function printLines(lines: readonly string[], { header } = { header: true }): void {
+  const { width } = getOutputOptions({ header });
+  printData(lines.flatMap((line) => fitLine(line, width)));
+}
+
+/** Prints lines to stdout exactly as they are, for other programs to read. */
+export function printData(lines: readonly string[]): void {
   if (lines.length > 0) process.stdout.write(`${lines.join("\n")}\n`);
+}
+
+/** Prints a human-readable message to stderr, keeping it separate from the command's output. */
+export function printNote(line: string): void {
+  process.stderr.write(`${fitLine(line, getWidth(process.stderr, process.env)).join("\n")}\n`);
 }
 
 /**
@@ -105,13 +120,8 @@ export function printList<T>(
   emptyMessage: string,
 ): void {
   if (options.json) printLines([printableJson(withTimes(rows))]);
-  else if (rows.length > 0) printLines(format(rows, systemClock.nowMs(), getOutputOptions(options)));
+  else if (rows.length > 0) printLines(format(rows, systemClock.nowMs(), getOutputOptions(options)), options);
   else if (options.header) printLines([emptyMessage]);
-}
-
-/** Prints a human-readable message to stderr, keeping it separate from the command's output. */
-export function printNote(line: string): void {
-  process.stderr.write(`${line}\n`);
 }
 
 /**

@@ -37,7 +37,7 @@ export function formatIdle({ idle, jobs, isWatched }: IdleResponse, nowMs: numbe
   const getSinceMs = (group: Group) => Math.min(...group.map((finding) => finding.sinceMs));
   const columns: TableColumn<Group>[] = [
     { title: "JOB", fit: "wrap", of: ([first]) => first.jobs.join(", ") },
-    { title: "USER", fit: "cut", of: ([first]) => formatUsers(first, byId) },
+    { title: "USER", fit: "wrap", of: ([first]) => formatUsers(first, byId) },
     { title: "HOSTS", fit: "wrap", of: (group) => foldHosts(group.map(({ host }) => printable(host))) },
     { title: "SINCE", align: "right", of: (group) => formatAge(nowMs, getSinceMs(group)) },
     { title: "CAUSE", fit: "wrap", of: ([{ summary }]) => summary },

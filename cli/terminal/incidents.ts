@@ -22,7 +22,7 @@ export function formatIncidents(incidents: readonly IncidentStatus[], nowMs: num
     { title: "INCIDENT", of: formatIncidentReference },
     { title: "SEVERITY", of: ({ severity }) => ({ text: severity, tone: SEVERITY_TONES[severity] }) },
     { title: "SINCE", align: "right", of: ({ openedMs }) => formatAge(nowMs, openedMs) },
-    { title: "TRIGGER", fit: "cut", of: ({ trigger }) => trigger },
+    { title: "TRIGGER", fit: "wrap", of: ({ trigger }) => trigger },
     { title: "PLACE", fit: "wrap", of: ({ place }) => place },
     { title: "NOTIFICATIONS", fit: "wrap", of: (incident) => formatNotifications(incident, nowMs) },
   ];

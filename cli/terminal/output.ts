@@ -9,9 +9,6 @@ export interface OutputOptions {
   readonly width: number;
 }
 
-/** A width that fits any terminal. */
-export const DEFAULT_WIDTH = 80;
-
 /** Formats the time since `thenMs`, such as "3s" or "2h 5m". Returns "never" for a time of 0. */
 export function formatAge(nowMs: number, thenMs: number): string {
   if (thenMs === 0) return "never";
@@ -40,4 +37,12 @@ export function withTimes(value: unknown): unknown {
 /** Formats a number with a singular or plural noun: "1 source", "2 sources". */
 export function pluralize(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
+}
+
+/** The members of smaller groups can be counted at a glance. */
+const COUNTED_GROUP_SIZE_MIN = 5;
+
+/** Formats a suffix for a folded list, such as " (120 hosts)". Returns "" for a short list. */
+export function formatGroupSize(size: number, noun: string): string {
+  return size < COUNTED_GROUP_SIZE_MIN ? "" : ` (${pluralize(size, noun)})`;
 }

@@ -11,8 +11,8 @@ type AuditRecord = z.output<typeof auditSchema>["records"][number];
 export function formatTokens(tokens: readonly Token[], nowMs: number, options: OutputOptions): string[] {
   const columns: TableColumn<Token>[] = [
     { title: "TOKEN", of: ({ id }) => id },
-    { title: "FOR", fit: "cut", of: ({ title }) => title },
-    { title: "OWNER", fit: "cut", of: ({ owner }) => owner },
+    { title: "FOR", fit: "wrap", of: ({ title }) => title },
+    { title: "OWNER", fit: "wrap", of: ({ owner }) => owner },
     { title: "ROLE", of: ({ role }) => role },
     { title: "USED", align: "right", of: ({ usedMs }) => (usedMs === 0 ? "never" : `${formatAge(nowMs, usedMs)} ago`) },
     { title: "ENDS", align: "right", of: ({ expiresMs }) => `in ${formatAge(expiresMs, nowMs)}` },
@@ -24,7 +24,7 @@ export function formatTokens(tokens: readonly Token[], nowMs: number, options: O
 export function formatAudit(records: readonly AuditRecord[], options: OutputOptions): string[] {
   const columns: TableColumn<AuditRecord>[] = [
     { title: "TIME", of: ({ time }) => time.replace(/\.\d+Z$/, "Z") },
-    { title: "BY", fit: "cut", of: ({ by, via }) => `${by || "nobody"}${via === "" ? "" : ` (${via})`}` },
+    { title: "BY", fit: "wrap", of: ({ by, via }) => `${by || "nobody"}${via === "" ? "" : ` (${via})`}` },
     { title: "ACTION", of: ({ action }) => action.replace(/^\//, "") },
     {
       title: "WHAT",

@@ -2,6 +2,7 @@
  * Makes untrusted strings safe to print. Names and messages come from the network, and terminals interpret control
  * characters, so any character that could move the cursor, change colors or reverse the text direction is escaped.
  */
+import { stripVTControlCharacters } from "node:util";
 import { escapeJson } from "../../core/base/printable.js";
 
 /** Matches C0 and C1 controls, DEL, line separators, direction marks, invisible characters and lone surrogates. */
@@ -35,24 +36,11 @@ export function getCharWidth(char: string): number {
   return WIDE_CHARS.test(char) ? 2 : 1;
 }
 
-/** Returns the width of printable text in terminal cells. */
+/** Returns the width of printable text in terminal cells. Color codes take no space. */
 export function getTextWidth(text: string): number {
   // Fast path for ASCII, where each character takes one cell.
   if (/^[ -~]*$/.test(text)) return text.length;
   let width = 0;
-  for (const char of text) width += getCharWidth(char);
+  for (const char of stripVTControlCharacters(text)) width += getCharWidth(char);
   return width;
-}
-
-/** Truncates text with an ellipsis if it is wider than `limit` terminal cells. */
-export function truncate(text: string, limit: number): string {
-  if (getTextWidth(text) <= limit) return text;
-  let head = "";
-  let width = 0;
-  for (const char of text) {
-    width += getCharWidth(char);
-    if (width > limit - 1) break;
-    head += char;
-  }
-  return `${head}…`;
 }

@@ -2,7 +2,8 @@
 import type { SilencePreview, SilenceStatus } from "../../core/model/alerts/incident.js";
 import { formatAge, formatTime, type OutputOptions, pluralize } from "./output.js";
 import { printable } from "./printable.js";
-import { formatTable, type TableColumn, wrap } from "./table.js";
+import { formatTable, type TableColumn } from "./table.js";
+import { wrap } from "./width.js";
 
 /** Formats a table of silences and maintenance periods with their end time, scope and reason. */
 export function formatSilences(silences: readonly SilenceStatus[], nowMs: number, options: OutputOptions): string[] {

@@ -5,7 +5,8 @@ import type { Store } from "../../viewer/client/store.js";
 import { getTotal, type StoredSummaries } from "../../viewer/client/stored-summaries.js";
 import { formatAge, formatTime, type OutputOptions } from "./output.js";
 import { printable } from "./printable.js";
-import { type Cell, formatTable, type TableColumn, wrap } from "./table.js";
+import { type Cell, formatTable, type TableColumn } from "./table.js";
+import { wrap } from "./width.js";
 
 /**
  * Formats one line for each summary-only grid or cluster. The lines are printed above the host table so that users can

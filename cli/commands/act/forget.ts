@@ -5,7 +5,7 @@ import { foldHosts } from "../../../core/model/hosts/host-list.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { requestChange } from "../control-access.js";
 import { addTerminalOptions, type CommandDefinition } from "../options.js";
-import { printLines, type TerminalOptions } from "../terminal.js";
+import { printLines, printNote, type TerminalOptions } from "../terminal.js";
 
 export const command: CommandDefinition = {
   define: (command) =>
@@ -40,7 +40,7 @@ export async function forget(
   if (!options.json && result.forgotten.length > 0) {
     printLines([`${isPreview ? "would be forgotten" : "forgotten"}: ${formatList(result.forgotten)}`]);
   }
-  if (result.up.length > 0) process.stderr.write(`grate: still reporting, not forgotten: ${formatList(result.up)}\n`);
+  if (result.up.length > 0) printNote(`grate: still reporting, not forgotten: ${formatList(result.up)}`);
   if (result.forgotten.length + result.up.length === 0) {
     throw new GrateError(`forget: no host matches ${hosts.map((host) => printable(host)).join(", ")}`);
   }

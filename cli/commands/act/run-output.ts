@@ -4,7 +4,8 @@ import { foldHosts } from "../../../core/model/hosts/host-list.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
 import { formatAge, type OutputOptions, pluralize } from "../../terminal/output.js";
 import { printable } from "../../terminal/printable.js";
-import { formatTable, type TableColumn, wrap } from "../../terminal/table.js";
+import { formatTable, type TableColumn } from "../../terminal/table.js";
+import { wrap } from "../../terminal/width.js";
 
 /** Maximum number of jobs to list. Any remaining jobs are summarized as a count. */
 const JOBS_SHOWN_MAX = 20;
@@ -21,8 +22,8 @@ export function formatRunPreview(preview: RunPreview, nowMs: number, options: Ou
   const reasons = [...groupBy(excluded, ({ reason }) => reason)];
   const columns: TableColumn<(typeof jobs)[number]>[] = [
     { title: "JOB", of: ({ id }) => id },
-    { title: "NAME", fit: "cut", of: ({ name }) => name },
-    { title: "USER", fit: "cut", of: ({ user }) => user },
+    { title: "NAME", fit: "wrap", of: ({ name }) => name },
+    { title: "USER", fit: "wrap", of: ({ user }) => user },
     { title: "ENDS", align: "right", of: ({ untilMs }) => (untilMs > 0 ? `in ${formatAge(untilMs, nowMs)}` : "") },
     { title: "HOSTS", fit: "wrap", of: ({ hosts: jobHosts }) => foldHosts(jobHosts) },
   ];
@@ -62,7 +63,7 @@ export function formatRuns(runs: readonly RunStatus[], nowMs: number, options: O
   const columns: TableColumn<RunStatus>[] = [
     { title: "RUN", of: ({ id }) => id },
     { title: "AGE", align: "right", of: ({ atMs }) => formatAge(nowMs, atMs) },
-    { title: "BY", fit: "cut", of: ({ by }) => by },
+    { title: "BY", fit: "wrap", of: ({ by }) => by },
     { title: "COMMAND", of: ({ command }) => command },
     { title: "HOSTS", fit: "wrap", of: ({ hosts }) => formatHostList(hosts) },
     { title: "RESULT", fit: "wrap", of: summarizeStates },

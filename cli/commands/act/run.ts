@@ -165,7 +165,7 @@ async function listCommandsAndRuns(options: TerminalOptions): Promise<number> {
   if (output.json) printLines([printableJson(withTimes({ ...commands, runs }))]);
   else if (commands.commands.length === 0)
     printLines(["no commands are configured for manual use (see the by-hand setting)"]);
-  else printLines(formatCommands(commands, output));
-  if (!output.json && runs.length > 0) printLines(["", ...formatRuns(runs, systemClock.nowMs(), output)]);
+  else printLines(formatCommands(commands, output), output);
+  if (!output.json && runs.length > 0) printLines(["", ...formatRuns(runs, systemClock.nowMs(), output)], output);
   return EXIT.ok;
 }

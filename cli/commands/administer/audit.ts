@@ -37,6 +37,6 @@ export async function showAudit(options: AuditOptions): Promise<void> {
   const recentRecords = records.slice(0, options.last).reverse();
   const output = getOutputOptions(options);
   if (output.json) printLines([printableJson(recentRecords)]);
-  else if (recentRecords.length > 0) printLines(formatAudit(recentRecords, output));
+  else if (recentRecords.length > 0) printLines(formatAudit(recentRecords, output), output);
   else if (output.header) printLines(["no changes recorded"]);
 }

@@ -9,7 +9,7 @@ import type { PickedHost } from "../../../core/wire/query-port/pick-response.js"
 import { printable, printableJson } from "../../terminal/printable.js";
 import { formatTable, type TableColumn } from "../../terminal/table.js";
 import type { CommandDefinition } from "../options.js";
-import { getOutputOptions, printLines, printNote } from "../terminal.js";
+import { getOutputOptions, printData, printLines, printNote } from "../terminal.js";
 import {
   addRequirementOptions,
   createIntegerParser,
@@ -79,11 +79,11 @@ async function pick(patterns: readonly string[], options: PickOptions): Promise<
   const response = await requestHosts(patterns, options, { count, isWhole: format === "mpi" || format === "hostfile" });
   const { hosts, summary, excluded } = response;
   if (format === "json") printLines([printableJson({ hosts, summary, excluded })]);
-  else if (format !== undefined || !verbose) printLines(FORMATS[format ?? "names"](hosts));
+  else if (format !== undefined || !verbose) printData(FORMATS[format ?? "names"](hosts));
   if (verbose && hosts.length > 0) {
     const table = formatTable(createColumns(hosts), hosts, getOutputOptions(options));
     // With --format, stdout is meant for other programs, so the table goes to stderr.
-    if (format === undefined) printLines(table);
+    if (format === undefined) printLines(table, options);
     else printNote(table.join("\n"));
   }
   if (hosts.length < count) throw createShortageError(response, count);

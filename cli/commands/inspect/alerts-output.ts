@@ -8,13 +8,13 @@ import { AlertBoard } from "../../../viewer/client/alert-board.js";
 import type { AlertsResult } from "../../../viewer/client/client.js";
 import { formatIncidents, SEVERITY_TONES } from "../../terminal/incidents.js";
 import { formatNotes } from "../../terminal/notes.js";
-import { formatAge, formatTime, type OutputOptions, withTimes } from "../../terminal/output.js";
-import { printable, printableJson, truncate } from "../../terminal/printable.js";
+import { formatAge, formatGroupSize, formatTime, type OutputOptions, withTimes } from "../../terminal/output.js";
+import { printable, printableJson } from "../../terminal/printable.js";
 import { formatSilences } from "../../terminal/silences.js";
 import { formatTable, type TableColumn } from "../../terminal/table.js";
 
-/** Maximum width of the condition shown for grouped alerts. `grate triggers` shows conditions in full. */
-const CONDITION_WIDTH_MAX = 80;
+/** Grouped alerts show their condition up to this length. One alert's values are easier to read than a longer one. */
+const CONDITION_LENGTH_MAX = 80;
 
 /**
  * Formats active alerts, grouping hosts in the same state, followed by incidents, silences, notes and recent events.
@@ -44,24 +44,35 @@ type Group = readonly [Alert, ...Alert[]];
 
 function formatCurrent(alerts: readonly Alert[], nowMs: number, options: OutputOptions): string[] {
   const groups = groupBy(alerts, (alert) =>
-    JSON.stringify([alert.trigger, alert.labels["cluster"], alert.state, getAudienceKey(alert)]),
+    JSON.stringify([alert.trigger, alert.labels["cluster"], alert.severity, alert.state, getAudienceKey(alert)]),
   );
   const hasSeveralClusters = new Set(alerts.flatMap((alert) => alert.labels["cluster"] ?? [])).size > 1;
   const hasAudience = alerts.some(({ audience }) => audience !== undefined);
   const getOldestMs = (group: Group) => Math.min(...group.map((alert) => alert.firedAtMs || alert.activeAtMs));
-  const formatEvidence = ([first, ...others]: Group) =>
-    others.length === 0 ? first.evidence : truncate(printable(first.condition), CONDITION_WIDTH_MAX);
   const columns: TableColumn<Group>[] = [
     { title: "SEVERITY", of: ([{ severity }]) => ({ text: severity, tone: SEVERITY_TONES[severity] }) },
     { title: "STATE", of: ([{ state }]) => state },
     { title: "SINCE", align: "right", of: (group) => formatAge(nowMs, getOldestMs(group)) },
-    { title: "TRIGGER", fit: "cut", of: ([{ trigger }]) => trigger },
-    { title: "CLUSTER", fit: "cut", isShown: hasSeveralClusters, of: ([{ labels }]) => labels["cluster"] ?? "" },
-    { title: "HOSTS", fit: "wrap", of: formatSubjects },
+    { title: "TRIGGER", fit: "wrap", of: ([{ trigger }]) => trigger },
+    { title: "CLUSTER", fit: "wrap", isShown: hasSeveralClusters, of: ([{ labels }]) => labels["cluster"] ?? "" },
+    { title: "HOSTS", fit: "wrap", of: (group) => formatSubjects(group) + formatCount(group, options) },
     { title: "EVIDENCE", fit: "wrap", of: formatEvidence },
     { title: "NOTIFIED", fit: "wrap", isShown: hasAudience, of: (group) => formatAudience(group, nowMs) },
   ];
   return formatTable(columns, [...groups.values()], options);
+}
+
+function formatEvidence([first, ...others]: Group): string {
+  if (others.length === 0) return first.evidence;
+  if (first.condition.length <= CONDITION_LENGTH_MAX) return first.condition;
+  if (others.every(({ evidence }) => evidence === first.evidence)) return first.evidence;
+  return `for example, ${formatAlertSubject(first.labels)}: ${first.evidence}`;
+}
+
+/** Formats the size of a group as a suffix for its subjects. Scripts get only the subjects. */
+function formatCount(group: Group, { header }: OutputOptions): string {
+  const hosts = new Set(group.flatMap(({ labels }) => labels["host"] ?? []));
+  return header ? formatGroupSize(group.length, hosts.size === group.length ? "host" : "alert") : "";
 }
 
 /** Returns a key for grouping alerts that have the same receivers and the same notification state. */

@@ -29,7 +29,7 @@ export async function listAlerts(hosts: readonly string[], options: AlertsOption
   const response = await withQueryClient(options, (client, signal) => client.alerts(options.events, undefined, signal));
   const result = { ...response, events: await withAllDetails(response.events, options) };
   const filteredResult = hosts.length === 0 ? result : filterByHost(result, compileHostPatterns(hosts));
-  printLines(formatAlerts(filteredResult, systemClock.nowMs(), getOutputOptions(options)));
+  printLines(formatAlerts(filteredResult, systemClock.nowMs(), getOutputOptions(options)), options);
 }
 
 /**

@@ -8,7 +8,7 @@ import { describeDisagreement, type Finding } from "../../terminal/disagreements
 import { type OutputOptions, pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { colorize } from "../../terminal/style.js";
-import { wrap } from "../../terminal/table.js";
+import { wrap } from "../../terminal/width.js";
 
 export interface Diagnosis {
   readonly report: CollectorReport;

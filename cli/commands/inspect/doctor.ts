@@ -37,7 +37,7 @@ export async function runDoctor(options: TerminalOptions): Promise<number> {
     const forgery = await client.read("/forgery", {}, forgeryResponseSchema);
     return report && { report, schedulers, disagreements, forgery };
   });
-  printLines(formatDoctor(diagnosis, getOutputOptions(options)));
+  printLines(formatDoctor(diagnosis, getOutputOptions(options)), options);
   const isHealthy = diagnosis.disagreements.length + findGrateProblems(diagnosis.report).length === 0;
   return isHealthy ? EXIT.ok : EXIT.runtime;
 }

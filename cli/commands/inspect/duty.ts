@@ -11,6 +11,6 @@ export const command: CommandDefinition = {
   examples: ["grate duty", "grate duty --json | jq -r '.rosters[0].turns[0].receivers[]'"],
   async run(options: TerminalOptions): Promise<void> {
     const response = await readControl("duty", options, "/duty", {}, dutyResponseSchema);
-    printLines(formatDuty(response, systemClock.nowMs(), getOutputOptions(options)));
+    printLines(formatDuty(response, systemClock.nowMs(), getOutputOptions(options)), options);
   },
 };

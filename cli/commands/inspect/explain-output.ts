@@ -10,7 +10,7 @@ import { formatOutage } from "../../terminal/outage.js";
 import { formatAge, type OutputOptions, pluralize, withTimes } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { colorize } from "../../terminal/style.js";
-import { wrap } from "../../terminal/table.js";
+import { wrap } from "../../terminal/width.js";
 
 /**
  * Describes a host's state, jobs, usage, notes and alerts, as prose or JSON.

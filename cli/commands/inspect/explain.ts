@@ -22,5 +22,5 @@ export async function explain(host: string, options: TerminalOptions): Promise<v
   const { hosts } = await readControl("explain", options, "/explain", { host }, explainResponseSchema);
   if (hosts.length === 0)
     throw new GrateError(`explain: there is no host named ${printable(host)}; "grate hosts" lists them`);
-  printLines(formatExplanation(hosts, systemClock.nowMs(), getOutputOptions(options)));
+  printLines(formatExplanation(hosts, systemClock.nowMs(), getOutputOptions(options)), options);
 }

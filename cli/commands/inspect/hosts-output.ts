@@ -8,7 +8,8 @@ import { formatAge, formatTime, type OutputOptions } from "../../terminal/output
 import { printable, printableJson } from "../../terminal/printable.js";
 import type { Tone } from "../../terminal/style.js";
 import { formatSummaryLines, toPlainSummaries } from "../../terminal/summaries.js";
-import { formatTable, type TableColumn, wrap } from "../../terminal/table.js";
+import { formatTable, type TableColumn } from "../../terminal/table.js";
+import { wrap } from "../../terminal/width.js";
 import { type HostRow, listHostRows } from "./host-rows.js";
 
 const TONES: Readonly<Record<HostState, Tone>> = Object.freeze({

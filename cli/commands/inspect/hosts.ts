@@ -26,5 +26,5 @@ export async function listHosts(names: readonly string[], options: TerminalOptio
     store.apply(await client.changes(undefined, 0, signal));
     return store;
   });
-  printLines(formatHosts(store, getOutputOptions(options), names));
+  printLines(formatHosts(store, getOutputOptions(options), names), options);
 }

@@ -29,8 +29,8 @@ export function formatJobs(
   if (options.json) return [printableJson({ jobs: jobs.map(toPlainJob), schedulers: withTimes(schedulers), more })];
   const columns: TableColumn<JobRecord>[] = [
     { title: "JOB", of: createJobNamer([...schedulers, ...jobs]) },
-    { title: "NAME", fit: "cut", of: ({ name }) => name },
-    { title: "USER", fit: "cut", of: ({ user }) => user },
+    { title: "NAME", fit: "wrap", of: ({ name }) => name },
+    { title: "USER", fit: "wrap", of: ({ user }) => user },
     { title: "HOSTS", fit: "wrap", of: ({ hosts }) => foldHosts(hosts.map(printable)) },
     { title: "TIME", align: "right", of: ({ startMs, endMs }) => formatAge(endMs || nowMs, startMs) },
     { title: "LIMIT", align: "right", of: ({ limitMs }) => (limitMs === 0 ? "-" : formatDuration(limitMs)) },

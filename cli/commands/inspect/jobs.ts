@@ -14,7 +14,7 @@ import { pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { readControl, requestChange, withControlClient } from "../control-access.js";
 import { addTerminalOptions, type CommandDefinition, parseCount, parseDurationArgument } from "../options.js";
-import { getOutputOptions, printLines, type TerminalOptions } from "../terminal.js";
+import { getOutputOptions, printLines, printNote, type TerminalOptions } from "../terminal.js";
 import { formatJobs } from "./jobs-output.js";
 
 export const command: CommandDefinition = {
@@ -108,7 +108,7 @@ export async function listJobs(hosts: readonly string[], options: JobsOptions): 
   const schedulers = isFiltered
     ? response.schedulers.map(({ waiting: _, ...scheduler }) => scheduler)
     : response.schedulers;
-  printLines(formatJobs({ ...response, schedulers }, nowMs, getOutputOptions(options)));
+  printLines(formatJobs({ ...response, schedulers }, nowMs, getOutputOptions(options)), options);
 }
 
 /** Fetches the jobs that match the options. By default, only the last day is searched, unless a job ID is given. */
@@ -141,7 +141,7 @@ function mergeResponses(responses: readonly JobsResponse[], { limit }: JobsOptio
 
 async function listIdleHosts(options: TerminalOptions): Promise<void> {
   const response = await readControl("jobs", options, "/idle", {}, idleResponseSchema);
-  printLines(formatIdle(response, systemClock.nowMs(), getOutputOptions(options)));
+  printLines(formatIdle(response, systemClock.nowMs(), getOutputOptions(options)), options);
 }
 
 const erasedSchema = z.object({ jobs: z.number(), damagedFiles: z.array(z.string()) });
@@ -151,6 +151,6 @@ async function eraseUser(user: string, options: JobsOptions): Promise<void> {
   if (options.json) printLines([printableJson(erased)]);
   else printLines([`erased the user, account and job name from ${pluralize(erased.jobs, "job")}`]);
   for (const file of erased.damagedFiles) {
-    process.stderr.write(`grate: ${printable(file)} is damaged and may still contain the name; delete it\n`);
+    printNote(`grate: ${printable(file)} is damaged and may still contain the name; delete it`);
   }
 }

@@ -85,9 +85,9 @@ function formatRange(
 function createNameColumns(series: readonly SeriesName[]): TableColumn<SeriesName>[] {
   const labels = [...new Set(series.flatMap((row) => [...row.labels.keys()]))];
   return [
-    { title: "METRIC", fit: "cut", isShown: series.some(({ name }) => name !== ""), of: ({ name }) => name },
+    { title: "METRIC", fit: "wrap", isShown: series.some(({ name }) => name !== ""), of: ({ name }) => name },
     ...labels.map((label): TableColumn<SeriesName> => {
-      return { title: printable(label), fit: "cut", of: (row) => row.labels.get(label) ?? "-" };
+      return { title: printable(label), fit: "wrap", of: (row) => row.labels.get(label) ?? "-" };
     }),
   ];
 }

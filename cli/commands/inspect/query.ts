@@ -15,7 +15,7 @@ import type { QueryClient } from "../../../viewer/client/query-client.js";
 import { getTextWidth, printable } from "../../terminal/printable.js";
 import { fetchMetricNames } from "../metric-names.js";
 import { addTerminalOptions, type CommandDefinition, parseDurationArgument, parseTime } from "../options.js";
-import { getOutputOptions, printLines, type TerminalOptions, withQueryClient } from "../terminal.js";
+import { getOutputOptions, printLines, printNote, type TerminalOptions, withQueryClient } from "../terminal.js";
 import { formatResult } from "./query-result.js";
 
 export const command: CommandDefinition = {
@@ -64,14 +64,12 @@ export async function query(expression: string, options: QueryOptions): Promise<
     request.start !== undefined,
     getOutputOptions(options),
   );
-  printLines(lines);
+  printLines(lines, options);
   if (lines.length === 0 && options.header) {
     const [unknown] = await withQueryClient(options, (client, signal) =>
       findUnknownMetrics(expression, client, signal),
     );
-    process.stderr.write(
-      `grate: ${unknown === undefined ? "the query returned no data" : formatUnknownName(unknown)}\n`,
-    );
+    printNote(`grate: ${unknown === undefined ? "the query returned no data" : formatUnknownName(unknown)}`);
   }
 }
 

@@ -8,7 +8,8 @@ import { formatAge, formatTime, type OutputOptions } from "../../terminal/output
 import { printable, printableJson } from "../../terminal/printable.js";
 import type { Tone } from "../../terminal/style.js";
 import { formatDownCell, formatSummariesTable } from "../../terminal/summaries.js";
-import { type Cell, formatTable, type TableColumn, wrap } from "../../terminal/table.js";
+import { type Cell, formatTable, type TableColumn } from "../../terminal/table.js";
+import { wrap } from "../../terminal/width.js";
 
 const TONES: Readonly<Record<SourceState, Tone>> = Object.freeze({
   starting: "warning",

@@ -59,7 +59,7 @@ export async function showStatus(options: StatusOptions): Promise<void> {
   const report =
     (await readReport(await createControlClient(options)).catch((error) => ignoreRequestFailure(error, options))) ??
     (await withQueryClient(options, (client, signal) => client.status(signal)));
-  printLines(formatStatus(report, getOutputOptions(options)));
+  printLines(formatStatus(report, getOutputOptions(options)), options);
 }
 
 /**

@@ -6,7 +6,8 @@ import type { Change, DifferenceResponse, JobRanking, JobShare } from "../../../
 import { foldHosts } from "../../../core/model/hosts/host-list.js";
 import { type OutputOptions, pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
-import { formatTable, type TableColumn, wrap } from "../../terminal/table.js";
+import { formatTable, type TableColumn } from "../../terminal/table.js";
+import { wrap } from "../../terminal/width.js";
 
 /** Maximum length of a host list. Longer lists are replaced by a host count; --json includes all hosts. */
 const HOSTS_LENGTH_MAX = 40;

@@ -103,7 +103,7 @@ async function explainRange(host: string | undefined, options: WhyOptions): Prom
     const target = findTarget(await client.metadata(options.cluster, host !== undefined, signal), host);
     return fetchDifference({ ...target, ...range }, client, { read }, signal);
   });
-  printLines(formatWhy(response, nowMs, zone, getOutputOptions(options)));
+  printLines(formatWhy(response, nowMs, zone, getOutputOptions(options)), options);
 }
 
 /**

@@ -7,7 +7,7 @@ import { formatSetup } from "../../adopt/format-setup.js";
 import { formatLocation } from "../../adopt/setting.js";
 import { printable } from "../../terminal/printable.js";
 import type { CommandDefinition } from "../options.js";
-import { printLines } from "../terminal.js";
+import { printLines, printNote } from "../terminal.js";
 
 export const command: CommandDefinition = {
   details: "Does not modify the Ganglia installation.",
@@ -45,7 +45,7 @@ export async function adopt({ gmetad, rrds, output, force }: AdoptOptions): Prom
   const setup = await findGanglia({ gmetad, rrds });
   writeAtomically(output, generateConfiguration(setup, output));
   for (const { why, ...location } of setup.skipped) {
-    process.stderr.write(`${printable(`${formatLocation(location)}: skipped: ${why}`)}\n`);
+    printNote(`${printable(`${formatLocation(location)}: skipped: ${why}`)}`);
   }
   printLines([...formatSetup(setup), "", `Wrote ${output}. Check it, then run:`, `  grate start -c ${output}`]);
 }

@@ -7,7 +7,7 @@ import { findRecordNameConflicts } from "../../../app/config/trigger-warnings.js
 import { findUnmatchedNames } from "../../../app/config/unmatched-names.js";
 import type { AlertLabels } from "../../../core/model/alerts/alert.js";
 import { NOW } from "../../../core/wire/query-port/request.js";
-import { withQueryClient } from "../terminal.js";
+import { printNote, withQueryClient } from "../terminal.js";
 import { printWarnings } from "./check-warnings.js";
 
 /**
@@ -24,7 +24,7 @@ export async function checkNames(file: string): Promise<void> {
       const silentSources = listSilentSources(loaded.config.sources, sources);
       if (silentSources.length > 0) {
         const why = `the running collector has no data yet from ${silentSources.join(", ")}`;
-        process.stderr.write(`${file}: warning: cluster and host names were not checked: ${why}\n`);
+        printNote(`${file}: warning: cluster and host names were not checked: ${why}`);
         return;
       }
       const clusters = await client.metadata(undefined, false, signal);

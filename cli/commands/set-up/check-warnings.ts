@@ -1,5 +1,6 @@
 import type { ConfigProblem } from "../../../core/base/errors.js";
 import { formatPosition } from "../../../core/config/located.js";
+import { printNote } from "../terminal.js";
 
 /**
  * Maximum number of warnings to print. Longer lists usually have a single cause, such as a file copied from another
@@ -12,7 +13,7 @@ export function printWarnings(warnings: Iterable<ConfigProblem | undefined>): vo
   let count = 0;
   for (const warning of warnings) {
     if (warning === undefined) continue;
-    if (++count <= WARNINGS_MAX) process.stderr.write(`${formatPosition(warning)}: warning: ${warning.message}\n`);
+    if (++count <= WARNINGS_MAX) printNote(`${formatPosition(warning)}: warning: ${warning.message}`);
   }
-  if (count > WARNINGS_MAX) process.stderr.write(`grate: ${count - WARNINGS_MAX} more warnings are not shown\n`);
+  if (count > WARNINGS_MAX) printNote(`grate: ${count - WARNINGS_MAX} more warnings are not shown`);
 }

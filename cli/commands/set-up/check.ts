@@ -20,6 +20,7 @@ import { listEnabledTriggers } from "../../../triggers/config.js";
 import { listAllTriggers, serializeTrigger } from "../../../triggers/definition/serialize-trigger.js";
 import { pluralize } from "../../terminal/output.js";
 import type { CommandDefinition } from "../options.js";
+import { printData, printLines, printNote } from "../terminal.js";
 import { printWarnings } from "./check-warnings.js";
 
 export const command: CommandDefinition = {
@@ -90,10 +91,12 @@ export function check(file: string | undefined, options: CheckOptions): number {
   ]);
   if (!options.live) printWarnings([...findUnmatchedNames(loaded), ...findRecordNameConflicts(loaded)]);
   if (tlsProblems.length > 0) throw new ConfigError(tlsProblems);
-  process.stdout.write(
-    options.print ? formatEffectiveConfig(written, config) : `${file}: good: ${formatCounts(config)}\n`,
-  );
-  if (!options.print) for (const line of formatHostKeyAdvice(loaded)) process.stdout.write(`${line}\n`);
+  if (options.print) process.stdout.write(formatEffectiveConfig(written, config));
+  else {
+    printLines([`${file}: good: ${formatCounts(config)}`]);
+    // The advice contains lines to copy.
+    printData(formatHostKeyAdvice(loaded));
+  }
   return EXIT.ok;
 }
 
@@ -112,7 +115,7 @@ async function checkState(file: string, stateDir: string): Promise<void> {
   const lines = unreadable.map(({ path, reason }) => `${path}: ${reason}`);
   if (lines.length > 0)
     throw new GrateError(`this version cannot read these files and would start without them:\n${lines.join("\n")}`);
-  process.stderr.write(`${stateDir}: readable by this version\n`);
+  printNote(`${stateDir}: readable by this version`);
 }
 
 /** Loads the file as a collector configuration, which requires sources, unless it is a viewer-only configuration. */
@@ -120,7 +123,7 @@ function loadForCheck(file: string): ReturnType<typeof loadConfiguration> {
   const loaded = loadConfiguration(file);
   const isForViewer = typeof loaded.written === "object" && loaded.written !== null && "viewer" in loaded.written;
   if (loaded.config.sources.length > 0 || !isForViewer) return loadCollectorConfiguration(file);
-  process.stderr.write(`${file}: warning: there are no sources, so only a viewer can use this file\n`);
+  printNote(`${file}: warning: there are no sources, so only a viewer can use this file`);
   return loaded;
 }
 

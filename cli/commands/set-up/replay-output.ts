@@ -89,7 +89,7 @@ function formatIncidentTable(
   const formatEnd = (incident: Incident) => (incident.toMs === undefined ? "still firing" : formatTime(incident.toMs));
   const columns: TableColumn<IncidentRow>[] = [
     { title: "", isShown: hasSigns, of: ({ change }) => SIGNS[change] },
-    { title: "TRIGGER", fit: "cut", of: ({ incident }) => incident.trigger },
+    { title: "TRIGGER", fit: "wrap", of: ({ incident }) => incident.trigger },
     { title: "ABOUT", fit: "wrap", of: ({ incident }) => formatAlertLocation(incident.labels) },
     { title: "FROM", of: ({ incident }) => formatTime(incident.fromMs) },
     { title: "TO", of: ({ incident }) => formatEnd(incident) },
@@ -115,7 +115,7 @@ function formatSummaryTable(replay: Replay, options: OutputOptions): string[] {
     return pluralize(sent.total, "notification") + rate;
   };
   const columns: TableColumn<string>[] = [
-    { title: "TRIGGER", fit: "cut", of: (name) => name },
+    { title: "TRIGGER", fit: "wrap", of: (name) => name },
     { title: "INCIDENTS", align: "right", of: formatIncidentCount },
     { title: "NOTIFICATIONS", align: "right", of: (name) => formatCounts(({ sent }) => sent.byTrigger.get(name)) },
     { title: "DATA", fit: "wrap", of: (name) => describeCoverage(byName.get(name), fromMs) },

@@ -98,7 +98,7 @@ export async function replay(file: string, options: ReplayCommandOptions): Promi
     const when = `between ${new Date(fromMs).toISOString()} and ${new Date(toMs).toISOString()}`;
     throw new GrateError(`the collector has no history for the metrics used by these triggers ${when}`);
   }
-  printLines(formatReplay({ ...range, ...result }, getOutputOptions(options)));
+  printLines(formatReplay({ ...range, ...result }, getOutputOptions(options)), options);
 }
 
 /** Returns a function that runs range queries on a collector's query port. */

@@ -65,7 +65,7 @@ export function formatMeasurement(
     { title: "GROUP", of: ({ spec }) => spec.group },
     { title: "METRIC", fit: "wrap", of: ({ spec }) => spec.name },
     { title: "VALUE", align: "right", fit: "wrap", of: formatValue },
-    { title: "UNITS", fit: "cut", of: ({ spec }) => spec.units },
+    { title: "UNITS", fit: "wrap", of: ({ spec }) => spec.units },
   ];
   const table = formatTable(columns, readings, { ...options, header: true });
   return [printable(`${machine.hostName} (${machine.ip})`), ...table];

@@ -8,10 +8,9 @@ import { ConfigError } from "../../../core/base/errors.js";
 import { type SensorConfig, sourcesSchema } from "../../../sensors/config.js";
 import { PROBES } from "../../../sensors/list.js";
 import { getLocalMachine } from "../../../sensors/runner.js";
-import { DEFAULT_WIDTH } from "../../terminal/output.js";
 import { printable } from "../../terminal/printable.js";
-import { shouldUseColor } from "../../terminal/style.js";
 import { type CommandDefinition, createConfigOption, createJsonOption } from "../options.js";
+import { getOutputOptions, printLines, printNote } from "../terminal.js";
 import { formatMeasurement, readOnce } from "./sensor-output.js";
 
 export const command: CommandDefinition = {
@@ -48,16 +47,11 @@ export async function runSensor(options: SensorOptions): Promise<void> {
   const probes = PROBES.map((create) => create(roots, systemClock));
   const result = await readOnce(probes, systemClock);
   const machine = getLocalMachine();
-  const isTerminal = process.stdout.isTTY === true;
   const lines = formatMeasurement(
     result,
     { ...machine, hostName: config.host ?? machine.hostName },
-    {
-      json: options.json === true,
-      width: isTerminal ? process.stdout.columns : DEFAULT_WIDTH,
-      color: shouldUseColor(process.env, isTerminal),
-    },
+    getOutputOptions({ ...options, header: true }),
   );
-  process.stdout.write(`${lines.join("\n")}\n`);
-  for (const error of result.errors) process.stderr.write(`grate: ${printable(error)}\n`);
+  printLines(lines);
+  for (const error of result.errors) printNote(`grate: ${printable(error)}`);
 }

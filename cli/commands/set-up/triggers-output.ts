@@ -11,7 +11,7 @@ import { formatTable, type TableColumn } from "../../terminal/table.js";
 export function formatTriggers(previews: readonly TriggerPreview[], options: OutputOptions): string[] {
   if (options.json) return [printableJson({ triggers: previews.map(toPlainPreview) })];
   const columns: TableColumn<TriggerPreview>[] = [
-    { title: "TRIGGER", fit: "cut", of: ({ trigger }) => trigger.name },
+    { title: "TRIGGER", fit: "wrap", of: ({ trigger }) => trigger.name },
     { title: "HOSTS", align: "right", of: ({ hosts }) => hosts ?? "-" },
     { title: "KNOWN", align: "right", of: ({ known }) => known },
     { title: "TRUE NOW", fit: "wrap", of: ({ holds }) => (holds.length === 0 ? "-" : formatCommonLocation(holds)) },

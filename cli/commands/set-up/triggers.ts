@@ -7,7 +7,7 @@ import { type InstantQuery, previewTrigger, type TriggerPreview } from "../../..
 import type { QueryClient } from "../../../viewer/client/query-client.js";
 import { fetchMetricNames } from "../metric-names.js";
 import { type CommandDefinition, createConfigOption, createJsonOption, createQueryOption } from "../options.js";
-import { getOutputOptions, printLines, type TerminalOptions, withQueryClient } from "../terminal.js";
+import { getOutputOptions, printLines, printNote, type TerminalOptions, withQueryClient } from "../terminal.js";
 import { formatTriggers } from "./triggers-output.js";
 
 export const command: CommandDefinition = {
@@ -41,9 +41,9 @@ export async function showTriggers(options: TerminalOptions): Promise<void> {
   const target = query !== undefined || file === undefined ? others : { ...options, config: file };
   const previews = await withQueryClient(target, (client, signal) => previewAll(active, client, signal));
   if (file === undefined) {
-    process.stderr.write("triggers: showing the built-in triggers; use -c FILE to show your own\n");
+    printNote("triggers: showing the built-in triggers; use -c FILE to show your own");
   }
-  printLines(formatTriggers(previews, getOutputOptions(options)));
+  printLines(formatTriggers(previews, getOutputOptions(options)), options);
 }
 
 async function previewAll(

@@ -1,9 +1,10 @@
-/** Tests how text is sanitized, truncated and aligned for a terminal. */
+/** Tests how text is sanitized, wrapped and aligned for a terminal. */
 import { describe, expect, test } from "vitest";
 import { formatAge, formatTime } from "../../../cli/terminal/output.js";
-import { getTextWidth, printable, printableJson, truncate } from "../../../cli/terminal/printable.js";
+import { getTextWidth, printable, printableJson } from "../../../cli/terminal/printable.js";
 import { colorize, shouldUseColor } from "../../../cli/terminal/style.js";
-import { type Cell, formatTable, type TableColumn, wrap } from "../../../cli/terminal/table.js";
+import { type Cell, formatTable, type TableColumn } from "../../../cli/terminal/table.js";
+import { fitLine, getWidth, wrap } from "../../../cli/terminal/width.js";
 import { compareHosts, foldHosts } from "../../../core/model/hosts/host-list.js";
 
 test.each([
@@ -38,12 +39,26 @@ test.each([
 });
 
 test.each([
-  ["abcdef", 6, "abcdef"],
-  ["abcdef", 5, "abcd…"],
-  ["节点节点", 5, "节点…"],
-  ["😀😀😀", 4, "😀…"],
-])("%j truncated to %i is %j", (text, limit, expected) => {
-  expect(truncate(text, limit)).toBe(expected);
+  [{ isTTY: true, columns: 132 }, {}, 132],
+  [{ isTTY: true, columns: 132 }, { COLUMNS: "80" }, 80],
+  [{ isTTY: true, columns: 132 }, { COLUMNS: "wide" }, 132],
+  [{ isTTY: true, columns: 0 }, { COLUMNS: "0" }, 80],
+  [{ isTTY: true, columns: 3 }, {}, 20],
+  [{}, { COLUMNS: "100" }, 100],
+  [{}, {}, Number.POSITIVE_INFINITY],
+])("the stream %j with the environment %j is %d cells wide", (stream, env, width) => {
+  expect(getWidth(stream, env)).toBe(width);
+});
+
+test.each([
+  ["one two three", ["one two three"]],
+  ["one two three four", ["one two", "  three four"]],
+  ["  one two three four", ["  one two", "    three four"]],
+  ["see https://example.org/page", ["see", "  https://example.org/page"]],
+  [colorize("one two three", "bad", true), [colorize("one two three", "bad", true)]],
+  ['{\n  "text": "one two three"\n}', ['{\n  "text": "one two three"\n}']],
+])("the line %j is printed in 14 cells as %j", (line, expected) => {
+  expect(fitLine(line, 14)).toEqual(expected);
 });
 
 describe("host lists", () => {
@@ -127,7 +142,7 @@ test.each([
 
 describe("tables", () => {
   const columns: TableColumn<readonly (string | Cell)[]>[] = [
-    { title: "NAME", fit: "cut", of: ([name = ""]) => name },
+    { title: "NAME", fit: "wrap", of: ([name = ""]) => name },
     { title: "N", align: "right", of: ([, count = ""]) => count },
     { title: "TEXT", fit: "wrap", of: ([, , text = ""]) => text },
   ];
@@ -150,16 +165,23 @@ describe("tables", () => {
     expect(formatTable(columns, [["a", "10", "x"]], { ...options, header: false })).toEqual(["a  10  x"]);
   });
 
-  test("text that is too wide is truncated or wrapped", () => {
-    const rows = [["a".repeat(30), "1", "one two three four five six seven"]];
-    const lines = formatTable(columns, rows, { ...options, width: 40 });
-    expect(lines).toEqual([
-      "NAME                N  TEXT",
-      `${"a".repeat(17)}…  1  one two three`,
-      `${" ".repeat(23)}four five six`,
-      `${" ".repeat(23)}seven`,
+  test("text that is too wide wraps within its column", () => {
+    const rows = [["a", "1", "one two three four five six seven eight"]];
+    expect(formatTable(columns, rows, { ...options, width: 40 })).toEqual([
+      "NAME  N  TEXT",
+      "a     1  one two three four five six",
+      "         seven eight",
     ]);
-    expect(lines.every((line) => getTextWidth(line) <= 40)).toBe(true);
+  });
+
+  test("a column that has no room moves below its row", () => {
+    const rows = [["a".repeat(30), "1", "one two three four five six seven"]];
+    expect(formatTable(columns, rows, { ...options, width: 40 })).toEqual([
+      `NAME${" ".repeat(28)}N`,
+      `${"a".repeat(30)}  1`,
+      "  text: one two three four five six",
+      "        seven",
+    ]);
   });
 
   test("sanitizes cells, and ignores colour codes when measuring width", () => {
@@ -173,10 +195,9 @@ describe("tables", () => {
     ]);
   });
 
-  test("still prints the lines when the terminal is too narrow for any content", () => {
-    expect(formatTable(columns, [["abc", "1", "x"]], { ...options, width: 1 })).toEqual([
-      "NAME  N  TEXT",
-      "abc   1  x",
-    ]);
+  test.each([20, 33, 47, 80])("fits %i cells without losing any text", (width) => {
+    const lines = formatTable(columns, [["q".repeat(90), "1".repeat(25), "z,".repeat(70)]], { ...options, width });
+    expect(lines.filter((line) => line.length > width)).toEqual([]);
+    expect(["q", "1", "z"].map((char) => lines.join("").split(char).length - 1)).toEqual([90, 25, 70]);
   });
 });

@@ -223,9 +223,33 @@ describe("alerts", () => {
     );
     const lines = formatAlerts({ ...EMPTY_ALERTS, alerts }, NOW_MS, PLAIN_OUTPUT);
     expect(lines.every((line) => line.length <= 80)).toBe(true);
-    const hosts = lines.map((line) => line.slice(lines[0]?.indexOf("HOSTS"), lines[0]?.indexOf("EVIDENCE")));
-    const shown = hosts.join("").replaceAll(" ", "");
-    expect(shown).toBe(`HOSTSnode[${Array.from({ length: 39 }, (_, i) => i * 2).join(",")}]node78`);
+    const shown = lines.join("").replaceAll(" ", "");
+    expect(shown).toContain(`node[${Array.from({ length: 39 }, (_, i) => i * 2).join(",")}](39hosts)`);
+    expect(shown).toContain("node78");
+  });
+
+  test("shows the values of one alert instead of a long condition", () => {
+    const condition = `${"cpu_temp > 70 and ".repeat(5)}up`;
+    const alerts = [85, 86].map((celsius, i) => createAlert(`node${i}`, { condition, evidence: `${celsius} °C` }));
+    const [, line] = formatAlerts({ ...EMPTY_ALERTS, alerts }, NOW_MS, { ...PLAIN_OUTPUT, width: 200 });
+    expect(line).toMatch(/node\[0-1\] +for example, node0: 85 °C$/);
+  });
+
+  test("hosts that share a note share a line", () => {
+    const createNotes = (prefix: string, count: number, text: string, by: string) =>
+      Array.from({ length: count }, (_, i) => {
+        const subject = { cluster: "khab", host: `node${i + 1}`, incident: "" };
+        return { ...subject, id: `${prefix}${i}`, text, by, atMs: NOW_MS - 60_000 * (i + 1), closedMs: 0 };
+      });
+    const notes = [
+      ...createNotes("scheduler-", 120, "NHC: /scratch hangs", "root"),
+      ...createNotes("n", 2, "RMA", "eva"),
+    ];
+    expect(formatAlerts({ ...EMPTY_ALERTS, notes }, NOW_MS, PLAIN_OUTPUT).slice(2)).toEqual([
+      "NOTE       AGE  ABOUT                    TEXT",
+      "scheduler   2h  node[1-120] (120 hosts)  NHC: /scratch hangs (root)",
+      "2 notes     2m  node[1-2]                RMA (eva)",
+    ]);
   });
 
   test("lists active incidents and silences below the alerts", () => {
