@@ -1,6 +1,7 @@
 import { Command, CommanderError } from "commander";
 import { readVersion } from "../app/process/version.js";
 import { ConfigError, EXIT, GrateError } from "../core/base/errors.js";
+import { writeError } from "../core/base/journal.js";
 import { printableLines } from "../core/base/printable.js";
 import { COMMANDS_BY_HEADING, type ListedCommand } from "./commands/list.js";
 import { fitLine, getWidth } from "./terminal/width.js";
@@ -73,10 +74,10 @@ function reportError(error: unknown): number {
     const message = printableLines(error.message);
     const lines =
       error instanceof ConfigError ? [message] : fitLine(`grate: ${message}`, getWidth(process.stderr, process.env));
-    process.stderr.write(`${lines.join("\n")}\n`);
+    writeError(lines.join("\n"));
     return error.exitCode;
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  process.stderr.write(`grate: internal error, please report it with the lines below\n${text}\n`);
+  writeError(`grate: internal error, please report it with the lines below\n${text}`);
   return EXIT.runtime;
 }

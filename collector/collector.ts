@@ -40,6 +40,8 @@ export interface CollectorOptions {
   readonly logger: Logger;
   /** The files that store the frame log. */
   readonly files: LogFiles;
+  /** Called for each frame that is replayed at startup. */
+  readonly onReplayProgress?: (() => void) | undefined;
   /**
    * The long-term archive. If absent, history is limited to the window. The caller must close it after the collector
    * has stopped.
@@ -268,7 +270,10 @@ export class Collector implements FrameSink, Component {
       clusters,
       this.#window,
       (cluster) => this.#claims.findOwner(cluster),
-      (table, frame) => this.#summaryRecorder?.recordFrame(table, frame.timeMs),
+      (table, frame) => {
+        this.#summaryRecorder?.recordFrame(table, frame.timeMs);
+        this.#options.onReplayProgress?.();
+      },
     );
     const state = {
       frameNumber: () => clusters.frameNumber,

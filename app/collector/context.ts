@@ -28,6 +28,8 @@ export interface CollectorParts {
   readonly logger: Logger;
   /** Opens the log files in a directory. The default uses the real file system. */
   readonly logFiles?: (directory: string) => LogFiles;
+  /** Called for each frame that is replayed at startup. */
+  readonly onReplayProgress?: () => void;
   /** Overrides the configured receivers. */
   readonly receivers?: ReadonlyMap<string, Receiver>;
 }

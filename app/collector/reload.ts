@@ -8,10 +8,10 @@ import type { Composition } from "./composition.js";
 import type { CollectorContext } from "./context.js";
 
 /**
- * Creates a function that reloads the configuration. The function never rejects, and an invalid configuration is not
- * applied.
+ * Creates a function that reloads the configuration. The function never rejects, and resolves with whether the new
+ * configuration is in effect. An invalid configuration is not applied.
  */
-export function createReloader(context: CollectorContext, composition: Composition): () => Promise<void> {
+export function createReloader(context: CollectorContext, composition: Composition): () => Promise<boolean> {
   const { live, file, clock, logger } = context;
   const { sources, alerting, backup } = composition;
   const { reloadReport: report, names } = composition.health;
@@ -23,7 +23,7 @@ export function createReloader(context: CollectorContext, composition: Compositi
     const load = (path: string) => loadCollectorConfiguration(path, { files });
     const loaded = rereadConfiguration(file, logger, load, (reason) => report.recordRejection(reason, clock.nowMs()));
     report.setFiles(files);
-    if (loaded === undefined) return;
+    if (loaded === undefined) return false;
     const { config: next } = loaded;
     const appliedKeys = findChangedKeys(previous, next, "collector", "applied");
     const alertingKeys = findChangedKeys(previous, next, "collector", "alerting");
@@ -44,5 +44,6 @@ export function createReloader(context: CollectorContext, composition: Compositi
     if (restartKeys.length > 0)
       logger.warn({ keys: restartKeys }, `${restartKeys.join(", ")}: restart required to apply the change`);
     names.watch(loaded, sourceChanges.length > 0);
+    return alerting.problem === "";
   };
 }

@@ -39,6 +39,7 @@ export function createSamples(context: CollectorContext): Samples {
     clock,
     logger,
     files: context.openLogFiles("frames"),
+    onReplayProgress: context.onReplayProgress,
     archive: storage.archive,
     claims: stateFile.part("cluster-sources"),
     forgotten: stateFile.part("forgotten-hosts"),

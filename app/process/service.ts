@@ -5,13 +5,18 @@
 import type { Clock } from "../../core/base/clock.js";
 import { EXIT, getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
+import type { ServiceManager } from "../systemd/service-manager.js";
+import { hasReceivedHangup } from "./early-hangup.js";
 import { READY_MESSAGE } from "./supervisor.js";
 
 export interface Service {
   /** Stops the service. Idempotent; never rejects. */
   stop(): Promise<void>;
-  /** Reloads the configuration. Never rejects. Absent if the service has nothing to reload. */
-  reload?(): Promise<void>;
+  /**
+   * Reloads the configuration, and resolves with false if it was rejected. Never rejects. Absent if the service has
+   * nothing to reload.
+   */
+  reload?(): Promise<boolean>;
 }
 
 /**
@@ -28,6 +33,8 @@ export interface ServiceContext {
   readonly process: NodeJS.Process;
   /** Aborted when the service finishes on its own. */
   readonly ended?: AbortSignal;
+  /** Receives reports about the service, unless it is a child of `grate start`. */
+  readonly manager?: Pick<ServiceManager, "reportReady" | "reportReload" | "stop">;
 }
 
 /**
@@ -36,6 +43,7 @@ export interface ServiceContext {
  */
 export function runService(service: Service, context: ServiceContext): Promise<number> {
   const { clock, logger, process, ended } = context;
+  const manager = process.channel ? undefined : context.manager;
   return new Promise((resolve) => {
     let stopping = false;
     let stoppingSinceMs = 0;
@@ -47,6 +55,7 @@ export function runService(service: Service, context: ServiceContext): Promise<n
       }
       stopping = true;
       stoppingSinceMs = clock.monotonicMs();
+      manager?.stop();
       logger.info({ reason }, "stopping");
       const timer = clock.setTimer(() => {
         logger.error({ limitMs: STOP_TIMEOUT_MS }, "shutdown timed out, exiting");
@@ -70,12 +79,20 @@ export function runService(service: Service, context: ServiceContext): Promise<n
     } else if (process.connected === false) stop("the parent process exited during startup");
     ended?.addEventListener("abort", () => stopping || stop("ended"));
     let reloading: Promise<void> = Promise.resolve();
-    process.on("SIGHUP", () => {
+    const reload = async () => {
       if (stopping) return;
       if (service.reload === undefined) logger.info("nothing to reload");
+      const isAccepted = (await service.reload?.()) ?? true;
+      manager?.reportReload(isAccepted);
+    };
+    const queueReload = () => {
       // Serialize reloads so that two signals in quick succession do not start two sets of sources.
-      else reloading = reloading.then(() => (stopping ? undefined : service.reload?.()));
-    });
+      reloading = reloading.then(reload);
+    };
+    process.on("SIGHUP", queueReload);
+    // The file may have changed after it was read.
+    if (hasReceivedHangup(process)) queueReload();
+    void manager?.reportReady();
   });
 }
 

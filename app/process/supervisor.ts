@@ -47,6 +47,9 @@ interface Slot {
   readonly spec: ChildSpec;
   child: Child | undefined;
   hasBeenReady: boolean;
+  /** Whether the current child is ready. */
+  isReady: boolean;
+  isReloadPending: boolean;
   startedAtMs: number;
   backoffMs: number;
   restart: Timer | undefined;
@@ -70,6 +73,8 @@ export class Supervisor {
       spec,
       child: undefined,
       hasBeenReady: false,
+      isReady: false,
+      isReloadPending: false,
       startedAtMs: 0,
       backoffMs: BACKOFF_MS.first,
       restart: undefined,
@@ -81,8 +86,12 @@ export class Supervisor {
     for (const slot of this.#slots) this.#spawn(slot);
   }
 
-  signal(signal: NodeJS.Signals): void {
-    for (const { child } of this.#slots) child?.kill(signal);
+  /** Sends SIGHUP to the children. A child that is starting might die of it, so it gets the signal once it is ready. */
+  reload(): void {
+    for (const slot of this.#slots) {
+      if (slot.isReady) slot.child?.kill("SIGHUP");
+      else slot.isReloadPending = true;
+    }
   }
 
   /** Signals the children to stop and kills any that do not exit in time. Idempotent. */
@@ -129,6 +138,8 @@ export class Supervisor {
 
   #spawn(slot: Slot): void {
     slot.restart = undefined;
+    slot.isReady = false;
+    slot.isReloadPending = false;
     slot.startedAtMs = this.#options.clock.monotonicMs();
     const child = slot.spec.spawn();
     slot.child = child;
@@ -140,6 +151,9 @@ export class Supervisor {
   }
 
   #handleReady(slot: Slot): void {
+    slot.isReady = true;
+    if (slot.isReloadPending) slot.child?.kill("SIGHUP");
+    slot.isReloadPending = false;
     if (slot.hasBeenReady) return;
     slot.hasBeenReady = true;
     this.#reportFailures();

@@ -8,6 +8,7 @@ import type { CollectorConfig } from "../../collector/config.js";
 import { type QueryContext, Replica, type ReplicaOptions } from "../../collector/serve/query-port/replica.js";
 import type { DataRequest } from "../../collector/serve/query-port/series-handlers.js";
 import { systemClock } from "../../core/base/clock.js";
+import { reportCrashesToJournal } from "../../core/base/journal.js";
 import { createLogger } from "../../core/base/log.js";
 import type { LogLevel } from "../../core/base/log-levels.js";
 import type { ErrorCode } from "../../core/wire/query-port/index.js";
@@ -95,6 +96,7 @@ function raiseOomScore(): void {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  reportCrashesToJournal();
   raiseOomScore();
   // Ignore these signals, which systemd and terminals send to all processes at once. The collector kills this process
   // when it is no longer needed.

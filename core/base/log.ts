@@ -1,7 +1,8 @@
 /** Logs JSON lines to stderr through pino. stdout is reserved for data. */
 
-import { type DestinationStream, destination, type Logger, pino } from "pino";
+import { type DestinationStream, destination, type Level, type Logger, pino } from "pino";
 import type { Clock } from "./clock.js";
+import { formatForJournal, isLoggingToJournal } from "./journal.js";
 import type { LogLevel } from "./log-levels.js";
 import { setAndEvictOldest } from "./maps.js";
 import { escapeJson } from "./printable.js";
@@ -13,6 +14,7 @@ export type { Logger } from "pino";
  * @param component shown on every line, such as "collector" or "viewer"
  */
 export function createLogger(component: string, level: LogLevel, stream?: DestinationStream): Logger {
+  const isJournal = stream === undefined && isLoggingToJournal();
   return pino(
     {
       level,
@@ -20,10 +22,16 @@ export function createLogger(component: string, level: LogLevel, stream?: Destin
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
       // Names and errors may come from the network, so escape them here, once for all callers.
-      hooks: { streamWrite: escapeJson },
+      hooks: { streamWrite: isJournal ? (line) => addPriority(escapeJson(line)) : escapeJson },
     },
     stream ?? createLogDestination(2),
   );
+}
+
+/** Adds the journal's priority to a line. pino writes the level first, so no logged field can override it. */
+function addPriority(line: string): string {
+  const level = /^\{"level":"(\w+)"/.exec(line)?.[1] ?? "error";
+  return formatForJournal(level as Level, line);
 }
 
 /**

@@ -123,7 +123,7 @@ function createPackageLayout(tree, work) {
     cp LICENSE "$package/copyright"
     install -D scripts/release/package/grate "$root/usr/bin/grate"
     ln -s ../../lib/grate/package "$root/usr/share/doc/grate"
-    cp deploy/grate-*.s* "$package/systemd"
+    cp deploy/grate-*.{service,timer} "$package/systemd"
     sed -i 's|/usr/local/bin/grate|/usr/bin/grate|; s|/opt/grate/|/usr/share/doc/grate/|' "$package"/systemd/*
     for machine in x86_64 aarch64; do
       root=$work/$machine

@@ -28,7 +28,7 @@ export const GRATE = {
     removing: "/usr/lib/grate/package/remove",
     // Keep these files if Grate is also installed from source, because that installation uses them too.
     purged: `if ! grep -qs '^ExecStart=/usr/local/' /etc/systemd/system/grate-collector.service; then
-  rm -rf /var/lib/private/grate /var/lib/grate /etc/grate/grate.yaml
+  rm -rf /var/lib/private/grate /var/lib/grate /var/lib/grate-check.json /etc/grate/grate.yaml
   rmdir /etc/grate 2> /dev/null || true
 fi`,
   },

@@ -32,10 +32,11 @@ function parseUnit(text: string): Map<string, Map<string, string[]>> {
 
 /** Settings that both units must have; undefined accepts any value. */
 const REQUIRED: readonly (readonly [key: string, value: string | undefined])[] = [
-  ["Type", "exec"],
-  ["ExecReload", "/bin/sh -c 'kill -HUP $MAINPID'"],
-  ["Restart", "on-failure"],
-  ["RestartPreventExitStatus", "2 78"],
+  ["Type", "notify"],
+  ["NotifyAccess", "all"],
+  ["WatchdogSec", undefined],
+  ["ExecReload", undefined],
+  ["Restart", "always"],
   ["DynamicUser", "yes"],
   ["ConfigurationDirectory", "grate"],
   ["NoNewPrivileges", "yes"],

@@ -6,6 +6,7 @@ import { loadCollectorConfiguration } from "../../../app/config/configuration.js
 import { runService } from "../../../app/process/service.js";
 import { lockStateDir } from "../../../app/state/state-lock.js";
 import { quarantineUnreadable } from "../../../app/state/unreadable-state.js";
+import { ServiceManager } from "../../../app/systemd/service-manager.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { claimStateDir, resolveStateDir } from "../../../core/base/state-dir.js";
@@ -44,6 +45,7 @@ export async function runCollector(options: ServiceOptions & { readonly config: 
   const { viewer, ...others } = loaded.config;
   const config = { ...others, viewer: { ...viewer, ...(options.listen && { listen: options.listen }) } };
   const logger = createLogger("collector", options.logLevel);
+  const manager = new ServiceManager({ env: process.env, clock, logger });
   const stateDir = resolveStateDir(options.state, process.env);
   claimStateDir(stateDir);
   const lock = lockStateDir(stateDir, `grate collector -c ${options.config}`, clock.nowMs());
@@ -52,8 +54,8 @@ export async function runCollector(options: ServiceOptions & { readonly config: 
     // Opening the storage rejects network file systems before anything is written to them.
     const storage = await openStorage({ stateDir, config: config.storage, logger, clock });
     const parts = { config, loaded, file: options.config, files, stateDir, storage, clock, logger };
-    const service = await startCollector(parts);
-    return await runService(service, { clock, logger, process });
+    const service = await startCollector({ ...parts, onReplayProgress: () => manager.reportProgress() });
+    return await runService(service, { clock, logger, process, manager });
   } finally {
     lock.release();
   }

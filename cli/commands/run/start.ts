@@ -83,7 +83,8 @@ export async function start(options: ServiceOptions): Promise<number> {
       await supervisor.stop();
     },
     async reload() {
-      supervisor.signal("SIGHUP");
+      supervisor.reload();
+      return true;
     },
   };
   const exitCode = runService(service, { clock: systemClock, logger, process, ended: shutdown.signal });

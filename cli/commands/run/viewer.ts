@@ -6,6 +6,7 @@ import { rereadConfiguration } from "../../../app/config/reread.js";
 import { runService } from "../../../app/process/service.js";
 import { readVersion } from "../../../app/process/version.js";
 import { createViewerTokenReader } from "../../../app/state/control-token.js";
+import { ServiceManager } from "../../../app/systemd/service-manager.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { resolveStateDir } from "../../../core/base/state-dir.js";
@@ -67,11 +68,13 @@ export async function runViewer(options: ServiceOptions & { readonly config: str
     stop: () => server.stop(),
     async reload() {
       const next = rereadConfiguration(options.config, logger)?.config;
-      if (next === undefined) return;
+      if (next === undefined) return false;
       const keys = findChangedKeys(config, next, "viewer", "restart");
       if (keys.length === 0) logger.info("configuration reloaded, nothing changed for the viewer");
       else logger.warn({ keys }, `configuration reloaded; restart to apply changes to ${keys.join(", ")}`);
+      return true;
     },
   };
-  return runService(service, { clock: systemClock, logger, process });
+  const manager = new ServiceManager({ env: process.env, clock: systemClock, logger });
+  return runService(service, { clock: systemClock, logger, process, manager });
 }

@@ -1,6 +1,7 @@
 /** Tests the service lifecycle: shutdown, repeated stop requests, a hung shutdown, and reloads. */
 import { EventEmitter } from "node:events";
 import { expect, test } from "vitest";
+import { catchHangups } from "../../../app/process/early-hangup.js";
 import { runService, type Service } from "../../../app/process/service.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
@@ -116,7 +117,7 @@ test("runs reloads sequentially, and never during shutdown", async () => {
       return new Promise((resolve) => {
         finish = () => {
           log.push("end");
-          resolve();
+          resolve(true);
         };
       });
     },
@@ -135,4 +136,21 @@ test("runs reloads sequentially, and never during shutdown", async () => {
   await code;
   await clock.advance(0);
   expect(log).toEqual(["begin", "end", "begin", "end"]);
+});
+
+test.each([true, false])("reloads after a SIGHUP during startup, and reports the result %s", async (isAccepted) => {
+  const clock = new VirtualClock();
+  const process = new FakeProcess() as unknown as NodeJS.Process;
+  const reports: unknown[] = [];
+  const manager = {
+    reportReady: async () => void reports.push("ready"),
+    reportReload: (result: boolean) => void reports.push(result),
+    stop() {},
+  };
+  catchHangups(process);
+  process.emit("SIGHUP");
+  const service = { stop: async () => {}, reload: async () => isAccepted };
+  void runService(service, { clock, logger: silentLogger, process, manager });
+  await clock.advance(0);
+  expect(reports).toEqual(["ready", isAccepted]);
 });

@@ -201,9 +201,11 @@ test("does not report readiness during shutdown", async () => {
   expect(readyCount()).toBe(0);
 });
 
-test("forwards signals to both children", () => {
+test("sends SIGHUP to a child only once it is ready", () => {
   const { newest: getLatestChild, supervisor } = setUp();
   getLatestChild("a").ready();
-  supervisor.signal("SIGHUP");
+  supervisor.reload();
+  expect([getLatestChild("a").signals, getLatestChild("b").signals]).toEqual([["SIGHUP"], []]);
+  getLatestChild("b").ready();
   expect([getLatestChild("a").signals, getLatestChild("b").signals]).toEqual([["SIGHUP"], ["SIGHUP"]]);
 });
