@@ -226,7 +226,7 @@ viewer:
 # links:
 #   Logs: https://logs.example.org/search?host={{host}}&from={{from}}&to={{to}}
 #   Inventory: https://inventory.example.org/hosts/{{host}}
-# Hosts that are absent on purpose. Nobody is notified about them.
+# Hosts that are absent on purpose. Nobody is notified about them, except for the faults of drained hosts.
 # planned-absence:
 #   - { command: [/usr/bin/sinfo, --noheader, "--states=drained,maint,powered_down", "--format=%N %T"] }
 # Requested every minute while Grate works, so that an external service notices if it stops.

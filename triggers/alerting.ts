@@ -10,6 +10,7 @@ import type { Alert } from "../core/model/alerts/alert.js";
 import type { Note } from "../core/model/alerts/note.js";
 import type { NearestToLimit, TriggerList } from "../core/model/alerts/trigger-info.js";
 import type { ClusterView } from "../core/model/hosts/columns.js";
+import type { Absence, Removal, RemovalChecks } from "../core/model/jobs/absence.js";
 import { createProcessRunner, DEFAULT_PATH, type RunProcess } from "../core/process/process-runner.js";
 import { withSockets } from "../core/process/socket-runner.js";
 import type { Expression } from "../core/promql/ast.js";
@@ -26,6 +27,7 @@ import { BlindSpots } from "./engine/blind-spots.js";
 import { createHostConditionTest, evaluateCondition } from "./engine/condition.js";
 import { type EngineHealth, SLICE_MS, TriggerEngine } from "./engine/engine.js";
 import { findNearestToLimit } from "./engine/nearest.js";
+import { generateRemovalSamples } from "./engine/removals.js";
 import { Reporting } from "./engine/reporting.js";
 import { generateSilentTogetherSamples } from "./engine/silent-together.js";
 import { findVariant, prepareTrigger, type Trigger, toTriggerInfo } from "./engine/trigger.js";
@@ -37,14 +39,24 @@ import { getSite } from "./notify/facts.js";
 import { createReceiver } from "./notify/list.js";
 import type { QueueHealth } from "./notify/queue.js";
 import type { Receiver } from "./notify/receiver.js";
+import type { FindNode } from "./policy/out-of-service.js";
 import { type AbsenceOptions, PlannedAbsences } from "./policy/planned-absence.js";
 import { createClusterTotalRules, type RecordedSample, Recorder } from "./rules/recorder.js";
 import { CurrentSeries, EVERYTHING } from "./series/current-series.js";
-import { type KnownHost, listKnownHosts } from "./series/universe.js";
+import { getReportDueMs, type KnownHost, listKnownHosts } from "./series/universe.js";
 import { AlertStore, type JournalHealth } from "./state/alert-store.js";
 import { INCIDENT_TIMING, type IncidentTiming } from "./state/evaluation.js";
 import { EventFeed, type EventSink } from "./state/event-feed.js";
 import type { OpenJournal } from "./state/journal.js";
+
+/** What alerting needs to know about the hosts that schedulers have taken out of service. */
+export interface SchedulerLookups {
+  readonly findNode: FindNode;
+  findAbsence(cluster: string, host: string): Absence | undefined;
+  listRemovals(checks: RemovalChecks): readonly Removal[];
+  /** Returns the reasons for drained hosts, as notes. */
+  listDrainReasons(): readonly Note[];
+}
 
 export interface AlertingOptions {
   /** The configuration, which must already have been validated by findReferenceProblems. */
@@ -68,9 +80,7 @@ export interface AlertingOptions {
   /** Persistent cache for duty rosters. If absent, rosters are fetched again after each restart. */
   readonly dutyShifts?: TextStore;
   readonly readShifts?: ReadShifts;
-  readonly otherAbsenceReason?: AbsenceOptions["otherAbsenceReason"];
-  /** Returns the scheduler's reasons for drained hosts, as notes. */
-  readonly drainReasons?: () => readonly Note[];
+  readonly scheduler?: SchedulerLookups;
   /** Options for idle job detection. Omitted if there can be no scheduler. */
   readonly idle?: {
     readonly allocation: HostAllocation;
@@ -163,17 +173,17 @@ export class Alerting implements Component {
     this.#blindSpots = new BlindSpots(triggers, series, common);
 
     const runProcess = withEnvironment(options);
-    const { otherAbsenceReason, readText = readTextFile } = options;
+    const { scheduler, readText = readTextFile } = options;
     this.#absences = new PlannedAbsences({
       ...common,
       config: config["planned-absence"],
-      otherAbsenceReason,
+      findScheduledAbsence: (cluster, host) => scheduler?.findAbsence(cluster, host),
+      getReportDueMs: (cluster, host) => getReportDueMs(views(), cluster, host),
       readText,
       runProcess,
     });
     const { dutyShifts = { load: () => "", save: () => {} } } = options;
     this.duty = new DutyRosters({ ...common, config, store: dutyShifts, readText, readShifts: options.readShifts });
-    const absenceReason = (cluster: string, host: string) => this.#absences.getAbsenceReason(cluster, host);
     const groups = [...createClusterTotalRules(), ...(config.groups ?? []), ...this.#absences.groups];
     this.#recorder = new Recorder(groups, series, warnings);
     const allocation = options.idle?.allocation;
@@ -183,7 +193,7 @@ export class Alerting implements Component {
       commands: config.commands,
       resources: config.resources,
       run: runProcess,
-      absenceReason,
+      findAbsence: (cluster, host) => this.#absences.findAbsence(cluster, host),
       timezone: config.notifications.timezone,
       nodeName: (cluster, host) => allocation?.findNode(cluster, host)?.name ?? host,
       commandsByTrigger: new Map(
@@ -202,11 +212,12 @@ export class Alerting implements Component {
       store,
       timing,
       run,
-      absenceReason,
+      findExplanation: (cluster, host, noticedMs) => this.#absences.findExplanation(cluster, host, noticedMs),
+      findNode: (cluster, host) => scheduler?.findNode(cluster, host),
       duty: this.duty,
       isAwaited: (incident) => this.#commands.hasUnfinishedCommands(incident),
       hosts: () => this.#hosts().map(({ labels }) => labels.toObject()),
-      drainReasons: options.drainReasons ?? (() => []),
+      drainReasons: () => scheduler?.listDrainReasons() ?? [],
       isMeasuredElsewhere: ({ trigger, labels }) =>
         series.isMeasuredElsewhere(Labels.of(labels), triggers.get(trigger)?.metrics ?? []),
     });
@@ -361,7 +372,7 @@ export class Alerting implements Component {
     const hasAbsences = this.#options.config["planned-absence"].length > 0;
     const maintenance = this.reporting.createSilenceLookup(["maintenance"]);
     return (host) => {
-      if (hasAbsences && this.#absences.getAbsenceReason(cluster, host) !== undefined) return "absent";
+      if (hasAbsences && this.#absences.findAbsence(cluster, host) !== undefined) return "absent";
       return maintenance(cluster, host) === undefined ? undefined : "maintenance";
     };
   }
@@ -400,7 +411,15 @@ export class Alerting implements Component {
     const series = this.#series;
     if (!series.isReady) return;
     const find = (condition: Expression) => evaluateCondition(condition, series, EVERYTHING, series.nowMs).holds;
-    yield* this.#absences.samples(find, this.reporting.createSilenceLookup(["maintenance"]));
+    const maintenance = this.reporting.createSilenceLookup(["maintenance"]);
+    yield* this.#absences.samples(find, maintenance);
+    yield* generateRemovalSamples({
+      listRemovals: (checks) => this.#options.scheduler?.listRemovals(checks) ?? [],
+      series,
+      maintenance,
+      absenceReason: (cluster, host) => this.#absences.getAbsenceReason(cluster, host),
+      events: () => this.store.states.events.all(),
+    });
     const silenced = this.reporting.createSilenceLookup(["silence", "maintenance"]);
     const isExpected = (cluster: string, host: string) =>
       (this.#absences.getAbsenceReason(cluster, host) ?? silenced(cluster, host)) === undefined;

@@ -1,6 +1,9 @@
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { TextStore } from "../../core/base/text-store.js";
-import type { NodeState, SchedulerNode } from "../../core/model/jobs/scheduler.js";
+import type { Removal, RemovalChecks } from "../../core/model/jobs/absence.js";
+import type { SchedulerNode } from "../../core/model/jobs/scheduler.js";
+import { assessRemoval, type NodeStatus, nodeStatusSchema, updateStatus } from "./node-status.js";
 
 export type LabelSet = Readonly<Record<string, string>>;
 
@@ -9,45 +12,43 @@ const storedSchema = z.object({
   labels: z.array(
     z.tuple([z.string(), z.strictObject({ partition: z.string().optional(), features: z.string().optional() })]),
   ),
-  /** The absent hosts of each source, with the reason for each absence. */
-  away: z.record(z.string(), z.array(z.tuple([z.string(), z.string()]))),
+  sources: z
+    .record(z.string(), z.object({ reportedMs: z.number(), hosts: z.array(z.tuple([z.string(), nodeStatusSchema])) }))
+    .default({}),
 });
 
-/** Node states in which a host is expected to be down. Reserved hosts must be up, because jobs will run on them. */
-const ABSENCE_STATES: ReadonlyMap<NodeState, string> = new Map([
-  ["drained", "drained"],
-  ["maintenance", "in maintenance"],
-  ["powered-down", "powered down to save energy"],
-  ["rebooting", "rebooting"],
-]);
+/** The status of a source's hosts as of its latest report. */
+interface SourceStatus {
+  readonly reportedMs: number;
+  readonly hosts: Map<string, NodeStatus>;
+}
 
-/**
- * Matches the reasons that Slurm sets when it drains a faulty node automatically. These do not count as planned
- * absences.
- */
-const AUTO_DRAIN_REASON = /^(?:kill task failed|prolog error|epilog error|batch job complete failure|not responding)/i;
+/** While hosts are out of service, the time of the latest report is saved this often, to tell how long a gap was. */
+const SAVE_INTERVAL_MS = 10 * 60_000;
 
-/** Scheduler data that must survive a restart: host labels, and which hosts are intentionally absent. */
+/** Scheduler data that must survive a restart: host labels, and since when hosts have been out of service. */
 export class PersistedHosts {
   readonly #store: TextStore | undefined;
   readonly #labels = new Map<string, LabelSet>();
-  readonly #absences = new Map<string, ReadonlyMap<string, string>>();
+  readonly #sources = new Map<string, SourceStatus>();
   #isSaved = true;
+  #savedMs = 0;
 
   constructor(store: TextStore | undefined) {
     this.#store = store;
     try {
-      const { labels, away: absences } = storedSchema.parse(JSON.parse(store?.load() ?? ""));
+      const { labels, sources } = storedSchema.parse(JSON.parse(store?.load() ?? ""));
       for (const [key, hostLabels] of labels) this.#labels.set(key, hostLabels as LabelSet);
-      for (const [source, hosts] of Object.entries(absences)) this.#absences.set(source, new Map(hosts));
+      for (const [source, { reportedMs, hosts }] of Object.entries(sources))
+        this.#sources.set(source, { reportedMs, hosts: new Map(hosts) });
     } catch {
       // This is either the first start or the stored data is invalid. The schedulers will report everything again.
     }
   }
 
-  /** Absence reasons, keyed by source and then by host. */
-  get absences(): ReadonlyMap<string, ReadonlyMap<string, string>> {
-    return this.#absences;
+  /** The status of the hosts, keyed by source. */
+  get sources(): ReadonlyMap<string, { readonly hosts: ReadonlyMap<string, NodeStatus> }> {
+    return this.#sources;
   }
 
   get labels(): ReadonlyMap<string, LabelSet> {
@@ -59,14 +60,14 @@ export class PersistedHosts {
   }
 
   setSources(names: readonly string[]): void {
-    for (const source of this.#absences.keys()) if (!names.includes(source)) this.#absences.delete(source);
+    for (const source of this.#sources.keys()) if (!names.includes(source)) this.#sources.delete(source);
   }
 
   /**
-   * Records and saves the labels and absences of a source's nodes.
+   * Records and saves the labels and the status of a source's nodes.
    * @returns whether any host labels changed
    */
-  update(source: string, nodes: ReadonlyMap<string, SchedulerNode>): boolean {
+  update(source: string, nodes: ReadonlyMap<string, SchedulerNode>, nowMs: number): boolean {
     let isRelabelled = false;
     for (const [key, node] of nodes) {
       const labels = buildLabels(node);
@@ -74,35 +75,56 @@ export class PersistedHosts {
       this.#labels.set(key, labels);
       isRelabelled = true;
     }
-    const absences = findAbsences(nodes);
-    const before = this.#absences.get(source);
-    const isSame =
-      before?.size === absences.size && [...absences].every(([key, description]) => before.get(key) === description);
-    this.#absences.set(source, absences);
-    if (isRelabelled || !isSame) this.#isSaved = false;
-    if (!this.#isSaved) this.#save();
+    const before = this.#sources.get(source);
+    const times = { previousMs: before?.reportedMs ?? nowMs, nowMs };
+    const hosts = new Map<string, NodeStatus>();
+    let isChanged = isRelabelled || before?.hosts.size !== nodes.size;
+    for (const [key, node] of nodes) {
+      const previous = before?.hosts.get(key);
+      const status = updateStatus(previous, node, times);
+      hosts.set(key, status);
+      isChanged ||= !isDeepStrictEqual(status, previous);
+      isChanged ||= status.state !== "available" && nowMs - this.#savedMs > SAVE_INTERVAL_MS;
+    }
+    this.#sources.set(source, { reportedMs: nowMs, hosts });
+    if (isChanged || !this.#isSaved) {
+      this.#savedMs = nowMs;
+      this.#save();
+    }
     return isRelabelled;
   }
 
+  /** Lists the hosts that were taken out of service unexpectedly, and saves what the checks have decided. */
+  listRemovals(checks: RemovalChecks): Removal[] {
+    const removals: Removal[] = [];
+    let isChanged = false;
+    for (const { reportedMs, hosts } of this.#sources.values()) {
+      for (const [key, status] of hosts) {
+        if (status.removedMs === undefined) continue;
+        const [cluster = "", host = ""] = key.split("\0");
+        const removal = { cluster, host, sinceMs: status.removedMs };
+        const assessed = assessRemoval(status, removal, checks, reportedMs);
+        hosts.set(key, assessed);
+        isChanged ||= assessed.isPlanned !== status.isPlanned || assessed.isConfirmed !== status.isConfirmed;
+        if (assessed.isConfirmed) removals.push(removal);
+      }
+    }
+    if (isChanged) this.#save();
+    return removals;
+  }
+
   #save(): void {
-    const absences = Object.fromEntries([...this.#absences].map(([source, hosts]) => [source, [...hosts]]));
+    const sources = Object.fromEntries(
+      [...this.#sources].map(([source, { reportedMs, hosts }]) => [source, { reportedMs, hosts: [...hosts] }]),
+    );
     try {
-      this.#store?.save(`${JSON.stringify({ labels: [...this.#labels], away: absences })}\n`);
+      this.#store?.save(`${JSON.stringify({ labels: [...this.#labels], sources })}\n`);
       this.#isSaved = true;
     } catch {
-      // Ignore the error, because other components already report a full disk. Saving is retried on the next report.
+      // Other components already report a full disk. Saving is retried on the next report.
+      this.#isSaved = false;
     }
   }
-}
-
-function findAbsences(nodes: ReadonlyMap<string, SchedulerNode>): ReadonlyMap<string, string> {
-  const absences = new Map<string, string>();
-  for (const [key, { state, reason }] of nodes) {
-    const description = ABSENCE_STATES.get(state);
-    if (description === undefined || (state === "drained" && AUTO_DRAIN_REASON.test(reason))) continue;
-    absences.set(key, reason === "" ? description : `${description}: ${reason}`);
-  }
-  return absences;
 }
 
 const hasSameLabels = (a: LabelSet = {}, b: LabelSet) =>

@@ -3,6 +3,7 @@ import { getOrInsert } from "../../core/base/maps.js";
 import type { TextStore } from "../../core/base/text-store.js";
 import { type ClusterHost, findNearestHost, HostNames, type HostNamesConfig } from "../../core/config/host-names.js";
 import { DRAIN_REASON_ID_PREFIX, type Note } from "../../core/model/alerts/note.js";
+import { type Absence, parseReason, type Removal, type RemovalChecks } from "../../core/model/jobs/absence.js";
 import {
   isEnded,
   type Job,
@@ -15,6 +16,7 @@ import {
 import type { JobScope } from "../../core/model/people/people.js";
 import type { DynamicHostLabels } from "../../core/promql/host-labels.js";
 import type { OwnSample } from "../ingest/own-series.js";
+import { toAbsence } from "./node-status.js";
 import { type LabelSet, PersistedHosts } from "./persisted-hosts.js";
 
 export interface SchedulerStateOptions {
@@ -36,11 +38,6 @@ const ABSENCE_VALID_MS = 15 * 60_000;
 const END_MARKER_MS = 60_000;
 /** Number of missed polls after which job and core counts are considered unknown. */
 const POLLS_MISSED_MAX = 2;
-/**
- * Matches the drain reason that is set when a user runs the drain command from deploy/grate.yaml, such as "grate: new
- * fan (eva)".
- */
-const MANUAL_DRAIN_REASON = /^grate: (?<text>.+) \((?<by>[^()]+)\)$/;
 
 /** A reported node, together with its Ganglia cluster and host name. */
 export interface KnownNode extends SchedulerNode {
@@ -151,7 +148,7 @@ export class SchedulerState implements SchedulerSink, DynamicHostLabels {
     const isStarting = previous !== undefined && startedMs > previous.startedMs;
     const jobFields = { jobs: groupByHost(running, findHost), startedMs, isStarting };
     this.#bySource.set(source, { view, privacy, samples, ended, labels, nodes, ...jobFields });
-    if (this.#hosts.update(source, nodes)) this.#options.onLabelsChanged?.();
+    if (this.#hosts.update(source, nodes, timeMs)) this.#options.onLabelsChanged?.();
     for (const listener of this.#listeners) listener(view, jobs);
   }
 
@@ -185,13 +182,14 @@ export class SchedulerState implements SchedulerSink, DynamicHostLabels {
   /** Returns the drain reasons of drained hosts as open notes. */
   listDrainReasons(): Note[] {
     const nodes = [...this.#bySource.values()].flatMap(({ view }) => view.nodes);
-    return nodes.flatMap(({ cluster, host, state, reason, reasonBy = "scheduler", reasonSinceMs: atMs }) => {
+    return nodes.flatMap((node) => {
+      const { cluster, host, state, reasonSinceMs: atMs } = node;
       if (state !== "draining" && state !== "drained") return [];
       const id = `${DRAIN_REASON_ID_PREFIX}${cluster}-${host}`;
       const isDraining = state === "draining" && ({ isDraining: true } as const);
       const subject = { id, cluster, host, incident: "" };
-      const { text = reason || "drained", by = reasonBy } = MANUAL_DRAIN_REASON.exec(reason)?.groups ?? {};
-      return [{ ...subject, text, by, atMs, closedMs: 0, ...isDraining }];
+      const { text, by = "scheduler" } = parseReason(node);
+      return [{ ...subject, text: text || "drained", by, atMs, closedMs: 0, ...isDraining }];
     });
   }
 
@@ -238,19 +236,28 @@ export class SchedulerState implements SchedulerSink, DynamicHostLabels {
     }
   }
 
-  /** Returns the reason why the host is allowed to be down, or undefined if it should be up. */
-  getAbsenceReason(cluster: string, host: string): string | undefined {
+  /** Returns why the host is not expected to work, or undefined if it is. */
+  findAbsence(cluster: string, host: string): Absence | undefined {
     const nowMs = this.#options.clock.nowMs();
     const key = toKey(cluster, host);
-    for (const [source, hosts] of this.#hosts.absences) {
+    for (const [source, { hosts }] of this.#hosts.sources) {
       const view = this.#bySource.get(source)?.view;
       // Until the scheduler responds, data from before a restart is treated as if it had been reported at startup.
       const [respondedMs, everyMs] = view === undefined ? [this.#startedMs, 0] : [view.timeMs, view.everyMs];
-      const reason =
-        nowMs - respondedMs > Math.max(ABSENCE_VALID_MS, POLLS_MISSED_MAX * everyMs) ? undefined : hosts.get(key);
-      if (reason !== undefined) return reason;
+      const isStale = nowMs - respondedMs > Math.max(ABSENCE_VALID_MS, POLLS_MISSED_MAX * everyMs);
+      const status = isStale ? undefined : hosts.get(key);
+      const absence = status && toAbsence(status, nowMs);
+      if (absence !== undefined) return absence;
     }
     return undefined;
+  }
+
+  /**
+   * Lists the hosts that were taken out of service unexpectedly. They stay listed while their scheduler is not
+   * responding, because nothing shows that they have returned.
+   */
+  listRemovals(checks: RemovalChecks): Removal[] {
+    return this.#hosts.listRemovals(checks);
   }
 
   /** Host labels, keyed by hostKey. */

@@ -57,6 +57,13 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
     meaning:
       "1 for the node's current state: `available`, `draining`, `drained`, `maintenance`, `reserved`, `powered-down`, `rebooting`, `down` or `unknown`.",
   },
+  hosts_drained: {
+    topic: "scheduler",
+    labels: HOST_LABELS,
+    unit: "hosts",
+    meaning:
+      "For a host that the scheduler has unexpectedly drained or marked as down: how many hosts of its cluster, including itself, were taken out of service within the same 15 minutes and are still out. It is 0 or absent for other hosts.",
+  },
   node_allocated: {
     topic: "scheduler",
     labels: HOST_LABELS,

@@ -222,6 +222,8 @@ describe("built-in triggers", () => {
       ["place-silent", 0, undefined],
       ["many-hosts-down", 600_000, undefined],
       ["cluster-down", 180_000, undefined],
+      ["many-hosts-drained", 0, undefined],
+      ["host-drained", 0, undefined],
       ["source-failing", 300_000, undefined],
       ["series-discarded", 0, undefined],
       ["collector-log", 0, undefined],

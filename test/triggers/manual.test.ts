@@ -13,7 +13,15 @@ import { createRouter } from "../../triggers/policy/routes.js";
 function routeAlert(yaml: string, trigger: TriggerConfig, host: string, { severity }: Urgency = trigger) {
   const { routes, receivers } = configurationSchema.parse(parse(yaml));
   const { name, notify, send: sending } = trigger;
-  const settings = { condition: "", notify, sending, run: [], runbook: "", despiteAbsence: false };
+  const settings = {
+    condition: "",
+    notify,
+    sending,
+    run: [],
+    runbook: "",
+    despiteAbsence: false,
+    isAboutInactivity: false,
+  };
   const alert = { trigger: name, labels: { cluster: "hpc", host } };
   return Object.fromEntries(createRouter(routes, Object.keys(receivers))(alert, severity, settings).sending);
 }

@@ -3,6 +3,7 @@ import type { Logger } from "../../core/base/log.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import { printableName } from "../../core/base/printable.js";
 import { formatLocalTime } from "../../core/chart/time-zone.js";
+import type { Absence } from "../../core/model/jobs/absence.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import type { RunProcess } from "../../core/process/process-runner.js";
 import type { ConditionTest } from "../definition/condition-text.js";
@@ -41,8 +42,8 @@ export interface CommandRunnerOptions extends CommandsConfig {
   readonly commandsByTrigger: ReadonlyMap<string, readonly string[]>;
   /** Returns the number of known hosts in the given cluster, or in all clusters. */
   readonly hostCount: (cluster?: string) => number;
-  /** Returns the reason for a host's planned absence, or undefined if there is none. */
-  readonly absenceReason: (cluster: string, host: string) => string | undefined;
+  /** Returns why a host is out of service, or undefined if it is in service. */
+  readonly findAbsence: (cluster: string, host: string) => Absence | undefined;
   readonly nodeName: NodeName;
   readonly run: RunProcess;
   /** Time zone for times in messages. */
@@ -260,15 +261,16 @@ export class CommandRunner {
   }
 
   #findRejection(job: CommandJob, nowMs: number): string | undefined {
-    const { store, absenceReason } = this.#options;
+    const { store, findAbsence } = this.#options;
     const { cluster = "", host = "" } = job.labels;
     const { runs, unhelpful } = store.states.commands;
     const manualConflict = this.#findManualConflict(job, nowMs);
     if (manualConflict !== undefined) return manualConflict;
     if (job.hand === undefined) {
-      // The host is under maintenance or has already been drained manually.
-      const absence = absenceReason(cluster, host);
-      if (absence !== undefined) return `planned absence: ${absence}`;
+      // Whoever took the host out of service decides when it returns, so an undo must not resume it.
+      const absence = findAbsence(cluster, host);
+      if (absence?.drainedMs !== undefined) return `the host is already ${absence.reason}`;
+      if (absence !== undefined) return `planned absence: ${absence.reason}`;
       const isOpen = ({ job: { hand }, phase }: CommandRun) =>
         hand === undefined && (phase === "waiting" || phase === "started");
       if ([...runs.values()].filter(isOpen).length >= RUNNING_MAX + WAITING_MAX) {

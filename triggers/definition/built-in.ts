@@ -69,6 +69,24 @@ export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
     description: "No host in this cluster is reporting: check the network and the gmond that Grate polls",
   },
   {
+    // See engine/removals.ts. The limit is a percentage of the hosts that the scheduler manages.
+    name: "many-hosts-drained",
+    when: "hosts_drained >= 5 unless hosts_drained < on (cluster) group_left () $limit * count by (cluster) (node_cores) / 100",
+    // The last few hosts may need repairs, and host-drained keeps track of them.
+    recover: "node_cores unless hosts_drained >= 5",
+    limits: { default: 5 },
+    severity: "critical",
+    description:
+      "The scheduler has taken these hosts out of service within 15 minutes, so they accept no jobs: look for a common cause",
+  },
+  {
+    name: "host-drained",
+    when: "hosts_drained > 0",
+    recover: "node_cores unless hosts_drained > 0",
+    severity: "warning",
+    description: "The scheduler has taken this host out of service, so it accepts no jobs",
+  },
+  {
     name: "source-failing",
     when: "source_up == 0",
     for: "5m",
@@ -145,7 +163,7 @@ const CPU_TOO_HOT: BuiltInTrigger = {
   limits: { default: 90 },
   severity: "critical",
   description: OVERHEATING_DESCRIPTION,
-  // A drained host can overheat too.
+  // A host that is meant to be powered down can overheat too.
   "despite-absence": true,
 };
 

@@ -12,11 +12,12 @@ import { findUnknownNames, formatUnknownName } from "../../core/promql/parse/nam
 import { TEXT_LABEL } from "../../core/promql/text-label.js";
 import { PLANNED_ABSENCE } from "../policy/planned-absence.js";
 import type { CurrentSeries } from "../series/current-series.js";
+import { HOSTS_DRAINED } from "./removals.js";
 import { SILENT_TOGETHER } from "./silent-together.js";
 import type { Trigger } from "./trigger.js";
 
 /** Series that Grate produces only intermittently. */
-export const INTERMITTENT_SERIES = [PLANNED_ABSENCE, DISK_FULL, SERIES_DISCARDED, SILENT_TOGETHER];
+export const INTERMITTENT_SERIES = [PLANNED_ABSENCE, DISK_FULL, SERIES_DISCARDED, HOSTS_DRAINED, SILENT_TOGETHER];
 
 /** Delay before the first check, because sources may take a while to deliver their first document. */
 const FIRST_CHECK_DELAY_MS = 10_000;

@@ -8,6 +8,7 @@ import type { RoutedTrigger } from "../policy/routes.js";
 import type { Template } from "../rules/template/template.js";
 import { EVERYTHING, type Scope } from "../series/current-series.js";
 import { listMetrics } from "./condition.js";
+import { detectsInactivity } from "./inactivity.js";
 
 /** Conditions and limits for a subset of the hosts. */
 export interface Variant extends VariantConfig {
@@ -55,6 +56,7 @@ export function prepareTrigger(config: TriggerConfig): Trigger {
     groupBy: config["group-by"],
     run: config.run,
     despiteAbsence: config["despite-absence"] ?? false,
+    isAboutInactivity: detectsInactivity(first.shown.expression),
     isImplicit: config.isImplicit ?? false,
   };
 }

@@ -150,7 +150,7 @@ export function sortReports({ reports }: Pick<Notification, "reports">): SortedR
   if (included.length === 0 && over.length === 1) return { included: over, over: "" };
   const byStatus = groupBy(over.slice(0, ENDED_LISTED_MAX), (report) => selectWording(report).status);
   const texts = [...byStatus].map(
-    ([status, all]) => `${capitalize(status.toLowerCase())}: ${all.map(formatTopic).join("; ")}`,
+    ([status, all]) => `${capitalize(status.toLowerCase())}: ${all.map(formatEndedTopic).join("; ")}`,
   );
   const more = over.length - ENDED_LISTED_MAX;
   return { included, over: texts.join(". ") + (more > 0 ? `; and ${more} more` : "") };
@@ -278,6 +278,11 @@ function formatTopic(report: IncidentReport): string {
   // A long host list is not useful in a subject, and the body already contains it.
   const where = location.length > SUBJECT_LOCATION_LENGTH_MAX ? location.replace(/^(\d+ [^:]+): .*$/, "$1") : location;
   return `${what} on ${withCluster(where, cluster)}${joined === undefined ? "" : `, ${count} alerts in total`}`;
+}
+
+/** Formats the topic of an ended incident that is shown without its notes. */
+function formatEndedTopic(report: IncidentReport): string {
+  return `${formatTopic(report)}${report.stillOut === undefined ? "" : `, but ${report.stillOut}`}`;
 }
 
 /** Returns a suffix such as " in cluster khab", or "" if the location is the cluster itself. */

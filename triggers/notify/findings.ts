@@ -7,7 +7,8 @@ import { groupBy } from "../../core/model/util/group-by.js";
 import type { IncidentReport, NotificationItem, ReportedIdleness } from "../state/incident.js";
 
 /** Matches one metric and its value, as formatted by engine/evidence.ts. */
-const READING_PATTERN = /^([a-zA-Z_:][\w:]*) = (-?[\d.]+(?:e[-+]?\d+)?)(?: ([^,=]+?))?(?: \(limit [^)]*\))?$/;
+const READING_PATTERN =
+  /^([a-zA-Z_:][\w:]*) = (-?[\d.]+(?:e[-+]?\d+)?)(?: (?!\(limit )([^,=]+?))?(?: \(limit [^)]*\))?$/;
 const SILENT_PATTERN = /^up = [01], (silent for .+)$/;
 
 /** A group of alerts whose evidence differs only in its numbers. */

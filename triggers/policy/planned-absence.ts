@@ -3,9 +3,10 @@ import type { Component } from "../../core/base/component.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
-import { compileHostPatterns } from "../../core/config/host-pattern.js";
+import { compileHostPatterns, expandHosts } from "../../core/config/host-pattern.js";
 import { hostKey } from "../../core/model/alerts/alert-location.js";
 import type { OwnMetric } from "../../core/model/hosts/own-metrics.js";
+import { type Absence, explains } from "../../core/model/jobs/absence.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import type { RunningProcess, RunProcess } from "../../core/process/process-runner.js";
 import type { Expression } from "../../core/promql/ast.js";
@@ -48,7 +49,10 @@ const RECORDED_METRIC = "planned_absence:metrics" satisfies OwnMetric;
 const SILENT = parseQuery("up == 0");
 const PREVIOUSLY_ABSENT = parseQuery(`${PLANNED_ABSENCE} == 1`);
 
-export interface Absence {
+/** Matches the reasons of listed hosts that are merely drained, as in the output of `sinfo --format="%N %T"`. */
+const DRAIN_REASON = /^drain(?:ed|ing)?\b/i;
+
+export interface AbsenceLine {
   readonly hosts: string;
   readonly why: string;
 }
@@ -57,7 +61,7 @@ export interface Absence {
  * Parses a list of absences.
  * @param text one host list and reason per line, such as "node[01-04] new memory"; # starts a comment
  */
-export function parseAbsences(text: string): Absence[] {
+export function parseAbsences(text: string): AbsenceLine[] {
   return text
     .split("\n", LINES_MAX)
     .map((line) => line.replace(/#.*/, "").trim())
@@ -70,8 +74,10 @@ export function parseAbsences(text: string): Absence[] {
 
 export interface AbsenceOptions {
   readonly config: PolicyConfig["planned-absence"];
-  /** Looks up absences from other sources, such as a scheduler. */
-  readonly otherAbsenceReason?: ((cluster: string, host: string) => string | undefined) | undefined;
+  /** Looks up the absences that a scheduler reports. */
+  readonly findScheduledAbsence: (cluster: string, host: string) => Absence | undefined;
+  /** Returns when the host's next report is or was due, in epoch ms; undefined if the host is unknown. */
+  readonly getReportDueMs: (cluster: string, host: string) => number | undefined;
   /**
    * Reads a text file.
    * @throws if the file cannot be read or exceeds the limit
@@ -85,7 +91,12 @@ export interface AbsenceOptions {
 interface Source {
   readonly config: Exclude<SourceConfig, { readonly metric: unknown }>;
   readonly name: string;
-  absences: readonly (Absence & { readonly isHost: (name: string) => boolean })[];
+  absences: readonly (AbsenceLine & { readonly isHost: (name: string) => boolean })[];
+  /**
+   * When each drained host was first listed, in epoch ms; undefined before the first result. The time is 0 for the
+   * hosts of the first result.
+   */
+  drainedMs: ReadonlyMap<string, number> | undefined;
   /** Monotonic time of the last successful read. */
   lastSuccessMs: number;
   /** Why the source is failing; "" if it is healthy, or undefined before the first result. */
@@ -104,7 +115,7 @@ export class PlannedAbsences implements Component {
   readonly #sources: Source[];
   #byMetric: ReadonlySet<string> = new Set();
   /** Hosts that were absent at the last lookup, retained for a grace period. Times are monotonic ms. */
-  readonly #recentlyAbsent = new Map<string, { readonly why: string; readonly untilMs: number }>();
+  readonly #recentlyAbsent = new Map<string, { readonly absence: Absence; readonly untilMs: number }>();
   #running = false;
 
   constructor(options: AbsenceOptions) {
@@ -117,6 +128,7 @@ export class PlannedAbsences implements Component {
               config,
               name: "file" in config ? config.file : (config.command[0] as string),
               absences: [],
+              drainedMs: undefined,
               lastSuccessMs: options.clock.monotonicMs(),
               problem: undefined,
               timer: undefined,
@@ -164,31 +176,52 @@ export class PlannedAbsences implements Component {
     this.#byMetric = hosts;
   }
 
-  /** Returns the reason for the host's absence, or undefined if no absence is known. */
+  /** Returns the reason if the host's silence is planned, or undefined if it should be reporting. */
   getAbsenceReason(cluster: string, host: string): string | undefined {
-    const nowMs = this.#options.clock.monotonicMs();
-    const key = hostKey({ cluster, host });
-    const why = this.#findReason(cluster, host);
-    if (why !== undefined) {
-      this.#recentlyAbsent.set(key, { why, untilMs: nowMs + RETURN_GRACE_MS });
-      return why;
-    }
-    const previous = this.#recentlyAbsent.get(key);
-    if (previous !== undefined && nowMs < previous.untilMs) return previous.why;
-    this.#recentlyAbsent.delete(key);
-    return undefined;
+    return this.findExplanation(cluster, host, Number.POSITIVE_INFINITY)?.reason;
   }
 
-  #findReason(cluster: string, host: string): string | undefined {
+  /**
+   * Returns the absence that explains a problem of the host, if any.
+   * @param noticedMs when silence or idleness was noticed, in epoch ms; undefined for any other problem
+   */
+  findExplanation(cluster: string, host: string, noticedMs: number | undefined): Absence | undefined {
+    const absence = this.findAbsence(cluster, host);
+    if (absence === undefined) return undefined;
+    // Silence is noticed minutes after it began, and the scheduler may have drained the host in between.
+    const sinceMs = noticedMs && Math.min(noticedMs, this.#options.getReportDueMs(cluster, host) ?? 0);
+    return explains(absence, sinceMs) ? absence : undefined;
+  }
+
+  /** Returns why the host is out of service, regardless of what that explains. */
+  findAbsence(cluster: string, host: string): Absence | undefined {
     const nowMs = this.#options.clock.monotonicMs();
-    for (const { config, absences, problem, lastSuccessMs } of this.#sources) {
+    const key = hostKey({ cluster, host });
+    const absence = this.#findCurrent(cluster, host);
+    const previous = this.#recentlyAbsent.get(key);
+    // A host that is still drained after its reboot needs the grace period too.
+    const hasEnded = absence === undefined || (isDrain(absence) && !isDrain(previous?.absence));
+    if (hasEnded && previous !== undefined && nowMs < previous.untilMs) return previous.absence;
+    if (absence === undefined) this.#recentlyAbsent.delete(key);
+    else this.#recentlyAbsent.set(key, { absence, untilMs: nowMs + RETURN_GRACE_MS });
+    return absence;
+  }
+
+  #findCurrent(cluster: string, host: string): Absence | undefined {
+    const nowMs = this.#options.clock.monotonicMs();
+    const scheduled = this.#options.findScheduledAbsence(cluster, host);
+    let listedDrain: Absence | undefined;
+    for (const { config, absences, drainedMs, problem, lastSuccessMs } of this.#sources) {
       if (config.cluster !== undefined && config.cluster !== cluster) continue;
       if (problem && nowMs - lastSuccessMs > RESULT_RETENTION_MS) continue;
-      const absence = absences.find(({ isHost }) => isHost(host));
-      if (absence !== undefined) return absence.why;
+      const { why: reason } = absences.find(({ isHost }) => isHost(host)) ?? {};
+      if (reason === undefined) continue;
+      if (!DRAIN_REASON.test(reason)) return { reason };
+      listedDrain ??= { reason, drainedMs: drainedMs?.get(host) ?? drainedMs?.get(host.split(".")[0] ?? "") ?? 0 };
     }
-    if (this.#byMetric.has(hostKey({ cluster, host }))) return PLANNED_ABSENCE;
-    return this.#options.otherAbsenceReason?.(cluster, host);
+    // A metric may merely repeat the scheduler's drain, which must not turn the drain into a plan.
+    if (this.#byMetric.has(hostKey({ cluster, host })) && !isDrain(scheduled)) return { reason: PLANNED_ABSENCE };
+    return scheduled ?? listedDrain;
   }
 
   /**
@@ -224,6 +257,7 @@ export class PlannedAbsences implements Component {
     try {
       const absences = parseAbsences(await this.#read(source));
       source.absences = absences.map((absence) => ({ ...absence, isHost: compileHostPatterns([absence.hosts]) }));
+      source.drainedMs = updateDrainTimes(source.drainedMs, absences, clock.nowMs());
       source.lastSuccessMs = clock.monotonicMs();
       source.problem = "";
     } catch (error) {
@@ -260,6 +294,19 @@ export class PlannedAbsences implements Component {
     }
     return stdout;
   }
+}
+
+const isDrain = (absence: Absence | undefined) => absence?.drainedMs !== undefined;
+
+/** Computes Source.drainedMs for a new result. Hosts beyond LINES_MAX get no time, like those of the first result. */
+function updateDrainTimes(before: Source["drainedMs"], lines: readonly AbsenceLine[], nowMs: number) {
+  const times = new Map<string, number>();
+  for (const { hosts, why } of lines) {
+    if (!DRAIN_REASON.test(why) || times.size >= LINES_MAX) continue;
+    for (const host of expandHosts(hosts, LINES_MAX) ?? [])
+      times.set(host, before === undefined ? 0 : (before.get(host) ?? nowMs));
+  }
+  return times;
 }
 
 function formatProblem(name: string, problem: string): string {

@@ -5,6 +5,7 @@ import type { Alert, Audience, Notice, Severity } from "../../core/model/alerts/
 import { alertKey, hostKey } from "../../core/model/alerts/alert-location.js";
 import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
 import type { Acknowledgement, IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import { isDrainReason } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { Transaction } from "../state/alert-store.js";
@@ -16,6 +17,7 @@ import {
   toIncidentSubject,
 } from "../state/incident.js";
 import { type FilterableAlert, formatFilter, getCoveredHosts, type Silence } from "../state/silence.js";
+import { describeOutOfService, listReportedAlerts } from "./out-of-service.js";
 import { Outlook, type Plan } from "./outlook.js";
 import { buildReport, findCommonCluster, findSmallestLocation, formatNotes, summarizeCommands } from "./report.js";
 import { pickMostUrgent, type Routes, resolveRosters } from "./routes.js";
@@ -340,9 +342,13 @@ export class Policy {
   }
 
   /** Adds notes, the outcome of commands, the runbook, and the location of hosts that went silent together. */
-  #enrichReport(report: IncidentReport, { events }: AlertStates, nowMs: number): IncidentReport {
-    const { triggers, hosts, openNotes, timezone } = this.#options;
-    const notes = formatNotes(report, openNotes(), (timeMs) => formatLocalTime(timeMs, nowMs, timezone));
+  #enrichReport(report: IncidentReport, { events, incidents }: AlertStates, nowMs: number): IncidentReport {
+    const { triggers, hosts, openNotes, findNode, timezone } = this.#options;
+    const formatTime = (timeMs: number) => formatLocalTime(timeMs, nowMs, timezone);
+    const alerts = listReportedAlerts(report, incidents.get(report.incident));
+    const { lines, stillOut } = describeOutOfService(alerts, report.kind === "ended", findNode, formatTime);
+    const userNotes = openNotes().filter((note) => !isDrainReason(note));
+    const notes = [...lines, ...formatNotes(report, userNotes, formatTime)];
     const { run = [], runbook = "", condition = report.condition } = triggers.get(report.trigger) ?? {};
     const incidentEvents = events.newest(EVENTS_SCANNED_MAX).filter(({ incident }) => incident === report.incident);
     const commands = run.length === 0 ? [] : summarizeCommands(incidentEvents);
@@ -357,6 +363,7 @@ export class Policy {
       ...report,
       condition,
       ...(notes.length === 0 ? {} : { notes }),
+      ...(stillOut !== undefined && { stillOut }),
       ...(commands.length === 0 ? {} : { commands }),
       ...(runbook === "" ? {} : { runbook }),
       ...(silent !== undefined && { silent: printableName(silent) }),
@@ -366,7 +373,7 @@ export class Policy {
   /** Sends the weekly report, which includes alerts that were not reported individually. */
   #sendWeeklyReport(transaction: Transaction): string[] {
     const { states, nowMs } = transaction;
-    const { weekly, timezone, receivers } = this.#options;
+    const { weekly, timezone, receivers, findNode } = this.#options;
     const fromMs = states.reportedMs;
     // Compute the due time only once a week, because calendar lookups are slow.
     if (this.#week?.fromMs !== fromMs)
@@ -377,6 +384,10 @@ export class Policy {
     if (fromMs === 0) return [];
     const events = states.events.all().filter(({ trigger, timeMs }) => trigger !== "" && timeMs >= fromMs);
     const open = this.incidents(states, nowMs).filter(({ clearedMs }) => clearedMs === 0);
+    const describeHosts = (id: string) => {
+      const alerts = [...(states.incidents.get(id)?.firing.values() ?? [])];
+      return describeOutOfService(alerts, false, findNode, (timeMs) => formatLocalTime(timeMs, nowMs, timezone)).lines;
+    };
     return [...receivers].flatMap((receiver) => {
       const isForReceiver = (alert: FilterableAlert & { readonly severity: Severity }) => {
         const sending = this.#getRoutes(alert, alert.severity, nowMs).sending.get(receiver);
@@ -390,6 +401,7 @@ export class Policy {
         toMs: nowMs,
         events: events.filter(isForReceiver),
         open: receiverIncidents,
+        describeHosts,
         timezone,
       });
       if (plainMessage === undefined) return [];

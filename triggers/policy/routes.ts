@@ -15,6 +15,8 @@ export interface RoutedTrigger {
   readonly runbook: string;
   /** Whether alerts are also reported for hosts with a planned absence. */
   readonly despiteAbsence: boolean;
+  /** Whether the condition detects only silence or idleness, which a drain can explain. */
+  readonly isAboutInactivity: boolean;
 }
 
 /** Defines which additional receivers are notified while an alert remains unacknowledged. */

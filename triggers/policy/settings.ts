@@ -3,15 +3,17 @@ import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import type { Note } from "../../core/model/alerts/note.js";
 import { Calendar } from "./calendar.js";
 import { type PolicyConfig, toAlertFilter } from "./config.js";
+import type { FindNode } from "./out-of-service.js";
 import { createRouter, type RoutedTrigger } from "./routes.js";
-import { type PlannedAbsence, Suppression, type SuppressionOptions } from "./suppression.js";
+import { Suppression, type SuppressionOptions } from "./suppression.js";
 
 /**
  * Lookups available to the policy. The defaults assume no known hosts, no planned absences, no running commands, and no
  * hosts measured by other devices.
  */
-export interface PolicyContext extends Partial<Pick<SuppressionOptions, "isMeasuredElsewhere">> {
-  readonly absenceReason?: PlannedAbsence;
+export interface PolicyContext extends Partial<Pick<SuppressionOptions, "isMeasuredElsewhere" | "findExplanation">> {
+  /** Looks up a host in the scheduler. */
+  readonly findNode?: FindNode;
   /** Whether the incident with this ID still has commands that could fail. */
   readonly isAwaited?: (incident: string) => boolean;
   /** Duty rosters. */
@@ -27,6 +29,8 @@ export interface PolicyContext extends Partial<Pick<SuppressionOptions, "isMeasu
   readonly openNotes?: () => readonly Note[];
 }
 
+const DRAIN_INHIBITION = { by: ["many-hosts-drained"], suppresses: ["host-drained"], equal: ["cluster", "host"] };
+
 export type PolicySettings = ReturnType<typeof createPolicySettings>;
 
 /**
@@ -40,7 +44,7 @@ export function createPolicySettings(
   { returnMs }: { readonly returnMs: number },
   context: PolicyContext = {},
 ) {
-  const { absenceReason = () => undefined, isMeasuredElsewhere = () => false } = context;
+  const { findExplanation = () => undefined, findNode = () => undefined, isMeasuredElsewhere = () => false } = context;
   const { isAwaited = () => false, hosts = () => [], openNotes = () => [], chats = [], duty } = context;
   const { timezone, "quiet-hours": quiet } = notifications;
   return {
@@ -49,13 +53,16 @@ export function createPolicySettings(
     chats: new Set(chats),
     findRoutes: createRouter(routes, [...receivers, ...(duty?.names ?? [])]),
     suppression: new Suppression({
-      inhibitions: inhibit,
+      inhibitions: [...inhibit, DRAIN_INHIBITION],
       maintenance: maintenance.map(({ at, for: durationMs, on, why }) => ({
         calendar: new Calendar({ at, durationMs, timezone }),
         filter: toAlertFilter(on),
         why,
       })),
-      isPlanned: absenceReason,
+      findExplanation,
+      aboutInactivity: new Set(
+        [...triggers].flatMap(([name, { isAboutInactivity }]) => (isAboutInactivity ? [name] : [])),
+      ),
       isMeasuredElsewhere,
       despiteAbsence: new Set([...triggers].flatMap(([name, { despiteAbsence }]) => (despiteAbsence ? [name] : []))),
     }),
@@ -74,5 +81,6 @@ export function createPolicySettings(
     duty: duty?.names.length === 0 ? undefined : duty,
     hosts,
     openNotes,
+    findNode,
   };
 }

@@ -2,6 +2,7 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import { SEVERITIES, type Severity } from "../../core/model/alerts/alert.js";
 import { CONFIGURED_ID_PREFIX, formatAcknowledgement } from "../../core/model/alerts/incident.js";
+import type { Absence } from "../../core/model/jobs/absence.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { FiredAlert } from "../state/incident.js";
 import {
@@ -50,7 +51,13 @@ export type PlannedAbsence = (cluster: string, host: string) => string | undefin
 export interface SuppressionOptions {
   readonly inhibitions: readonly Inhibition[];
   readonly maintenance: readonly Maintenance[];
-  readonly isPlanned: PlannedAbsence;
+  /**
+   * Returns the absence that explains a problem of the host, if any.
+   * @param noticedMs when silence or idleness was noticed, in epoch ms; undefined for any other problem
+   */
+  readonly findExplanation: (cluster: string, host: string, noticedMs: number | undefined) => Absence | undefined;
+  /** Names of triggers that detect only silence or idleness. */
+  readonly aboutInactivity: ReadonlySet<string>;
   /** Names of triggers whose alerts are reported despite planned absence. */
   readonly despiteAbsence: ReadonlySet<string>;
   /** Whether another device, such as a BMC, has sent the alert's metrics since the host went silent. */
@@ -89,7 +96,7 @@ export class Suppression {
    * @param silences all silences, including inactive ones
    */
   at(states: AlertStates, nowMs: number, silences: Iterable<Silence> = states.silences.values()): SuppressionSnapshot {
-    const { isPlanned, despiteAbsence, isMeasuredElsewhere } = this.#options;
+    const { findExplanation, aboutInactivity, despiteAbsence, isMeasuredElsewhere } = this.#options;
     const active = [...silences].filter(({ fromMs, untilMs }) => fromMs <= nowMs && nowMs < untilMs);
     const windows = this.#maintenance.filter(({ calendar }) => calendar.getPeriodEndMs(nowMs) !== undefined);
     return new SuppressionSnapshot(states, {
@@ -104,8 +111,9 @@ export class Suppression {
         if (window !== undefined) return { reason: `maintenance: ${window.why}` };
         const { cluster = "", host } = alert.labels;
         if (host === undefined || despiteAbsence.has(alert.trigger)) return undefined;
-        const planned = isPlanned(cluster, host);
-        return planned === undefined ? undefined : { reason: `planned absence: ${planned}` };
+        const isInactive = isLoss(alert.trigger) || aboutInactivity.has(alert.trigger);
+        const absence = findExplanation(cluster, host, isInactive ? alert.activeAtMs : undefined);
+        return absence && { reason: `planned absence: ${absence.reason}`, isDrain: absence.drainedMs !== undefined };
       },
       inhibitedBy: this.#createInhibitionLookup(states),
     });
@@ -178,10 +186,12 @@ interface Decision {
    * when they start.
    */
   readonly atMs?: number;
+  /** Whether the reason is a drain, which does not extend from a silent host to the faults measured before. */
+  readonly isDrain?: boolean;
 }
 
 interface Rules extends Pick<SuppressionOptions, "isMeasuredElsewhere"> {
-  readonly getDecision: (alert: FilterableAlert) => Decision | undefined;
+  readonly getDecision: (alert: FiredAlert) => Decision | undefined;
   readonly inhibitedBy: (alert: FilterableAlert) => string | undefined;
 }
 
@@ -256,7 +266,7 @@ export class SuppressionSnapshot {
    */
   #isDeliberatelySuppressed(cause: FiredAlert): boolean {
     const decision = this.#findDecision(cause);
-    return decision !== undefined && cause.activeAtMs <= (decision.atMs ?? cause.activeAtMs);
+    return decision !== undefined && !decision.isDrain && cause.activeAtMs <= (decision.atMs ?? cause.activeAtMs);
   }
 
   #findDecision(alert: FiredAlert): Decision | undefined {

@@ -27,6 +27,8 @@ export interface Week {
   readonly events: readonly AlertEvent[];
   /** Open incidents that the receiver should know about. */
   readonly open: readonly IncidentStatus[];
+  /** Returns lines that describe which hosts of an open incident are out of service, and why. */
+  readonly describeHosts?: (incident: string) => readonly string[];
   /** An IANA time zone name. */
   readonly timezone: string;
 }
@@ -50,14 +52,23 @@ interface FiredIncident {
 }
 
 /** Builds the weekly report for one receiver. Returns undefined if nothing fired that week and nothing is open. */
-export function buildWeeklyReport({ fromMs, toMs, events, open, timezone }: Week): PlainMessage | undefined {
+export function buildWeeklyReport({
+  fromMs,
+  toMs,
+  events,
+  open,
+  describeHosts,
+  timezone,
+}: Week): PlainMessage | undefined {
   const fired = groupByTrigger(events);
   if (fired.length === 0 && open.length === 0) return undefined;
   const dateFormat = new Intl.DateTimeFormat("en-GB", { timeZone: timezone, dateStyle: "medium", timeStyle: "short" });
   const suggestions = fired.flatMap(buildAdvice);
   const sections = [
     [`From ${dateFormat.format(fromMs)} to ${dateFormat.format(toMs)} (${timezone}).`],
-    formatSection("Still open", open, (incident) => formatOpenLine(incident, toMs)),
+    formatSection("Still open", open, (incident) =>
+      [formatOpenLine(incident, toMs), ...(describeHosts?.(incident.id) ?? [])].join("\n    "),
+    ),
     formatSection("Triggers that fired", fired, formatFiredLine),
     suggestions.length === 0
       ? []

@@ -1,6 +1,10 @@
-import { alertKey } from "../../core/model/alerts/alert-location.js";
+import { alertKey, hostKey } from "../../core/model/alerts/alert-location.js";
+import { explains } from "../../core/model/jobs/absence.js";
+import { groupBy } from "../../core/model/util/group-by.js";
+import { type TriggerConfig, triggersSchema } from "../config.js";
 import { prepareTrigger } from "../engine/trigger.js";
 import type { PolicyConfig } from "../policy/config.js";
+import { PLANNED_ABSENCE } from "../policy/planned-absence.js";
 import { Policy } from "../policy/policy.js";
 import { createPolicySettings } from "../policy/settings.js";
 import { AlertStates } from "../state/alert-states.js";
@@ -14,6 +18,11 @@ import type { ReplayedIncident, ReplayedTrigger } from "./replay.js";
  */
 const CHECK_INTERVAL_MS = 5 * 60_000;
 
+/** A trigger whose replay yields the periods in which the silence of hosts was planned. */
+export const ABSENCE_TRIGGER = triggersSchema.parse([
+  { name: "planned-absence", when: `${PLANNED_ABSENCE} == 1` },
+])[0] as TriggerConfig;
+
 export interface NotificationCounts {
   /** Total number of notifications to all receivers, including weekly reports. */
   readonly total: number;
@@ -25,22 +34,26 @@ export interface NotificationCounts {
  * Counts the notifications that replayed alerts would have caused, by running the policy at the historical times.
  * @param receivers names of all receivers
  * @param untilMs end of the replay
+ * @param absences the result of replaying ABSENCE_TRIGGER
  */
 export function countNotifications(
   replayed: readonly ReplayedTrigger[],
   config: PolicyConfig,
   receivers: readonly string[],
   untilMs: number,
+  absences: readonly ReplayedIncident[] = [],
 ): NotificationCounts {
   const triggers = new Map(replayed.map(({ trigger }) => [trigger.name, { ...prepareTrigger(trigger), run: [] }]));
-  const policy = new Policy(createPolicySettings(config, triggers, receivers, INCIDENT_TIMING));
+  const transitions = listTransitions(replayed);
+  let nowMs = transitions[0]?.timeMs ?? Number.POSITIVE_INFINITY;
+  const findExplanation = createAbsenceLookup(absences, () => nowMs);
+  const policy = new Policy(createPolicySettings(config, triggers, receivers, INCIDENT_TIMING, { findExplanation }));
   const context = { run: "replay", request: () => false, ...INCIDENT_TIMING };
   const states = new AlertStates();
-  const transitions = listTransitions(replayed);
   const byTrigger = new Map<string, number>();
   let total = 0;
   let index = 0;
-  for (let nowMs = transitions[0]?.timeMs ?? Number.POSITIVE_INFINITY; nowMs <= untilMs; ) {
+  while (nowMs <= untilMs) {
     const transaction = new Transaction(states, nowMs, true);
     const evaluation = new Evaluation(transaction, context);
     for (; (transitions[index]?.timeMs ?? Number.POSITIVE_INFINITY) <= nowMs; index++) {
@@ -68,6 +81,19 @@ export function countNotifications(
     nowMs = Math.min(transitions[index]?.timeMs ?? Number.POSITIVE_INFINITY, Math.max(nextCheckMs, nowMs + 1));
   }
   return { total, byTrigger };
+}
+
+/** The history does not show the kind of an absence, so each explains only silence and idleness, like a drain. */
+const RECORDED_ABSENCE = { reason: PLANNED_ABSENCE, drainedMs: 0 };
+
+function createAbsenceLookup(absences: readonly ReplayedIncident[], getNowMs: () => number) {
+  const byHost = groupBy(absences, ({ labels }) => hostKey(labels));
+  return (cluster: string, host: string, noticedMs: number | undefined) => {
+    const nowMs = getNowMs();
+    const periods = byHost.get(hostKey({ cluster, host })) ?? [];
+    const isAbsent = periods.some(({ fromMs, toMs = Number.POSITIVE_INFINITY }) => fromMs <= nowMs && nowMs < toMs);
+    return isAbsent && explains(RECORDED_ABSENCE, noticedMs) ? RECORDED_ABSENCE : undefined;
+  };
 }
 
 interface Transition {

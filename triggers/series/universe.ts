@@ -128,3 +128,18 @@ export function* listKnownHosts(views: readonly ClusterView[], labels: HostLabel
     }
   }
 }
+
+/** Upper limit on the time between a host's last report and the start of its silence. */
+const HEARTBEAT_MS_MAX = 60_000;
+
+/**
+ * Returns when a host's next report is or was due, in epoch ms, or undefined if the host is unknown. This is the latest
+ * time at which a silent host can have stopped.
+ */
+export function getReportDueMs(views: readonly ClusterView[], cluster: string, host: string): number | undefined {
+  const view = views.find(({ index }) => index.name === cluster);
+  if (view === undefined) return undefined;
+  const row = view.index.findRow(host);
+  const facts = getHostAt(view, row);
+  return facts && (view.reportedMs[row] as number) + Math.min(facts.tmaxS * 1_000, HEARTBEAT_MS_MAX);
+}

@@ -237,6 +237,8 @@ export interface IncidentReport
   readonly acknowledged?: string;
   /** Open notes about the incident, its hosts or its cluster, one line per note. */
   readonly notes?: readonly string[];
+  /** The recovered hosts that the scheduler still does not use, such as "cn[1-2] are still drained". */
+  readonly stillOut?: string;
   /** Outcomes of the commands for these alerts, one line each. */
   readonly commands?: readonly string[];
   /** Link to the runbook, either a URL or the path of a Grate page. */

@@ -8,7 +8,7 @@ import { GrateError, UsageError } from "../../../core/base/errors.js";
 import { QueryError } from "../../../core/promql/error.js";
 import { NOW, resolveTimeMs, type TimePoint } from "../../../core/wire/query-port/request.js";
 import { listEnabledTriggers, type TriggerConfig } from "../../../triggers/config.js";
-import { countNotifications } from "../../../triggers/replay/notifications.js";
+import { ABSENCE_TRIGGER, countNotifications } from "../../../triggers/replay/notifications.js";
 import {
   type RangeQuery,
   type ReplayedTrigger,
@@ -74,12 +74,13 @@ export async function replay(file: string, options: ReplayCommandOptions): Promi
   const others = other === undefined ? [] : listEnabledTriggers(other);
   const result = await withQueryClient({ ...options, config: options.config ?? file }, async (client, signal) => {
     const readHistory = createHistoryReader(client, signal);
-    const progress = new ProgressReporter(triggers.length + others.length);
+    const progress = new ProgressReporter(triggers.length + others.length + 1);
     const replayAll = async (configs: readonly TriggerConfig[]) => {
       const replayed: ReplayedTrigger[] = [];
       for (const trigger of configs) replayed.push(await replayOne(trigger, range, readHistory, progress));
       return replayed;
     };
+    const { incidents: absences } = await replayOne(ABSENCE_TRIGGER, range, readHistory, progress);
     const replayFile = async (configuration: Configuration, configs: readonly TriggerConfig[]) => {
       const results = await replayAll(configs);
       const receivers = Object.keys(configuration.receivers);
@@ -89,6 +90,7 @@ export async function replay(file: string, options: ReplayCommandOptions): Promi
         configuration,
         receivers.length === 0 ? ["default"] : receivers,
         range.toMs,
+        absences,
       );
       return { triggers: results, sent };
     };

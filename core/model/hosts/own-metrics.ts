@@ -16,6 +16,7 @@ const OWN_METRICS = [
   "gmetad_silent",
   "history_damaged",
   "host_silence_seconds",
+  "hosts_drained",
   "jobs_startable",
   "jobs_waiting",
   "node_allocated",

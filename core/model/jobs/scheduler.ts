@@ -28,6 +28,8 @@ export interface SchedulerNode {
   readonly reasonBy?: string;
   /** When the reason was set, in epoch ms; 0 if unknown. */
   readonly reasonSinceMs: number;
+  /** Set if the node is draining so that the scheduler can reboot it once its jobs have ended. */
+  readonly isRebootPending?: true;
   readonly cores: number;
   /** Number of cores allocated to jobs. */
   readonly allocatedCores: number;

@@ -77,6 +77,7 @@ function parseNode(entry: JsonObject): SlurmNode {
     reason: printable(asText(entry["reason"]).trim(), REASON_LENGTH_MAX),
     ...(reasonBy !== "" && { reasonBy }),
     reasonSinceMs: parseCount(entry["reason_changed_at"]) * 1_000,
+    ...(state === "draining" && words.has("REBOOT_REQUESTED") && { isRebootPending: true }),
     cores: parseCount(entry["cpus"]),
     allocatedCores,
     partitions: parseWords(entry["partitions"]),

@@ -10,7 +10,7 @@ import { policySchema } from "../../../triggers/policy/config.js";
 import { createRecordLogJournal } from "../../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { NO_DELAYS, TestReceiver } from "../../triggers/support/harness.js";
+import { type Harness, NO_DELAYS, TestReceiver } from "../../triggers/support/harness.js";
 import { TestOwnSeries } from "../../triggers/support/own-series.js";
 import { TestTable } from "../../triggers/support/table.js";
 
@@ -42,6 +42,24 @@ export const createReport = (timeMs: number, report: Partial<SchedulerReport>): 
 
 function listHosts({ index, rowCount }: TestTable): string[] {
   return Array.from({ length: rowCount }, (_, row) => index.host(row)?.name ?? "").filter((name) => name !== "");
+}
+
+/** Returns a harness's `createScheduler` option. What one scheduler state saves is loaded by the next. */
+export function createSchedulerFactory(): (harness: Harness) => SchedulerState {
+  let saved = "";
+  const store = {
+    load: () => saved,
+    save: (text: string) => {
+      saved = text;
+    },
+  };
+  return ({ clock, table }) =>
+    new SchedulerState({
+      hosts: () => new Map([["khab", listHosts(table)]]),
+      names: hostNamesSchema.parse({}),
+      store,
+      clock,
+    });
 }
 
 /** The state that survives when the collector is killed. */
@@ -99,7 +117,7 @@ export class ScheduledCluster {
       logger: silentLogger,
       views: () => [table, this.#own.table],
       labels,
-      otherAbsenceReason: (cluster, host) => this.state.getAbsenceReason(cluster, host),
+      scheduler: this.state,
       openJournal: createRecordLogJournal(files),
       receivers: new Map([["ops", ops]]),
       timing: { joinMs: 0, returnMs: 0 },

@@ -216,7 +216,7 @@ describe("absence reasons", () => {
     fixture.state.accept(
       createReport(fixture.clock.nowMs(), { nodes: [createNode("cn1", { state, reason: "new memory" })] }),
     );
-    expect(fixture.state.getAbsenceReason("khab", "cn1")).toBe(expectedReason);
+    expect(fixture.state.findAbsence("khab", "cn1")?.reason).toBe(expectedReason);
   });
 
   test.each([
@@ -228,33 +228,23 @@ describe("absence reasons", () => {
       createReport(clock.nowMs(), { everyMs: intervalMs, nodes: [createNode("cn1", { state: "drained" })] }),
     );
     clock.skip(validMs);
-    expect(state.getAbsenceReason("khab", "cn1")).toBe("drained");
+    expect(state.findAbsence("khab", "cn1")?.reason).toBe("drained");
     clock.skip(1);
-    expect(state.getAbsenceReason("khab", "cn1")).toBeUndefined();
+    expect(state.findAbsence("khab", "cn1")?.reason).toBeUndefined();
   });
 });
 
 describe("planned absences", () => {
-  test.each([
-    ["Kill task failed", undefined],
-    ["Epilog error", undefined],
-    ["bad fan", "drained: bad fan"],
-  ])("determines whether a drain with reason %j is a planned absence", (reason, expectedReason) => {
-    const { state, clock } = createState();
-    state.accept(createReport(clock.nowMs(), { nodes: [createNode("cn1", { state: "drained", reason })] }));
-    expect(state.getAbsenceReason("khab", "cn1")).toBe(expectedReason);
-  });
-
   test("a planned absence persists across a restart until the scheduler responds or the absence expires", () => {
     const before = createState();
     before.state.accept(createReport(before.clock.nowMs(), { nodes: [createNode("cn1", { state: "powered-down" })] }));
     const { state, clock } = createState({ stored: before.disk.text });
-    expect(state.getAbsenceReason("khab", "cn1")).toBe("powered down to save energy");
+    expect(state.findAbsence("khab", "cn1")?.reason).toBe("powered down to save energy");
     clock.skip(15 * MINUTE_MS + 1);
-    expect(state.getAbsenceReason("khab", "cn1")).toBeUndefined();
+    expect(state.findAbsence("khab", "cn1")?.reason).toBeUndefined();
     const other = createState({ stored: before.disk.text });
     other.state.accept(createReport(other.clock.nowMs(), { nodes: [createNode("cn1")] }));
-    expect(other.state.getAbsenceReason("khab", "cn1")).toBeUndefined();
+    expect(other.state.findAbsence("khab", "cn1")?.reason).toBeUndefined();
   });
 });
 

@@ -84,6 +84,7 @@ const SITE_RUNBOOKS: readonly Runbook[] = [
   ["gpu-throttled", { HOST: "cn029" }, [/cn029 .* 2$/m, /Slowdown +: Active/, /PS2 .* AC lost/]],
   ["gpu-too-hot", { HOST: "cn012" }, [/cn012 .* 92$/m, /Thermal Slowdown +: Active/, /FAN3 .* 0 RPM/]],
   ["host-down", { HOST: "cn007", BMC: "cn007-bmc" }, [/down, silent for/, PACKET_LOSS_PATTERN, /System Power +: off/]],
+  ["host-drained", { HOST: "cn025" }, [/drained for 63d: bad DIMM/, /bad DIMM +eva/, /DIMM_B1/]],
   ["host-unstable", { HOST: "cn020" }, [/cn020 .* 5$/m, /Hardware Error/, /DIMM_B1/]],
   ["idle-node", { HOST: "ws1" }, [/Load: 0.01/, /State=DOWN/, /Active: failed/]],
   ["infra-disk-filling", { HOST: "nfs1", DIR: "/mnt" }, [/nfs1 .* 72 +97 +97$/m, MNT_FULL_PATTERN, /image\.qcow2/]],
@@ -100,6 +101,7 @@ const SITE_RUNBOOKS: readonly Runbook[] = [
   ["load-too-high", {}, [/load average: 214/, /leftover/, /^D/m]],
   // The maximum may include web1, which counts as down for the few seconds until its kernel has been probed.
   ["many-hosts-down", {}, [/^3 +16$/m, / 2[01] +20$/m, /Not responding/]],
+  ["many-hosts-drained", { HOST: "cn025" }, [/bad DIMM +1$/m, /Not responding +slurm/, /drained for 63d/]],
   ["memory-almost-used-up", {}, [/Mem:.* 402Mi$/m, /matlab/, /Killed process 4711 \(matlab\)/]],
   ["memory-corrupted", { HOST: "cn006" }, [/cfd +eva/, /1 UE .*DIMM#0/, /DIMM_B1/]],
   ["memory-failing", { HOST: "cn008" }, [/cn008 .* 2\d{3}/, /12 CE .*DIMM#0/, /M393A4K40CB2/]],

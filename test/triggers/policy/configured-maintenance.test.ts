@@ -7,7 +7,8 @@ const calendar = new Calendar({ at: "0 8 * * 4", durationMs: 4 * 3_600_000, time
 const suppression = new Suppression({
   inhibitions: [],
   maintenance: [{ calendar, filter: { clusters: ["khab"] }, why: "weekly update" }],
-  isPlanned: () => undefined,
+  findExplanation: () => undefined,
+  aboutInactivity: new Set(),
   despiteAbsence: new Set(),
   isMeasuredElsewhere: () => false,
 });

@@ -93,6 +93,21 @@ test("a file on a hung mount does not block alerting, and is not reread while th
   expect(harness.alerting.health().notes).toEqual([expect.stringContaining("/mnt/dead/away: no response within 40s")]);
 });
 
+test("a listed drain explains later silence, but neither earlier silence nor a fault", async () => {
+  let listed = "";
+  const harness = await Harness.started({
+    triggers: [HOT, { name: "dead", when: "up == 0", for: "5m", notify: ["ops"] }],
+    plannedAbsence: [{ file: "/etc/away" }],
+    readText: async () => listed,
+  });
+  await harness.frame(0, { node1: 1, node2: 1, node3: 1 });
+  await harness.frame(MINUTE, { node2: 1, node3: 1 });
+  listed = "node[1-3] drained*\n";
+  await harness.frame(2 * MINUTE, { node2: 1, node3: 90 });
+  for (let minute = 3; minute < 15; minute++) await harness.frame(minute * MINUTE, { node3: 90 });
+  expect(getPlaces(harness).sort()).toEqual(["node1", "node3"]);
+});
+
 test("does not run commands on an absent host", async () => {
   const harness = await Harness.started({
     triggers: [{ ...HOT, run: ["drain"] }],

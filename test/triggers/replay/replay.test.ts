@@ -164,6 +164,18 @@ test("predicts the same number of notifications as the engine sends", async () =
   expect([total, [...counts.keys()].sort()]).toEqual([h.ops.attempts.length, ["asked-for", "host-down", "hot"]]);
 });
 
+test.each([
+  ["silence", "up == 0", 0],
+  ["a fault", "x > 70", 1],
+])("counts the notifications about %s during a planned absence", (_what, when, expected) => {
+  const [trigger] = triggersSchema.parse([{ name: "t", when, severity: "critical" }]);
+  const labels = { cluster: "khab", host: "n1" };
+  const incidents = [{ trigger: "t", labels, severity: "critical" as const, fromMs: START_MS, toMs: undefined }];
+  const replayed = trigger === undefined ? [] : [{ trigger, incidents, knownFromMs: START_MS }];
+  const untilMs = START_MS + 10 * MINUTE_MS;
+  expect(countNotifications(replayed, policySchema.parse({}), ["ops"], untilMs, incidents).total).toBe(expected);
+});
+
 test.each<[string, object, known: string]>([
   ["for half an hour", { for: "30m" }, "x"],
   ["for two hours", { for: "2h", recover: "x < 2" }, "x"],

@@ -1,4 +1,5 @@
 /** Runs alerting on a virtual clock, with scripted receivers, programs and disk. */
+import type { SchedulerState } from "../../../collector/jobs/scheduler-state.js";
 import { type Logger, silentLogger } from "../../../core/base/log.js";
 import type { TextStore } from "../../../core/base/text-store.js";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
@@ -149,6 +150,8 @@ export interface HarnessOptions {
   readonly eventSink?: EventSink;
   /** The source of the jobs that are allocated to hosts. */
   readonly idle?: NonNullable<AlertingOptions["idle"]>;
+  /** Creates the state of the schedulers, at each start. */
+  readonly createScheduler?: (harness: Harness) => SchedulerState;
   /** Additional configuration. */
   readonly config?: Partial<TriggersConfig>;
   readonly run?: string;
@@ -166,6 +169,7 @@ export class Harness {
   readonly programs: TestPrograms;
   readonly alerting: Alerting;
   readonly own: TestOwnSeries;
+  readonly scheduler: SchedulerState | undefined;
   /** Additional clusters. */
   readonly others: TestTable[] = [];
   readonly #options: HarnessOptions;
@@ -177,6 +181,7 @@ export class Harness {
     this.own = options.own ?? new TestOwnSeries();
     this.files = options.files ?? new MemoryLogFiles();
     this.programs = options.programs ?? new TestPrograms();
+    this.scheduler = options.createScheduler?.(this);
     const receivers = options.receivers ?? new Map([["ops", new TestReceiver()]]);
     this.ops = receivers.get("ops") as TestReceiver;
     const triggers = triggersSchema.parse(options.triggers).map((trigger) => ({ ...trigger, ...options.ruleFields }));
@@ -207,9 +212,10 @@ export class Harness {
       ...(options.readText === undefined ? {} : { readText: options.readText }),
       ...(options.dutyShifts === undefined ? {} : { dutyShifts: options.dutyShifts }),
       ...(options.eventSink === undefined ? {} : { eventSink: options.eventSink }),
+      ...(this.scheduler && { scheduler: this.scheduler }),
       ...(options.idle === undefined ? {} : { idle: options.idle }),
     });
-    this.own.others = () => this.alerting.recordedSamples();
+    this.own.others = () => [...this.alerting.recordedSamples(), ...(this.scheduler?.samples() ?? [])];
   }
 
   static async started(options: HarnessOptions): Promise<Harness> {
