@@ -88,6 +88,14 @@ describe("parseNodes", () => {
     expect(parseOne(["IDLE", "DRAIN"], 2)?.state).toBe("draining");
   });
 
+  test("distinguishes a node that is draining for a reboot", () => {
+    expect(parseOne(["MIXED", "DRAIN", "REBOOT_REQUESTED"])).toMatchObject({
+      state: "draining",
+      isRebootPending: true,
+    });
+    expect(parseOne(["MIXED", "DRAIN"])).not.toHaveProperty("isRebootPending");
+  });
+
   test("splits rows that cover several nodes, which sinfo prints without --Node", () => {
     const row = {
       node: { state: ["ALLOCATED"] },
