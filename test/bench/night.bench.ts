@@ -2,9 +2,10 @@
  * Runs a night of incidents through Grate and a real Alertmanager. Compares how soon each problem is first reported and
  * how many messages are sent in total.
  *
- * Grate runs on the virtual clock. Alertmanager receives each critical alert the moment it fires, groups by alertname
- * and cluster, and uses its default timings. Alertmanager needs the real clock, so its run is sped up by a factor of
- * SPEED (default 20, which takes 10 minutes). MAILS=directory saves Grate's emails as HTML.
+ * Grate runs on the virtual clock and also feeds Alertmanager, which notifies of critical alerts, groups by alertname
+ * and cluster, and uses its default timings. Alertmanager needs the real clock, so Grate's requests to it are recorded
+ * and played back faster by a factor of SPEED (default 20, which takes 10 minutes). MAILS=directory saves Grate's
+ * emails as HTML.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,12 +14,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
 import { expandHosts } from "../../core/config/host-pattern.js";
-import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { toPostedAlerts } from "../../triggers/notify/alertmanager/receiver.js";
 import { renderMailHtml } from "../../triggers/notify/email/mail.js";
+import type { Receiver } from "../../triggers/notify/receiver.js";
 import { formatNotification } from "../../triggers/notify/text.js";
+import type { Notification } from "../../triggers/state/incident.js";
 import { startAlertmanager } from "../storage/remote/support/servers.js";
 import { startHttpServer } from "../support/http-server.js";
-import { SITE } from "../triggers/notify/notifications.js";
+import { createNotification, SITE } from "../triggers/notify/notifications.js";
 import { deferAll, Harness, START_MS, TestReceiver } from "../triggers/support/harness.js";
 import { TestTable } from "../triggers/support/table.js";
 
@@ -75,13 +79,19 @@ interface Message {
   readonly subject: string;
 }
 
+/** A request from Grate to Alertmanager. */
+interface Post {
+  readonly atS: number;
+  readonly alerts: ReturnType<typeof toPostedAlerts>;
+}
+
 const listHosts = (all: readonly AlertLabels[]) => all.flatMap(({ host }) => host ?? []);
 
 test("reports a night of incidents about as quickly as Alertmanager, with fewer messages", {
   timeout: (END_S / SPEED + 120) * 1_000,
 }, async () => {
-  const { messages: ours, events } = await runGrateNight();
-  const theirs = await runAlertmanagerNight(events);
+  const { messages: ours, posts } = await runGrateNight();
+  const theirs = await runAlertmanagerNight(posts);
   const results = PROBLEMS.map((problem) => ({
     ...problem,
     ours: computeDelay(problem, ours),
@@ -98,6 +108,7 @@ test("reports a night of incidents about as quickly as Alertmanager, with fewer 
   ];
   process.stdout.write(`\n${lines.join("\n")}\n`);
   for (const result of results) expect(result.ours, result.name).toBeLessThanOrEqual(result.theirs + 30);
+  for (const result of results) expect(result.theirs, result.name).toBeLessThan(Number.POSITIVE_INFINITY);
   expect(ours.length).toBeLessThan(theirs.length);
 });
 
@@ -113,17 +124,31 @@ function formatDuration(seconds: number): string {
   return `${Math.floor(seconds / 60)}:${String(Math.round(seconds % 60)).padStart(2, "0")}`;
 }
 
-async function runGrateNight(): Promise<{ messages: Message[]; events: AlertEvent[] }> {
+async function runGrateNight(): Promise<{ messages: Message[]; posts: Post[] }> {
   const messages: Message[] = [];
   const ops = new TestReceiver();
+  const posts: Post[] = [];
+  const post = (notification: Notification) => {
+    if (notification.reports.length === 0) return;
+    posts.push({ atS: h.nowS, alerts: toPostedAlerts(notification, SITE, h.clock.nowMs()) });
+  };
+  const alertmanager: Receiver = {
+    recipients: ["alertmanager"],
+    isUnpaced: true,
+    async deliver(notification, recipients) {
+      post(notification);
+      return { delivered: recipients, rejected: [], deferred: [] };
+    },
+    repeat: async (firing) => post({ ...createNotification(), reports: firing() }),
+  };
   let mails = 0;
-  const h = await Harness.started({
+  const h: Harness = await Harness.started({
     triggers: [{ name: "cpu-too-hot", when: "cpu_temp > 90", for: "2m", severity: "critical" }],
     builtIn: { infra: ["head1", "nfs1"] },
     notifications: {},
     labels: { rack: Object.fromEntries(Object.entries(RACKS).map(([rack, list]) => [rack, [list]])) },
     table: new TestTable("khab", ALL_HOSTS.length),
-    receivers: new Map([["ops", ops]]),
+    receivers: new Map(Object.entries({ ops, alertmanager })),
   });
   ops.respond = (notification, recipients, signal) => {
     if (isMailDown(h.nowS)) return deferAll(notification, recipients);
@@ -155,10 +180,10 @@ async function runGrateNight(): Promise<{ messages: Message[]; events: AlertEven
       h.alerting.reporting.operations.acknowledge({ incident: id, version, note: "fan of gn051 ordered" }, "eva");
     }
   }
-  return { messages, events: h.allEvents };
+  return { messages, posts };
 }
 
-async function runAlertmanagerNight(events: readonly AlertEvent[]): Promise<Message[]> {
+async function runAlertmanagerNight(posts: readonly Post[]): Promise<Message[]> {
   const folder = mkdtempSync(join(tmpdir(), "grate-night-"));
   const startMs = systemClock.monotonicMs();
   const getElapsedS = () => ((systemClock.monotonicMs() - startMs) * SPEED) / 1_000;
@@ -179,19 +204,16 @@ async function runAlertmanagerNight(events: readonly AlertEvent[]): Promise<Mess
   });
   const server = await startAlertmanager(folder, createAlertmanagerConfig(receiver.url));
   try {
-    const changes = events.filter(
-      ({ kind, severity }) => severity === "critical" && (kind === "fired" || kind === "resolved"),
-    );
-    for (const timeMs of new Set(changes.map((change) => change.timeMs))) {
-      await sleepUntil((timeMs - START_MS) / 1_000);
-      const alerts = changes
-        .filter((change) => change.timeMs === timeMs)
-        .map(({ kind, trigger, labels }) => ({
-          labels: { ...labels, alertname: trigger },
-          endsAt: new Date(systemClock.nowMs() + (kind === "fired" ? END_S * 1_000 : 0)).toISOString(),
-        }));
+    const realStartMs = systemClock.nowMs() - (systemClock.monotonicMs() - startMs);
+    const toRealTime = (time: string) => new Date(realStartMs + (Date.parse(time) - START_MS) / SPEED).toISOString();
+    for (const { atS, alerts } of posts) {
+      await sleepUntil(atS);
+      const body = JSON.stringify(
+        alerts.map((alert) => ({ ...alert, startsAt: toRealTime(alert.startsAt), endsAt: toRealTime(alert.endsAt) })),
+      );
       const headers = { "content-type": "application/json" };
-      await fetch(`${server.url}/api/v2/alerts`, { method: "POST", headers, body: JSON.stringify(alerts) });
+      const response = await fetch(`${server.url}/api/v2/alerts`, { method: "POST", headers, body });
+      expect(response.status).toBe(200);
     }
     await sleepUntil(END_S);
   } finally {
@@ -203,10 +225,11 @@ async function runAlertmanagerNight(events: readonly AlertEvent[]): Promise<Mess
 
 const createAlertmanagerConfig = (url: string) => `
 route:
-  receiver: ops
+  receiver: nobody
+  routes: [{ receiver: ops, matchers: [severity = critical] }]
   group_by: [alertname, cluster]
   group_wait: ${Math.round(30_000 / SPEED)}ms
   group_interval: ${Math.round((5 * 60_000) / SPEED)}ms
   repeat_interval: ${Math.round((4 * 3_600_000) / SPEED)}ms
-receivers: [{ name: ops, webhook_configs: [{ url: "${url}" }] }]
+receivers: [{ name: nobody }, { name: ops, webhook_configs: [{ url: "${url}" }] }]
 `;

@@ -23,7 +23,7 @@ import type { Trigger } from "./trigger.js";
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = HOUR_MS;
 
-export interface ReportingOptions extends Required<Omit<PolicyContext, "chats" | "openNotes">> {
+export interface ReportingOptions extends Required<Omit<PolicyContext, "chats" | "unpaced" | "openNotes">> {
   readonly config: TriggersConfig;
   readonly triggers: ReadonlyMap<string, Trigger>;
   readonly receivers: ReadonlyMap<string, Receiver>;
@@ -66,6 +66,7 @@ export class Reporting {
     const settings = createPolicySettings(config, triggers, [...receivers.keys()], timing, {
       ...options,
       chats: [...receivers].flatMap(([name, { isChat }]) => (isChat ? [name] : [])),
+      unpaced: [...receivers].flatMap(([name, { isUnpaced }]) => (isUnpaced ? [name] : [])),
       openNotes: () => notes.open(),
     });
     this.#policy = new Policy(settings);

@@ -3,7 +3,7 @@ import { getErrorMessage } from "../../core/base/errors.js";
 import { createRateLimitedLog, type Logger } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
 import type { ReportKind } from "../../core/model/alerts/incident.js";
-import { buildReport } from "../policy/report.js";
+import { buildChangeReports } from "../policy/report.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { AlertStore, Subject, Transaction } from "../state/alert-store.js";
 import type { IncidentReport, Notification } from "../state/incident.js";
@@ -144,12 +144,6 @@ const KIND_WORDS: Readonly<Record<ReportKind, string>> = {
 
 const REPEAT_MS = 60_000;
 
-/**
- * Maximum number of alerts to resend. If more alerts than this are firing at once, they have a common cause, so a
- * sample is enough.
- */
-const REPEATED_ALERTS_MAX = 10_000;
-
 interface RepeaterOptions {
   /** The receiver's name in the configuration. */
   readonly name: string;
@@ -187,17 +181,12 @@ class Repeater {
 
 /** Lists the incidents that the receiver was notified of and that are still firing. */
 function listFiringReports(states: AlertStates, receiver: string): IncidentReport[] {
-  const reports: IncidentReport[] = [];
-  let alerts = 0;
-  for (const incident of states.incidents.values()) {
+  return [...states.incidents.values()].flatMap((incident) => {
     const notified = incident.notified.get(receiver);
-    if (notified?.state !== "firing" || alerts >= REPEATED_ALERTS_MAX) continue;
-    const shown = [...incident.firing.values()].filter(({ joined }) => notified.known.has(joined));
-    if (shown.length === 0) continue;
-    const view = { notified, shown, severity: incident.severity, isCritical: false, reasons: new Map(), problems: [] };
-    const report = buildReport({ kind: "reminder", atMs: 0 }, incident, view);
-    reports.push(report);
-    alerts += report.items.length;
-  }
-  return reports;
+    if (notified?.state !== "firing") return [];
+    const started = [...incident.firing.values()].flatMap((alert) =>
+      notified.known.has(alert.joined) ? [{ alert }] : [],
+    );
+    return buildChangeReports(incident, started);
+  });
 }

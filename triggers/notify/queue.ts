@@ -95,12 +95,16 @@ export class ReceiverQueue {
 
   /** Queues a notification. Returns the ID of the oldest notification if it had to be dropped to make room. */
   push({ id, createdMs }: Notification): string | undefined {
-    const { clock } = this.#options;
+    const { clock, lookUp } = this.#options;
     // The wall clock may have been adjusted since the notification was created.
     const ageMs = Math.min(GIVE_UP_MS, Math.max(0, clock.nowMs() - createdMs));
     this.#waiting.push({ id, giveUpAtMs: clock.monotonicMs() + GIVE_UP_MS - ageMs });
-    const dropped =
-      this.#waiting.length > QUEUE_MAX ? this.#waiting.find((waiting) => waiting !== this.#sending) : undefined;
+    // The policy limits the starts and ends that no recipient has accepted yet, so they need not be dropped here.
+    const canDrop = (waiting: QueueEntry) => {
+      const { isUnpaced, acceptedMs } = lookUp(waiting.id) ?? {};
+      return waiting !== this.#sending && (!isUnpaced || acceptedMs !== undefined);
+    };
+    const dropped = this.#waiting.length > QUEUE_MAX ? this.#waiting.find(canDrop) : undefined;
     if (dropped !== undefined) this.#remove(dropped);
     this.#pump();
     return dropped?.id;
@@ -145,13 +149,17 @@ export class ReceiverQueue {
     const isReady = (key: string) => (this.#pauses.get(key)?.untilMs ?? 0) <= nowMs;
     // During a mail server outage, this avoids scanning a thousand queued notifications whenever a new one arrives.
     if (!this.#options.receiver.recipients.some(isReady)) return undefined;
+    /** Triggers with a start or end that has to wait. Their later changes must not overtake it. */
+    const blocked = new Set<string>();
     for (const waiting of [...this.#waiting]) {
       const notification = this.#options.lookUp(waiting.id);
       if (notification === undefined) {
         this.#remove(waiting);
         continue;
       }
-      if (!isReady(waiting.id)) continue;
+      const trigger = notification.isUnpaced && notification.reports[0]?.trigger;
+      if (trigger && !isReady(waiting.id)) blocked.add(trigger);
+      if (!isReady(waiting.id) || (trigger && blocked.has(trigger))) continue;
       const pending = this.#listPendingRecipients(notification);
       const recipients = pending.filter(isReady);
       if (recipients.length > 0 || pending.length === 0) return { waiting, notification, recipients };

@@ -1,5 +1,5 @@
 /** The common receiver interface. See list.ts for the implementations. */
-import type { z } from "zod";
+import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
@@ -71,6 +71,13 @@ export interface Receiver {
    */
   repeat?(firing: () => readonly IncidentReport[], signal: AbortSignal): Promise<void>;
 }
+
+/** Creates the schema of the setting with which a receiver opts out of the rules that spare people. */
+export const createPacingSchema = () =>
+  z
+    .boolean("expected true or false")
+    .default(true)
+    .describe("Set to false for a machine, which then gets every start and end of an alert at once");
 
 /** Creates a receiver from its type-specific configuration. */
 export type ReceiverFactory<Schema extends z.ZodType> = (

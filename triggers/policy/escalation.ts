@@ -22,7 +22,15 @@ export interface EscalationContext {
   readonly isHeld: (alert: FiredAlert, receiver: string) => boolean;
   /** Whether the notification sent at `sentMs` (epoch ms) is still waiting to be accepted by the receiver. */
   readonly isUnderWay: (incident: Incident, receiver: string, sentMs: number) => boolean;
+  /** How long an incident must stay clear before people are notified of its end. */
+  readonly clearedForMs: number;
   readonly nowMs: number;
+}
+
+/** The alerts that have kept an incident firing since `sinceMs` (epoch ms). */
+interface Episode {
+  readonly alerts: readonly FiredAlert[];
+  readonly sinceMs: number;
 }
 
 /** Tracks the escalation progress of one incident. */
@@ -41,33 +49,42 @@ export class EscalationState {
   constructor(incident: Incident, context: EscalationContext) {
     this.#incident = incident;
     this.#context = context;
-    const { getRoutes, resolveReceiver, isHeld } = context;
     const alertsByEscalation = new Map<Escalation, FiredAlert[]>();
     for (const alert of incident.firing.values()) {
-      for (const escalation of getRoutes(alert).escalations) {
-        const isOpen = escalation.first.flatMap(resolveReceiver).some((receiver) => !isHeld(alert, receiver));
-        if (isOpen) getOrInsert(alertsByEscalation, escalation, () => []).push(alert);
+      for (const escalation of context.getRoutes(alert).escalations) {
+        if (this.#isOpen(escalation, alert)) getOrInsert(alertsByEscalation, escalation, () => []).push(alert);
       }
     }
     for (const [escalation, alerts] of alertsByEscalation) this.#followEscalation(escalation, alerts);
   }
 
-  #followEscalation(escalation: Escalation, alerts: readonly FiredAlert[]): void {
+  #followEscalation(escalation: Escalation, firing: readonly FiredAlert[]): void {
     const { resolveReceiver, getSeverity, nowMs } = this.#context;
-    const isCritical = alerts.some((alert) => getSeverity(alert) === "critical");
+    const isCritical = firing.some((alert) => getSeverity(alert) === "critical");
     const reached: string[] = [];
     this.reached.set(escalation, reached);
     let stepReceivers = escalation.first.flatMap(resolveReceiver);
     const first = new Set(stepReceivers);
     for (const receiver of stepReceivers) this.#responsible.add(receiver);
-    let firstAcceptedMs = NEVER;
-    for (const { after: afterMs, notify } of escalation.steps) {
-      const { sentMs, acceptedMs } = this.#getDeliveryTimes(stepReceivers, alerts);
+    const episode = this.#findEpisode(escalation, firing);
+    // Earlier responders count too, so that a change of shift, route or configuration does not restart the clock.
+    const responders = [...this.#incident.notified].flatMap(([name, { isResponder }]) => (isResponder ? [name] : []));
+    const start = this.#getDeliveryTimes([...first, ...responders], episode);
+    let firstAcceptedMs = start.acceptedMs;
+    for (const [i, { after: afterMs, notify }] of escalation.steps.entries()) {
+      const { sentMs, acceptedMs } = this.#getDeliveryTimes(stepReceivers, episode);
       firstAcceptedMs = Math.min(firstAcceptedMs, acceptedMs);
       const timeoutMs = isCritical ? Math.min(afterMs, ACCEPT_TIMEOUT_MS) : afterMs;
-      const atMs = Math.min(firstAcceptedMs + afterMs, acceptedMs === NEVER ? sentMs + timeoutMs : NEVER);
-      stepReceivers = notify.flatMap(resolveReceiver).filter((receiver) => !first.has(receiver));
+      const atMs = Math.min(
+        firstAcceptedMs + afterMs,
+        acceptedMs === NEVER ? sentMs + timeoutMs : NEVER,
+        i === 0 && start.acceptedMs >= start.sentMs + timeoutMs ? start.sentMs + timeoutMs : NEVER,
+      );
+      const added = notify.flatMap(resolveReceiver).filter((receiver) => !first.has(receiver));
       if (atMs === NEVER) return;
+      // A step that adds nobody must not hide that the receivers before it are unreachable.
+      if (added.length === 0) continue;
+      stepReceivers = added;
       if (atMs > nowMs) {
         for (const receiver of stepReceivers) this.next.set(receiver, Math.min(this.next.get(receiver) ?? NEVER, atMs));
         return;
@@ -80,18 +97,43 @@ export class EscalationState {
     }
   }
 
-  /** Returns the earliest send time and the earliest acceptance time across the given alerts and receivers. */
-  #getDeliveryTimes(receivers: readonly string[], alerts: readonly FiredAlert[]) {
-    const { notified, expiredMs = 0 } = this.#incident;
+  /**
+   * Finds the alerts that have kept the incident firing without a response. Alerts that have ended are included, so
+   * that a problem that moves from host to host is escalated like any other.
+   */
+  #findEpisode(escalation: Escalation, firing: readonly FiredAlert[]): Episode {
+    const { ended, acknowledgement } = this.#incident;
+    const { getRoutes, clearedForMs } = this.#context;
+    const alerts = [...firing];
+    let sinceMs = firing.reduce((earliestMs, { firedAtMs }) => Math.min(earliestMs, firedAtMs), NEVER);
+    for (const { alert, endedAtMs } of [...ended.values()].reverse()) {
+      if (endedAtMs + clearedForMs < sinceMs || endedAtMs <= (acknowledgement?.atMs ?? 0)) break;
+      if (!getRoutes(alert).escalations.includes(escalation) || !this.#isOpen(escalation, alert)) continue;
+      alerts.push(alert);
+      sinceMs = Math.min(sinceMs, alert.firedAtMs);
+    }
+    return { alerts, sinceMs };
+  }
+
+  /** Whether the escalation's first receivers are expected to respond to the alert. */
+  #isOpen({ first }: Escalation, alert: FiredAlert): boolean {
+    const { resolveReceiver, isHeld } = this.#context;
+    return first.flatMap(resolveReceiver).some((receiver) => !isHeld(alert, receiver));
+  }
+
+  /** Returns the earliest send time and the earliest acceptance time across the episode's alerts and the receivers. */
+  #getDeliveryTimes(receivers: readonly string[], { alerts, sinceMs }: Episode) {
+    const { notified, resumedMs } = this.#incident;
     let [sentMs, acceptedMs] = [NEVER, NEVER];
-    for (const receiver of receivers) {
+    for (const receiver of new Set(receivers)) {
       const entry = notified.get(receiver);
-      if (entry?.state !== "firing") continue;
+      // Someone who has gone off duty is notified of the end of their alerts, even if later alerts are still firing.
+      if (entry === undefined || (entry.state !== "firing" && entry.lastMs <= sinceMs)) continue;
       for (const { joined } of alerts) {
         const knownMs = entry.known.get(joined);
         if (knownMs === undefined) continue;
         const notifiedMs = Math.max(knownMs, entry.firstMs);
-        const atMs = Math.max(notifiedMs, expiredMs);
+        const atMs = Math.max(notifiedMs, resumedMs?.[joined] ?? 0);
         sentMs = Math.min(sentMs, atMs);
         if (this.#isAccepted(receiver, notifiedMs)) acceptedMs = Math.min(acceptedMs, atMs);
       }
@@ -116,6 +158,11 @@ export class EscalationState {
     const isOpen = shown.some(({ joined }) => notified.known.has(joined));
     if (!isOpen || this.#listNewlyEscalated(receiver).length === 0) return reports;
     return [{ kind: "escalated", atMs: this.#context.nowMs }, ...reports];
+  }
+
+  /** Whether an escalation currently expects the receiver to respond. */
+  isResponder(receiver: string): boolean {
+    return this.#responsible.has(receiver);
   }
 
   /** Returns details about which other receivers were notified, for inclusion in this receiver's next report. */

@@ -26,6 +26,7 @@ export interface OutlookOptions {
   /** Names of all receivers. */
   readonly receivers: ReadonlySet<string>;
   readonly chats: ReadonlySet<string>;
+  readonly unpaced: ReadonlySet<string>;
   readonly getRoutes: (alert: FiredAlert, severity: FiredAlert["severity"]) => Routes;
   readonly resolveReceiver: EscalationContext["resolveReceiver"];
 }
@@ -73,7 +74,8 @@ export class Outlook {
       getRoutes: (alert) => this.getRoutes(alert),
       getSeverity: (alert) => suppression.getSeverity(alert),
       resolveReceiver: options.resolveReceiver,
-      isHeld: (alert, receiver) => this.getReasonFor(alert, receiver) !== "",
+      isHeld: (alert, receiver) => this.#getReasonForPeople(alert, receiver) !== "",
+      clearedForMs: options.timing.clearedForMs,
       isUnderWay: ({ id }, receiver, sentMs) => inFlight.has(getKey(id, receiver, sentMs)),
       nowMs,
     };
@@ -95,6 +97,12 @@ export class Outlook {
 
   /** Returns why the alert is currently suppressed for the receiver, or "" if it is not. */
   getReasonFor(alert: FiredAlert, receiver: string): string {
+    // Acknowledgements and root causes only spare people, whereas a silence states that the alert is expected.
+    if (this.#options.unpaced.has(receiver)) return this.getSilenceReason(alert);
+    return this.#getReasonForPeople(alert, receiver);
+  }
+
+  #getReasonForPeople(alert: FiredAlert, receiver: string): string {
     return this.#suppression.getReasonFor(alert, (cause) => this.#isNotified(cause, receiver));
   }
 
@@ -109,7 +117,7 @@ export class Outlook {
   }
 
   #createPlans(incident: Incident): Plan[] {
-    const { receivers, chats, timing } = this.#options;
+    const { receivers, chats, unpaced, timing } = this.#options;
     const { notified, firing, informed } = incident;
     const escalated = new EscalationState(incident, this.#escalation);
     const views = new Map<string, PartialView>();
@@ -135,23 +143,19 @@ export class Outlook {
         ...view.shown.map((alert) => this.#suppression.getSeverity(alert)),
       ]);
       const receiverView = { ...view, notified: notified.get(receiver), isCritical: severity === "critical" };
+      const plan = { ...receiverView, receiver, severity, problems: receiverProblems, escalated };
+      if (unpaced.has(receiver)) return { ...plan, reports: planUnpacedReports(plan) };
       const baseReports = planReports(incident, receiverView, timing).filter(
         ({ kind }) => isConcerned || kind === "ended",
       );
-      const reports = escalated.addEscalation(receiver, receiverView, baseReports);
+      const isRelieved = !isConcerned && receiverView.notified?.state === "firing";
+      const reports = isRelieved ? baseReports : escalated.addEscalation(receiver, receiverView, baseReports);
       const command = planCommandReport(receiverProblems, informed.get(receiver), timing);
       const isRecipient = chats.has(receiver) || isAwaitingAcknowledgement(incident, receiverView.notified);
       const acknowledgement = isRecipient ? planAcknowledgementReport(incident, receiverView.notified) : undefined;
       if (getCauseRank(incident.trigger) < HOST_LOSS_TRIGGERS.length)
         this.#recordUpcoming(receiver, receiverView, reports);
-      return {
-        ...receiverView,
-        receiver,
-        severity,
-        problems: receiverProblems,
-        escalated,
-        reports: [...reports, command, acknowledgement].filter((report) => report !== undefined),
-      };
+      return { ...plan, reports: [...reports, command, acknowledgement].filter((report) => report !== undefined) };
     });
   }
 
@@ -204,6 +208,13 @@ export class Outlook {
     const dueMs = this.#upcoming.get(receiver)?.get(cause.joined) ?? Number.POSITIVE_INFINITY;
     return known?.has(cause.joined) === true || dueMs <= this.#nowMs + URGENT_INTERVAL_MS;
   }
+}
+
+/** Plans what an unpaced receiver gets besides starts and ends, which unpaced.ts sends as they happen. */
+function planUnpacedReports({ receiver, problems: [problem], escalated }: Omit<Plan, "reports">): NextReport[] {
+  if (problem !== undefined) return [{ kind: "command", atMs: problem.atMs }];
+  const atMs = escalated.next.get(receiver);
+  return atMs === undefined ? [] : [{ kind: "escalated", atMs }];
 }
 
 /**

@@ -23,6 +23,7 @@ import { buildReport, findCommonCluster, findSmallestLocation, formatNotes, summ
 import { pickMostUrgent, type Routes, resolveRosters } from "./routes.js";
 import type { PolicySettings } from "./settings.js";
 import { getWorstSeverity } from "./suppression.js";
+import { sendChanges } from "./unpaced.js";
 import { buildWeeklyReport } from "./weekly-report.js";
 
 /**
@@ -79,8 +80,10 @@ export class Policy {
     this.#nextMs = Number.POSITIVE_INFINITY;
     this.#expire(transaction);
     const outlook = this.#createOutlook(states, nowMs);
+    const changes = sendChanges(transaction, outlook, this.#options);
     this.#closeIncidents(transaction, outlook);
     const notifications = [
+      ...changes,
       ...[...this.#collectDueReports(states, nowMs, outlook)].flatMap(([receiver, reports]) =>
         this.#send(transaction, receiver, reports),
       ),
@@ -134,7 +137,11 @@ export class Policy {
         const next = plan.reports.find(({ atMs }) => this.#isPast(Math.max(atMs, heldUntilMs), nowMs));
         if (next === undefined) continue;
         const { receiver, escalated } = plan;
-        const report = { ...buildReport(next, incident, plan), ...escalated.describeOthers(next.kind, receiver) };
+        const report = {
+          ...buildReport(next, incident, plan),
+          ...escalated.describeOthers(next.kind, receiver),
+          ...(escalated.isResponder(receiver) && { isResponder: true as const }),
+        };
         getOrInsert(due, receiver, () => []).push(this.#enrichReport(report, states, nowMs));
       }
     }
@@ -145,7 +152,8 @@ export class Policy {
    * Returns the time until which quiet hours delay the plan's notifications, or 0 if there is no delay. Critical
    * notifications are never delayed.
    */
-  #getHeldUntilMs({ isCritical }: Plan, nowMs: number): number {
+  #getHeldUntilMs({ isCritical, receiver }: Plan, nowMs: number): number {
+    if (this.#options.unpaced.has(receiver)) return 0;
     return isCritical ? 0 : (this.#options.quietHours?.getPeriodEndMs(nowMs) ?? 0);
   }
 
@@ -166,7 +174,7 @@ export class Policy {
   /** Creates a function that returns who is notified of an alert and when, or why nobody is notified. */
   createAudienceLookup(states: AlertStates, nowMs: number): (alert: Alert, firesAtMs: number) => Audience {
     const outlook = this.#createOutlook(states, nowMs);
-    const { receivers, timing, weekly } = this.#options;
+    const { receivers, unpaced, timing, weekly } = this.#options;
     const weeklyMs = weekly.getNextStartMs(nowMs) ?? 0;
     /** Compute the due times for all of a plan's alerts at once, because there may be 10,000 of them. */
     const due = new Map<Plan, ReadonlyMap<FiredAlert, number>>();
@@ -192,7 +200,8 @@ export class Policy {
         if (sending === "weekly") return [{ receiver, state: "weekly", atMs: weeklyMs }];
         if (sending === "never") return [];
         if (incident === undefined || fired === undefined) {
-          return [{ receiver, state: "due", atMs: Math.max(firesAtMs, nowMs) + timing.groupWaitMs }];
+          const waitMs = unpaced.has(receiver) ? 0 : timing.groupWaitMs;
+          return [{ receiver, state: "due", atMs: Math.max(firesAtMs, nowMs) + waitMs }];
         }
         const atMs = getDueTimes(incident, receiver).get(fired);
         return atMs === undefined ? [] : [{ receiver, state: "due", atMs }];
@@ -248,11 +257,12 @@ export class Policy {
   }
 
   #createOutlook(states: AlertStates, nowMs: number, silences?: Iterable<Silence>): Outlook {
-    const { timing, receivers, chats, suppression, duty } = this.#options;
+    const { timing, receivers, chats, unpaced, suppression, duty } = this.#options;
     const options = {
       timing,
       receivers,
       chats,
+      unpaced,
       getRoutes: (alert: FiredAlert, severity: Severity) => this.#getRoutes(alert, severity, nowMs),
       resolveReceiver: (receiver: string) => duty?.resolveReceiver(receiver, nowMs) ?? [receiver],
     };
@@ -322,7 +332,10 @@ export class Policy {
    * receiver for immediate delivery.
    */
   #getReason(alert: FiredAlert, outlook: Outlook): string {
-    const receivers = [...outlook.getRoutes(alert).sending].flatMap(([name, sending]) =>
+    const routed = [...outlook.getRoutes(alert).sending];
+    // If the alert is routed to people, the question is why they are not notified.
+    const paced = routed.filter(([name]) => !this.#options.unpaced.has(name));
+    const receivers = (paced.length > 0 ? paced : routed).flatMap(([name, sending]) =>
       sending === "at-once" ? [name] : [],
     );
     if (receivers.length === 0) return outlook.getSuppressionReason(alert);
@@ -373,7 +386,7 @@ export class Policy {
   /** Sends the weekly report, which includes alerts that were not reported individually. */
   #sendWeeklyReport(transaction: Transaction): string[] {
     const { states, nowMs } = transaction;
-    const { weekly, timezone, receivers, findNode } = this.#options;
+    const { weekly, timezone, receivers, unpaced, findNode } = this.#options;
     const fromMs = states.reportedMs;
     // Compute the due time only once a week, because calendar lookups are slow.
     if (this.#week?.fromMs !== fromMs)
@@ -389,6 +402,7 @@ export class Policy {
       return describeOutOfService(alerts, false, findNode, (timeMs) => formatLocalTime(timeMs, nowMs, timezone)).lines;
     };
     return [...receivers].flatMap((receiver) => {
+      if (unpaced.has(receiver)) return [];
       const isForReceiver = (alert: FilterableAlert & { readonly severity: Severity }) => {
         const sending = this.#getRoutes(alert, alert.severity, nowMs).sending.get(receiver);
         return sending !== undefined && sending !== "never";
@@ -432,7 +446,8 @@ export class Policy {
 
   /** Returns the state of the hourly limit: whether the next notification is a digest, and when it may be sent. */
   #getRateLimit(receiver: string, { recent }: AlertStates, nowMs: number, hasUrgentNews: boolean) {
-    const { perHour } = this.#options;
+    const { perHour, unpaced } = this.#options;
+    if (unpaced.has(receiver)) return { isDigest: false, freeMs: 0 };
     const sent = (recent.get(receiver) ?? []).filter((timeMs) => nowMs - timeMs < HOUR_MS);
     const digests = sent.length - (perHour - DIGESTS_PER_HOUR);
     const pauseMs = hasUrgentNews ? URGENT_DIGEST_INTERVAL_MS : HOUR_MS / DIGESTS_PER_HOUR;

@@ -90,6 +90,32 @@ function buildCommandReport(incident: Incident, view: IncidentView): IncidentRep
   return { ...fields, items: items.slice(0, ITEMS_MAX), suppressed: [] };
 }
 
+/** The start of an alert, or its end. */
+export interface AlertChange {
+  readonly alert: FiredAlert;
+  readonly end?: EndedAlert;
+}
+
+/**
+ * Builds reports for an unpaced receiver. Every alert is listed, and keeps the severity with which it fired, because
+ * the severity is part of its identity in Alertmanager.
+ * @param changes either all starts or all ends
+ */
+export function buildChangeReports(incident: Incident, changes: readonly AlertChange[]): IncidentReport[] {
+  return [...groupBy(changes, ({ alert }) => alert.severity).values()].flatMap((group) =>
+    Array.from({ length: Math.ceil(group.length / ITEMS_MAX) }, (_, i) => {
+      const part = group.slice(i * ITEMS_MAX, (i + 1) * ITEMS_MAX);
+      const alerts = part.map(({ alert }) => alert);
+      const kind = group[0].end === undefined ? "firing" : "ended";
+      return {
+        ...getCommonFields(kind, incident, alerts, { severity: group[0].alert.severity, problems: [] }),
+        items: part.map(({ alert, end }) => ({ ...toItem(alert), ...(end && getEndFields(end)) })),
+        suppressed: [],
+      };
+    }),
+  );
+}
+
 /** Groups problems with the same command and reason. */
 function groupProblems(problems: readonly CommandProblem[]): ReportedProblem[] {
   const groups = groupBy(problems, ({ command, reason }) => JSON.stringify([command, reason]));
@@ -118,7 +144,7 @@ function getCommonFields(
   kind: ReportKind,
   incident: Incident,
   alerts: readonly FiredAlert[],
-  { severity, problems }: IncidentView,
+  { severity, problems }: Pick<IncidentView, "severity" | "problems">,
 ) {
   const { id, version, trigger, condition, forMs, total, openedMs, returns } = incident;
   return {

@@ -46,8 +46,13 @@ const SENDING_MODE_BY_SEVERITY: Readonly<Record<Severity, SendingMode>> = {
  * their receivers.
  * @param receivers names of all receivers. Alerts without explicit receivers go to the receiver named "default", or to
  *   all receivers if there is no default
+ * @param unpaced receivers that get their alerts at once, unless `send: never` is set explicitly
  */
-export function createRouter(routes: PolicyConfig["routes"], receivers: readonly string[]): FindRoutes {
+export function createRouter(
+  routes: PolicyConfig["routes"],
+  receivers: readonly string[],
+  unpaced: ReadonlySet<string> = new Set(),
+): FindRoutes {
   const fallback = receivers.includes("default") ? ["default"] : receivers;
   const prepared = routes.map(({ escalate: steps, ...route }) => ({
     ...route,
@@ -58,11 +63,13 @@ export function createRouter(routes: PolicyConfig["routes"], receivers: readonly
     const sendingByReceiver = new Map<string, SendingMode>();
     const escalations: Escalation[] = [];
     const routed: Routes = { sending: sendingByReceiver, escalations };
-    const add = (names: readonly string[], sending: SendingMode) => {
-      for (const name of names)
+    const add = (names: readonly string[], configured: SendingMode | undefined) => {
+      for (const name of names) {
+        const isImmediate = unpaced.has(name) && configured !== "never";
+        const sending = isImmediate ? "at-once" : (configured ?? SENDING_MODE_BY_SEVERITY[severity]);
         sendingByReceiver.set(name, pickMostUrgent([sendingByReceiver.get(name) ?? "never", sending]));
+      }
     };
-    const defaultSending = SENDING_MODE_BY_SEVERITY[severity];
     for (const {
       match,
       test,
@@ -74,11 +81,11 @@ export function createRouter(routes: PolicyConfig["routes"], receivers: readonly
       // If the trigger specifies receivers, only routes with `continue` apply.
       if (trigger?.notify !== undefined && !isAdditive) continue;
       if ((match.severity ?? severity) !== severity || !test(alert)) continue;
-      add(notify, trigger?.sending ?? send ?? defaultSending);
+      add(notify, trigger?.sending ?? send);
       escalations.push(...routeEscalations);
       if (!isAdditive) return routed;
     }
-    if (trigger?.notify === undefined) add(fallback, trigger?.sending ?? defaultSending);
+    if (trigger?.notify === undefined) add(fallback, trigger?.sending);
     else add(trigger.notify, trigger.sending ?? "at-once");
     return routed;
   };

@@ -26,6 +26,8 @@ export interface PolicyContext extends Partial<Pick<SuppressionOptions, "isMeasu
   readonly hosts?: () => Iterable<AlertLabels>;
   /** Receivers that show who has acknowledged an incident. */
   readonly chats?: readonly string[];
+  /** Receivers that get every start and end of an alert at once. */
+  readonly unpaced?: readonly string[];
   readonly openNotes?: () => readonly Note[];
 }
 
@@ -47,11 +49,13 @@ export function createPolicySettings(
   const { findExplanation = () => undefined, findNode = () => undefined, isMeasuredElsewhere = () => false } = context;
   const { isAwaited = () => false, hosts = () => [], openNotes = () => [], chats = [], duty } = context;
   const { timezone, "quiet-hours": quiet } = notifications;
+  const unpaced = new Set(context.unpaced);
   return {
     triggers,
+    unpaced,
     receivers: new Set(receivers),
     chats: new Set(chats),
-    findRoutes: createRouter(routes, [...receivers, ...(duty?.names ?? [])]),
+    findRoutes: createRouter(routes, [...receivers, ...(duty?.names ?? [])], unpaced),
     suppression: new Suppression({
       inhibitions: [...inhibit, DRAIN_INHIBITION],
       maintenance: maintenance.map(({ at, for: durationMs, on, why }) => ({

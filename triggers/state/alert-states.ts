@@ -6,7 +6,15 @@ import { isOpen, type Note } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { CommandStates } from "./command-states.js";
 import { EventRing } from "./event-feed.js";
-import type { CommandProblem, FiredAlert, Incident, IncidentRecord, IncidentReport, Notification } from "./incident.js";
+import type {
+  CommandProblem,
+  EndedAlert,
+  FiredAlert,
+  Incident,
+  IncidentRecord,
+  IncidentReport,
+  Notification,
+} from "./incident.js";
 import { type CompletedRequest, JOURNAL_VERSION, type JournalRecord } from "./journal-records.js";
 import { compileAlertFilter, type Silence } from "./silence.js";
 
@@ -58,6 +66,11 @@ export class AlertStates {
   evaluatedMs = 0;
   /** Time of the latest weekly report, epoch ms; 0 if there was none. */
   reportedMs = 0;
+  /**
+   * The latest event that unpaced receivers have been notified of, and the alerts that have ended since. The list is
+   * emptied after every evaluation. Undefined if there are no unpaced receivers.
+   */
+  forwarded: { readonly sequence: number; readonly endings: EndedAlert[] } | undefined;
   /** Unfinished notifications, in order of creation. */
   readonly notifications = new Map<string, Notification>();
   readonly commands = new CommandStates();
@@ -119,8 +132,8 @@ export class AlertStates {
       case "acknowledged": {
         const incident = this.incidents.get(entry.id);
         if (incident === undefined) return;
+        if (entry.expiredMs !== undefined) resume(incident, incident.acknowledgement?.covers ?? [], entry.expiredMs);
         incident.acknowledgement = entry.acknowledgement;
-        if (entry.expiredMs !== undefined) incident.expiredMs = entry.expiredMs;
         return;
       }
       case "silence":
@@ -148,6 +161,11 @@ export class AlertStates {
       case "report":
         this.reportedMs = entry.timeMs;
         return;
+      case "forwarded": {
+        const { sequence, endings = [] } = entry;
+        this.forwarded = sequence === undefined ? undefined : { sequence, endings: [...endings] };
+        return;
+      }
       case "recent":
         this.recent.set(entry.receiver, [...entry.timesMs]);
         return;
@@ -186,6 +204,7 @@ export class AlertStates {
     yield { k: "reset", version: JOURNAL_VERSION, sequence: this.sequence };
     yield { k: "time", timeMs: this.evaluatedMs };
     yield { k: "report", timeMs: this.reportedMs };
+    yield { k: "forwarded", ...this.forwarded };
     // Emit notifications before incidents, because the incident records reflect later changes.
     for (const notification of this.notifications.values()) yield { k: "notification", notification };
     for (const incident of this.incidents.values()) yield { k: "incident", incident: toIncidentRecord(incident) };
@@ -213,6 +232,7 @@ export class AlertStates {
     this.events.clear();
     this.evaluatedMs = 0;
     this.reportedMs = 0;
+    this.forwarded = undefined;
     this.notifications.clear();
     this.commands.clear();
     this.incidents.clear();
@@ -263,7 +283,9 @@ export class AlertStates {
     if (incident === undefined) return;
     const key = alertKey(labels);
     incident.firing.delete(key);
-    incident.ended.set(key, { alert, ending, endedAtMs, evidence, reason });
+    const end = { alert, ending, endedAtMs, evidence, reason };
+    incident.ended.set(key, end);
+    this.forwarded?.endings.push(end);
     const [oldest] = incident.ended.keys();
     if (incident.ended.size > ENDED_MAX && oldest !== undefined) incident.ended.delete(oldest);
     if (incident.problems.length > 0) incident.problems = incident.problems.filter((item) => item.alert !== alert.id);
@@ -276,7 +298,8 @@ export class AlertStates {
     if (silence === undefined || expiredMs === undefined) return;
     const isSilenced = compileAlertFilter(silence.filter);
     for (const incident of this.incidents.values()) {
-      if ([...incident.firing.values()].some(isSilenced)) incident.expiredMs = expiredMs;
+      const covered = [...incident.firing.values()].filter(isSilenced).map(({ joined }) => joined);
+      if (covered.length > 0) resume(incident, covered, expiredMs);
     }
   }
 
@@ -292,6 +315,10 @@ export class AlertStates {
     // Partial results are recorded with the same id.
     if (!isNew) {
       this.#markAccepted(notification, notification.acceptedMs);
+      return;
+    }
+    if (notification.isUnpaced) {
+      for (const report of notification.reports) this.#markForwarded(notification, report);
       return;
     }
     const recent = (this.recent.get(receiver) ?? []).filter((timeMs) => createdMs - timeMs < HOUR_MS);
@@ -312,6 +339,29 @@ export class AlertStates {
     const sequence = problems.at(-1)?.sequence ?? 0;
     if (sequence <= (previous?.sequence ?? 0)) return;
     informed?.set(receiver, { lastMs: createdMs, count: (previous?.count ?? 0) + 1, sequence });
+  }
+
+  /** Records which alerts an unpaced receiver considers to be firing. */
+  #markForwarded({ id, receiver, createdMs }: Notification, { kind, incident, alerts, returns }: IncidentReport): void {
+    const notified = this.incidents.get(incident)?.notified;
+    const previous = notified?.get(receiver);
+    const ongoing = previous?.state === "firing" ? previous : undefined;
+    const known = new Map(ongoing?.known);
+    for (const joined of alerts) {
+      if (kind === "ended") known.delete(joined);
+      else known.set(joined, createdMs);
+    }
+    notified?.set(receiver, {
+      first: previous?.first ?? id,
+      firstMs: ongoing?.firstMs ?? createdMs,
+      lastMs: createdMs,
+      known,
+      slowUpdates: 0,
+      state: known.size === 0 ? "ended" : "firing",
+      returns,
+      isFlapping: false,
+      isUnpaced: true,
+    });
   }
 
   #markNotified({ id, receiver, createdMs }: Notification, report: IncidentReport): void {
@@ -337,6 +387,7 @@ export class AlertStates {
       returns,
       isFlapping: kind === "flapping" || (previous?.isFlapping === true && kind !== "ended"),
       toldOf: [...alsoNotified, ...others],
+      ...((report.isResponder || previous?.isResponder) && { isResponder: true }),
     });
   }
 
@@ -365,7 +416,9 @@ export class AlertStates {
       // A receiver that was never notified of a problem is not notified of its resolution.
       if (kind !== "firing" && (kind !== "escalated" || escalatedTo !== undefined)) continue;
       const incident = this.incidents.get(incidentId);
-      if (incident === undefined || incident.firing.size === 0) this.#withdraw(receiver, incidentId);
+      const isOver = incident === undefined || incident.firing.size === 0;
+      // The other notifications for an unpaced receiver may be about alerts that it does know.
+      if (isOver && !notification.isUnpaced) this.#withdraw(receiver, incidentId);
       const notified = incident?.notified.get(receiver);
       if (notified !== undefined) incident?.notified.set(receiver, { ...notified, isUndelivered: true });
     }
@@ -380,6 +433,15 @@ export class AlertStates {
       else if (reports.length < other.reports.length) this.notifications.set(other.id, { ...other, reports });
     }
   }
+}
+
+/**
+ * Records that an acknowledgement or silence has expired.
+ * @param covered the FiredAlert.joined values of the alerts that it covered
+ */
+function resume(incident: Incident, covered: readonly number[], expiredMs: number): void {
+  incident.expiredMs = expiredMs;
+  incident.resumedMs = { ...incident.resumedMs, ...Object.fromEntries(covered.map((joined) => [joined, expiredMs])) };
 }
 
 function toIncident(record: IncidentRecord): Incident {

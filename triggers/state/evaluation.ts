@@ -164,9 +164,9 @@ export class Evaluation {
   }
 }
 
-/** Whether at least one receiver was notified that the incident ended. */
+/** Whether at least one paced receiver was notified that the incident ended. */
 function wasEndReported({ notified }: Incident): boolean {
-  return [...notified.values()].some(({ state }) => state === "ended");
+  return [...notified.values()].some(({ state, isUnpaced }) => state === "ended" && !isUnpaced);
 }
 
 /**

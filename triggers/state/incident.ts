@@ -82,6 +82,10 @@ export interface ReceiverState {
   readonly isUndelivered?: boolean;
   /** Names of other receivers that this receiver's notifications have listed as also being notified. */
   readonly toldOf?: readonly string[];
+  /** Whether the receiver gets every start and end. If so, an alert is removed from `known` when its end is reported. */
+  readonly isUnpaced?: boolean;
+  /** Whether an escalation expected the receiver to respond. This stays true when its shift ends. */
+  readonly isResponder?: boolean;
 }
 
 /**
@@ -137,6 +141,8 @@ export interface Incident extends IncidentHead {
   acknowledgement: AlertAcknowledgement | undefined;
   /** When an acknowledgement or silence last expired, epoch ms. */
   expiredMs?: number;
+  /** When an acknowledgement or silence last expired for each alert that it covered, keyed by FiredAlert.joined. */
+  resumedMs?: Readonly<Record<number, number>>;
   /** Firing alerts, by alertKey. */
   readonly firing: Map<string, FiredAlert>;
   /** The last ended alert of each series that is no longer firing, by alertKey. */
@@ -158,7 +164,7 @@ export interface ReceiverStateRecord extends Omit<ReceiverState, "known"> {
 /** The journal representation of an incident. Firing alerts are recorded separately. */
 export interface IncidentRecord
   extends IncidentHead,
-    Pick<Incident, "version" | "joinedMs" | "total" | "returns" | "pauseMs" | "clearedMs" | "expiredMs"> {
+    Pick<Incident, "version" | "joinedMs" | "total" | "returns" | "pauseMs" | "clearedMs" | "expiredMs" | "resumedMs"> {
   readonly acknowledgement?: AlertAcknowledgement | undefined;
   readonly ended: readonly EndedAlert[];
   readonly notified: readonly (readonly [receiver: string, notified: ReceiverStateRecord])[];
@@ -254,6 +260,8 @@ export interface IncidentReport
   readonly before?: readonly EarlierNotice[];
   /** Receivers that were notified because nobody acknowledged the incident. */
   readonly escalatedTo?: readonly string[];
+  /** Set if an escalation expects this receiver to respond. */
+  readonly isResponder?: true;
   /** Failed commands. */
   readonly problems?: readonly ReportedProblem[];
   /** Explanations for idle hosts, added at delivery time. */
@@ -280,6 +288,8 @@ export interface Notification {
   readonly reports: readonly IncidentReport[];
   /** Preformatted content that is sent instead of reports. */
   readonly letter?: PlainMessage;
+  /** Set if the reports list exactly the alerts that have started or ended, for an unpaced receiver. */
+  readonly isUnpaced?: true;
   /** Recipients who have already received the notification; undefined if there are none. */
   readonly deliveredTo?: readonly string[];
   /** When the first recipient accepted the notification, in epoch ms. */

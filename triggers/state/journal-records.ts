@@ -8,6 +8,7 @@ import type { CommandRecord } from "./command-states.js";
 import type {
   AlertAcknowledgement,
   CommandProblem,
+  EndedAlert,
   Ending,
   FiredAlert,
   IncidentRecord,
@@ -71,6 +72,11 @@ export type JournalRecord =
   | { readonly k: "request"; readonly request: CompletedRequest }
   /** Creation times of the receiver's notifications in the last hour. Written only in snapshots. */
   | { readonly k: "recent"; readonly receiver: string; readonly timesMs: readonly number[] }
+  /**
+   * The unpaced receivers have notifications for all starts and ends up to the event with this number, which is
+   * undefined if there are no such receivers. Snapshots also list the alerts that have ended since.
+   */
+  | { readonly k: "forwarded"; readonly sequence?: number | undefined; readonly endings?: readonly EndedAlert[] }
   /** A weekly report was created. */
   | { readonly k: "report"; readonly timeMs: number }
   | { readonly k: "event"; readonly event: AlertEvent }

@@ -73,6 +73,27 @@ describe.skipIf(skipReason !== undefined)(
       await h.alerting.stop();
     });
 
+    test("shows an eleventh hot host at once, and removes each host as soon as it has cooled down", async () => {
+      const h = await Harness.started({
+        triggers: [{ name: "hot", when: "x > 70", severity: "warning" }],
+        notifications: {},
+        config: { receivers: receiversSchema.parse({ am: { type: "alertmanager", url: server.url } }) },
+        // Alertmanager uses the real clock, so the ends must lie in its past.
+        startMs: systemClock.nowMs() - 60_000,
+      });
+      const hosts = Array.from({ length: 11 }, (_, i) => `node${i + 10}`);
+      const fetchHosts = async () =>
+        (await fetchAlertLabels()).flatMap(({ alertname, host }) => (alertname === "hot" ? [host] : [])).sort();
+      for (const hot of [hosts.slice(0, 10), hosts, hosts.slice(1), hosts, []]) {
+        await h.clock.advance(1_000);
+        for (const host of hosts) h.table.set(host, "x", hot.includes(host) ? 90 : 20, h.clock.nowMs());
+        h.evaluate();
+        await h.clock.advance(0);
+        await expect.poll(fetchHosts).toEqual(hot);
+      }
+      await h.alerting.stop();
+    });
+
     test.each([
       [
         "a letter",

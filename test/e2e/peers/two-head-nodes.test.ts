@@ -72,11 +72,8 @@ test.skipIf(skipReason !== undefined)(
  */
 async function startGmetad(hot: ReadonlySet<string>): Promise<string> {
   const server = createServer((socket) => {
-    // Each host has its own cluster, because additional alerts in the same incident are not sent until minutes later.
-    const clusters = ["node1", "node2"].map((name) =>
-      cluster(`cluster of ${name}`, host(name, metric("cpu_temp", hot.has(name) ? 95 : 50))),
-    );
-    socket.on("error", () => {}).end(document(grid("all", clusters.join("")), "gmetad"));
+    const hosts = ["node1", "node2"].map((name) => host(name, metric("cpu_temp", hot.has(name) ? 95 : 50)));
+    socket.on("error", () => {}).end(document(grid("all", cluster("khab", hosts.join(""))), "gmetad"));
   });
   const port = await findFreePort();
   await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));

@@ -110,6 +110,41 @@ test("a roster can escalate to another roster", async () => {
   expect(await runUntil(20, fixture)).toEqual(["0 eva firing", "15 ops escalated", "15 eva escalated"]);
 });
 
+describe("escalation", () => {
+  const { routes } = policySchema.parse({
+    routes: [{ notify: ["night"], escalate: [{ after: "15m", notify: ["ops"] }] }],
+  });
+  const { notify: _, ...hot } = HOT;
+  const options = { triggers: [hot], config: { routes }, roster: { fallback: "tom" } };
+  const HANDED_OVER = ["0 eva firing", "10 tom firing", "15 ops escalated", "15 tom escalated"];
+
+  test.each([
+    ["a change of shift", createCalendar("eva -60-10", "tom 10-600")],
+    ["a gap in the roster", createCalendar("eva -60-10")],
+  ])("is not postponed by %s", async (_what, text) => {
+    expect(await runUntil(30, await setUp(text, options))).toEqual(HANDED_OVER);
+  });
+
+  test("is not postponed by an edited calendar", async () => {
+    let text = createCalendar("eva -60-600");
+    const fixture = await setUp(() => text, options);
+    await runUntil(6, fixture);
+    text = createCalendar("tom -60-600");
+    await runUntil(10, fixture);
+    const { alerting, clock } = fixture.h;
+    await vi.waitFor(() => expect(alerting.duty.resolveReceiver("night", clock.nowMs())).toEqual(["tom"]));
+    expect((await runUntil(30, fixture)).slice(2)).toEqual(HANDED_OVER.slice(2));
+  });
+
+  test("is not postponed by a restart after a change of shift", async () => {
+    const fixture = await setUp(createCalendar("eva -60-10", "tom 10-600"), options);
+    await runUntil(12, fixture);
+    const h = await fixture.h.crashAndRestart();
+    await vi.waitFor(() => expect(h.alerting.duty.isKnown).toBe(true));
+    expect(await runUntil(30, { ...fixture, h })).toEqual(HANDED_OVER);
+  });
+});
+
 describe("an unreadable calendar", () => {
   const throwStaleHandle = () => {
     throw new Error("ESTALE");

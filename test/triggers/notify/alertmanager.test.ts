@@ -1,14 +1,13 @@
 import { expect, test } from "vitest";
 import { toPostedAlerts } from "../../../triggers/notify/alertmanager/receiver.js";
 import { getNotificationFields } from "../../../triggers/notify/json.js";
-import { NOTHING_SENT } from "../../../triggers/notify/receiver.js";
 import { routesSchema } from "../../../triggers/policy/config.js";
 import { ruleGroupsSchema } from "../../../triggers/rules/rule-group.js";
 import type { Notification } from "../../../triggers/state/incident.js";
 import { respondWith, startHttpServer } from "../../support/http-server.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { Harness, TestReceiver } from "../support/harness.js";
-import { AT, createNotification, createTestReceiver, deliver, report, SITE } from "./notifications.js";
+import { AT, createTestReceiver, deliver, report, SITE } from "./notifications.js";
 
 test("sends alerts in the same format as Prometheus", async () => {
   const server = await startHttpServer();
@@ -85,14 +84,6 @@ test("repeated alerts include current values and the runbook", async () => {
   const [first, second] = server.received.map(({ body }) => JSON.parse(body));
   expect(first[0].annotations.runbook_url).toBe("https://wiki/cpu-too-hot");
   expect(second).toEqual([]);
-});
-
-test("does not send the weekly report, because it is not an alert", async () => {
-  const server = await startHttpServer();
-  const letter = { subject: "The week", body: "Nothing happened.", isWeekly: true } as const;
-  const receiver = createTestReceiver({ type: "alertmanager", url: server.url });
-  expect(await deliver(receiver, { ...createNotification(), letter })).toBe(NOTHING_SENT);
-  expect(server.received).toEqual([]);
 });
 
 test.each([

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
 import { VirtualClock } from "../../support/virtual-clock.js";
-import { createTestReceiver, deliver, fired } from "./notifications.js";
+import { createNotification, createTestReceiver, deliver, fired, item } from "./notifications.js";
 
 test.each([
   ["tcp://127.0.0.1:1", "connect ECONNREFUSED"],
@@ -37,4 +37,20 @@ test("logs a line for a preformatted message", async () => {
   );
   await deliver(receiver, { ...fired, letter: { subject: "The week", body: "..." } });
   expect(steps).toEqual(["sent; UDP does not confirm delivery"]);
+});
+
+test("logs a line for each alert without pacing", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const items = ["node1", "node2"].map((host) => ({ ...item, labels: { cluster: "khab", host } }));
+  const receiver = createTestReceiver({ type: "syslog", server: `tcp://127.0.0.1:${port}`, pacing: false });
+  const delivery = deliver(receiver, { ...createNotification({ items, count: 2 }), isUnpaced: true });
+  const [socket] = await once(server, "connection");
+  const text = Buffer.concat(await socket.toArray()).toString();
+  await delivery;
+  server.close();
+  expect(text.match(/FIRING [^[]*/g)).toEqual(
+    ["node1", "node2"].map((host) => `FIRING critical: cpu-too-hot on ${host} (khab); cpu_temp = 85 Celsius `),
+  );
 });

@@ -27,7 +27,7 @@ interface Scenario {
 
 /**
  * Plays a scenario step by step. "20" advances to that minute, with node1 at 90 unless "cold" or "hot" changes that;
- * "both" makes node2 hot as well. After "deaf:first", that receiver defers all notifications; after "gone:first", it
+ * "both" makes node2 hot as well, and "early" does so from the start. After "deaf:first", that receiver defers all notifications; after "gone:first", it
  * rejects them permanently; and after "hears:first", it accepts them again.
  */
 async function playScenario(script: string, options: Partial<HarnessOptions> = {}): Promise<Scenario> {
@@ -40,7 +40,7 @@ async function playScenario(script: string, options: Partial<HarnessOptions> = {
     config: parseRoutes({ notify: ["first"], escalate: ESCALATE }),
     ...options,
   });
-  const values: Record<string, number> = { node1: 90, node2: 20 };
+  const values: Record<string, number> = { node1: 90, node2: script.startsWith("early") ? 90 : 20 };
   let minute = 0;
   await h.frame(0, values);
   for (const step of script.split(" ")) {
@@ -54,8 +54,10 @@ async function playScenario(script: string, options: Partial<HarnessOptions> = {
     else if (what === "silence")
       operations.silence({ hosts: ["node1"], forMs: Number(detail) * 60_000, why: "fan" }, "eva");
     else if (what === "kill") h = await h.crashAndRestart({ receivers });
+    else if (what === "reroute")
+      h = await h.crashAndRestart({ receivers, config: parseRoutes({ notify: ["log"], escalate: ESCALATE }) });
     else if (what === "cold" || what === "hot") values["node1"] = what === "hot" ? 90 : 20;
-    else if (what === "both") values["node2"] = 90;
+    else if (what === "both" || what === "early") values["node2"] = 90;
     else if (receiver !== undefined)
       receiver.respond = { deaf: deferAll, gone: rejectAll, hears: accepting }[what] ?? accepting;
     else while (minute < Number(what)) await h.frame(++minute * 60, values);
@@ -105,6 +107,35 @@ test.each<[string, string, string[]]>([
   ],
 ])("%s", async (_what, script, expected) => {
   expect((await playScenario(script)).notified).toEqual(expected);
+});
+
+test.each<[string, string]>([
+  ["another host joins", "6 both 16"],
+  ["the problem moves to another host", "6 both 8 cold 16"],
+  ["the problem moves to another host after a short pause", "6 cold 7 both 16"],
+  ["the alert clears briefly", "6 cold 8 hot 16"],
+  ["a silence for another host expires", "early 5 silence:5 16"],
+  ["a reload replaces the first receiver", "10 reroute 16"],
+])("escalates on time although %s", async (_what, script) => {
+  expect((await playScenario(script)).notified).toContain("15 second escalated");
+});
+
+test("escalates on time although reminders are sent", async () => {
+  expect((await playScenario("16", { notifications: { repeat: "4m" } })).notified).toContain("15 second escalated");
+});
+
+test("does not measure the delay from an alert that was acknowledged and has ended", async () => {
+  const { notified } = await playScenario("5 ack 6 both 8 cold 23");
+  expect(notified.filter((entry) => entry.includes("second"))).toEqual(["22 second escalated"]);
+});
+
+test("a step that repeats an unreachable receiver does not block the next step", async () => {
+  const config = parseRoutes({ notify: ["first"], escalate: [{ after: "15m", notify: ["first"] }, ESCALATE[1]] });
+  expect((await playScenario("deaf:first 5", { config })).notified).toContain("2 boss escalated");
+});
+
+test("a late delivery to the first receiver does not postpone later steps", async () => {
+  expect((await playScenario("deaf:first 30 hears:first 63")).notified).toContain("62 boss escalated");
 });
 
 describe("while nobody can be reached", () => {

@@ -14,7 +14,7 @@ import type { IncidentReport, Notification, NotificationItem } from "../../state
 import { describeReport, getPageUrl, type Site } from "../facts.js";
 import { createExtraHeadersSchema, deliverToEach, sendRequest } from "../http.js";
 import { getRunbookUrl } from "../links.js";
-import { NOTHING_SENT, type ReceiverFactory } from "../receiver.js";
+import type { ReceiverFactory } from "../receiver.js";
 
 const url = () => httpUrl("http://alertmanager:9093");
 
@@ -43,9 +43,6 @@ export const createAlertmanagerReceiver: ReceiverFactory<typeof alertmanagerSche
   /** Requests to each instance are serialized, so that a delayed resend cannot reactivate a resolved alert. */
   const members = new Map(url.map((address) => [toRecipient(address), { address, enqueue: pLimit(1) }]));
 
-  const current = (reports: readonly IncidentReport[]) =>
-    reports.length === 0 ? reports : withCurrentValues(reports, context.alerts?.() ?? []);
-
   const post = (recipient: string, signal: AbortSignal, alerts: () => readonly PostedAlert[]) => {
     const { address, enqueue } = members.get(recipient) as { address: string; enqueue: ReturnType<typeof pLimit> };
     return enqueue(async () => {
@@ -60,19 +57,15 @@ export const createAlertmanagerReceiver: ReceiverFactory<typeof alertmanagerSche
   return {
     recipients: [...members.keys()],
     isUnpaced: true,
-    async deliver(notification, recipients, signal) {
-      // Alertmanager only handles alerts, and the weekly report is not an alert.
-      if (notification.letter?.isWeekly) return NOTHING_SENT;
+    deliver(notification, recipients, signal) {
       return deliverToEach(recipients, (recipient) =>
-        post(recipient, signal, () =>
-          toPostedAlerts({ ...notification, reports: current(notification.reports) }, site, clock.nowMs()),
-        ),
+        post(recipient, signal, () => toPostedAlerts(notification, site, clock.nowMs())),
       );
     },
     async repeat(firing, signal) {
       if (firing().length === 0) return;
       const alerts = () =>
-        current(firing()).flatMap((report) => {
+        withCurrentValues(firing(), context.alerts?.() ?? []).flatMap((report) => {
           const runbook = context.getRunbook?.(report.trigger);
           return convertReport(runbook === undefined ? report : { ...report, runbook }, site, clock.nowMs());
         });

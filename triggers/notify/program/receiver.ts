@@ -8,7 +8,7 @@ import { duration } from "../../../core/config/fields.js";
 import { createProcessRunner, DEFAULT_PATH, type ProcessJob } from "../../../core/process/process-runner.js";
 import { describeOutcome, withLastLine } from "../../actions/outcome.js";
 import { serializeNotification } from "../json.js";
-import { deliverTogether, type ReceiverContext, type ReceiverFactory } from "../receiver.js";
+import { createPacingSchema, deliverTogether, type ReceiverContext, type ReceiverFactory } from "../receiver.js";
 
 const createArgumentSchema = (expected?: string) =>
   z
@@ -36,12 +36,14 @@ export const programSchema = z.strictObject({
     "The program and its arguments, started without a shell; it receives the notification as JSON on standard input",
   ),
   timeout: duration({ minMs: 100, maxMs: 600_000 }).prefault("30s").describe("Time limit for the program"),
+  pacing: createPacingSchema(),
 });
 
 /** Creates a receiver that runs the configured program once for each notification. */
-export const createProgramReceiver: ReceiverFactory<typeof programSchema> = ({ run, timeout }, context) => {
+export const createProgramReceiver: ReceiverFactory<typeof programSchema> = ({ run, timeout, pacing }, context) => {
   return {
     recipients: [run[0]],
+    isUnpaced: !pacing,
     async deliver(notification, recipients, signal) {
       const delivery = await deliverTogether(recipients, () => {
         const input = serializeNotification(notification, context.site);

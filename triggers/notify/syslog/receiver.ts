@@ -7,11 +7,12 @@ import { z } from "zod";
 import { printable } from "../../../core/base/printable.js";
 import { createTransform } from "../../../core/config/fields.js";
 import type { Severity } from "../../../core/model/alerts/alert.js";
+import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../../core/model/alerts/common-location.js";
 import type { Address } from "../../../core/net/address.js";
 import type { IncidentReport, Notification } from "../../state/incident.js";
 import { describeReport, type Site } from "../facts.js";
 import { runProgram } from "../program/receiver.js";
-import { deliverTogether, type Receiver, type ReceiverContext } from "../receiver.js";
+import { createPacingSchema, deliverTogether, type Receiver, type ReceiverContext } from "../receiver.js";
 import { parseServerUrl, type ServerUrl } from "../server-url.js";
 
 const SERVER_EXPECTED = '"udp://loghost:514", "tcp://loghost:514" or a socket such as "/dev/log"';
@@ -60,6 +61,7 @@ export const syslogSchema = z.strictObject({
     .enum(Object.keys(FACILITIES) as [Facility, ...Facility[]])
     .default("daemon")
     .describe("The syslog facility"),
+  pacing: createPacingSchema(),
 });
 
 type SyslogConfig = z.output<typeof syslogSchema>;
@@ -84,6 +86,7 @@ export function createSyslogReceiver(config: SyslogConfig, context: ReceiverCont
 
   return {
     recipients: [name],
+    isUnpaced: !config.pacing,
     deliver: (notification, recipients, signal) =>
       deliverTogether(recipients, () => send(buildMessages(notification, context.site), signal)),
   };
@@ -162,14 +165,24 @@ const LEVEL_BY_SEVERITY: Readonly<Record<Severity, LogMessage["level"]>> = {
   info: "info",
 };
 
-/** Builds one log message for each incident. */
-function buildMessages({ letter: plainMessage, reports, id }: Notification, site: Site): LogMessage[] {
+/** Builds one log message for each incident or, without pacing, for each alert. */
+function buildMessages({ letter: plainMessage, reports, id, isUnpaced }: Notification, site: Site): LogMessage[] {
   if (plainMessage !== undefined)
     return [{ level: "info", kind: "letter", text: formatLine([plainMessage.subject], id) }];
-  return reports.map((report) => ({
+  return (isUnpaced ? reports.flatMap(splitByAlert) : reports).map((report) => ({
     level: report.kind === "ended" ? "notice" : LEVEL_BY_SEVERITY[report.severity],
     kind: report.kind,
     text: formatLine(listMessageParts(report, site), `${id} incident=${report.incident}`),
+  }));
+}
+
+function splitByAlert(report: IncidentReport): IncidentReport[] {
+  return report.items.map((item) => ({
+    ...report,
+    items: [item],
+    count: 1,
+    cluster: item.labels["cluster"] ?? "",
+    place: printable(formatCommonLocation([item.labels]), COMMON_LOCATION_LENGTH_MAX),
   }));
 }
 

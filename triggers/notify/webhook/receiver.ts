@@ -14,7 +14,7 @@ import { getTemplateFields, INCIDENT_SAMPLES, PLAIN_MESSAGE_SAMPLES } from "../c
 import type { Site } from "../facts.js";
 import { createExtraHeadersSchema, createSecretUrlSchema, deliverToEach, readUrl, sendRequest } from "../http.js";
 import { serializeNotification } from "../json.js";
-import type { ReceiverFactory } from "../receiver.js";
+import { createPacingSchema, type ReceiverFactory } from "../receiver.js";
 import { formatNotification } from "../text.js";
 
 export const webhookSchema = z
@@ -47,6 +47,7 @@ export const webhookSchema = z
       .boolean("expected true or false")
       .default(false)
       .describe("Sends a separate request for each incident when a notification covers several incidents"),
+    pacing: createPacingSchema(),
   })
   .superRefine((config, context) => {
     if (config.template === undefined) return;
@@ -93,6 +94,7 @@ export const createWebhookReceiver: ReceiverFactory<typeof webhookSchema> = (con
     // Use only the host, because recipients are visible to users and the rest of the URL may be secret.
     recipients: [typeof url === "string" ? new URL(url).host : "webhook"],
     isPerIncident: config["per-incident"],
+    isUnpaced: !config.pacing,
     deliver: (notification, recipients, signal) =>
       deliverToEach(recipients, async () => {
         const { id } = notification;
