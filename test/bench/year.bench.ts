@@ -1,13 +1,16 @@
 /**
  * Counts the emails that a 1,000-node cluster sends in a year with the default triggers and the pack. Nodes die, jobs
- * behave as usual, and there is a power failure, a hot week and a hung file system. The goal is five emails a week.
+ * behave as usual, and there is a power failure, a hot week and a hung file system. A health check drains a node now
+ * and then, and all nodes with the hung file system. The goal is five emails a week.
  *
  * The defaults are WEEKS=52 and SEED=1. LIST=1 prints every email with its time, instead of each subject once.
  */
 
 import { test } from "vitest";
+import type { SchedulerNode } from "../../core/model/jobs/scheduler.js";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
 import { formatNotification } from "../../triggers/notify/text.js";
+import { createNode, createReport, createSchedulerFactory } from "../collector/jobs/scheduled-cluster.js";
 import { SeededRandom } from "../support/seeded-random.js";
 import { Harness } from "../triggers/support/harness.js";
 import { TestTable } from "../triggers/support/table.js";
@@ -58,6 +61,7 @@ const NODE_EVENTS: readonly (readonly [perWeek: number, hours: number, values: V
 class Cluster {
   readonly #table: TestTable;
   readonly #dead = new Set<number>();
+  readonly #drains = new Map<number, Pick<SchedulerNode, "reason" | "reasonSinceMs">>();
 
   constructor(table: TestTable) {
     this.#table = table;
@@ -77,6 +81,23 @@ class Cluster {
   boot(host: number, atMs: number): void {
     this.#dead.delete(host);
     this.set(host, { ...BUSY, boottime: atMs / 1_000 });
+  }
+
+  drain(host: number, reason: string, atMs: number): void {
+    this.#drains.set(host, { reason, reasonSinceMs: atMs });
+  }
+
+  resume(host: number): void {
+    this.#drains.delete(host);
+  }
+
+  /** Lists the nodes as the scheduler reports them. */
+  listNodes(): SchedulerNode[] {
+    return HOSTS.slice(0, NODES).map((name, host) => {
+      const drain = this.#drains.get(host);
+      if (drain !== undefined) return createNode(name, { state: "drained", ...drain });
+      return createNode(name, this.#dead.has(host) ? { state: "down", reason: "Not responding" } : {});
+    });
   }
 
   /** Makes all live hosts send all their values. */
@@ -109,12 +130,23 @@ function generateYear(cluster: Cluster, random: SeededRandom): ClusterEvent[] {
       addSudden(fromMs + durationMs + random.below(10) * MINUTE_MS, () => cluster.boot(host, fromMs + durationMs));
     }
   };
+  const addDrain = (host: number, reason: string, fromMs: number, untilMs: number) => {
+    addSudden(fromMs, () => cluster.drain(host, reason, fromMs));
+    addGradual(untilMs, () => cluster.resume(host));
+  };
   const row = NODES_PER_RACK * RACKS_PER_ROW;
   for (let week = 0; week < WEEKS; week++) {
     const weekMs = START_MS + week * WEEK_MS;
     const pickTime = () => weekMs + random.below(WEEK_MS / MINUTE_MS) * MINUTE_MS;
     // The node is repaired within two days.
     for (let i = 0; i < 2; i++) addOutage([pickNode()], pickTime(), (4 + random.below(44)) * HOUR_MS);
+    for (let i = 0; i < 3; i++) {
+      const [host, fromMs] = [pickNode(), pickTime()];
+      const untilMs = fromMs + (4 + random.below(92)) * HOUR_MS;
+      addDrain(host, "NHC: check_hw_ib failed", fromMs, untilMs);
+      // One in three of these nodes is switched off for its repair.
+      if (i === 0) addOutage([host], untilMs - 2 * HOUR_MS, HOUR_MS);
+    }
     for (const [perWeek, hours, values] of NODE_EVENTS) {
       for (let i = 0; i < perWeek; i++) {
         const [host, fromMs] = [pickNode(), pickTime()];
@@ -136,6 +168,7 @@ function generateYear(cluster: Cluster, random: SeededRandom): ClusterEvent[] {
       for (const host of hungHosts) {
         addSudden(fromMs + random.below(5) * MINUTE_MS, () => cluster.set(host, { cpu_idle: 50, cpu_wio: 48 }));
         addSudden(fromMs + 50 * MINUTE_MS, () => cluster.set(host, BUSY));
+        addDrain(host, "NHC: /home is not responding", fromMs + (5 + random.below(5)) * MINUTE_MS, fromMs + HOUR_MS);
       }
     }
     if (week === 28) {
@@ -180,6 +213,7 @@ test("counts the emails of a simulated year", { timeout: 0 }, async () => {
       ),
     },
     table,
+    createScheduler: createSchedulerFactory(),
     startMs: START_MS,
   });
   const suddenEventTimes = year.filter(({ isSudden }) => isSudden).map(({ atMs }) => atMs);
@@ -195,6 +229,7 @@ test("counts the emails of a simulated year", { timeout: 0 }, async () => {
       if (event.isSudden) suddenUntilMs = nowMs + SUDDEN_MS;
     }
     cluster.send(nowMs);
+    h.scheduler?.accept(createReport(nowMs, { nodes: cluster.listNodes(), everyMs: QUIET_STEP_MS }));
     h.evaluate();
     await h.clock.advance(0);
   }

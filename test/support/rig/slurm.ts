@@ -12,6 +12,8 @@ export const SLURM_PROGRAMS = ["munged", "slurmctld", "slurmd", "squeue"];
 /** Scheduler settings that make jobs start as soon as possible. */
 export const FAST_SCHEDULING_SETTINGS = "SchedulerParameters=batch_sched_delay=0,sched_min_interval=0";
 
+type Settings = Readonly<Record<string, string | number>>;
+
 /**
  * Runs Debian's Slurm on a rig: the controller on the bridge, nodes cn01, cn02 etc. on the hosts, and munge for
  * all of them.
@@ -26,14 +28,15 @@ export class SlurmRig {
   /**
    * Writes the configuration without starting anything.
    * @param folder the directory for all files, which the caller removes
+   * @param settings additional settings for slurm.conf
    */
-  constructor(rig: Rig, folder: string) {
+  constructor(rig: Rig, folder: string, settings: Settings = {}) {
     this.#rig = rig;
     this.#folder = join(folder, "slurm");
     this.env = { SLURM_CONF: this.#file("slurm.conf") };
     mkdirSync(this.#folder);
     writeFileSync(this.#file("munge.key"), randomBytes(128), { mode: 0o400 });
-    writeFileSync(this.#file("slurm.conf"), this.#buildConfig());
+    writeFileSync(this.#file("slurm.conf"), this.#buildConfig(settings));
     writeFileSync(this.#file("gres.conf"), "Name=gpu File=/dev/tty[0-1]\n");
     // The cgroup plugin is not used, but the daemons fail to start if the default plugin does not work.
     writeFileSync(this.#file("cgroup.conf"), "CgroupPlugin=cgroup/v1\n");
@@ -121,7 +124,7 @@ export class SlurmRig {
    * Builds a configuration with minimal delays and without accounting plugins or cgroups, which are rarely available in
    * containers.
    */
-  #buildConfig(): string {
+  #buildConfig(additional: Settings): string {
     const nodes = this.#rig.hosts.map(
       ({ address }, i) =>
         `NodeName=${nodeName(i)} NodeAddr=${address} CPUs=4 RealMemory=100 Gres=gpu:2 Feature=${i === 0 ? "ib,big" : "ib"}`,
@@ -153,6 +156,7 @@ export class SlurmRig {
       SuspendTime: 3600,
       SuspendTimeout: 1,
       ResumeTimeout: 60,
+      ...additional,
     };
     const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
     return `${[...lines, FAST_SCHEDULING_SETTINGS, ...nodes, "PartitionName=batch Nodes=ALL Default=YES MaxTime=60 State=UP"].join("\n")}\n`;
