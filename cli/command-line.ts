@@ -72,8 +72,11 @@ function reportError(error: unknown): number {
     // Errors in a file start with the file name and line number, like compiler errors, so that editors can jump to the
     // location.
     const message = printableLines(error.message);
-    const lines =
-      error instanceof ConfigError ? [message] : fitLine(`grate: ${message}`, getWidth(process.stderr, process.env));
+    const width = getWidth(process.stderr, process.env);
+    // Indented lines quote the input and point to a position in it, so they must not be wrapped.
+    const lines = (error instanceof ConfigError ? message : `grate: ${message}`)
+      .split("\n")
+      .flatMap((line) => (line.startsWith(" ") ? line : fitLine(line, width)));
     writeError(lines.join("\n"));
     return error.exitCode;
   }

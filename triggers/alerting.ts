@@ -7,9 +7,11 @@ import { readTextFile } from "../core/base/read-text-file.js";
 import type { TextStore } from "../core/base/text-store.js";
 import { ALLOCATED_BUT_IDLE } from "../core/jobs/conditions.js";
 import type { Alert } from "../core/model/alerts/alert.js";
+import { isAboutCollector } from "../core/model/alerts/collector-alert.js";
 import type { Note } from "../core/model/alerts/note.js";
 import type { NearestToLimit, TriggerList } from "../core/model/alerts/trigger-info.js";
 import type { ClusterView } from "../core/model/hosts/columns.js";
+import { isOwnMetric } from "../core/model/hosts/own-metrics.js";
 import type { Absence, Removal, RemovalChecks } from "../core/model/jobs/absence.js";
 import { createProcessRunner, DEFAULT_PATH, type RunProcess } from "../core/process/process-runner.js";
 import { withSockets } from "../core/process/socket-runner.js";
@@ -17,6 +19,7 @@ import type { Expression } from "../core/promql/ast.js";
 import type { QueryData } from "../core/promql/data.js";
 import { HostLabels } from "../core/promql/host-labels.js";
 import { Labels } from "../core/promql/labels.js";
+import { parseQuery } from "../core/promql/parse/parse.js";
 import { type CommandHealth, CommandRunner } from "./actions/command-runner.js";
 import { ManualRuns } from "./actions/manual-runs.js";
 import { findMailReceiver, type TriggersConfig } from "./config.js";
@@ -30,7 +33,7 @@ import { findNearestToLimit } from "./engine/nearest.js";
 import { generateRemovalSamples } from "./engine/removals.js";
 import { Reporting } from "./engine/reporting.js";
 import { generateSilentTogetherSamples } from "./engine/silent-together.js";
-import { findVariant, prepareTrigger, type Trigger, toTriggerInfo } from "./engine/trigger.js";
+import { prepareTrigger, type Trigger, toTriggerInfo } from "./engine/trigger.js";
 import { findMainJob, type HostAllocation, type IdleExplainer, withIdleCauses } from "./jobs/idle-explainer.js";
 import { JobOwners } from "./jobs/job-owners/job-owners.js";
 import { createRecentValuesReader } from "./notify/chart/recent-values.js";
@@ -107,6 +110,8 @@ export interface TriggerHealth extends EngineHealth {
   readonly commands: CommandHealth;
   /** Descriptions of the triggers that currently cannot fire, one line per trigger. */
   readonly blindSpots: readonly string[];
+  /** Names of the triggers from packs that cannot fire because no source sends their metrics. */
+  readonly triggersWithoutData: readonly string[];
   /** Informational messages, one line each. */
   readonly notes: readonly string[];
 }
@@ -218,6 +223,7 @@ export class Alerting implements Component {
       isAwaited: (incident) => this.#commands.hasUnfinishedCommands(incident),
       hosts: () => this.#hosts().map(({ labels }) => labels.toObject()),
       drainReasons: () => scheduler?.listDrainReasons() ?? [],
+      isCollectorTrigger: (name) => this.#isCollectorTrigger(name),
       isMeasuredElsewhere: ({ trigger, labels }) =>
         series.isMeasuredElsewhere(Labels.of(labels), triggers.get(trigger)?.metrics ?? []),
     });
@@ -247,6 +253,17 @@ export class Alerting implements Component {
       isReady: () => this.#absences.isKnown && this.duty.isKnown,
       onEvaluated: (clusters) => this.#afterEvaluation(clusters),
     });
+  }
+
+  /** Whether all the series that a trigger reads describe the collector itself. */
+  #isCollectorTrigger(name: string): boolean {
+    const series = this.#series;
+    const isCollectorMetric = (metric: string) => {
+      const { holds } = evaluateCondition(parseQuery(metric), series, EVERYTHING, series.nowMs);
+      return holds.length > 0 && holds.every((labels) => isAboutCollector(labels.toObject()));
+    };
+    const { metrics = [] } = this.#triggers.get(name) ?? {};
+    return series.isReady && metrics.length > 0 && metrics.every((one) => isOwnMetric(one) && isCollectorMetric(one));
   }
 
   #createReceiverContext() {
@@ -356,9 +373,7 @@ export class Alerting implements Component {
   alerts(): Alert[] {
     const alerts = this.engine.alerts();
     const audience = this.reporting.createAudienceLookup();
-    return alerts.map((alert) => {
-      const trigger = this.#triggers.get(alert.trigger);
-      const forMs = trigger === undefined ? 0 : findVariant(trigger, Labels.of(alert.labels)).forMs;
+    return alerts.map(({ forMs = 0, ...alert }) => {
       return { ...alert, audience: audience(alert, alert.activeAtMs + forMs) };
     });
   }
@@ -443,6 +458,7 @@ export class Alerting implements Component {
       receivers: this.reporting.health(),
       commands: this.#commands.health(),
       blindSpots: this.#blindSpots.lines,
+      triggersWithoutData: this.#blindSpots.triggersWithoutData,
       notes: [
         ...(this.#receivers.size === 0 ? [NO_RECEIVERS_MESSAGE] : []),
         ...this.#recorder.messages(),

@@ -3,7 +3,7 @@ import type { SilencePreview, SilenceStatus } from "../../core/model/alerts/inci
 import { formatAge, formatTime, type OutputOptions, pluralize } from "./output.js";
 import { printable } from "./printable.js";
 import { formatTable, type TableColumn } from "./table.js";
-import { wrap } from "./width.js";
+import { fitLine } from "./width.js";
 
 /** Formats a table of silences and maintenance periods with their end time, scope and reason. */
 export function formatSilences(silences: readonly SilenceStatus[], nowMs: number, options: OutputOptions): string[] {
@@ -38,7 +38,7 @@ export function formatPreview(
     ...(alerts.length === 0 ? ["no matching alert is firing"] : []),
     ...(doubt === "" ? [] : [`NOTE: ${doubt}`]),
   ];
-  return lines.flatMap((line) => wrap(`  ${printable(line)}`, width));
+  return lines.flatMap((line) => fitLine(`  ${printable(line)}`, width));
 }
 
 /** Formats a start time, as in "from 2026-12-22T00:00:00Z, in 1h". */

@@ -28,7 +28,7 @@ const COLUMN_GAP = "  ";
 /** Columns do not shrink below this width. */
 const COLUMN_WIDTH_MIN = 12;
 /** Words up to this width, such as host and trigger names, are not split to make a column narrower. */
-const WORD_WIDTH_MAX = 32;
+const WORD_WIDTH_MAX = 40;
 const DETAIL_INDENT = "  ";
 
 /** A column with its escaped cells. */

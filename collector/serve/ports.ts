@@ -95,6 +95,8 @@ export interface SelfPort {
   sources(): readonly SourceHealth[];
   /** Returns the health of the collector itself, excluding its sources. */
   health(): Pick<CollectorHealth, "ready" | "messages" | "counters">;
+  /** Returns the names of the built-in triggers whose metrics no source sends. */
+  triggersWithoutData?(): readonly string[];
   /** Lists the history stores; absent if there are none. */
   stores?(): readonly StoreStatus[];
   /** Lists the notification receivers; absent if there are none. */

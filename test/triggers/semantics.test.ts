@@ -198,6 +198,24 @@ test("a metric matched by a pattern becomes overdue just like one selected by na
   expect([h.alerts, h.ops.notified]).toEqual([[], []]);
 });
 
+test("lists the triggers of a pack whose metrics nobody sends, without treating them as problems", async () => {
+  const h = await Harness.started({ triggers: [], builtIn: { "trigger-packs": ["machine"] } });
+  for (const atS of [0, 15]) await h.frame(atS, { "n1:cpu_temp": 50, "n1:part_max_used": 50, "n1:cpu_num": 8 });
+  expect(h.alerting.health()).toMatchObject({
+    blindSpots: [],
+    triggersWithoutData: ["load-too-high", "memory-almost-used-up", "swapping"],
+  });
+});
+
+test("predicts the notification of a pending alert from the duration for small clusters", async () => {
+  const small = { for: "5m", severity: "critical" };
+  const h = await Harness.started({ triggers: [{ name: "hot", when: "x > 70", for: "15m", "small-clusters": small }] });
+  await h.frame(0, { node1: 90 });
+  const [alert] = h.alerting.alerts();
+  const waitMs = (alert?.audience?.notices[0]?.atMs ?? 0) - (alert?.activeAtMs ?? 0);
+  expect(Math.floor(waitMs / 60_000)).toBe(5);
+});
+
 test("reports triggers that can never fire", async () => {
   const triggers = [
     { name: "hot", when: "cpu_tmp > 70" },
@@ -207,6 +225,7 @@ test("reports triggers that can never fire", async () => {
     { name: "label", when: 'cpu_temp{hots="n1"} > 70' },
     { name: "host", when: 'max by (cluster) (cpu_temp{host=~"n01|n02"}) > 70' },
     { name: "fine", when: 'cpu_temp{host="n1",rack!="r1"} > 70 or absent(cpu_temp{host="n2"})' },
+    { name: "either", when: 'cpu_temp > 70 or gpu_temp{gpu="0"} > 70', recover: "cpu_temp < 60 unless gpu_temp > 60" },
     { name: "fine-too", when: "max_over_time(cpu_temp[5m]) - cpu_temp offset 5m > 70" },
   ];
   const h = await Harness.started({ triggers });

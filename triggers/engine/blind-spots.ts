@@ -8,8 +8,9 @@ import { getChildren } from "../../core/promql/children.js";
 import { type Labels, METRIC_NAME } from "../../core/promql/labels.js";
 import { getMetricName } from "../../core/promql/metric-name.js";
 import { matches } from "../../core/promql/parse/matcher.js";
-import { findUnknownNames, formatUnknownName } from "../../core/promql/parse/names.js";
+import { findBlockingNames, formatUnknownName } from "../../core/promql/parse/names.js";
 import { TEXT_LABEL } from "../../core/promql/text-label.js";
+import { DEFAULT_TRIGGERS, POOL_TRIGGERS } from "../definition/built-in.js";
 import { PLANNED_ABSENCE } from "../policy/planned-absence.js";
 import type { CurrentSeries } from "../series/current-series.js";
 import { HOSTS_DRAINED } from "./removals.js";
@@ -32,6 +33,11 @@ interface Context {
 export class BlindSpots {
   /** One human-readable line per finding. */
   lines: readonly string[] = [];
+  /**
+   * Names of the built-in triggers whose metrics nobody sends. They are not findings, because packs are meant for many
+   * kinds of clusters: a cluster without GPUs has nothing to fix.
+   */
+  triggersWithoutData: readonly string[] = [];
   readonly #triggers: ReadonlyMap<string, Trigger>;
   readonly #series: CurrentSeries;
   readonly #context: Context;
@@ -53,26 +59,34 @@ export class BlindSpots {
     const { clock, logger } = this.#context;
     if (clock.monotonicMs() < this.#dueMs) return;
     this.#dueMs = clock.monotonicMs() + CHECK_INTERVAL_MS;
-    const known = new Set(this.lines);
-    this.lines = findBlindSpots(this.#triggers.values(), this.#series);
-    for (const line of this.lines) if (!known.has(line)) logger.warn(line);
+    const logged = new Set(this.lines);
+    const triggers = [...this.#triggers.values()];
+    const known = new Set([...this.#series.metrics(), ...INTERMITTENT_SERIES]);
+    this.lines = findBlindSpots(triggers, known, this.#series);
+    this.triggersWithoutData = triggers.filter((trigger) => isWithoutData(trigger, known)).map(({ name }) => name);
+    for (const line of this.lines) if (!logged.has(line)) logger.warn(line);
   }
 }
 
-function findBlindSpots(triggers: Iterable<Trigger>, series: CurrentSeries): string[] {
-  const known = [...series.metrics(), ...INTERMITTENT_SERIES];
+/** Whether a trigger from a pack, or for infrastructure hosts, lacks a metric that it needs. */
+function isWithoutData({ name, isImplicit, variants: [{ when }] }: Trigger, known: ReadonlySet<string>): boolean {
+  // The other built-in triggers read Grate's own series, which are absent only if there is nothing to watch.
+  const readsOwnSeries = [...DEFAULT_TRIGGERS, ...POOL_TRIGGERS].some((trigger) => trigger.name === name);
+  return isImplicit && !readsOwnSeries && findBlockingNames(when.expression, known).length > 0;
+}
+
+function findBlindSpots(triggers: readonly Trigger[], known: ReadonlySet<string>, series: CurrentSeries): string[] {
   const findings: string[] = [];
   for (const { name, variants, isImplicit } of triggers) {
-    // Built-in triggers are meant for many kinds of clusters, so it is normal for their metrics to be missing.
     if (isImplicit) continue;
     const report = (...lines: string[]) => findings.push(...lines.map((message) => `trigger ${name}: ${message}`));
     const [first] = variants;
     // Checking the first variant is enough, because the others differ only in their numeric values.
     const conditions = [first.when, ...(first.recover === undefined ? [] : [first.recover])];
-    const [unknown] = conditions.flatMap(({ expression }) => findUnknownNames(expression, known));
+    const [unknown] = conditions.flatMap(({ expression }) => findBlockingNames(expression, known));
     if (unknown !== undefined) report(formatUnknownName(unknown));
     for (const { expression } of unknown === undefined ? conditions : [])
-      report(...findUnmatchedLabels(expression, series));
+      report(...findUnmatchedLabels(expression, known, series));
     if (!conditions.every(({ expression }) => series.tracksAll(expression))) {
       report("a condition can query history only for explicitly named metrics, and only relative to the current time");
     }
@@ -82,9 +96,10 @@ function findBlindSpots(triggers: Iterable<Trigger>, series: CurrentSeries): str
   return findings;
 }
 
-function findUnmatchedLabels(expression: Expression, series: CurrentSeries): string[] {
+function findUnmatchedLabels(expression: Expression, known: ReadonlySet<string>, series: CurrentSeries): string[] {
   return listRequiredLabels(expression).flatMap((required) => {
     const { metric, matcher, identifiesHosts } = required;
+    if (!known.has(metric)) return [];
     if (!series.hasLabel(metric, matcher.label)) return [formatMissingLabel(required)];
     const covers = (labels: Labels) => matches(matcher, labels.get(matcher.label));
     return identifiesHosts && !series.hasAny({ key: "", covers }) ? [formatNoMatchingHost(required)] : [];

@@ -2,7 +2,6 @@ import type { Clock, Timer } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger, RateLimitedLog } from "../../core/base/log.js";
 import { getOrInsert } from "../../core/base/maps.js";
-import type { Alert } from "../../core/model/alerts/alert.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
 import type { Expression } from "../../core/promql/ast.js";
 import type { QueryData } from "../../core/promql/data.js";
@@ -11,7 +10,7 @@ import type { Recorder, Recording } from "../rules/recorder.js";
 import type { CurrentSeries } from "../series/current-series.js";
 import type { AlertStore } from "../state/alert-store.js";
 import { Evaluation, type EvaluationContext } from "../state/evaluation.js";
-import { Evaluator } from "./evaluator.js";
+import { type EvaluatedAlert, Evaluator } from "./evaluator.js";
 import type { Trigger } from "./trigger.js";
 
 export interface TriggerEngineOptions {
@@ -264,7 +263,7 @@ export class TriggerEngine {
   }
 
   /** Returns all pending and firing alerts, with the current values of their conditions. */
-  alerts(): Alert[] {
+  alerts(): EvaluatedAlert[] {
     this.#endExpiredAlerts();
     return this.#evaluator.alerts(this.#options.series.nowMs);
   }

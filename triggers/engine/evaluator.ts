@@ -30,6 +30,12 @@ import { findVariant, type Trigger, type Variant } from "./trigger.js";
 /** Grace period after startup. After this time, alerts expire if their host or metrics have still not been reported. */
 const STARTUP_GRACE_MS = HOUR_MS;
 
+/** An alert with the details that only the engine knows. */
+export interface EvaluatedAlert extends Alert {
+  /** For a pending alert, the `for` duration that applies to it, which may depend on the size of its cluster. */
+  readonly forMs?: number;
+}
+
 export interface EvaluatorOptions {
   readonly triggers: ReadonlyMap<string, Trigger>;
   readonly series: CurrentSeries;
@@ -112,7 +118,7 @@ export class Evaluator {
   }
 
   /** Returns all pending and firing alerts, with the current values of their conditions. */
-  alerts(nowMs: number): Alert[] {
+  alerts(nowMs: number): EvaluatedAlert[] {
     const { states, triggers, series } = this.#options;
     const evidence = new EvidenceReader(series, nowMs);
     const outcomes = new Map<Trigger, { holds: ReadonlyMap<string, Variant>; unknown: ReadonlySet<string> }>();
@@ -284,7 +290,7 @@ function getClosingReason({ labels }: ActiveAlert, trigger: Trigger | undefined)
   return isCovered ? undefined : "the trigger no longer applies to the host";
 }
 
-function toAlert(alert: ActiveAlert, trigger?: Trigger, variant = trigger?.variants[0]): Alert {
+function toAlert(alert: ActiveAlert, trigger?: Trigger, variant = trigger?.variants[0]): EvaluatedAlert {
   const firing = alert.state === "firing" ? alert.alert : undefined;
   return {
     trigger: alert.trigger,
@@ -298,5 +304,6 @@ function toAlert(alert: ActiveAlert, trigger?: Trigger, variant = trigger?.varia
     activeAtMs: alert.state === "pending" ? alert.activeAtMs : alert.alert.activeAtMs,
     firedAtMs: firing?.firedAtMs ?? 0,
     incident: firing?.incident ?? "",
+    ...(alert.state === "pending" && variant && { forMs: variant.forMs }),
   };
 }

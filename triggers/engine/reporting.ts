@@ -31,6 +31,8 @@ export interface ReportingOptions extends Required<Omit<PolicyContext, "chats" |
   readonly timing: IncidentTiming;
   /** Returns the scheduler's reasons for drained hosts, as notes. */
   readonly drainReasons: () => readonly Note[];
+  /** Whether the trigger's alerts are about the collector itself. */
+  readonly isCollectorTrigger: (name: string) => boolean;
   /** Unique id of this collector run. */
   readonly run: string;
   readonly clock: Clock;
@@ -80,6 +82,7 @@ export class Reporting {
       policy: this.#policy,
       hosts,
       triggers: [...triggers.keys()],
+      isCollectorTrigger: options.isCollectorTrigger,
       limits: { longestMs, hosts: largest },
       commands: config.commands,
       timezone,

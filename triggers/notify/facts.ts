@@ -3,7 +3,8 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
 import { SEVERITIES, type Severity } from "../../core/model/alerts/alert.js";
-import { formatAlertSubject, withCluster } from "../../core/model/alerts/alert-location.js";
+import { foldSubjects, formatAlertSubject, withCluster } from "../../core/model/alerts/alert-location.js";
+import { isAboutCollector } from "../../core/model/alerts/collector-alert.js";
 import type { ReportKind } from "../../core/model/alerts/incident.js";
 import { formatIncidentReference, NOT_ACKNOWLEDGED } from "../../core/model/alerts/incident.js";
 import type { LinkTemplates } from "../../core/model/alerts/links.js";
@@ -187,9 +188,9 @@ export function describeReport(report: IncidentReport, site: Site): ReportFacts 
           state: `${seen}, first at ${formatTime(firstMs, site)}`,
         }))
       : []
-    : items.map((item) => ({
-        subject: printableName(formatAlertSubject(item.labels)),
-        state: describeAlertState(item, site, common),
+    : [...groupBy(items, (item) => describeAlertState(item, site, common))].map(([state, group]) => ({
+        subject: foldSubjects(group.map(({ labels }) => printableName(formatAlertSubject(labels)))),
+        state,
       }));
   const firstSentence =
     kind === "command" && report.problems !== undefined ? [] : [formatSentence(report, findings, site)];
@@ -429,7 +430,9 @@ function buildAdvice(
   const silence = `grate silence ${hostsArgument}--trigger ${trigger} --for 2h --why "..."`;
   return [
     { what: "Stop reminders", command: acknowledge, form: getFormUrl("ack") },
-    { what: "Silence for 2 hours", command: silence, form: getFormUrl("silence") },
+    ...(items.some(({ labels }) => isAboutCollector(labels))
+      ? []
+      : [{ what: "Silence for 2 hours", command: silence, form: getFormUrl("silence") }]),
   ];
 }
 

@@ -206,7 +206,9 @@ export const maintenanceSchema = z
   .array(
     z.strictObject({
       ...recurrence,
-      on: filterSchema.prefault({}).describe("Which alerts the maintenance window covers (default: all)"),
+      on: filterSchema
+        .prefault({})
+        .describe("Which alerts the maintenance window covers (default: all except those about the collector itself)"),
       why: createReasonSchema().describe("The reason, visible to all users"),
     }),
   )

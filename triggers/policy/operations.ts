@@ -2,8 +2,10 @@ import { z } from "zod";
 import { printable, printableName } from "../../core/base/printable.js";
 import { Rejection } from "../../core/base/rejection.js";
 import { formatLocalTime } from "../../core/chart/time-zone.js";
+import { compileNamePatterns } from "../../core/config/host-pattern.js";
 import { namePatterns, singleLine } from "../../core/control-port/fields.js";
 import { parseBody } from "../../core/control-port/parse-body.js";
+import { COLLECTOR_LABEL, isAboutCollector, UNSILENCEABLE_MESSAGE } from "../../core/model/alerts/collector-alert.js";
 import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
 import {
   type AcknowledgedIncident,
@@ -17,7 +19,7 @@ import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { DAY_MS, formatDuration, MINUTE_MS } from "../../core/model/util/duration.js";
 import type { CommandsConfig } from "../actions/config.js";
 import { type Incident, toIncidentSubject } from "../state/incident.js";
-import { formatFilter, getCoveredHosts, type Silence } from "../state/silence.js";
+import { type AlertFilter, formatFilter, getCoveredHosts, type Silence } from "../state/silence.js";
 import { type Changes, NO_SUBJECT } from "./changes.js";
 import type { Notes } from "./notes.js";
 import type { Policy } from "./policy.js";
@@ -77,6 +79,8 @@ export interface OperationsOptions extends PreviewOptions {
   readonly changes: Changes;
   readonly policy: Pick<Policy, "incidents" | "silences" | "allSilences">;
   readonly notes: Notes;
+  /** Whether the trigger's alerts are about the collector itself. */
+  readonly isCollectorTrigger: (name: string) => boolean;
   readonly commands: CommandsConfig["commands"];
   /** An IANA time zone name. */
   readonly timezone: string;
@@ -279,6 +283,7 @@ export class Operations {
     if (Object.keys(filter).length === 0) {
       throw new Rejection("invalid", "a silence must specify at least one host, cluster, trigger or label");
     }
+    this.#checkSilenceable(filter);
     if (forMs > limits.longestMs) {
       throw new Rejection("invalid", `a silence can last at most ${formatDuration(limits.longestMs)}`);
     }
@@ -287,5 +292,22 @@ export class Operations {
     if (fromMs - atMs > YEAR_MS) throw new Rejection("invalid", "the start time must be within one year");
     const id = changes.generateId("s");
     return { silence: { id, kind, filter, fromMs: Math.max(fromMs, atMs), untilMs, by, why }, isConfirmed };
+  }
+
+  /**
+   * Checks that a filter does not single out alerts about the collector. A broad pattern such as * is allowed, because
+   * it has an effect on other alerts.
+   * @throws Rejection
+   */
+  #checkSilenceable({ triggers: patterns = [], labels = {}, hosts }: AlertFilter): void {
+    const { triggers, isCollectorTrigger } = this.#options;
+    const pattern = patterns.find((candidate) => {
+      const names = triggers.filter(compileNamePatterns([candidate]));
+      return names.length > 0 && names.every(isCollectorTrigger);
+    });
+    const hasLabel = hosts === undefined && isAboutCollector(labels);
+    if (pattern === undefined && !hasLabel) return;
+    const what = pattern === undefined ? `label ${COLLECTOR_LABEL}` : `trigger ${printableName(pattern)}`;
+    throw new Rejection("invalid", `${what}: ${UNSILENCEABLE_MESSAGE}; acknowledge the incident to stop its reminders`);
   }
 }

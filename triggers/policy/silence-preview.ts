@@ -1,6 +1,7 @@
 import { printableName } from "../../core/base/printable.js";
 import { KnownNames } from "../../core/config/known-names.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
+import { isAboutCollector } from "../../core/model/alerts/collector-alert.js";
 import type { OtherSilence, SilencePreview } from "../../core/model/alerts/incident.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { groupBy } from "../../core/model/util/group-by.js";
@@ -50,7 +51,7 @@ export function previewSilence(silence: Silence, options: PreviewOptions): Silen
   });
   const isMatching = compileAlertFilter(filter);
   const alerts = [...states.incidents.values()].flatMap(({ id, trigger, severity, firing }) => {
-    const hasMatch = [...firing.values()].some((alert) => isMatching(alert));
+    const hasMatch = [...firing.values()].some((alert) => !isAboutCollector(alert.labels) && isMatching(alert));
     return hasMatch ? [{ trigger, severity, place: after.get(id)?.place ?? "" }] : [];
   });
   const known = [...options.hosts()];

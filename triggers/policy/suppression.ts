@@ -1,6 +1,7 @@
 /** Decides whether an alert's notifications are suppressed, and why. Suppression does not affect evaluation. */
 import { getOrInsert } from "../../core/base/maps.js";
 import { SEVERITIES, type Severity } from "../../core/model/alerts/alert.js";
+import { isAboutCollector } from "../../core/model/alerts/collector-alert.js";
 import { CONFIGURED_ID_PREFIX, formatAcknowledgement } from "../../core/model/alerts/incident.js";
 import type { Absence } from "../../core/model/jobs/absence.js";
 import type { AlertStates } from "../state/alert-states.js";
@@ -102,6 +103,7 @@ export class Suppression {
     return new SuppressionSnapshot(states, {
       isMeasuredElsewhere,
       getDecision: (alert) => {
+        if (isAboutCollector(alert.labels)) return undefined;
         const silence = active.find((candidate) => this.matches(candidate, alert));
         if (silence !== undefined) {
           const { kind, by, why, fromMs } = silence;
@@ -145,7 +147,7 @@ export class Suppression {
   /** Whether the silence covers the alert. Alerts about the collector itself cannot be silenced. */
   matches(silence: Silence, alert: FilterableAlert): boolean {
     const test = getOrInsert(this.#matchers, silence, () => compileAlertFilter(silence.filter));
-    return alert.labels["collector"] === undefined && test(alert);
+    return !isAboutCollector(alert.labels) && test(alert);
   }
 
   /** Creates a function that finds the cause of an alert according to the inhibition rules. */

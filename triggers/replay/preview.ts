@@ -3,7 +3,7 @@ import { alertKey } from "../../core/model/alerts/alert-location.js";
 import type { Expression } from "../../core/promql/ast.js";
 import { QueryError } from "../../core/promql/error.js";
 import { quoteString } from "../../core/promql/parse/literals.js";
-import { findUnknownNames, formatUnknownName } from "../../core/promql/parse/names.js";
+import { findBlockingNames, formatUnknownName } from "../../core/promql/parse/names.js";
 import { formatLabelName } from "../../core/promql/parse/notation.js";
 import { parseQuery } from "../../core/promql/parse/parse.js";
 import type { TriggerConfig } from "../config.js";
@@ -48,9 +48,14 @@ export async function previewTrigger(
 ): Promise<TriggerPreview> {
   const variants = splitIntoVariants(trigger);
   const conditions = variants.slice(0, 1).flatMap(({ shown, recover }) => (recover ? [shown, recover] : [shown]));
-  const known = [...metrics, ...INTERMITTENT_SERIES];
-  const unknownNames = conditions.flatMap(({ expression }) => findUnknownNames(expression, known));
-  const problems = new Set(unknownNames.map(formatUnknownName));
+  const known = new Set([...metrics, ...INTERMITTENT_SERIES]);
+  const unknownNames = conditions.flatMap(({ expression }) => findBlockingNames(expression, known));
+  // A built-in trigger has no typos, so a similar name would be a misleading suggestion.
+  const problems = new Set(
+    unknownNames.map((unknown) =>
+      formatUnknownName(trigger.isImplicit ? { ...unknown, suggestion: undefined } : unknown),
+    ),
+  );
   const countSeries = async (query: string) => (await runQuery(`count(${query})`))[0]?.value ?? 0;
   let [hosts, decided, decidedHosts] = [0, 0, 0];
   const holds = new Map<string, AlertLabels>();
@@ -74,7 +79,7 @@ export async function previewTrigger(
   }
   const isAboutHosts = decidedHosts > 0 || decided === 0;
   if (unknownNames.length === 0)
-    for (const { expression } of conditions) await checkRequiredLabels(expression, countSeries, problems);
+    for (const { expression } of conditions) await checkRequiredLabels(expression, known, countSeries, problems);
   return {
     trigger,
     hosts: isAboutHosts ? hosts : undefined,
@@ -87,11 +92,13 @@ export async function previewTrigger(
 /** Adds a problem for each required label that no series has. */
 async function checkRequiredLabels(
   expression: Expression,
+  known: ReadonlySet<string>,
   countSeries: (query: string) => Promise<number>,
   problems: Set<string>,
 ) {
   for (const required of listRequiredLabels(expression)) {
     const { metric, matcher, identifiesHosts: isAboutHosts } = required;
+    if (!known.has(metric)) continue;
     const label = formatLabelName(matcher.label);
     if ((await countSeries(`{${quoteString(metric)}, ${label}!=""}`)) === 0) problems.add(formatMissingLabel(required));
     else if (

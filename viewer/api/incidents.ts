@@ -9,7 +9,7 @@ export interface IncidentsResponse {
    * followed by the incidents that ended within the range, newest first.
    */
   readonly incidents: readonly Incident[];
-  /** The first few pending alerts, that is, alerts whose condition has not yet held long enough to fire. */
+  /** The alerts whose condition has not yet held long enough to fire, grouped by trigger and cluster. */
   readonly pending: readonly PendingAlert[];
   /** Active and scheduled silences. */
   readonly silences: readonly SilenceStatus[];
@@ -65,6 +65,8 @@ export interface NotifiedReceiver {
 
 export interface PendingAlert extends Pick<Alert, "trigger" | "evidence" | "activeAtMs"> {
   readonly place: string;
+  /** Number of alerts in the group. `evidence` and `activeAtMs` are those of the oldest one. */
+  readonly count: number;
 }
 
 /** The history of one incident, oldest entry first. */

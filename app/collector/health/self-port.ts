@@ -48,6 +48,7 @@ export function createSelfPort(parts: SelfParts): SelfPort {
         counters: frames.counters,
       };
     },
+    triggersWithoutData: () => triggers().triggersWithoutData,
     stores() {
       const { unarchivedSinceMs = 0, archiveFailing = 0 } = collector().counters;
       // The first store receives samples as they leave the window. The other stores copy their samples from the first

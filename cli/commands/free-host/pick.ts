@@ -84,7 +84,7 @@ async function pick(patterns: readonly string[], options: PickOptions): Promise<
     const table = formatTable(createColumns(hosts), hosts, getOutputOptions(options));
     // With --format, stdout is meant for other programs, so the table goes to stderr.
     if (format === undefined) printLines(table, options);
-    else printNote(table.join("\n"));
+    else for (const line of table) printNote(line);
   }
   if (hosts.length < count) throw createShortageError(response, count);
   if (verbose) printNote(printable(summary));

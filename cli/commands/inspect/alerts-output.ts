@@ -1,8 +1,7 @@
 /** Output of `grate alerts`. */
 import type { Alert, AlertEvent } from "../../../core/model/alerts/alert.js";
-import { formatAlertSubject } from "../../../core/model/alerts/alert-location.js";
+import { foldSubjects, formatAlertSubject } from "../../../core/model/alerts/alert-location.js";
 import { isOpen } from "../../../core/model/alerts/note.js";
-import { foldHostGroups } from "../../../core/model/hosts/host-list.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
 import { AlertBoard } from "../../../viewer/client/alert-board.js";
 import type { AlertsResult } from "../../../viewer/client/client.js";
@@ -101,9 +100,7 @@ function formatAudience(alerts: Group, nowMs: number): string {
 
 /** Formats host, rack or source names, compressed into ranges such as node[01-04]. */
 function formatSubjects(alerts: readonly Alert[]): string {
-  const parts = foldHostGroups(alerts.map(({ labels }) => printable(formatAlertSubject(labels))));
-  // Use semicolons if any subject contains a comma, which happens when a subject has several labels.
-  return parts.join(parts.some((part) => part.includes(", ")) ? "; " : ",");
+  return foldSubjects(alerts.map(({ labels }) => printable(formatAlertSubject(labels))));
 }
 
 /**

@@ -54,7 +54,7 @@ export const command: CommandDefinition = {
         new Option(
           "--erase-user <name>",
           "erase a user's name, accounts and job names from all records; the request itself remains in the audit log",
-        ).conflicts(["user", "id", "cluster", "since", "running", "ended"]),
+        ).conflicts(["user", "id", "cluster", "since", "running", "ended", "limit"]),
       ),
   examples: [
     "grate jobs --running",
@@ -86,7 +86,14 @@ const HOSTS_MAX = 200;
 
 /** Lists the matching jobs or the idle hosts, or erases a user's data, depending on the options. */
 export async function listJobs(hosts: readonly string[], options: JobsOptions): Promise<void> {
-  if (options.eraseUser !== undefined) return eraseUser(options.eraseUser, options);
+  if (options.eraseUser !== undefined) {
+    if (hosts.length > 0) {
+      throw new UsageError(
+        "jobs: --erase-user cannot be used with hosts, because it erases the user's jobs on all hosts",
+      );
+    }
+    return eraseUser(options.eraseUser, options);
+  }
   if (options.idle) {
     if (hosts.length > 0)
       throw new UsageError("jobs: --idle cannot be used with hosts; for one host, use grate explain HOST");

@@ -4,7 +4,7 @@ import type { ReceiverStatus, SourceHealth, SourceState, StoreStatus } from "../
 import { formatDuration } from "../../../core/model/util/duration.js";
 import type { CollectorReport } from "../../terminal/collector-report.js";
 import { formatOutage } from "../../terminal/outage.js";
-import { formatAge, formatTime, type OutputOptions } from "../../terminal/output.js";
+import { formatAge, formatTime, type OutputOptions, pluralize } from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import type { Tone } from "../../terminal/style.js";
 import { formatDownCell, formatSummariesTable } from "../../terminal/summaries.js";
@@ -37,6 +37,7 @@ export function formatStatus(report: CollectorReport, options: OutputOptions): s
     formatSummariesTable(report.summaries ?? [], nowMs, options),
     options.header ? formatStores(report, options) : [],
     options.header ? formatReceivers(report, options) : [],
+    options.header ? formatTriggersWithoutData(report, options.width) : [],
   ].filter((block) => block.length > 0);
   return blocks.flatMap((block, i) => (i > 0 && options.header ? ["", ...block] : block));
 }
@@ -127,6 +128,12 @@ function formatReceivers({ receivers }: CollectorReport, options: OutputOptions)
     { title: "QUEUED", align: "right", of: ({ queued }) => queued },
   ];
   return formatTable(columns, receivers, options);
+}
+
+function formatTriggersWithoutData({ triggersWithoutData: names = [] }: CollectorReport, width: number): string[] {
+  if (names.length === 0) return [];
+  const what = `no data for ${pluralize(names.length, "trigger")}, which cannot fire: ${printable(names.join(", "))}`;
+  return [what, '"grate triggers" names the missing metrics'].flatMap((line) => wrap(line, width));
 }
 
 function formatState({ isFailing }: { readonly isFailing: boolean }): Cell {

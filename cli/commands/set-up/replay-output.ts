@@ -1,12 +1,12 @@
 /** Output of `grate replay`. */
 
-import { alertKey, formatAlertLocation } from "../../../core/model/alerts/alert-location.js";
+import { alertKey, foldSubjects, formatAlertSubject, withCluster } from "../../../core/model/alerts/alert-location.js";
 import { DAY_MS, formatDuration } from "../../../core/model/util/duration.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
 import type { NotificationCounts } from "../../../triggers/replay/notifications.js";
 import type { ReplayedTrigger, ReplayRange } from "../../../triggers/replay/replay.js";
-import { formatTime, type OutputOptions, pluralize } from "../../terminal/output.js";
-import { printableJson } from "../../terminal/printable.js";
+import { formatGroupSize, formatTime, type OutputOptions, pluralize } from "../../terminal/output.js";
+import { printable, printableJson } from "../../terminal/printable.js";
 import { type Cell, formatTable, type TableColumn } from "../../terminal/table.js";
 
 const WEEK_MS = 7 * DAY_MS;
@@ -87,15 +87,28 @@ function formatIncidentTable(
 ) {
   const formatLength = (incident: Incident) => formatDuration((incident.toMs ?? toMs) - incident.fromMs);
   const formatEnd = (incident: Incident) => (incident.toMs === undefined ? "still firing" : formatTime(incident.toMs));
-  const columns: TableColumn<IncidentRow>[] = [
-    { title: "", isShown: hasSigns, of: ({ change }) => SIGNS[change] },
-    { title: "TRIGGER", fit: "wrap", of: ({ incident }) => incident.trigger },
-    { title: "ABOUT", fit: "wrap", of: ({ incident }) => formatAlertLocation(incident.labels) },
-    { title: "FROM", of: ({ incident }) => formatTime(incident.fromMs) },
-    { title: "TO", of: ({ incident }) => formatEnd(incident) },
-    { title: "LASTED", align: "right", of: ({ incident }) => formatLength(incident) },
+  // Incidents that differ only in their subject share a line, except in output for scripts.
+  const groups = groupBy(rows, (row) => {
+    const { trigger, labels, fromMs, toMs: endMs } = row.incident;
+    return JSON.stringify([row.change, trigger, labels["cluster"], fromMs, endMs, options.header || alertKey(labels)]);
+  });
+  const columns: TableColumn<Group>[] = [
+    { title: "", isShown: hasSigns, of: ([{ change }]) => SIGNS[change] },
+    { title: "TRIGGER", fit: "wrap", of: ([{ incident }]) => incident.trigger },
+    { title: "ABOUT", fit: "wrap", of: formatSubjects },
+    { title: "FROM", of: ([{ incident }]) => formatTime(incident.fromMs) },
+    { title: "TO", of: ([{ incident }]) => formatEnd(incident) },
+    { title: "LASTED", align: "right", of: ([{ incident }]) => formatLength(incident) },
   ];
-  return formatTable(columns, rows, options);
+  return formatTable(columns, [...groups.values()], options);
+}
+
+/** A group of incidents shown on one line. */
+type Group = readonly [IncidentRow, ...IncidentRow[]];
+
+function formatSubjects(group: Group): string {
+  const subjects = foldSubjects(group.map(({ incident }) => printable(formatAlertSubject(incident.labels))));
+  return withCluster(subjects, group[0].incident.labels["cluster"]) + formatGroupSize(group.length, "incident");
 }
 
 function formatSummaryTable(replay: Replay, options: OutputOptions): string[] {

@@ -56,6 +56,7 @@ export class StatusReporter {
     const nowMs = this.#clock.nowMs();
     const views = this.#current.views();
     const { reasons, notes } = checkReadiness(this.#self, nowMs);
+    const triggersWithoutData = this.#self.triggersWithoutData?.() ?? [];
     const summaries = selectServedSummaries(views, this.#current.reportedSummaries());
     return {
       version: this.#self.version,
@@ -65,6 +66,7 @@ export class StatusReporter {
       sources: this.#self.sources(),
       clusters: views.map((view) => getClusterStatus(view, this.#current.getReachability(view), nowMs)),
       ...(summaries.length > 0 && { summaries: summaries.map((entry) => getSummariesStatus(entry, nowMs)) }),
+      ...(triggersWithoutData.length > 0 && { triggersWithoutData }),
       stores: this.#self.stores?.() ?? [],
       receivers: this.#self.receivers?.() ?? [],
       faultCount: reasons.length,

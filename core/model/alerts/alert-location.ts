@@ -1,4 +1,6 @@
 /** Builds a description of an alert's subject from its labels. */
+
+import { foldHostGroups } from "../hosts/host-list.js";
 import type { Alert, AlertLabels } from "./alert.js";
 
 /**
@@ -28,6 +30,13 @@ export function formatAlertSubject(labels: AlertLabels): string {
   if (host !== undefined) return [host, ...rest].join(", ");
   if (rest.length > 0) return rest.join(", ");
   return cluster === undefined ? "everything" : `cluster ${cluster}`;
+}
+
+/** Folds printable subjects into a list with ranges, such as "node[01-04]" or "node1, disk sda; node1, disk sdb". */
+export function foldSubjects(subjects: readonly string[]): string {
+  const parts = foldHostGroups(subjects);
+  // A subject with several labels contains a comma.
+  return parts.join(parts.some((part) => part.includes(", ")) ? "; " : ",");
 }
 
 /** Formats the subject with its cluster, as in "node3 (khab)", unless the subject is the cluster itself. */

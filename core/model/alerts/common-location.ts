@@ -61,7 +61,9 @@ export function formatCommonLocation(labelSets: readonly AlertLabels[]): string 
 
 function formatNames(names: ReadonlySet<string>, noun: string): string {
   const list = noun === "hosts" ? foldHosts(names) : [...names].sort().join(", ");
-  return list.length <= HOST_LIST_CHARS_MAX ? list : `${list.slice(0, HOST_LIST_CHARS_MAX)} ...`;
+  if (list.length <= HOST_LIST_CHARS_MAX) return list;
+  // Half of a number would look like the name of another host.
+  return `${list.slice(0, list.lastIndexOf(",", HOST_LIST_CHARS_MAX - 1) + 1 || HOST_LIST_CHARS_MAX)} ...`;
 }
 
 /** Returns the plural noun for what the alerts are about: "hosts", "racks". */

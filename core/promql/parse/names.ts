@@ -42,6 +42,24 @@ export function findUnknownNames(expression: Expression, known: Iterable<string>
   return results;
 }
 
+/**
+ * Finds the unknown metric names that prevent an expression from ever returning a result. A metric is not needed if it
+ * is on the right of `unless`, inside absent(), or on one side of an `or` whose other side has all of its metrics.
+ */
+export function findBlockingNames(expression: Expression, known: Iterable<string>): UnknownName[] {
+  const unknown = findUnknownNames(expression, known);
+  const visit = (node: Expression): UnknownName[] => {
+    if (node.kind === "selector") return unknown.filter(({ offset }) => offset === node.from);
+    if (node.kind === "call" && node.name.startsWith("absent")) return [];
+    if (node.kind === "binary" && node.operator === "unless") return visit(node.left);
+    const byChild = getChildren(node).map(visit);
+    const hasAlternative =
+      node.kind === "binary" && node.operator === "or" && byChild.some(({ length }) => length === 0);
+    return hasAlternative ? [] : byChild.flat();
+  };
+  return visit(expression);
+}
+
 /** Formats a message such as: no metric named "cpu_tmep"; did you mean cpu_temp? */
 export function formatUnknownName({ name, suggestion }: UnknownName): string {
   return `no metric named ${JSON.stringify(name)}${suggestion === undefined ? "" : `; did you mean ${suggestion}?`}`;

@@ -219,6 +219,10 @@ export const statusResponse = new JsonResponse("status", {
     "number of problems that prevent the collector from working; the control port has the details",
   ),
   noteCount: count,
+  triggersWithoutData: z
+    .array(z.string())
+    .optional()
+    .describe("built-in triggers that cannot fire because no source sends their metrics"),
 });
 export type Status = DeepReadonly<z.output<typeof statusResponse.schema>>;
 export type ClusterStatus = DeepReadonly<z.output<typeof clusterStatus>>;

@@ -124,6 +124,7 @@ describe("collector health", () => {
     receivers: [{ receiver: "ops", queued: 3, message: "" }],
     commands: { running: 1, waiting: 0 },
     blindSpots: [],
+    triggersWithoutData: [],
     notes: [],
   };
   const frames = { ready: true, messages: [], counters: { frames: 7 } };

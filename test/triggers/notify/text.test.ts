@@ -123,10 +123,25 @@ describe("several hosts", () => {
     items: Array.from({ length: count }, (_, i) => ({ ...single, labels: { host: `node${i}` } })),
   });
 
-  test("are listed", () => {
+  test("are listed separately if their values differ", () => {
+    const items = [85, 90].map((value, i) => ({
+      ...item,
+      labels: { host: `node${i}` },
+      evidence: `cpu_temp = ${value} Celsius`,
+    }));
+    expect(renderReport({ ...createMultiHostReport(2), items }).body).toContain("\n  node0: 85 °C\n  node1: 90 °C\n");
+  });
+
+  test("are not offered a silence if they are collectors", () => {
+    const items = ["head1", "head2"].map((collector) => ({ ...item, labels: { collector } }));
+    const { body } = renderReport({ ...createMultiHostReport(2), items });
+    expect([body.includes("grate ack"), body.includes("grate silence")]).toEqual([true, false]);
+  });
+
+  test("share a line if their values are equal", () => {
     const { subject, body } = renderReport(createMultiHostReport(2));
     expect(subject).toBe("[grate] FIRING critical: cpu-too-hot on 2 hosts (khab)");
-    expect(body).toContain("\n  node1: 85 °C\n\nSince:     2026-11-21 21:00:00 CET\n");
+    expect(body).toContain("\n\n  node[0-1]: 85 °C\n\nSince:     2026-11-21 21:00:00 CET\n");
     expect(body).not.toContain("more\n");
   });
 

@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { triggersSchema } from "../../../triggers/config.js";
 import { Calendar } from "../../../triggers/policy/calendar.js";
+import { maintenanceSchema } from "../../../triggers/policy/config.js";
 import { Harness, type HarnessOptions, START_MS } from "../support/harness.js";
 
 const HOT = { name: "hot", when: "x > 70", severity: "critical", notify: ["ops"] };
@@ -229,10 +230,43 @@ describe("S23: a description", () => {
   });
 });
 
-test("S24: alerts about a failing collector cannot be silenced", async () => {
-  const h = await playScenario("0:20", { triggers: [], builtIn: {} });
-  h.own.others = () => [{ labels: { collector: "head1" }, metric: "alert_journal_failing", value: 1 }];
-  h.alerting.reporting.operations.silence({ triggers: ["*"], forMs: HOUR_MS, why: "quiet", isConfirmed: true }, "eva");
-  for (const atS of [30, 45, 90]) await h.frame(atS, { node1: 20 });
-  expect(h.ops.notified).toEqual(["firing collector-journal collector head1"]);
+describe("S24: alerts about a failing collector", () => {
+  const FIRING = ["firing collector-journal collector head1"];
+  const REQUEST = { forMs: HOUR_MS, why: "quiet", isConfirmed: true };
+
+  async function failCollector(options: Partial<HarnessOptions> = {}, prepare?: (h: Harness) => void) {
+    const h = await playScenario("0:20", { triggers: [], builtIn: {}, ...options });
+    h.own.others = () => [{ labels: { collector: "head1" }, metric: "alert_journal_failing", value: 1 }];
+    prepare?.(h);
+    for (const atS of [30, 45, 90]) await h.frame(atS, { node1: 20 });
+    return h;
+  }
+
+  test("are not covered by a silence for everything", async () => {
+    const request = { ...REQUEST, triggers: ["*"] };
+    const h = await failCollector({}, ({ alerting }) => alerting.reporting.operations.silence(request, "eva"));
+    expect(h.ops.notified).toEqual(FIRING);
+    expect(h.alerting.reporting.operations.preview(request, "eva").alerts).toEqual([]);
+  });
+
+  test("do not prevent silences for other triggers", async () => {
+    const { operations } = (await failCollector()).alerting.reporting;
+    expect(operations.silence({ ...REQUEST, triggers: ["host-down"] }, "eva").silence.what).toBe("trigger host-down");
+  });
+
+  test("are not covered by recurring maintenance for everything", async () => {
+    const maintenance = maintenanceSchema.parse([{ at: "0 * * * *", for: "2h", why: "always" }]);
+    expect((await failCollector({ config: { maintenance } })).ops.notified).toEqual(FIRING);
+  });
+
+  test.each([
+    { triggers: ["collector-journal"] },
+    { triggers: ["host-down", "collector-j*"], kind: "maintenance" },
+    { labels: { collector: "head1" } },
+  ])("cannot be silenced with %j", async (filter) => {
+    const { operations } = (await failCollector()).alerting.reporting;
+    const message = "alerts about the collector itself cannot be silenced";
+    expect(() => operations.silence({ ...REQUEST, ...filter }, "eva")).toThrow(message);
+    expect(() => operations.preview({ ...REQUEST, ...filter }, "eva")).toThrow(message);
+  });
 });

@@ -2,8 +2,8 @@
  * Pure functions that build the view of current and past incidents in a time range, including their charts and
  * notifications.
  */
-import { type AlertEvent, bySeverity } from "../../../core/model/alerts/alert.js";
-import { formatAlertLocation } from "../../../core/model/alerts/alert-location.js";
+import { type Alert, type AlertEvent, bySeverity } from "../../../core/model/alerts/alert.js";
+import { withCluster } from "../../../core/model/alerts/alert-location.js";
 import { formatCommonLocation } from "../../../core/model/alerts/common-location.js";
 import type { IncidentStatus } from "../../../core/model/alerts/incident.js";
 import type { TriggerList } from "../../../core/model/alerts/trigger-info.js";
@@ -25,7 +25,8 @@ import { isHandled, isInCluster, overlapsRange, type TimelineRange } from "./tim
 
 /** Maximum number of resolved incidents in a response. A longer list would be too long to read. */
 const ENDED_MAX = 500;
-const PENDING_SHOWN_MAX = 20;
+/** Maximum number of groups of pending alerts in a response. */
+const PENDING_SHOWN_MAX = 100;
 /** Maximum number of spans per incident. */
 const SPANS_MAX = 50;
 /** Maximum number of notification timestamps to show, keeping the most recent. Reminders can continue for days. */
@@ -72,12 +73,7 @@ export function buildIncidentsResponse(
       ...firing.sort((a, b) => bySeverity(a, b) || b.fromMs - a.fromMs || compareText(a.id, b.id)),
       ...endedInRange.slice(0, ENDED_MAX).map(toIncident),
     ],
-    pending: alerts
-      .filter(({ state, labels }) => state === "pending" && isAbout(labels, range))
-      .slice(0, PENDING_SHOWN_MAX)
-      .map(({ trigger, labels, evidence, activeAtMs }): PendingAlert => {
-        return { trigger, place: formatAlertLocation(labels), evidence, activeAtMs };
-      }),
+    pending: groupPendingAlerts(alerts.filter(({ state, labels }) => state === "pending" && isAbout(labels, range))),
     silences: silences.filter((silence) => isInCluster(silence, range.cluster)),
     ...(last !== undefined && { last: { trigger: last.trigger, place: last.place, toMs: last.toMs } }),
     triggers: (activeTriggers?.triggers ?? []).map(({ name }) => name).sort(),
@@ -151,4 +147,15 @@ function withReceiversFromStatus(
     ({ receiver }) => !notified.some((entry) => entry.receiver === receiver),
   );
   return [...notified, ...missing.map(({ receiver, lastMs }) => ({ receiver, timesMs: [lastMs], error: "" }))];
+}
+
+/** Groups pending alerts by trigger and cluster. Each group has the values of its oldest alert, which will fire first. */
+function groupPendingAlerts(alerts: readonly Alert[]): PendingAlert[] {
+  const oldestFirst = alerts.toSorted((a, b) => a.activeAtMs - b.activeAtMs);
+  const groups = groupBy(oldestFirst, ({ trigger, labels }) => JSON.stringify([trigger, labels["cluster"]]));
+  return [...groups.values()].slice(0, PENDING_SHOWN_MAX).map((group) => {
+    const [{ trigger, labels, evidence, activeAtMs }] = group;
+    const place = withCluster(formatCommonLocation(group.map((alert) => alert.labels)), labels["cluster"]);
+    return { trigger, place, evidence, activeAtMs, count: group.length };
+  });
 }

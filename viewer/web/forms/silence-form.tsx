@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { UNSILENCEABLE_MESSAGE } from "../../../core/model/alerts/collector-alert.js";
 import type { SilencePreview, SilenceStatus } from "../../../core/model/alerts/incident.js";
 import type { IncidentsResponse } from "../../api/incidents.js";
 import { useAction } from "../data/actions.js";
@@ -50,7 +51,7 @@ export function SilenceForm({ initial, response, onDone }: Props) {
   const [example] = listHostExamples(exampleCluster?.hosts ?? []);
   // The reason does not affect the preview.
   const request = { ...buildSilenceRequest(fields, false), why: "?" };
-  const { preview } = usePreview<SilencePreview>(
+  const { preview, error: previewError } = usePreview<SilencePreview>(
     "silence/preview",
     hasPermission("silence") && !matchesEverything ? request : undefined,
   );
@@ -71,6 +72,7 @@ export function SilenceForm({ initial, response, onDone }: Props) {
     );
   };
   const needsConfirmation = actionState.failure?.status === STATUS_UNCONFIRMED && submittedFields === fields;
+  const isRefused = previewError.includes(UNSILENCEABLE_MESSAGE);
   const count = plural(matches.count, "host");
   return (
     <form class="silence-form" data-testid="silence-form" onSubmit={onSubmit}>
@@ -148,7 +150,7 @@ export function SilenceForm({ initial, response, onDone }: Props) {
       </div>
       <div class="matches">
         <h3>What it matches</h3>
-        <Matches matches={matches} />
+        {isRefused ? <p>Nothing</p> : <Matches matches={matches} />}
         {preview?.others.map(({ id, by, why, untilMs: endMs }) => (
           <p key={id}>
             Silenced by {by} until {formatTime(endMs, nowMs())}: <q>{why}</q>
@@ -171,9 +173,11 @@ export function SilenceForm({ initial, response, onDone }: Props) {
           missing={
             matchesEverything
               ? "Choose a trigger, hosts, or both."
-              : fields.why.trim() === ""
-                ? "Enter a reason so that others know why."
-                : ""
+              : isRefused
+                ? "Alerts about the collector itself cannot be silenced. Acknowledge the incident to stop its reminders."
+                : fields.why.trim() === ""
+                  ? "Enter a reason so that others know why."
+                  : ""
           }
           command={matchesEverything ? undefined : buildSilenceCommand(fields)}
         />

@@ -1,5 +1,7 @@
 import { useMemo } from "preact/hooks";
-import type { Note } from "../../../core/model/alerts/note.js";
+import { isDrainReason, type Note } from "../../../core/model/alerts/note.js";
+import { foldHosts } from "../../../core/model/hosts/host-list.js";
+import { groupBy } from "../../../core/model/util/group-by.js";
 import { timeline } from "../data/timeline.js";
 import { formatCount, plural } from "../text/numbers.js";
 import { shortenHosts } from "../text/shown-hosts.js";
@@ -8,6 +10,7 @@ import { view } from "../time/time.js";
 import { Flag, NoteLine } from "./note-line.jsx";
 
 const FLAG_PX = 14;
+const FOLD_MS = 10 * 60_000;
 /** Maximum number of notes listed per flag. */
 const SHOWN_MAX = 10;
 
@@ -16,7 +19,7 @@ export function NoteFlags() {
   const { notes } = timeline.value;
   const { widthPx } = plotArea.value;
   const { fromMs, toMs } = view.value;
-  const flags = useMemo(() => placeFlags(notes, widthPx), [notes, widthPx, fromMs, toMs]);
+  const flags = useMemo(() => placeFlags(foldDrainReasons(notes), widthPx), [notes, widthPx, fromMs, toMs]);
   return (
     <>
       {flags.map(({ leftPx, notes: group }, i) => (
@@ -43,6 +46,14 @@ export function NoteFlags() {
       ))}
     </>
   );
+}
+
+/** Merges the equal drain reasons of hosts that were drained within the same few minutes into one note. */
+function foldDrainReasons(notes: readonly Note[]): Note[] {
+  const groups = groupBy(notes, (note) =>
+    isDrainReason(note) ? JSON.stringify([note.cluster, note.text, note.by, Math.floor(note.atMs / FOLD_MS)]) : note.id,
+  );
+  return [...groups.values()].map((group) => ({ ...group[0], host: foldHosts(group.map(({ host }) => host)) }));
 }
 
 interface PlacedFlag {

@@ -4,6 +4,7 @@ import { formatJobs } from "../../../../cli/commands/inspect/jobs-output.js";
 import type { OutputOptions } from "../../../../cli/terminal/output.js";
 import type { JobRecord } from "../../../../core/model/jobs/scheduler.js";
 import { createEndedJob, createFakeJob, START_MS } from "../../../support/fake-job.js";
+import { grate } from "../../in-process.js";
 
 const NOW_MS = START_MS + 2 * 3_600_000;
 const PLAIN: OutputOptions = { json: false, header: true, color: false, width: 110 };
@@ -75,4 +76,9 @@ test("prints JSON with times as strings and durations as numbers with a unit", (
     limitSeconds: 86_400,
     usedShares: [0.5, null],
   });
+});
+
+test("refuses to erase a user on only some hosts", async () => {
+  const { code, stderr } = await grate(["jobs", "--erase-user", "eva", "node1"]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining("--erase-user cannot be used with hosts")]);
 });

@@ -161,3 +161,8 @@ describe("the control port", () => {
     await expect(body).rejects.toThrow("for /status: unexpected response: sources.0.type:");
   });
 });
+
+test("lists the triggers that have no data", () => {
+  const lines = formatStatus({ ...REPORT, triggersWithoutData: ["cpu-too-hot", "gpu-too-hot"] }, PLAIN);
+  expect(lines).toContain("no data for 2 triggers, which cannot fire: cpu-too-hot, gpu-too-hot");
+});

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { AlertEvent } from "../../../../core/model/alerts/alert.js";
+import type { Alert, AlertEvent } from "../../../../core/model/alerts/alert.js";
 import { MINUTE_MS } from "../../../../core/model/util/duration.js";
 import { buildIncidentHistory } from "../../../../viewer/http/views/incident-history.js";
 import { buildIncidentsResponse, type IncidentsSource } from "../../../../viewer/http/views/incidents.js";
@@ -139,7 +139,18 @@ test("does not list a pending alert as an incident", () => {
   const result = buildIncidentsResponse({ ...NO_DATA, alerts }, HOUR, false);
   expect(result.incidents).toEqual([]);
   expect(result.pending).toEqual([
-    { trigger: "cpu-too-hot", place: "cn1 (khab)", evidence: "cpu_temp = 85 Celsius", activeAtMs: toTimeMs(55) },
+    {
+      trigger: "cpu-too-hot",
+      place: "cn1 (khab)",
+      evidence: "cpu_temp = 85 Celsius",
+      activeAtMs: toTimeMs(55),
+      count: 1,
+    },
+  ]);
+  const [alert] = alerts.filter(({ state }) => state === "pending") as [Alert];
+  const many = Array.from({ length: 120 }, (_, i) => ({ ...alert, labels: { cluster: "khab", host: `cn${i + 1}` } }));
+  expect(buildIncidentsResponse({ ...NO_DATA, alerts: many }, HOUR, false).pending).toMatchObject([
+    { place: "120 hosts: cn[1-120] (khab)", count: 120 },
   ]);
 });
 

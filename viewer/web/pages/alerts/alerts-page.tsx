@@ -209,12 +209,13 @@ function PendingAlerts({ pending }: { pending: readonly PendingAlert[] }) {
   return (
     <details class="pending" data-testid="pending">
       <summary>
-        May fire soon <b>{pending.length}</b>
+        May fire soon <b>{formatCount(pending.reduce((sum, { count }) => sum + count, 0))}</b>
       </summary>
       <ul>
-        {pending.map(({ trigger, place, evidence, activeAtMs }) => (
+        {pending.map(({ trigger, place, evidence, activeAtMs, count }) => (
           <li key={`${trigger} ${place}`}>
-            <b>{trigger}</b> {shortenHosts(place)}: {evidence}, for {formatAge(now.value - activeAtMs)}
+            <b>{trigger}</b> {shortenHosts(place)}: {count > 1 && "e.g. "}
+            {evidence}, for {formatAge(now.value - activeAtMs)}
           </li>
         ))}
       </ul>
