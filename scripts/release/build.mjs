@@ -10,7 +10,7 @@ import {
   toNpmComponent,
 } from "./describe.mjs";
 import { formatManPage, generateBashCompletion, parseCommands } from "./manuals.mjs";
-import { buildDeb, buildRpm, GRATE, SENSOR } from "./packages.mjs";
+import { addServiceFiles, buildDeb, buildRpm, GRATE, SENSOR } from "./packages.mjs";
 import { buildSqliteModule } from "./sqlite-module.mjs";
 import { ensureRuntime, PROJECT, RUNTIME, sh } from "./tools.mjs";
 
@@ -112,19 +112,17 @@ function listComponents() {
  * @param {string} work
  */
 function createPackageLayout(tree, work) {
+  addServiceFiles(join(work, "grate"));
   sh(
     `root=$work/grate package=$work/grate/usr/lib/grate/package
-    mkdir -p "$package/systemd" "$root"/usr/share/doc
+    mkdir -p "$root"/usr/share/doc
     cp -alT "$tree" "$package"
     mv "$package"/share/* "$root/usr/share"; rmdir "$package/share"
     rm "$root/usr/share/man/man1/grate-sensor.1" "$package/README.md"
     gzip -9nf "$root"/usr/share/man/man1/*
-    cp README.md scripts/release/package/{activate,remove,standalone.yaml,token-file.conf} "$package"
+    cp README.md "$package"
     cp LICENSE "$package/copyright"
-    install -D scripts/release/package/grate "$root/usr/bin/grate"
     ln -s ../../lib/grate/package "$root/usr/share/doc/grate"
-    cp deploy/grate-*.{service,timer} "$package/systemd"
-    sed -i 's|/usr/local/bin/grate|/usr/bin/grate|; s|/opt/grate/|/usr/share/doc/grate/|' "$package"/systemd/*
     for machine in x86_64 aarch64; do
       root=$work/$machine
       install -D "$tree/dist/sensor/grate-sensor-$machine" "$root/usr/sbin/grate-sensor"

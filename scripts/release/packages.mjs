@@ -24,7 +24,8 @@ export const GRATE = {
   },
   owns: ["/usr/lib/grate", "/usr/bin/grate", "/usr/share/bash-completion/completions/grate"],
   scripts: {
-    installed: "/usr/lib/grate/package/activate",
+    // After a failure, every later run of apt calls this script again, until it succeeds.
+    installed: "/usr/lib/grate/package/activate --once",
     removing: "/usr/lib/grate/package/remove",
     // Keep these files if Grate is also installed from source, because that installation uses them too.
     purged: `if ! grep -qs '^ExecStart=/usr/local/' /etc/systemd/system/grate-collector.service; then
@@ -54,6 +55,22 @@ fi`,
     purged: "rm -f /etc/grate/sensor.conf\nrmdir /etc/grate 2> /dev/null || true",
   },
 };
+
+/**
+ * Adds the units, the `grate` command and the scripts that manage them to the tree of the package.
+ * @param {string} root
+ */
+export function addServiceFiles(root) {
+  sh(
+    `package=$root/usr/lib/grate/package
+    mkdir -p "$package/systemd"
+    cp scripts/release/package/{activate,remove,standalone.yaml,token-file.conf} "$package"
+    install -D scripts/release/package/grate "$root/usr/bin/grate"
+    cp deploy/grate-*.{service,timer} "$package/systemd"
+    sed -i 's|/usr/local/bin/grate|/usr/bin/grate|; s|/opt/grate/|/usr/share/doc/grate/|' "$package"/systemd/*`,
+    { root },
+  );
+}
 
 /** @typedef {{ root: string, version: string, machine: "x86_64" | "aarch64", output: string }} Build */
 

@@ -199,9 +199,29 @@ static bool install_program(int program) {
   return content == MAP_FAILED ? fail("read", "this program") : replace_file(PROGRAM, 0755, content, size);
 }
 
+/** Whether the file exists. Unlike `exists`, it does not follow links, whose targets may be missing in an image. */
+static bool is_present(const char *path) {
+  struct stat info;
+  return lstat(path, &info) == 0;
+}
+
+/** Whether the unit's file is a link to /dev/null or is empty. */
+static bool is_masked(const struct service *service) {
+  char target[sizeof "/dev/null" + 1] = "";
+  struct stat info;
+  if (readlink(service->unit, target, sizeof target - 1) > 0 && strcmp(target, "/dev/null") == 0) return true;
+  return stat(service->unit, &info) == 0 && info.st_size == 0;
+}
+
+/** Writes the unit, and enables it if it is new. A unit that the administrator has disabled or masked stays that way. */
 static bool install_service(const struct service *service) {
-  if (!replace_file(service->unit, 0644, service->text, strlen(service->text)) || !make_folder(WANTS_DIR)) return false;
-  return service->link == NULL || symlink(service->unit, service->link) == 0 || errno == EEXIST || fail("create", service->link);
+  if (is_masked(service)) return true;
+  // The link comes first, so that an interrupted installation is not mistaken for a disabled service.
+  if (service->link != NULL && !exists(service->unit)) {
+    if (!make_folder(WANTS_DIR)) return false;
+    if (symlink(service->unit, service->link) < 0 && errno != EEXIST) return fail("create", service->link);
+  }
+  return replace_file(service->unit, 0644, service->text, strlen(service->text));
 }
 
 /** Installs the page's units. If `network` is NULL, the current network setting is kept. */
@@ -213,16 +233,52 @@ static bool install_page(const char *network) {
   return make_folder(PAGE_SETTINGS) && replace_file(PAGE_NETWORK, 0644, text, strlen(text));
 }
 
-static bool systemctl(const char *verb, const char *service) {
+/** Runs systemctl with its standard output going to `output`, and returns whether it succeeded. */
+static bool run_systemctl(const char *verb, const char *service, int output) {
   int status = -1;
   pid_t child = fork();
   if (child == 0) {
+    dup2(output, STDOUT_FILENO);
     execlp("systemctl", "systemctl", verb, service, (char *)NULL);
     _exit(127);
   }
   if (child > 0) waitpid(child, &status, 0);
-  if (status != 0) fprintf(stderr, "grate-sensor: \"systemctl %s %s\" failed\n", verb, service == NULL ? "" : service);
   return status == 0;
+}
+
+static bool systemctl(const char *verb, const char *service) {
+  if (run_systemctl(verb, service, STDOUT_FILENO)) return true;
+  fprintf(stderr, "grate-sensor: \"systemctl %s %s\" failed\n", verb, service == NULL ? "" : service);
+  return false;
+}
+
+/** Whether the unit has been stopped or was never started. The exit code does not distinguish that from a failed unit. */
+static bool is_stopped(const struct service *service) {
+  char state[32] = "";
+  int ends[2];
+  if (pipe(ends) < 0) return false;
+  run_systemctl("is-active", service->name, ends[1]);
+  close(ends[1]);
+  bool has_state = read(ends[0], state, sizeof state - 1) > 0;
+  close(ends[0]);
+  return has_state && (strcmp(state, "inactive\n") == 0 || strcmp(state, "unknown\n") == 0);
+}
+
+/**
+ * Decides whether to start or restart a unit, and prints the reason if not. Call it before the unit is written.
+ * In an image, the result says whether the unit starts at boot.
+ */
+static bool should_start(const struct service *service, bool is_image) {
+  if (is_masked(service)) {
+    printf("Not started: %s is masked.\n", service->name);
+    return false;
+  }
+  if (!exists(service->unit)) return true;
+  bool is_enabled = is_present(service->link);
+  if (is_image ? is_enabled : !is_stopped(service)) return true;
+  printf("Not started: %s is %s. To start it: systemctl %s %s\n", service->name, is_enabled ? "stopped" : "disabled",
+         is_enabled ? "start" : "enable --now", service->name);
+  return false;
 }
 
 /** Whether systemd is running on this machine, or is installed in the image. */
@@ -239,7 +295,10 @@ int install(int count, char **arguments) {
   bool is_update = exists(SENSOR.unit);
   bool has_gpu = options.has_gpu || exists(GPU.unit);
   bool has_page = options.network != NULL || exists(PAGE.unit);
-  bool is_service = has_systemd(&options);
+  bool is_service = has_systemd(&options), is_image = options.root != NULL;
+  bool starts_sensor = !is_service || should_start(&SENSOR, is_image);
+  bool starts_gpu = is_service && has_gpu && should_start(&GPU, is_image);
+  bool starts_page = is_service && has_page && should_start(&PAGE, is_image);
   if (!is_service) {
     printf("systemd was not found. To start the sensor at boot, add this line to /etc/rc.local:\n%s -c %s &\n", PROGRAM,
            SETTINGS_FILE);
@@ -247,19 +306,20 @@ int install(int count, char **arguments) {
   } else if (!install_service(&SENSOR) || (has_gpu && !install_service(&GPU)) || (has_page && !install_page(options.network))) {
     return 1;
   }
-  if (options.root != NULL) {
-    printf("Installed in %s. Nodes that boot from this image will run the sensor.\n", options.root);
+  if (is_image) {
+    printf("Installed in %s.%s\n", options.root, starts_sensor ? " Nodes that boot from this image will run the sensor." : "");
     return 0;
   }
   if (is_service && !systemctl("daemon-reload", NULL)) return 1;
+  bool has_companions = (!starts_gpu || systemctl("restart", GPU.name)) && (!starts_page || systemctl("restart", PAGE.name));
+  if (!starts_sensor) return has_companions ? 0 : 1;
   // Stop the service during the connectivity check, because the check needs to bind the service's port.
   if (is_service && is_update) systemctl("stop", SENSOR.name);
   bool has_response = options.settings.send_count == 0 || check_responses(&options.settings);
-  if (is_service && (!systemctl("restart", SENSOR.name) || (has_gpu && !systemctl("restart", GPU.name)))) return 1;
-  if (is_service && has_page && !systemctl("restart", PAGE.name)) return 1;
+  if (is_service && !systemctl("restart", SENSOR.name)) return 1;
   if (*options.settings.hear != '\0') printf("In a minute, \"grate-sensor nodes\" will list the nodes on %s.\n", options.settings.hear);
   if (options.settings.send_count > 0) report_running_gmond();
-  return has_response ? 0 : 1;
+  return has_response && has_companions ? 0 : 1;
 }
 
 static bool remove_file(const char *path) {

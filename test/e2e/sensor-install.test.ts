@@ -119,7 +119,9 @@ describeWithPeers("grate-sensor install", ["gmond", "unshare"], () => {
 
   test("prints the same report when reinstalled while running", async () => {
     expect(await runSensor("install")).toMatch(/^head1 is responding, .*\nexit code 0\n$/);
-    expect(await takeSystemctlCalls()).toBe("daemon-reload\nstop grate-sensor\nrestart grate-sensor\n");
+    expect(await takeSystemctlCalls()).toBe(
+      "is-active grate-sensor\ndaemon-reload\nstop grate-sensor\nrestart grate-sensor\n",
+    );
   });
 
   test("uninstall stops the service", async () => {
