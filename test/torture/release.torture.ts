@@ -2,12 +2,13 @@
  * `npm run torture -- release`: installs the output of `npm run release` in fresh Debian roots without network access.
  * Requires root.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { systemClock } from "../../core/base/clock.js";
 import { sh } from "../../scripts/release/tools.mjs";
+import { readBlocks } from "../support/manual.js";
 import { Debian } from "./release/debian.js";
 import { makeVariants } from "./release/variants.js";
 
@@ -20,7 +21,15 @@ const CURRENT_DEB = `grate_${VERSION}_amd64.deb`;
 const SUITES = ["bullseye", "bookworm", "trixie"];
 const POLL_OPTIONS = { timeout: 150_000, interval: 1_000 };
 
-const install = (file: string) => `apt-get install -qy --allow-downgrades --reinstall ./${file}`;
+/** Most tests do not need the full minute of an upgrade's trial. */
+const SHORT_TRIAL = "export GRATE_TRIAL_SECONDS=2";
+const ACTIVATE = `${SHORT_TRIAL}; /usr/lib/grate/package/activate`;
+const install = (file: string, setup = SHORT_TRIAL) =>
+  `${setup}; apt-get install -qy --allow-downgrades --reinstall ./${file}`;
+
+/** The systemd-analyze of Debian 11 would move processes to a cgroup of its own, if it could create one. */
+const verifyUnits = (paths: string) =>
+  `unshare --mount bash -ec 'mount -o remount,bind,ro /sys/fs/cgroup; systemd-analyze verify --man=no ${paths}'`;
 
 const HISTORY = "history?cluster=local&host=head&metric=cpu_idle&from=-1h";
 
@@ -35,7 +44,7 @@ triggers: [{ name: always, when: proc_total > 0, severity: critical }]
 const CONFIGURE = `mkdir -p /etc/grate; cat > /etc/grate/grate.yaml << 'END'\n${CONFIG}END\n`;
 
 async function startAndInstall(suite: string, file = CURRENT_DEB, before = ""): Promise<Debian> {
-  const debian = await Debian.start(suite, files);
+  const debian = await Debian.boot(suite, files);
   await debian.startMailServer(25);
   expect(await debian.run(`${before}\n${CONFIGURE}${install(file)}`)).toContain("grate: running");
   return debian;
@@ -52,7 +61,8 @@ async function expectVersion(debian: Debian, version: string): Promise<void> {
   expect([await debian.run("grate --version"), collector, viewer]).toEqual([version, version, version]);
 }
 
-const readPids = (debian: Debian) => debian.run("cat /run/grate-*.pid");
+const readPids = (debian: Debian) =>
+  debian.run("systemctl show --property=MainPID grate-collector grate-viewer grate-sensor");
 const findEmails = (debian: Debian, word: string, port = 25) =>
   debian.listSubjects(port).filter((text) => text.includes(word));
 
@@ -89,11 +99,12 @@ test.each(SUITES)("%s: installs, upgrades while an alert is firing, downgrades a
   expect(timesMs[0]).toBeLessThan(beforeUpgradeMs);
   expect(gapsMs.length).toBeLessThanOrEqual(4);
 
-  const units = "/usr/lib/systemd/system/grate-*.service";
-  expect(await debian.run(`systemd-analyze verify --man=no ${units}; cat /etc/grate/grate.yaml`)).toBe(CONFIG.trim());
+  const units = "/usr/lib/systemd/system/grate-*.{service,timer}";
+  expect(await debian.run(`${verifyUnits(units)}; cat /etc/grate/grate.yaml`)).toBe(CONFIG.trim());
   const token =
     suite === "bullseye" ? "/run/grate-viewer/viewer.token" : "/run/credentials/grate-viewer.service/viewer.token";
-  expect(await debian.run("find /run -name viewer.token -printf '%p %u %m'")).toBe(`${token} grate-viewer 400`);
+  expect(await debian.run("find /run -name viewer.token")).toBe(token);
+  expect((await debian.try(`runuser -u nobody -g grate cat ${token}`)).output).toContain("Permission denied");
   const png = await debian.runFromHost(
     "curl -sS 'http://127.0.0.1:8660/api/v1/chart.png?query=load_one' | head -c 4 | tail -c 3",
   );
@@ -130,8 +141,9 @@ test.each([
   ],
   ["without Ganglia", "", "type: sensor"],
 ])("a fresh install %s writes a configuration and listens only on loopback", async (_, before, setting) => {
-  const debian = await Debian.start("trixie", files);
-  expect(await debian.run(`${before}\n${install(CURRENT_DEB)}`)).toContain("grate: running");
+  const debian = await Debian.boot("trixie", files);
+  const recipe = readBlocks("install.md#From a package", "sh").join("");
+  expect(await debian.run(`${before}\n${recipe}`)).toMatch(/grate: running.*SOURCE/s);
   expect(await debian.run("cat /etc/grate/grate.yaml")).toContain(setting);
   const addresses = await debian.runFromHost("ss -Hltun | awk '{ print $5 }' | sort");
   expect(addresses.trim().split("\n")).toEqual([8660, 8661, 8662, 8663].map((port) => `127.0.0.1:${port}`));
@@ -144,12 +156,13 @@ test("rolls back to the previous version and sends an email when the new version
   const debian = await startAndInstall("bookworm");
   expect(await debian.try(install("broken.deb"))).toEqual({
     code: 100,
-    output: expect.stringContaining("9.0.1 was not ready within 30 s"),
+    output: expect.stringContaining("9.0.1 was not ready"),
   });
   await expectVersion(debian, VERSION);
   await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
   expect(await debian.run("grate status")).toContain("upgrade failed: version 9.0.1");
-  await debian.run(install(CURRENT_DEB));
+  const recipe = readBlocks("upgrade.md#Rolling back", "sh").join("").replace("grate_OLD.deb", CURRENT_DEB);
+  await debian.run(`${SHORT_TRIAL}; echo y | ${recipe}`);
   await expect.poll(() => debian.run("grate query upgrade_failed --no-header"), POLL_OPTIONS).toMatch(/ 0$/);
   expect(findEmails(debian, "always")).toHaveLength(1);
 });
@@ -169,6 +182,22 @@ test.each([
     output: expect.stringContaining(reason),
   });
   await expectVersion(debian, "9.0.0");
+  expect(await readPids(debian)).toBe(before);
+  await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
+});
+
+test.each([
+  ["crashes every 20 s", "crashing.deb"],
+  ["freezes after 20 s", "freezing.deb"],
+])("rolls back a version that %s, and does not try it again", async (_, file) => {
+  const debian = await startAndInstall("bookworm");
+  expect(await debian.try(install(file, ":"))).toEqual({
+    code: 100,
+    output: expect.stringContaining("stopped working within 60 s"),
+  });
+  await expectVersion(debian, VERSION);
+  const before = await readPids(debian);
+  expect(await debian.run("apt-get install -qy")).toContain("is not tried again");
   expect(await readPids(debian)).toBe(before);
   await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
 });
@@ -207,7 +236,7 @@ test("keeps the services running when the disk fills up during an upgrade", asyn
   await expectVersion(debian, VERSION);
   expect(await readPids(debian)).toBe(before);
   await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
-  await debian.run("rm -r /usr/lib/grate/full; dpkg --configure -a");
+  await debian.run(`rm -r /usr/lib/grate/full; ${ACTIVATE}`);
   await expectVersion(debian, "9.0.0");
 });
 
@@ -215,7 +244,7 @@ test("does not restart a collector when the disk is full, because data held only
   const debian = await startAndInstall(
     "bookworm",
     CURRENT_DEB,
-    "mkdir -p /var/lib/private; mount -t tmpfs -o size=20m,mode=755 none /var/lib/private",
+    "mkdir -p /var/lib/private; mount -t tmpfs -o size=20m,mode=700 none /var/lib/private",
   );
   const before = await readPids(debian);
   await debian.try("cat /dev/zero > /var/lib/private/full");
@@ -225,7 +254,7 @@ test("does not restart a collector when the disk is full, because data held only
     output: expect.stringContaining("has a problem"),
   });
   expect(await readPids(debian)).toBe(before);
-  await debian.run("rm /var/lib/private/full; grate status --wait; dpkg --configure -a");
+  await debian.run(`rm /var/lib/private/full; grate status --wait; ${install("next.deb")}`);
   await expectVersion(debian, "9.0.0");
 });
 
@@ -235,7 +264,7 @@ test("does not restart a collector when the disk is full, because data held only
 const POWER_CUT_SCRIPT = `mkdir /cut; cat > /cut/cut << 'END'
 #!/bin/sh
 export PATH=\${PATH#/cut:}
-case "\${0##*/} $1" in "systemctl is-active" | "systemctl reset-failed" | "systemctl --version" | "rm -rf") exec "\${0##*/}" "$@" ;; esac
+case "\${0##*/} $1" in "systemctl is-"* | "systemctl show" | "systemctl --version" | "rm -rf") exec "\${0##*/}" "$@" ;; esac
 echo >> /run/steps
 if [ $(wc -l < /run/steps) = $CUT_AT ]; then echo "cut before \${0##*/} $*"; kill -9 -1; exit 1; fi
 exec "\${0##*/}" "$@"
@@ -246,9 +275,8 @@ test("boots a working version and can complete the upgrade after a power failure
   const debian = await startAndInstall("bookworm", CURRENT_DEB, POWER_CUT_SCRIPT);
   await expect.poll(() => findEmails(debian, "always"), POLL_OPTIONS).toHaveLength(1);
   const boot = async () => {
+    await debian.cutPower();
     await debian.powerOn();
-    await debian.startMailServer(25);
-    await debian.run("systemctl boot");
     const version = await debian.run("grate --version");
     await expectVersion(debian, version);
     return version;
@@ -260,7 +288,7 @@ test("boots a working version and can complete the upgrade after a power failure
   await debian.run("dpkg --unpack next.deb");
   const versions: string[] = [];
   for (let step = 1; ; step++) {
-    const { code, output } = await debian.try(`CUT_AT=${step} PATH=/cut:$PATH dpkg --configure -a`);
+    const { code, output } = await debian.try(`${SHORT_TRIAL}; CUT_AT=${step} PATH=/cut:$PATH dpkg --configure -a`);
     if (code === 0) break;
     expect(output).toContain("cut before");
     versions.push(await boot());
@@ -276,9 +304,9 @@ const UNPACK =
   "mkdir /opt/grate; tar -xf grate-*.tar.gz -C /opt/grate --strip-components=1; ln -s /opt/grate/grate /usr/local/bin";
 
 test("leaves another installation's services untouched, even on purge, until the administrator replaces them", async () => {
-  const debian = await Debian.start("bookworm", files);
-  await debian.run(`${UNPACK}; ${CONFIGURE} useradd -r grate; useradd -r -g grate grate-viewer
-    cp /opt/grate/deploy/grate-*.service /etc/systemd/system; systemctl enable grate-collector grate-viewer
+  const debian = await Debian.boot("bookworm", files);
+  await debian.run(`${UNPACK}; ${CONFIGURE}
+    cp /opt/grate/deploy/grate-*.{service,timer} /etc/systemd/system; systemctl enable grate-collector grate-viewer
     systemctl restart grate-collector; grate status --wait; systemctl restart grate-viewer`);
   const before = await readPids(debian);
   expect(await debian.run(install("next.deb"))).toContain("belong to another installation");
@@ -287,21 +315,20 @@ test("leaves another installation's services untouched, even on purge, until the
   );
   await expectVersion(debian, VERSION);
   expect(await readPids(debian)).toBe(before);
-  const manual = readFileSync("docs/admin/install.md", "utf8");
-  await debian.run(/From a source tree to a package.*?```sh\n(.*?)```/s.exec(manual)?.[1] ?? "false");
+  await debian.run(readBlocks("install.md#From a source tree to a package", "sh").join(""));
   await expectVersion(debian, "9.0.0");
 });
 
 test("does not take over the ports of a manually started Grate", async () => {
-  const debian = await Debian.start("bookworm", files);
+  const debian = await Debian.boot("bookworm", files);
   await debian.run(`${UNPACK}; grate start > /var/log/grate-start 2>&1 & grate status --wait`);
   expect(await debian.run(install("next.deb"))).toContain("installed, but not started");
   await expectVersion(debian, VERSION);
-  expect((await debian.try("systemctl.real --root=/ is-enabled grate-collector")).output).toBe("disabled");
+  expect((await debian.try("systemctl is-enabled grate-collector")).output).toBe("disabled");
 });
 
 test("the RPM installs into an empty root, and its scripts handle install, upgrade, downgrade and erase", async () => {
-  const debian = await Debian.start("bookworm", files);
+  const debian = await Debian.boot("bookworm", files);
   const [rpm, file] = ["rpm --nodeps", `grate-${VERSION}-1.x86_64.rpm`];
   await debian.run(
     `${rpm} --root /empty --noscripts -i ${file} grate-sensor-*.x86_64.rpm; ${rpm} --root /empty -V grate grate-sensor`,
@@ -312,23 +339,33 @@ test("the RPM installs into an empty root, and its scripts handle install, upgra
     ["grate-9*.rpm", "9.0.0"],
     [`--oldpackage ${file}`, VERSION],
   ] as const) {
-    await debian.run(`${rpm} -U ${options}`);
+    await debian.run(`${SHORT_TRIAL}; ${rpm} -U ${options}`);
     await expectVersion(debian, version);
   }
-  await debian.run(`${rpm} -e grate; ls /etc/grate/grate.yaml /var/lib/grate/history.db`);
+  await debian.run(
+    `systemctl disable --now grate-collector; systemctl mask --now grate-viewer; ${rpm} -U grate-9*.rpm`,
+  );
+  await debian.run(`${rpm} -i grate-sensor-*.x86_64.rpm; grate-sensor install 127.0.0.1 || :
+    systemctl disable --now grate-sensor; ${rpm} -U --force grate-sensor-*.x86_64.rpm`);
+  const states = await debian.try("systemctl is-enabled grate-{collector,viewer,sensor}");
+  expect([states.output, await readPids(debian)]).toEqual([
+    "disabled\nmasked\ndisabled",
+    expect.not.stringMatching(/[1-9]/),
+  ]);
+  await debian.run(`${rpm} -e grate grate-sensor; ls /etc/grate/grate.yaml /var/lib/grate/history.db`);
   expect(await debian.run("find /usr -name 'grate*'")).toBe("");
 });
 
 test.each(SUITES)("%s: installs, upgrades, removes and purges the sensor package", async (suite) => {
-  const debian = await Debian.start(suite, files);
+  const debian = await Debian.boot(suite, files);
   const again = install("grate-sensor_*_amd64.deb");
   expect(await debian.run(again)).toContain("grate-sensor install head1 head2");
   await debian.try("grate-sensor install 127.0.0.1");
   const before = await readPids(debian);
   await debian.run(`${again}; systemctl is-active grate-sensor`);
   expect(await readPids(debian)).not.toBe(before);
-  expect(await debian.run("systemd-analyze verify --man=no /etc/systemd/system/grate-sensor*")).toBe("");
-  const listLeftovers = "find /etc /usr /run -name 'grate-sensor*' -o -name sensor.conf";
+  expect(await debian.run(verifyUnits("/etc/systemd/system/grate-sensor*.service"))).toBe("");
+  const listLeftovers = "find /etc /usr -name 'grate-sensor*' -o -name sensor.conf";
   expect(await debian.run(`apt-get remove -qy grate-sensor &> /dev/null; ${listLeftovers}`)).toBe(
     "/etc/grate/sensor.conf",
   );
@@ -342,7 +379,7 @@ test("the sensor's ARM packages contain an ARM binary", () => {
 });
 
 test.each(SUITES)("%s: following the tarball's README results in a working web UI and a test email", async (suite) => {
-  const debian = await Debian.start(suite, files);
+  const debian = await Debian.boot(suite, files);
   await debian.startMailServer(25);
   const startMs = systemClock.monotonicMs();
   await debian.run("useradd -m eva; su eva -c 'tar -xf grate-*.tar.gz -C ~'");
@@ -360,6 +397,7 @@ test.each(SUITES)("%s: following the tarball's README results in a working web U
   await showsPages(start);
   expect(await debian.run(asEva(email))).toContain("root@example.org: accepted");
   await showsPages(startAgain);
+  await debian.run(asEva(readBlocks("upgrade.md#With the tarball", "sh").join("")));
   expect(debian.listSubjects(25)).toEqual(["[grate] Test notification for receiver ops"]);
   process.stdout.write(
     `${suite}: pages and a test email after ${Math.round((systemClock.monotonicMs() - startMs) / 1_000)} s\n`,

@@ -63,18 +63,8 @@ export class SystemdMachine {
   #container: RunningProcess | undefined;
 
   /** Boots a machine that is removed at the end of the current test. If the test fails, the journal is printed. */
-  static async start(options: SystemdOptions = {}): Promise<SystemdMachine> {
-    const machine = new SystemdMachine(options);
-    onTestFinished(async ({ task }) => {
-      try {
-        const [error] = task.result?.errors ?? [];
-        if (error !== undefined) error.message += `\n\nThe end of the journal:\n${await machine.#readJournalEnd()}`;
-      } finally {
-        await machine.remove();
-      }
-    });
-    await machine.powerOn();
-    return machine;
+  static start(options: SystemdOptions = {}): Promise<SystemdMachine> {
+    return new SystemdMachine(options).startForTest();
   }
 
   /** Prepares a machine that several tests share: call `powerOn` in `beforeAll`, and `remove` in `afterAll`. */
@@ -85,6 +75,19 @@ export class SystemdMachine {
     const network = namespace === undefined ? makeEmptyNamespace() : { namespace, remove() {} };
     this.namespace = network.namespace;
     this.#network = network;
+  }
+
+  protected async startForTest(): Promise<this> {
+    onTestFinished(async ({ task }) => {
+      try {
+        const [error] = task.result?.errors ?? [];
+        if (error !== undefined) error.message += `\n\nThe end of the journal:\n${await this.#readJournalEnd()}`;
+      } finally {
+        await this.remove();
+      }
+    });
+    await this.powerOn();
+    return this;
   }
 
   /** Boots the machine, and waits until every unit has started or failed. */

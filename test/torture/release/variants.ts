@@ -5,8 +5,8 @@ import { sh } from "../../../scripts/release/tools.mjs";
 
 /**
  * Fills the directory with the release and a NAME.deb for each of these versions: old (0.0.1), failing (0.0.2, whose
- * collector exits immediately), next (9.0.0, also built as an .rpm) and broken (9.0.1, whose collector never becomes
- * ready).
+ * collector exits immediately), next (9.0.0, also built as an .rpm), broken (9.0.1, whose collector never becomes
+ * ready), and crashing and freezing (9.0.2 and 9.0.3, whose collectors do that after 20 s).
  */
 export function makeVariants(folder: string): void {
   const buildVariant = (name: string, version: string, collector = ":") =>
@@ -25,6 +25,8 @@ export function makeVariants(folder: string): void {
   });
   buildVariant("next", "9.0.0");
   buildVariant("broken", "9.0.1", "exec sleep infinity");
+  buildVariant("crashing", "9.0.2", "(sleep 20; kill -KILL $$) & :");
+  buildVariant("freezing", "9.0.3", "(sleep 20; kill -STOP $$) & :");
   buildVariant("old", "0.0.1");
   buildVariant("failing", "0.0.2", "exit 1");
   sh('rm -r "$folder/next/DEBIAN"', { folder });
