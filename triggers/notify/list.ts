@@ -48,6 +48,11 @@ const RECEIVER_TYPES: ReceiverTypes = {
   program: createProgramReceiver,
 };
 
+/** Whether the receiver is a machine that gets every start and end of an alert at once. */
+export function isUnpaced({ type, pacing }: { readonly type: string; readonly pacing?: boolean }): boolean {
+  return type === "alertmanager" || pacing === false;
+}
+
 /**
  * Creates a receiver of the configured type and applies any custom templates.
  * @param baseContext the receiver context; its clock defaults to the system clock
@@ -59,7 +64,7 @@ export function createReceiver(
   const context: ReceiverContext = { clock: systemClock, ...baseContext };
   // The compiler cannot infer that config.type selects the matching factory.
   const create = RECEIVER_TYPES[config.type] as (config: ReceiverConfig, context: ReceiverContext) => Receiver;
-  const plain = create(config, context);
+  const plain = { ...create(config, context), isUnpaced: isUnpaced(config) };
   // A webhook's template defines the entire request body, so it is not applied as custom text.
   const customText = "template" in config && config.type !== "webhook" ? config.template : undefined;
   const receiver = customText === undefined ? plain : withCustomText(plain, customText, context);

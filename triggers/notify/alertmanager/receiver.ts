@@ -56,7 +56,6 @@ export const createAlertmanagerReceiver: ReceiverFactory<typeof alertmanagerSche
 
   return {
     recipients: [...members.keys()],
-    isUnpaced: true,
     deliver(notification, recipients, signal) {
       return deliverToEach(recipients, (recipient) =>
         post(recipient, signal, () => toPostedAlerts(notification, site, clock.nowMs())),

@@ -40,10 +40,9 @@ export const programSchema = z.strictObject({
 });
 
 /** Creates a receiver that runs the configured program once for each notification. */
-export const createProgramReceiver: ReceiverFactory<typeof programSchema> = ({ run, timeout, pacing }, context) => {
+export const createProgramReceiver: ReceiverFactory<typeof programSchema> = ({ run, timeout }, context) => {
   return {
     recipients: [run[0]],
-    isUnpaced: !pacing,
     async deliver(notification, recipients, signal) {
       const delivery = await deliverTogether(recipients, () => {
         const input = serializeNotification(notification, context.site);

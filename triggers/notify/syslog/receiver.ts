@@ -86,7 +86,6 @@ export function createSyslogReceiver(config: SyslogConfig, context: ReceiverCont
 
   return {
     recipients: [name],
-    isUnpaced: !config.pacing,
     deliver: (notification, recipients, signal) =>
       deliverTogether(recipients, () => send(buildMessages(notification, context.site), signal)),
   };

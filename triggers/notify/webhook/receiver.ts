@@ -94,7 +94,6 @@ export const createWebhookReceiver: ReceiverFactory<typeof webhookSchema> = (con
     // Use only the host, because recipients are visible to users and the rest of the URL may be secret.
     recipients: [typeof url === "string" ? new URL(url).host : "webhook"],
     isPerIncident: config["per-incident"],
-    isUnpaced: !config.pacing,
     deliver: (notification, recipients, signal) =>
       deliverToEach(recipients, async () => {
         const { id } = notification;
