@@ -169,9 +169,11 @@ export class EscalationState {
   describeOthers(kind: NextReport["kind"], receiver: string): Pick<IncidentReport, "before" | "escalatedTo"> {
     if (kind !== "firing" && kind !== "escalated") return {};
     if (this.#isNotified(receiver)) return { escalatedTo: this.#listNewlyEscalated(receiver) };
-    const isResponsible = (name: string) => !this.#escalatedTo.has(receiver) || this.#responsible.has(name);
-    const earlierNotices = [...this.#incident.notified].flatMap(([name, { firstMs }]) => {
-      if (!this.#isNotified(name) || !isResponsible(name)) return [];
+    const isEscalated = this.#escalatedTo.has(receiver);
+    const earlierNotices = [...this.#incident.notified].flatMap(([name, { firstMs, isResponder, isUnpaced }]) => {
+      // A machine always knows first, which is worth mentioning only if a response was expected through it.
+      const isRelevant = isEscalated ? isResponder || this.#responsible.has(name) : !isUnpaced;
+      if (!this.#isNotified(name) || !isRelevant) return [];
       return [{ receiver: name, agoMs: this.#context.nowMs - firstMs, isReached: this.#isAccepted(name, firstMs) }];
     });
     return earlierNotices.length === 0 ? {} : { before: earlierNotices };

@@ -35,6 +35,7 @@ export interface NotificationCounts {
  * @param receivers names of all receivers
  * @param untilMs end of the replay
  * @param absences the result of replaying ABSENCE_TRIGGER
+ * @param unpaced names of the receivers that get every start and end
  */
 export function countNotifications(
   replayed: readonly ReplayedTrigger[],
@@ -42,12 +43,15 @@ export function countNotifications(
   receivers: readonly string[],
   untilMs: number,
   absences: readonly ReplayedIncident[] = [],
+  unpaced: readonly string[] = [],
 ): NotificationCounts {
   const triggers = new Map(replayed.map(({ trigger }) => [trigger.name, { ...prepareTrigger(trigger), run: [] }]));
   const transitions = listTransitions(replayed);
   let nowMs = transitions[0]?.timeMs ?? Number.POSITIVE_INFINITY;
   const findExplanation = createAbsenceLookup(absences, () => nowMs);
-  const policy = new Policy(createPolicySettings(config, triggers, receivers, INCIDENT_TIMING, { findExplanation }));
+  const policy = new Policy(
+    createPolicySettings(config, triggers, receivers, INCIDENT_TIMING, { findExplanation, unpaced }),
+  );
   const context = { run: "replay", request: () => false, ...INCIDENT_TIMING };
   const states = new AlertStates();
   const byTrigger = new Map<string, number>();

@@ -1,6 +1,7 @@
 /**
  * `grate replay`: uses stored history to show which incidents and notifications a file's triggers would have produced.
  */
+
 import { Option } from "commander";
 import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
 import { systemClock } from "../../../core/base/clock.js";
@@ -8,6 +9,7 @@ import { GrateError, UsageError } from "../../../core/base/errors.js";
 import { QueryError } from "../../../core/promql/error.js";
 import { NOW, resolveTimeMs, type TimePoint } from "../../../core/wire/query-port/request.js";
 import { listEnabledTriggers, type TriggerConfig } from "../../../triggers/config.js";
+import { isUnpaced } from "../../../triggers/notify/list.js";
 import { ABSENCE_TRIGGER, countNotifications } from "../../../triggers/replay/notifications.js";
 import {
   type RangeQuery,
@@ -91,6 +93,7 @@ export async function replay(file: string, options: ReplayCommandOptions): Promi
         receivers.length === 0 ? ["default"] : receivers,
         range.toMs,
         absences,
+        Object.entries(configuration.receivers).flatMap(([name, receiver]) => (isUnpaced(receiver) ? [name] : [])),
       );
       return { triggers: results, sent };
     };

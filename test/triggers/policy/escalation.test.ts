@@ -124,6 +124,19 @@ test("escalates on time although reminders are sent", async () => {
   expect((await playScenario("16", { notifications: { repeat: "4m" } })).notified).toContain("15 second escalated");
 });
 
+test("escalates on time although a higher severity moves the alert to another route", async () => {
+  const triggers = [
+    { ...WARNING, name: "host-down" },
+    { ...HOT, for: "5m" },
+  ];
+  const config = parseRoutes(
+    { match: { severity: "critical" }, notify: ["log"], escalate: ESCALATE },
+    { notify: ["first"], escalate: ESCALATE },
+  );
+  const { notified } = await playScenario("16", { triggers, config });
+  expect(notified).toEqual([FIRST, "5 log firing", "15 second escalated", "15 log escalated"]);
+});
+
 test("does not measure the delay from an alert that was acknowledged and has ended", async () => {
   const { notified } = await playScenario("5 ack 6 both 8 cold 23");
   expect(notified.filter((entry) => entry.includes("second"))).toEqual(["22 second escalated"]);

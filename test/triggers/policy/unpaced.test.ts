@@ -2,11 +2,12 @@
 import { expect, test, vi } from "vitest";
 import { QUEUE_MAX } from "../../../triggers/notify/queue.js";
 import type { Receiver } from "../../../triggers/notify/receiver.js";
+import { formatNotification } from "../../../triggers/notify/text.js";
 import { policySchema } from "../../../triggers/policy/config.js";
 import { BACKLOG_MAX } from "../../../triggers/policy/unpaced.js";
 import { ITEMS_MAX, type Notification } from "../../../triggers/state/incident.js";
 import { SeededRandom } from "../../support/seeded-random.js";
-import { createTestReceiver } from "../notify/notifications.js";
+import { createTestReceiver, SITE } from "../notify/notifications.js";
 import { deferAll, Harness, type HarnessOptions, START_MS, TestReceiver } from "../support/harness.js";
 import { TestTable } from "../support/table.js";
 
@@ -231,5 +232,8 @@ test.each([1, 2, 3])("delivers exactly what the alert log records, in order (see
 test("does not change what people receive", async () => {
   const [alone, together] = [await simulate(4, false), await simulate(4, true)];
   expect(together.ops.notified.length).toBeGreaterThan(3);
-  expect(together.ops.notified).toEqual(alone.ops.notified);
+  // Ids contain event numbers, which also count the deliveries to the machine.
+  const formatAll = ({ attempts }: TestReceiver) =>
+    attempts.map((sent) => formatNotification(sent, SITE).body.replaceAll(/\w+-run\d+(:\d+)?/g, "ID"));
+  expect(formatAll(together.ops)).toEqual(formatAll(alone.ops));
 });

@@ -126,6 +126,8 @@ describe("a replayed trigger", () => {
     const replayed = await replayIncidents({ when: "x > 5" }, series, 12);
     const sent = countNotifications([replayed], policySchema.parse({}), ["ops"], 12 * MINUTE_MS);
     expect([sent.total, sent.byTrigger.get("hot")]).toEqual([2, 2]);
+    // Without pacing, the two ends are reported separately.
+    expect(countNotifications([replayed], policySchema.parse({}), ["ops"], 12 * MINUTE_MS, [], ["ops"]).total).toBe(3);
   });
 });
 
