@@ -28,6 +28,8 @@ export interface CollectorParts {
   readonly logger: Logger;
   /** Opens the log files in a directory. The default uses the real file system. */
   readonly logFiles?: (directory: string) => LogFiles;
+  /** Called with the contents of the configuration files when a reload has accepted them. */
+  readonly onReloaded?: (written: unknown) => void;
   /** Called for each frame that is replayed at startup. */
   readonly onReplayProgress?: () => void;
   /** Overrides the configured receivers. */

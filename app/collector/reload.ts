@@ -31,6 +31,7 @@ export function createReloader(context: CollectorContext, composition: Compositi
     previous = next;
 
     live.config = next;
+    context.onReloaded?.(loaded.written);
     backup.setTimezone(next.notifications.timezone);
     const sourceChanges = await sources.replace(next.sources);
     if (alertingKeys.length > 0 || alerting.problem !== "") await alerting.replace(next);

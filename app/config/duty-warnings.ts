@@ -11,7 +11,7 @@ import type { LocatedConfiguration } from "./unmatched-names.js";
 /**
  * Reads the rosters once and returns them, including any that failed to load. The result is not refreshed afterwards.
  */
-export async function readRosters(config: Configuration): Promise<DutyRosters> {
+export async function readRosters(config: Pick<Configuration, "receivers" | "notifications">): Promise<DutyRosters> {
   const store = { load: () => "", save: () => {} };
   const rosters = new DutyRosters({ config, store, readText: readTextFile, clock: systemClock, logger: silentLogger });
   await rosters.start();

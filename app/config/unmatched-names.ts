@@ -8,6 +8,7 @@ import { getResourceCluster } from "../../triggers/actions/resources.js";
 import { isBuiltIn, listEnabledTriggers, type TriggerConfig } from "../../triggers/config.js";
 import { toAlertFilter } from "../../triggers/policy/config.js";
 import { type AlertFilter, listFilterPatterns } from "../../triggers/state/silence.js";
+import { OUTAGE_TRIGGERS } from "../systemd/outages.js";
 import type { Configuration } from "./configuration.js";
 
 export type LocatedConfiguration = Pick<LoadedConfig<Configuration>, "config" | "createProblemAt">;
@@ -83,7 +84,7 @@ export function* findUnmatchedNames(
   hosts?: Iterable<AlertLabels>,
 ): Generator<ConfigProblem | undefined> {
   const activeTriggers = listEnabledTriggers(config);
-  const triggers = new Set([...activeTriggers, ...config.triggers].map(({ name }) => name));
+  const triggers = new Set([...[...activeTriggers, ...config.triggers].map(({ name }) => name), ...OUTAGE_TRIGGERS]);
   const ruleLabels = collectRuleLabels(activeTriggers);
   // Without the host list, the possible values of host labels are not fully known.
   const hasAllValues = (label: string) =>

@@ -7,7 +7,7 @@ import { createProcessRunner, DEFAULT_PATH, type RunProcess } from "../../core/p
 import { replaceFile } from "../state/state-file.js";
 
 /** Time limit for systemd-notify, which itself waits up to five seconds for systemd to process the message. */
-const NOTIFY_TIMEOUT_MS = 10_000;
+export const NOTIFY_TIMEOUT_MS = 10_000;
 /** Three pings in a row may fail before systemd kills the service. */
 const PINGS_PER_WATCHDOG_PERIOD = 4;
 const READY_RETRY_MS = 5_000;
@@ -33,6 +33,11 @@ export class ServiceManager {
     this.#options = options;
   }
 
+  /** Whether systemd has started this process with Type=notify. */
+  get isPresent(): boolean {
+    return Boolean(this.#options.env["NOTIFY_SOCKET"]);
+  }
+
   /** Extends the start timeout. It may be called very often, and works while the event loop is blocked. */
   reportProgress(): void {
     const nowMs = this.#options.clock.monotonicMs();
@@ -56,7 +61,7 @@ export class ServiceManager {
   reportReload(isAccepted: boolean): void {
     const { env, logger } = this.#options;
     const directory = env["RUNTIME_DIRECTORY"]?.split(":")[0];
-    if (!env["NOTIFY_SOCKET"] || !directory) return;
+    if (!this.isPresent || !directory) return;
     try {
       replaceFile(join(directory, "reload"), isAccepted ? "accepted\n" : "rejected\n");
     } catch (error) {

@@ -144,6 +144,11 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
       load: () => import("./administer/restore.js"),
     },
     {
+      name: "check-services",
+      summary: "Notify the receivers if the collector or viewer is down.",
+      load: () => import("./administer/check-services.js"),
+    },
+    {
       name: "rrd",
       summary: "Create, update and read RRD files, as rrdtool does.",
       load: () => import("./administer/rrd.js"),

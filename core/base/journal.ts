@@ -28,6 +28,12 @@ export function formatForJournal(level: Level, text: string): string {
   return lines.map((line) => `<${PRIORITIES[level]}>${printable(line, LINE_LENGTH_MAX)}\n`).join("");
 }
 
+/** Adds the priority to a line of the log. pino writes the level first, so no logged field can override it. */
+export function addPriority(line: string): string {
+  const level = /^\{"level":"(\w+)"/.exec(line)?.[1] ?? "error";
+  return formatForJournal(level as Level, line);
+}
+
 /** Writes an error message of one or more lines to standard error. */
 export function writeError(text: string): void {
   process.stderr.write(isLoggingToJournal() ? formatForJournal("error", text) : `${text}\n`);

@@ -1,8 +1,8 @@
 /** Logs JSON lines to stderr through pino. stdout is reserved for data. */
 
-import { type DestinationStream, destination, type Level, type Logger, pino } from "pino";
+import { type DestinationStream, destination, type Logger, pino } from "pino";
 import type { Clock } from "./clock.js";
-import { formatForJournal, isLoggingToJournal } from "./journal.js";
+import { addPriority, isLoggingToJournal } from "./journal.js";
 import type { LogLevel } from "./log-levels.js";
 import { setAndEvictOldest } from "./maps.js";
 import { escapeJson } from "./printable.js";
@@ -26,12 +26,6 @@ export function createLogger(component: string, level: LogLevel, stream?: Destin
     },
     stream ?? createLogDestination(2),
   );
-}
-
-/** Adds the journal's priority to a line. pino writes the level first, so no logged field can override it. */
-function addPriority(line: string): string {
-  const level = /^\{"level":"(\w+)"/.exec(line)?.[1] ?? "error";
-  return formatForJournal(level as Level, line);
 }
 
 /**

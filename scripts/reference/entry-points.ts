@@ -6,6 +6,8 @@
 
 import { RESPONSE_GRACE_MS } from "../../app/query-process/parent.js";
 import { TIME_LIMIT_MS } from "../../app/state/scheduled-backup.js";
+import * as serviceCheck from "../../app/systemd/check-services.js";
+import { NOTIFY_TIMEOUT_MS } from "../../app/systemd/service-manager.js";
 import * as pages from "../../cli/commands/administer/munge-link.js";
 import { CONNECT_TIMEOUT_MS } from "../../cli/commands/free-host/pick.js";
 import { ATTEMPTS_MAX } from "../../cli/commands/free-host/pick-request.js";
@@ -582,6 +584,22 @@ export const PROCESSES: readonly Row[] = [
     concurrency: "1 process, which runs only while there are queries",
     remaining: "polling, alerting and current values are unaffected; the next query restarts the process",
     code: ["app/query-process/parent.ts"],
+  },
+  {
+    entry: "`systemd-notify`",
+    memory: "negligible",
+    time: time(NOTIFY_TIMEOUT_MS),
+    concurrency: "1 process, four times in each `WatchdogSec=`",
+    remaining: "nothing else is affected; systemd restarts the service after four failures in a row",
+    code: ["app/systemd/service-manager.ts"],
+  },
+  {
+    entry: "`grate check-services`, and the files and programs that it uses",
+    memory: `${formatSize(serviceCheck.OUTPUT_BYTES_MAX)} for each file or output`,
+    time: `${time(serviceCheck.COMMAND_TIMEOUT_MS)} for each program, ${time(serviceCheck.DELIVERY_TIMEOUT_MS)} for all deliveries`,
+    concurrency: "1 check a minute, in its own unit",
+    remaining: "nothing else is affected; the next check retries the deliveries",
+    code: ["app/systemd/check-services.ts", "app/systemd/as-collector.ts", "app/systemd/saved-receivers.ts"],
   },
   {
     entry: "collector and viewer, when run by `grate start`",

@@ -443,7 +443,7 @@ function formatAlertDuration({ activeAtMs, endedAtMs }: NotificationItem): strin
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** Formats a full timestamp, such as "2026-11-21 21:00:00 CET". */
-function formatTimestamp(timeMs: number, site: Site): string {
+export function formatTimestamp(timeMs: number, site: Site): string {
   const { year, month, day, hour, minute, second, timeZoneName } = getDateParts(timeMs, site);
   return `${year}-${month}-${day} ${hour}:${minute}:${second} ${timeZoneName}`;
 }

@@ -1,12 +1,15 @@
 /** `grate collector`: collects metrics, stores history and evaluates triggers. */
 
+import { join } from "node:path";
 import { startCollector } from "../../../app/collector/collector.js";
 import { ConfigFileTracker } from "../../../app/config/config-file-tracker.js";
 import { loadCollectorConfiguration } from "../../../app/config/configuration.js";
 import { runService } from "../../../app/process/service.js";
 import { lockStateDir } from "../../../app/state/state-lock.js";
 import { quarantineUnreadable } from "../../../app/state/unreadable-state.js";
+import { saveReceivers } from "../../../app/systemd/saved-receivers.js";
 import { ServiceManager } from "../../../app/systemd/service-manager.js";
+import { RECEIVERS_FILE_NAME } from "../../../app/systemd/unit-settings.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { claimStateDir, resolveStateDir } from "../../../core/base/state-dir.js";
@@ -54,7 +57,11 @@ export async function runCollector(options: ServiceOptions & { readonly config: 
     // Opening the storage rejects network file systems before anything is written to them.
     const storage = await openStorage({ stateDir, config: config.storage, logger, clock });
     const parts = { config, loaded, file: options.config, files, stateDir, storage, clock, logger };
-    const service = await startCollector({ ...parts, onReplayProgress: () => manager.reportProgress() });
+    const onReloaded = (written: unknown) => {
+      if (manager.isPresent) saveReceivers(join(stateDir, RECEIVERS_FILE_NAME), written, logger);
+    };
+    onReloaded(loaded.written);
+    const service = await startCollector({ ...parts, onReloaded, onReplayProgress: () => manager.reportProgress() });
     return await runService(service, { clock, logger, process, manager });
   } finally {
     lock.release();
