@@ -40,7 +40,7 @@ import { createRecentValuesReader } from "./notify/chart/recent-values.js";
 import { createIncidentMessages } from "./notify/chat.js";
 import { getSite } from "./notify/facts.js";
 import { createReceiver } from "./notify/list.js";
-import type { QueueHealth } from "./notify/queue.js";
+import type { QueueHealth } from "./notify/notifier.js";
 import type { Receiver } from "./notify/receiver.js";
 import type { FindNode } from "./policy/out-of-service.js";
 import { type AbsenceOptions, PlannedAbsences } from "./policy/planned-absence.js";
@@ -149,6 +149,7 @@ export class Alerting implements Component {
   readonly #feed: EventFeed | undefined;
   readonly #owners: JobOwners | undefined;
   readonly #blindSpots: BlindSpots;
+  #isRestored = false;
   #stopping: Promise<void> | undefined;
 
   constructor(options: AlertingOptions) {
@@ -306,6 +307,7 @@ export class Alerting implements Component {
    */
   async start(): Promise<void> {
     this.store.open();
+    this.#isRestored = true;
     await this.#resumeEventNumbering();
     this.store.begin();
     this.engine.restore();
@@ -418,11 +420,16 @@ export class Alerting implements Component {
 
   /**
    * Yields the series that Grate itself produces: results of recording rules, disk-full estimates, planned absences,
-   * and hosts that went silent together.
+   * the state of the receivers, and hosts that went silent together.
    */
-  *recordedSamples(): Iterable<RecordedSample> {
+  *recordedSamples(): Iterable<Omit<RecordedSample, "value"> & { readonly value: number | string }> {
     yield* this.#recorder.samples();
     yield* this.#disks.samples();
+    // Until the journal has been read, a receiver that is failing would appear to work.
+    for (const { receiver, message } of this.#isRestored ? this.reporting.health() : []) {
+      yield { labels: { receiver }, metric: "receiver_up", value: Number(message === "") };
+      yield { labels: { receiver }, metric: "receiver_error", value: message };
+    }
     const series = this.#series;
     if (!series.isReady) return;
     const find = (condition: Expression) => evaluateCondition(condition, series, EVERYTHING, series.nowMs).holds;

@@ -38,8 +38,18 @@ export function composeCollector(context: CollectorContext): Composition {
   const backup = new ScheduledBackup({ config: config.backup, timezone, file, stateDir, clock, logger });
   const health = createHealth(context, { samples, jobs, sources, alerting, queryProcess, pools, backup });
   const people = createPeople(context, jobs, sources);
-  const { self, ownSeries } = health;
-  const servers = createServers(context, { samples, jobs, sources, alerting, queryProcess, pickSite, people, self });
+  const { self, ownSeries, reloadReport } = health;
+  const servers = createServers(context, {
+    samples,
+    jobs,
+    sources,
+    alerting,
+    queryProcess,
+    pickSite,
+    people,
+    self,
+    reloadReport,
+  });
 
   // Subscriptions are the only way for a part to communicate with parts created later.
   const { collector, recorder } = samples;

@@ -8,10 +8,12 @@ import type { AlertsPort, SelfPort } from "../../collector/serve/ports.js";
 import { CollectorServers } from "../../collector/serve/servers.js";
 import { systemClock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
+import { Rejection } from "../../core/base/rejection.js";
 import type { Reads } from "../../core/control-port/handlers.js";
 import { listPrivateSocketDirectories } from "../../core/net/private-socket.js";
 import { listEnabledTriggers } from "../../triggers/config.js";
 import { IdleHandlers } from "../../triggers/jobs/idle-handlers.js";
+import type { ReloadReport } from "../config/reload-report.js";
 import type { QueryProcess } from "../query-process/parent.js";
 import { createAddressFile } from "../state/listening.js";
 import type { CollectorContext } from "./context.js";
@@ -32,6 +34,7 @@ export interface ServersDependencies {
   readonly pickSite: PickSite;
   readonly people: PeoplePorts;
   readonly self: SelfPort;
+  readonly reloadReport: Pick<ReloadReport, "messages">;
 }
 
 /** The components that serve clients. */
@@ -60,6 +63,10 @@ export function createServers(context: CollectorContext, dependencies: ServersDe
     manualRuns: () => alerting.current.manualRuns,
     forget: (isNamed, isPreview) => collector.forget(isNamed, isPreview),
     eraseUser: (user) => jobs.history.eraseUser(user),
+    testReceiver: (body, by, id) => {
+      if (alerting.problem !== "") throw new Rejection("unavailable", `nothing was tested: ${alerting.problem}`);
+      return alerting.current.reporting.receiverTests.start(body, by, id, dependencies.reloadReport.messages());
+    },
     reads: createReadHandlers(context, dependencies),
     self,
     people,
@@ -103,6 +110,10 @@ function createReadHandlers(context: CollectorContext, dependencies: ServersDepe
     "/forgery": {
       permission: "output",
       read: () => assessForgeryRisk(sources.running.configs, listEnabledTriggers(context.live.config)),
+    },
+    "/notify-test": {
+      permission: "notify-test",
+      read: (parameters) => alerting.current.reporting.receiverTests.get(parameters.get("id") ?? ""),
     },
     "/duty": { permission: "read", read: () => alerting.current.duty.getStatus() },
   };

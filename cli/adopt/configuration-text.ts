@@ -144,9 +144,9 @@ function formatServe({ grid, authority, ports }: GangliaSetup): string {
 
 const formatReceivers = (
   file: string,
-) => `# Who to notify. Without a receiver, alerts appear only on the web pages. Uncomment this, enter your addresses, and test it:
+) => `# Who to notify. Without a receiver, alerts appear only on the web pages. Uncomment this, and enter your addresses.
+# A running Grate applies changes on SIGHUP or after a restart. Then test it:
 #   grate notify-test -c ${toComment(file)} ops
-# A running Grate applies changes on SIGHUP or after a restart.
 # receivers:
 #   ops:
 #     type: email

@@ -1,8 +1,8 @@
 /** Formats incidents for a terminal. */
-import type { Severity } from "../../core/model/alerts/alert.js";
+import { formatUndelivered, type Severity } from "../../core/model/alerts/alert.js";
 import { formatIncidentReference, type IncidentStatus } from "../../core/model/alerts/incident.js";
 import { formatDuration } from "../../core/model/util/duration.js";
-import { formatAge, type OutputOptions, pluralize } from "./output.js";
+import { formatAge, formatClockTime, type OutputOptions, pluralize } from "./output.js";
 import type { Tone } from "./style.js";
 import { formatTable, type TableColumn } from "./table.js";
 
@@ -36,6 +36,8 @@ export function formatIncidents(incidents: readonly IncidentStatus[], nowMs: num
 export function formatNotifications(incident: IncidentStatus, nowMs: number): string {
   const { acknowledgement, notified, next, suppressed, firing, sending } = incident;
   const parts = notified.map(({ receiver, lastMs }) => `${receiver} notified ${formatAge(nowMs, lastMs)} ago`);
+  for (const notice of incident.undelivered ?? [])
+    parts.push(formatUndelivered(notice, (timeMs) => formatClockTime(timeMs, nowMs)));
   if (acknowledgement !== undefined) {
     const { by, note, untilMs, covered, silenced } = acknowledgement;
     const until = untilMs === 0 ? "" : ` for another ${formatDuration(untilMs - nowMs)}`;

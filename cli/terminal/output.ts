@@ -1,4 +1,5 @@
 /** Output settings for terminal commands. */
+import { formatLocalTime } from "../../core/chart/time-zone.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 
 export interface OutputOptions {
@@ -14,6 +15,11 @@ export function formatAge(nowMs: number, thenMs: number): string {
   if (thenMs === 0) return "never";
   // Round to whole seconds, and clamp to zero because a peer's clock may be slightly ahead.
   return formatDuration(Math.max(0, Math.round((nowMs - thenMs) / 1_000) * 1_000)).replace(/^0ms$/, "0s");
+}
+
+/** Formats a time of day in this machine's time zone, with the day unless it is today: "08:12" or "Fri 23:40". */
+export function formatClockTime(timeMs: number, nowMs: number): string {
+  return formatLocalTime(timeMs, nowMs, Intl.DateTimeFormat().resolvedOptions().timeZone);
 }
 
 /** Formats a time as ISO 8601 in UTC, to the second. Returns "" for a time of 0. */

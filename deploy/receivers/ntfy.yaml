@@ -1,6 +1,7 @@
 # Alerts on a phone with ntfy (https://ntfy.sh, or a server of your own). Install its app and subscribe to a topic.
 #
 #   install -m 0644 /opt/grate/deploy/receivers/ntfy.yaml /etc/grate/conf.d/
+#   systemctl reload grate-collector
 #   grate notify-test phone
 receivers:
   phone:

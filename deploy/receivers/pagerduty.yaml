@@ -1,6 +1,7 @@
 # Incidents in PagerDuty. Add the "Events API v2" integration to a service there to get an integration key.
 #
 #   install -m 0644 /opt/grate/deploy/receivers/pagerduty.yaml /etc/grate/conf.d/
+#   systemctl reload grate-collector
 #   grate notify-test pagerduty          # opens an incident with severity "info"; resolve it there
 receivers:
   pagerduty:

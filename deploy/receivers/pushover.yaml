@@ -1,6 +1,7 @@
 # Alerts on a phone with Pushover (https://pushover.net). Register an application there to get a token; you also need your user key.
 #
 #   install -m 0644 /opt/grate/deploy/receivers/pushover.yaml /etc/grate/conf.d/
+#   systemctl reload grate-collector
 #   grate notify-test pushover
 receivers:
   pushover:

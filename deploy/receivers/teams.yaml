@@ -2,6 +2,7 @@
 # channel"; its last step shows the URL.
 #
 #   install -m 0644 /opt/grate/deploy/receivers/teams.yaml /etc/grate/conf.d/
+#   systemctl reload grate-collector
 #   grate notify-test teams
 receivers:
   teams:

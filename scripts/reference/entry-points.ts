@@ -58,6 +58,7 @@ import * as duty from "../../triggers/duty/duty-rosters.js";
 import * as calendars from "../../triggers/duty/read-calendar.js";
 import * as shifts from "../../triggers/duty/shifts.js";
 import * as receivers from "../../triggers/notify/http.js";
+import { RUNNING_TESTS_MAX } from "../../triggers/notify/receiver-tests.js";
 import * as absence from "../../triggers/policy/planned-absence.js";
 import * as jobs from "../../viewer/client/control-client.js";
 import * as line from "../../viewer/client/line-client.js";
@@ -273,6 +274,7 @@ export const CONTROL = {
       "/notes",
       "/forgery",
       "/duty",
+      "/notify-test",
       "/people/sessions",
       "/people/tokens",
       "/me",
@@ -616,7 +618,7 @@ export const RESPONSES: readonly Row[] = [
     entry: "notification receivers, and the watchdog URL",
     memory: formatSize(receivers.RESPONSE_BYTES_MAX),
     time: time(receivers.REQUEST_TIMEOUT_MS),
-    concurrency: "1 connection per receiver",
+    concurrency: `1 connection per receiver, and up to ${RUNNING_TESTS_MAX} test notifications`,
     remaining: "all other receivers",
     code: [
       "triggers/notify/http.ts",

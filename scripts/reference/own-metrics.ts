@@ -97,6 +97,12 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
 
   source_up: { topic: "collector", labels: "source", meaning: "0 for a failing source; 1 otherwise." },
   source_error: { topic: "collector", labels: "source", unit: "text", meaning: "Why the source is failing." },
+  receiver_up: {
+    topic: "collector",
+    labels: "receiver",
+    meaning: "0 if the latest attempt to notify any of the receiver's recipients failed; 1 otherwise.",
+  },
+  receiver_error: { topic: "collector", labels: "receiver", unit: "text", meaning: "Why the receiver is failing." },
   series_discarded: {
     topic: "collector",
     labels: "cluster or rule",

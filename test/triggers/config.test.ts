@@ -225,6 +225,7 @@ describe("built-in triggers", () => {
       ["many-hosts-drained", 0, undefined],
       ["host-drained", 0, undefined],
       ["source-failing", 300_000, undefined],
+      ["receiver-failing", 300_000, undefined],
       ["series-discarded", 0, undefined],
       ["collector-log", 0, undefined],
       ["collector-memory", 0, undefined],

@@ -510,7 +510,9 @@ function check({ world, events, alerts, finished }: Outcome, label: string): voi
     for (const receiver of RECEIVERS_BY_TRIGGER[trigger] ?? []) {
       const kinds = world.mails
         .filter((mail) => mail.receiver === receiver)
-        .flatMap(({ reports }) => reports.filter((report) => report.incident === incident).map(({ kind }) => kind))
+        .flatMap(({ reports }) => reports.filter((report) => report.incident === incident))
+        // An incident that ended while its start was still queued gets one report that says both.
+        .flatMap(({ kind, isMissed }) => (isMissed ? ["firing", kind] : [kind]))
         // Failed commands are reported independently.
         .filter((kind) => kind !== "command");
       if (kinds.length === 0 && !world.expectedIncidents.has(incident)) continue;

@@ -94,6 +94,15 @@ export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
     description: "This source is not responding, so its hosts are not being monitored",
   },
   {
+    // Its alerts go to all other receivers, regardless of the routes; see policy/routes.ts.
+    name: "receiver-failing",
+    when: "receiver_up == 0",
+    for: "5m",
+    severity: "critical",
+    "group-by": ["receiver"],
+    description: "Notifications are not reaching this receiver: grate alerts shows which ones",
+  },
+  {
     name: "series-discarded",
     when: `increase(${SERIES_DISCARDED}[10m]) > 0`,
     severity: "warning",

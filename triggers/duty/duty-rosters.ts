@@ -110,6 +110,14 @@ export class DutyRosters implements Component {
     return turn?.receivers ?? roster.team.fallback;
   }
 
+  /** Whether the receiver has upcoming shifts in a roster, but is not on duty at the given time. */
+  isOffDuty(receiver: string, nowMs: number): boolean {
+    const hasShifts = ({ turns }: Roster) =>
+      turns.some(({ receivers, isGap }) => !isGap && receivers.includes(receiver));
+    const isOnDuty = this.names.some((name) => this.resolveReceiver(name, nowMs).includes(receiver));
+    return !isOnDuty && [...this.#rosters.values()].some(hasShifts);
+  }
+
   getStatus(): DutyResponse {
     const nowMs = this.#options.clock.nowMs();
     const rosters = [...this.#rosters.values()].map((roster) => {

@@ -32,6 +32,7 @@ const QUERIES_MAX = 100;
 /** Maps numeric metrics to the string metrics that explain their value. */
 const REASON_METRICS: Readonly<Record<string, string>> = {
   source_up: "source_error",
+  receiver_up: "receiver_error",
   fs_mounted: "fs_missing",
   fs_responding: "fs_silent",
   gpu_ok: "gpu_faults",

@@ -4,9 +4,10 @@ import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/inci
 import type { Note } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { TriggersConfig } from "../config.js";
-import { Notifier } from "../notify/notifier.js";
-import type { QueueHealth } from "../notify/queue.js";
+import type { DutyRosters } from "../duty/duty-rosters.js";
+import { Notifier, type QueueHealth } from "../notify/notifier.js";
 import type { Receiver } from "../notify/receiver.js";
+import { ReceiverTests } from "../notify/receiver-tests.js";
 import { Changes } from "../policy/changes.js";
 import { Notes } from "../policy/notes.js";
 import { Operations } from "../policy/operations.js";
@@ -23,10 +24,12 @@ import type { Trigger } from "./trigger.js";
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = HOUR_MS;
 
-export interface ReportingOptions extends Required<Omit<PolicyContext, "chats" | "unpaced" | "openNotes">> {
+export interface ReportingOptions
+  extends Required<Omit<PolicyContext, "chats" | "unpaced" | "openNotes" | "isPartlyFailing">> {
   readonly config: TriggersConfig;
   readonly triggers: ReadonlyMap<string, Trigger>;
   readonly receivers: ReadonlyMap<string, Receiver>;
+  readonly duty: DutyRosters;
   readonly store: AlertStore;
   readonly timing: IncidentTiming;
   /** Returns the scheduler's reasons for drained hosts, as notes. */
@@ -44,6 +47,7 @@ export class Reporting {
   /** Operations that users can perform, such as acknowledging and silencing. */
   readonly operations: Operations;
   readonly changes: Changes;
+  readonly receiverTests: ReceiverTests;
   readonly #clock: Clock;
   readonly #store: AlertStore;
   readonly #policy: Policy;
@@ -70,10 +74,18 @@ export class Reporting {
       chats: [...receivers].flatMap(([name, { isChat }]) => (isChat ? [name] : [])),
       unpaced: [...receivers].flatMap(([name, { isUnpaced }]) => (isUnpaced ? [name] : [])),
       openNotes: () => notes.open(),
+      isPartlyFailing: (receiver) => states.receiverFailures.get(receiver)?.isPartial === true,
     });
     this.#policy = new Policy(settings);
     this.#suppression = settings.suppression;
-    this.#notifier = new Notifier(store, receivers, clock, logger);
+    this.#notifier = new Notifier({
+      store,
+      receivers,
+      refresh: (report, queuedMs) => this.#policy.refreshReport(report, queuedMs, states, nowMs()),
+      clock,
+      logger,
+    });
+    this.receiverTests = new ReceiverTests({ config, notifier: this.#notifier, duty: options.duty, clock });
     const { "longest-silence": longestMs, "largest-silence": largest } = config.notifications;
     this.operations = new Operations({
       states,

@@ -121,6 +121,11 @@ const WORDING_BY_KIND: Readonly<Record<ReportKind, Wording>> = {
   command: { status: "COMMAND FAILED", verb: "is firing on", silence: "is silent" },
 };
 const RECURRING_WORDING: Wording = { status: "FIRING AGAIN", verb: "is firing again on", silence: "is silent again" };
+const MISSED_WORDING: Wording = {
+  status: "FIRED AND RESOLVED",
+  verb: "fired and has since cleared on",
+  silence: "was silent and is reporting again",
+};
 const CLOSED_WORDING: Wording = {
   status: "CLOSED",
   verb: "is no longer monitored on",
@@ -303,10 +308,11 @@ function capitalize(text: string): string {
 const COINCIDENTAL_RECURRENCES_MAX = 2;
 
 /** Selects the wording for a report. An incident that ended without recovery must not be called "resolved". */
-function selectWording({ kind, items, returns, acknowledged }: IncidentReport): Wording {
+function selectWording({ kind, items, returns, acknowledged, isMissed }: IncidentReport): Wording {
   if (acknowledged === NOT_ACKNOWLEDGED) return WORDING_BY_KIND.reminder;
   if (kind === "flapping" && returns <= COINCIDENTAL_RECURRENCES_MAX) return RECURRING_WORDING;
-  if (kind !== "ended" || items.some(({ ending }) => ending === "resolved")) return WORDING_BY_KIND[kind];
+  if (kind !== "ended" || items.some(({ ending }) => ending === "resolved"))
+    return isMissed ? MISSED_WORDING : WORDING_BY_KIND[kind];
   return items.some(({ ending }) => ending === "closed") ? CLOSED_WORDING : EXPIRED_WORDING;
 }
 

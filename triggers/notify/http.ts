@@ -13,7 +13,9 @@ import { httpHeaders, httpUrl, isHttpUrl } from "../../core/config/http.js";
 import { readSecret, type Secret } from "../../core/config/read-secret.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { openRequest, readBody } from "../../core/net/outgoing.js";
+import { formatFailureReason } from "./failure-reason.js";
 import { type Delivery, NOTHING_SENT, type ReceiverContext, type Undelivered } from "./receiver.js";
+import { getStepListener, type StepListener } from "./steps.js";
 
 /** Creates the schema for a URL that may be given as a secret, because anyone who knows the URL can post to it. */
 export const createSecretUrlSchema = (example: string) => z.union([secret(), httpUrl(example)]);
@@ -59,9 +61,10 @@ export const RESPONSE_BYTES_MAX = 128 * 1_024;
  */
 export async function sendRequest(
   request: HttpRequest,
-  { clock, onStep }: Pick<ReceiverContext, "clock" | "onStep">,
+  { clock }: Pick<ReceiverContext, "clock">,
   signal: AbortSignal,
 ): Promise<HttpResponse> {
+  const onStep = getStepListener(signal);
   const timeoutError = new Error(`no response within ${REQUEST_TIMEOUT_MS / 1_000} s`);
   const limits = {
     timeoutMs: REQUEST_TIMEOUT_MS,
@@ -97,7 +100,7 @@ export async function readUrl(url: string | Secret): Promise<string> {
 
 function open(
   { method = "POST", url, headers, body = "", contentType = "application/json" }: HttpRequest,
-  onStep: ReceiverContext["onStep"],
+  onStep: StepListener | undefined,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
@@ -120,7 +123,7 @@ function open(
   });
 }
 
-function reportConnection(request: ClientRequest, onStep: (step: string) => void): void {
+function reportConnection(request: ClientRequest, onStep: StepListener): void {
   request.once("socket", (socket) => {
     socket.once("lookup", (error, address, _family, host) => {
       if (!error && address !== host) onStep(`${host} resolved to ${address}`);
@@ -168,7 +171,7 @@ export async function deliverToEach(
         else delivery.deferred.push({ recipient, reason: formatReason(response), ...parseRetryAfter(response) });
         if (response.status === SERVER_ERROR) serverErrors++;
       } catch (error) {
-        delivery.deferred.push({ recipient, reason: printable(getErrorMessage(error), REASON_LENGTH_MAX) });
+        delivery.deferred.push({ recipient, reason: formatFailureReason(error) });
       }
     }),
   );

@@ -1,24 +1,47 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Clock, Timer } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import { createRateLimitedLog, type Logger } from "../../core/base/log.js";
 import { printable } from "../../core/base/printable.js";
 import type { ReportKind } from "../../core/model/alerts/incident.js";
+import { groupBy } from "../../core/model/util/group-by.js";
 import { buildChangeReports } from "../policy/report.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { AlertStore, Subject, Transaction } from "../state/alert-store.js";
-import type { IncidentReport, Notification } from "../state/incident.js";
-import { type AttemptResult, type QueueHealth, ReceiverQueue } from "./queue.js";
-import type { Receiver } from "./receiver.js";
+import type { DeliveryFailure, IncidentReport, Notification } from "../state/incident.js";
+import { formatReceiverFailure } from "../state/receiver-failure.js";
+import { mergeNotifications, type RefreshReport } from "./catch-up.js";
+import { type AttemptResult, ReceiverQueue } from "./queue.js";
+import { attemptDelivery, type Delivery, NOTHING_SENT, type Receiver } from "./receiver.js";
+import { type StepListener, withStepListener } from "./steps.js";
+
+export interface QueueHealth {
+  readonly receiver: string;
+  readonly queued: number;
+  /** Why the receiver or some of its recipients cannot be reached; "" if no attempt has failed since a delivery. */
+  readonly message: string;
+}
+
+export interface NotifierOptions {
+  readonly store: AlertStore;
+  readonly receivers: ReadonlyMap<string, Receiver>;
+  readonly refresh: RefreshReport;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
 
 /** Ensures that every recorded notification is either sent, or abandoned with an event that explains why. */
 export class Notifier {
   readonly #store: AlertStore;
+  readonly #receivers: ReadonlyMap<string, Receiver>;
   readonly #logger: Logger;
   readonly #queues = new Map<string, ReceiverQueue>();
   readonly #repeaters: Repeater[] = [];
+  readonly #abortTests = new AbortController();
 
-  constructor(store: AlertStore, receivers: ReadonlyMap<string, Receiver>, clock: Clock, logger: Logger) {
+  constructor({ store, receivers, refresh, clock, logger }: NotifierOptions) {
     this.#store = store;
+    this.#receivers = receivers;
     this.#logger = logger;
     const limitedLog = createRateLimitedLog(logger, clock);
     for (const [name, receiver] of receivers) {
@@ -27,11 +50,13 @@ export class Notifier {
         receiver,
         clock,
         lookUp: (id) => store.states.notifications.get(id),
+        merge: receiver.isUnpaced ? undefined : (queued) => mergeNotifications(queued, clock.nowMs(), refresh),
+        onAttempt: (delivery) => this.#updateFailure(name, delivery),
         onSettled: (notification, outcome) => this.#settle(notification, outcome),
         deferred: (reason) =>
           limitedLog.warn(
             name,
-            { receiver: name, waiting: queue.health.queued, reason: printable(reason, 1_000) },
+            { receiver: name, waiting: queue.length, reason: printable(reason, 1_000) },
             "delivery failed, will retry",
           ),
       });
@@ -42,69 +67,150 @@ export class Notifier {
 
   /** Resumes notifications that were unfinished before the restart. */
   restore(): void {
-    for (const id of [...this.#store.states.notifications.keys()]) this.add(id);
+    const { receiverFailures, notifications } = this.#store.states;
+    // Failing recipients may have been removed from the configuration.
+    for (const name of [...receiverFailures.keys()]) this.#updateFailure(name, NOTHING_SENT);
+    // A queue starts sending at once, so it must get all of its notifications together to merge them.
+    for (const [name, queued] of groupBy(notifications.values(), ({ receiver }) => receiver))
+      this.#enqueue(name, queued);
     for (const repeater of this.#repeaters) repeater.start();
   }
 
   /** Queues a notification that has already been recorded in the alert states. */
   add(id: string): void {
     const notification = this.#store.states.notifications.get(id);
-    if (notification === undefined) return;
-    const queue = this.#queues.get(notification.receiver);
-    if (queue === undefined) {
-      this.#giveUp(notification, "the receiver is no longer in the configuration");
-      return;
-    }
-    const dropped = this.#store.states.notifications.get(queue.push(notification) ?? "");
-    if (dropped !== undefined) this.#giveUp(dropped, "too many notifications queued for this receiver");
+    if (notification !== undefined) this.#enqueue(notification.receiver, [notification]);
+  }
+
+  /**
+   * Makes one attempt to deliver a test notification, ahead of the queue, and records the result in the history. An
+   * accepted test proves that its recipient works again.
+   */
+  async sendTest(notification: Notification, onStep: StepListener): Promise<Delivery> {
+    const { receiver: name } = notification;
+    const receiver = this.#receivers.get(name);
+    if (receiver === undefined) return NOTHING_SENT;
+    const { signal } = this.#abortTests;
+    onStep(`the collector is sending a test notification to ${name}: ${receiver.recipients.join(", ")}`);
+    const delivery = await attemptDelivery(receiver.recipients, () =>
+      receiver.deliver(notification, receiver.recipients, withStepListener(signal, onStep)),
+    );
+    if (signal.aborted) return delivery;
+    const { delivered, rejected, deferred } = delivery;
+    this.#settle(notification, {
+      delivered,
+      rejected: [...rejected, ...deferred],
+      isDropped: false,
+      isLast: true,
+      parts: [],
+    });
+    // A failed test is not retried, so nothing would ever clear a failure that it recorded.
+    this.#updateFailure(name, { ...NOTHING_SENT, delivered });
+    if (delivered.length > 0) this.#queues.get(name)?.resume();
+    return delivery;
   }
 
   health(): QueueHealth[] {
-    return [...this.#queues.values()].map((queue) => queue.health);
+    return [...this.#queues].map(([receiver, { length }]) => ({
+      receiver,
+      queued: length,
+      message: formatReceiverFailure(this.#store.states.receiverFailures.get(receiver)),
+    }));
   }
 
   async stop(graceMs: number): Promise<void> {
+    this.#abortTests.abort();
     for (const repeater of this.#repeaters) repeater.stop();
     await Promise.all([...this.#queues.values()].map((queue) => queue.stop(graceMs)));
   }
 
-  #giveUp(notification: Notification, reason: string): void {
-    this.#settle(notification, { delivered: [], rejected: [{ recipient: "", reason }], isLast: true });
+  #enqueue(receiver: string, notifications: readonly Notification[]): void {
+    const queue = this.#queues.get(receiver);
+    if (queue === undefined) {
+      for (const { id } of notifications) this.#giveUp(id, "the receiver is no longer in the configuration");
+    } else {
+      for (const id of queue.push(...notifications))
+        this.#giveUp(id, "too many notifications queued for this receiver");
+    }
+  }
+
+  #giveUp(id: string, reason: string): void {
+    const notification = this.#store.states.notifications.get(id);
+    if (notification === undefined) return;
+    const parts = [{ notification, isLast: true }];
+    const rejected = [{ recipient: "", reason }];
+    this.#settle(notification, { delivered: [], rejected, isDropped: true, isLast: true, parts });
+  }
+
+  /** Records which recipients are failing. The journal keeps them, because a restart is no evidence that they work. */
+  #updateFailure(receiver: string, { delivered, rejected, deferred }: Delivery): void {
+    const previous = this.#store.states.receiverFailures.get(receiver);
+    const failed = [...(previous?.recipients ?? []), ...rejected, ...deferred];
+    const all = this.#receivers.get(receiver)?.recipients ?? [];
+    const recipients = all.flatMap((recipient) => {
+      const { reason } = failed.findLast((entry) => entry.recipient === recipient) ?? {};
+      return reason === undefined || delivered.includes(recipient) ? [] : [{ recipient, reason }];
+    });
+    const failure = { recipients, isPartial: recipients.length < all.length };
+    if (previous === undefined ? recipients.length === 0 : isDeepStrictEqual(previous, failure)) return;
+    this.#store.transact((transaction) => transaction.add({ k: "receiver", receiver, failure }));
   }
 
   /**
    * Records in the journal which recipients have received the notification, so that they do not get a duplicate after a
    * restart.
    */
-  #settle(notification: Notification, { delivered, rejected, isLast }: AttemptResult): void {
-    const deliveredTo = [...(notification.deliveredTo ?? []), ...delivered];
-    const rejectedBy = [...(notification.rejectedBy ?? []), ...rejected.map(({ recipient }) => recipient)];
+  #settle(sent: Notification, { delivered, rejected, isDropped, parts }: AttemptResult): void {
+    const reasons = rejected.map(({ recipient, reason }) => `${recipient} ${reason}`.trim());
+    const error = printable(reasons.join("; "), 1_000);
     try {
       this.#store.transact((transaction) => {
-        const { receiver } = notification;
+        const { receiver } = sent;
         if (delivered.length > 0) {
           const recipients = delivered.join(", ");
           const formatMessage = (topic: string) => `notified ${receiver} (${recipients}): ${topic}`;
-          recordIncidentEvents(transaction, "notification-sent", notification, formatMessage, { recipients });
+          recordIncidentEvents(transaction, "notification-sent", sent, formatMessage, { recipients });
         }
         if (rejected.length > 0) {
-          const reasons = rejected.map((rejection) => `${rejection.recipient} ${rejection.reason}`.trim());
-          const error = printable(reasons.join("; "), 1_000);
           const formatMessage = (topic: string) => `could not notify ${receiver}: ${topic}: ${error}`;
-          recordIncidentEvents(transaction, "notification-failed", notification, formatMessage, { error });
+          recordIncidentEvents(transaction, "notification-failed", sent, formatMessage, { error });
         }
-        const { id, acceptedMs = transaction.nowMs } = notification;
-        const isDelivered = deliveredTo.length > 0;
-        const settled = { ...notification, deliveredTo, rejectedBy, ...(isDelivered && { acceptedMs }) };
-        if (isLast) transaction.add({ k: "notification-done", id, delivered: isDelivered, atMs: acceptedMs });
-        else transaction.add({ k: "notification", notification: settled });
+        const state = isDropped ? "dropped" : "rejected";
+        const failure: DeliveryFailure | undefined =
+          rejected.length === 0 ? undefined : { state, atMs: transaction.nowMs, reason: error };
+        for (const part of parts) recordResult(transaction, part, { delivered, rejected }, failure);
       });
     } catch (error) {
       this.#logger.error(
-        { error: getErrorMessage(error), notification: notification.id },
+        { error: getErrorMessage(error), notification: sent.id },
         "BUG: the result of a notification was not recorded",
       );
     }
+  }
+}
+
+/** Records the outcome of an attempt for one of the queued notifications that it stood for. */
+function recordResult(
+  transaction: Transaction,
+  { notification, isLast }: AttemptResult["parts"][number],
+  { delivered, rejected }: Pick<AttemptResult, "delivered" | "rejected">,
+  failure = notification.failure,
+): void {
+  const { id, acceptedMs = transaction.nowMs } = notification;
+  const deliveredTo = [...(notification.deliveredTo ?? []), ...delivered];
+  const rejectedBy = [...(notification.rejectedBy ?? []), ...rejected.map(({ recipient }) => recipient)];
+  const isDelivered = deliveredTo.length > 0;
+  if (isLast) {
+    transaction.add({
+      k: "notification-done",
+      id,
+      delivered: isDelivered,
+      atMs: acceptedMs,
+      ...(failure && { failure }),
+    });
+  } else if (transaction.states.notifications.has(id)) {
+    const outcome = { deliveredTo, rejectedBy, ...(isDelivered && { acceptedMs }), ...(failure && { failure }) };
+    transaction.add({ k: "notification", notification: { ...notification, ...outcome } });
   }
 }
 
@@ -123,9 +229,9 @@ function recordIncidentEvents(
     transaction.event(kind, subject, formatMessage(plainMessage.subject), details);
     return;
   }
-  for (const { trigger, severity, incident, items, kind: reportKind, place, count } of reports) {
+  for (const { trigger, severity, incident, items, kind: reportKind, place, count, isMissed } of reports) {
     const subject = { trigger, severity, incident, labels: items[0]?.labels ?? {} };
-    const message = formatMessage(`${trigger} ${KIND_WORDS[reportKind]} on ${place}`);
+    const message = formatMessage(`${trigger} ${isMissed ? "fired and cleared" : KIND_WORDS[reportKind]} on ${place}`);
     transaction.event(kind, subject, message, { ...details, kind: reportKind, alerts: String(count) });
   }
 }

@@ -1,8 +1,7 @@
 import type { Clock, Timer } from "../../core/base/clock.js";
-import { getErrorMessage } from "../../core/base/errors.js";
-import { HOUR_MS } from "../../core/model/util/duration.js";
+import { DAY_MS } from "../../core/model/util/duration.js";
 import type { Notification } from "../state/incident.js";
-import { type Delivery, NOTHING_SENT, type Receiver, type Undelivered } from "./receiver.js";
+import { attemptDelivery, type Delivery, NOTHING_SENT, type Receiver, type Undelivered } from "./receiver.js";
 
 /** Maximum queue length. Nobody would read more notifications than this after an outage. */
 export const QUEUE_MAX = 1_000;
@@ -17,23 +16,20 @@ const RETRY_MAX_MS = 30_000;
 const RETRY_SLOW_MS = 2 * 60_000;
 const FAILURES_PER_HOUR = 120;
 
-/** How long to keep retrying. After a day, a notification is no longer useful. */
-export const GIVE_UP_MS = 24 * HOUR_MS;
+/** How long to keep retrying. An outage can last a long weekend, and after a week the weekly report takes over. */
+export const GIVE_UP_MS = 7 * DAY_MS;
 
 /** The final outcomes of a delivery attempt. */
 export interface AttemptResult {
   readonly delivered: readonly string[];
   /** Recipients who will not receive the notification, with the reason for each failure. */
   readonly rejected: readonly Undelivered[];
+  /** Whether Grate gave up, as opposed to the receiver refusing the notification. */
+  readonly isDropped: boolean;
   /** Whether all recipients now have a final outcome. */
   readonly isLast: boolean;
-}
-
-export interface QueueHealth {
-  readonly receiver: string;
-  readonly queued: number;
-  /** Reason for the current delivery delay or the last failure; "" if the queue is healthy. */
-  readonly message: string;
+  /** The queued notifications that the attempt stood for, oldest first. There are several if they were merged. */
+  readonly parts: readonly { readonly notification: Notification; readonly isLast: boolean }[];
 }
 
 export interface QueueOptions {
@@ -47,6 +43,15 @@ export interface QueueOptions {
    * reflect them.
    */
   readonly onSettled: (notification: Notification, outcome: AttemptResult) => void;
+  /**
+   * Turns the queued notifications about an incident, oldest first, into the one that is sent. If absent, each
+   * notification is sent separately and unchanged.
+   */
+  readonly merge?: ((queued: readonly Notification[]) => Notification) | undefined;
+  /** Called with the receiver's response to each attempt. */
+  readonly onAttempt?: (delivery: Delivery) => void;
+  /** How long to keep retrying; defaults to GIVE_UP_MS. */
+  readonly giveUpMs?: number;
   /** Called when an attempt failed and will be retried. */
   readonly deferred: (reason: string) => void;
 }
@@ -57,11 +62,21 @@ interface QueueEntry {
   readonly giveUpAtMs: number;
 }
 
+interface Queued {
+  readonly entry: QueueEntry;
+  readonly notification: Notification;
+}
+
+/** The notifications to send as one, oldest first, and the recipients who are waiting for all of them. */
+interface Attempt {
+  readonly batch: readonly [Queued, ...Queued[]];
+  readonly recipients: readonly string[];
+}
+
 interface Pause {
   readonly failures: number;
   /** End of the pause on the monotonic clock. */
   readonly untilMs: number;
-  readonly reason: string;
 }
 
 /**
@@ -74,40 +89,47 @@ export class ReceiverQueue {
   /** Active pauses, keyed by recipient, or by notification id if the notification itself was rejected. */
   readonly #pauses = new Map<string, Pause>();
   #waiting: QueueEntry[] = [];
-  #sending: QueueEntry | undefined;
+  #sending: ReadonlySet<QueueEntry> = new Set();
   #work: Promise<void> | undefined;
   #timer: Timer | undefined;
-  #lastRejection = "";
   #stopped = false;
 
   constructor(options: QueueOptions) {
     this.#options = options;
   }
 
-  get health(): QueueHealth {
-    const [pause] = this.#pauses.values();
-    return {
-      receiver: this.#options.name,
-      queued: this.#waiting.length,
-      message: pause?.reason ?? this.#lastRejection,
-    };
+  /** Number of queued notifications. */
+  get length(): number {
+    return this.#waiting.length;
   }
 
-  /** Queues a notification. Returns the ID of the oldest notification if it had to be dropped to make room. */
-  push({ id, createdMs }: Notification): string | undefined {
-    const { clock, lookUp } = this.#options;
-    // The wall clock may have been adjusted since the notification was created.
-    const ageMs = Math.min(GIVE_UP_MS, Math.max(0, clock.nowMs() - createdMs));
-    this.#waiting.push({ id, giveUpAtMs: clock.monotonicMs() + GIVE_UP_MS - ageMs });
+  /**
+   * Queues notifications, oldest first.
+   * @returns the IDs of the oldest notifications if they had to be dropped to make room
+   */
+  push(...notifications: readonly Notification[]): string[] {
+    const { clock, lookUp, giveUpMs = GIVE_UP_MS } = this.#options;
+    for (const { id, createdMs } of notifications) {
+      // The wall clock may have been adjusted since the notification was created.
+      const ageMs = Math.min(giveUpMs, Math.max(0, clock.nowMs() - createdMs));
+      this.#waiting.push({ id, giveUpAtMs: clock.monotonicMs() + giveUpMs - ageMs });
+    }
     // The policy limits the starts and ends that no recipient has accepted yet, so they need not be dropped here.
-    const canDrop = (waiting: QueueEntry) => {
-      const { isUnpaced, acceptedMs } = lookUp(waiting.id) ?? {};
-      return waiting !== this.#sending && (!isUnpaced || acceptedMs !== undefined);
+    const canDrop = (entry: QueueEntry) => {
+      const { isUnpaced, acceptedMs } = lookUp(entry.id) ?? {};
+      return !this.#sending.has(entry) && (!isUnpaced || acceptedMs !== undefined);
     };
-    const dropped = this.#waiting.length > QUEUE_MAX ? this.#waiting.find(canDrop) : undefined;
-    if (dropped !== undefined) this.#remove(dropped);
+    const excess = this.#waiting.length - QUEUE_MAX;
+    const dropped = excess > 0 ? this.#waiting.filter(canDrop).slice(0, excess) : [];
+    for (const entry of dropped) this.#remove(entry);
     this.#pump();
-    return dropped?.id;
+    return dropped.map(({ id }) => id);
+  }
+
+  /** Retries at once, because there is evidence that the receiver works again. */
+  resume(): void {
+    this.#pauses.clear();
+    this.#pump();
   }
 
   /**
@@ -134,90 +156,106 @@ export class ReceiverQueue {
 
   async #run(): Promise<void> {
     for (let next = this.#pickNext(); next !== undefined && !this.#stopped; next = this.#pickNext()) {
-      this.#sending = next.waiting;
-      await this.#attempt(next.waiting, next.notification, next.recipients);
-      this.#sending = undefined;
+      this.#sending = new Set(next.batch.map(({ entry }) => entry));
+      await this.#attempt(next);
+      this.#sending = new Set();
     }
   }
 
   /**
-   * Picks the oldest notification for a recipient who is not paused, so that a recovery is never reported before its
-   * problem.
+   * Picks the oldest notification for a recipient who is not paused. It never overtakes an earlier one about the same
+   * incident, so that a recovery is never reported before its problem.
    */
-  #pickNext() {
-    const nowMs = this.#options.clock.monotonicMs();
+  #pickNext(): Attempt | undefined {
+    const { clock, receiver, lookUp } = this.#options;
+    const nowMs = clock.monotonicMs();
     const isReady = (key: string) => (this.#pauses.get(key)?.untilMs ?? 0) <= nowMs;
     // During a mail server outage, this avoids scanning a thousand queued notifications whenever a new one arrives.
-    if (!this.#options.receiver.recipients.some(isReady)) return undefined;
-    /** Triggers with a start or end that has to wait. Their later changes must not overtake it. */
+    if (!receiver.recipients.some(isReady)) return undefined;
+    const queued = this.#waiting.flatMap((entry) => {
+      const notification = lookUp(entry.id);
+      if (notification === undefined) this.#remove(entry);
+      return notification === undefined ? [] : [{ entry, notification }];
+    });
     const blocked = new Set<string>();
-    for (const waiting of [...this.#waiting]) {
-      const notification = this.#options.lookUp(waiting.id);
-      if (notification === undefined) {
-        this.#remove(waiting);
-        continue;
-      }
-      const trigger = notification.isUnpaced && notification.reports[0]?.trigger;
-      if (trigger && !isReady(waiting.id)) blocked.add(trigger);
-      if (!isReady(waiting.id) || (trigger && blocked.has(trigger))) continue;
-      const pending = this.#listPendingRecipients(notification);
-      const recipients = pending.filter(isReady);
-      if (recipients.length > 0 || pending.length === 0) return { waiting, notification, recipients };
+    for (const head of queued) {
+      const pending = this.#listPendingRecipients(head.notification);
+      if (pending.length === 0) return { batch: [head], recipients: [] };
+      // A machine identifies alerts by their labels, so its changes stay in order across the incidents of a trigger.
+      const { reports, isUnpaced } = head.notification;
+      const listKeys = (recipient: string) =>
+        reports.map(({ incident, trigger }) => `${isUnpaced ? trigger : incident} ${recipient}`);
+      const ready = pending.filter(isReady);
+      const recipients = isReady(head.entry.id)
+        ? ready.filter((recipient) => !listKeys(recipient).some((key) => blocked.has(key)))
+        : [];
+      if (recipients.length > 0) return this.#createAttempt(head, recipients, queued);
+      for (const key of ready.flatMap(listKeys)) blocked.add(key);
     }
     return undefined;
   }
 
-  #listPendingRecipients({ deliveredTo = [], rejectedBy = [] }: Notification): string[] {
-    return this.#options.receiver.recipients.filter(
-      (recipient) => !deliveredTo.includes(recipient) && !rejectedBy.includes(recipient),
-    );
+  /** Adds the notifications that can be merged with `head`. Recipients who lack different ones get their turn next. */
+  #createAttempt(head: Queued, recipients: readonly string[], queued: readonly Queued[]): Attempt {
+    if (this.#options.merge === undefined) return { batch: [head], recipients };
+    const later = findRelated(head, queued.slice(queued.indexOf(head) + 1));
+    const lacks = (recipient: string, { notification }: Queued) => isPending(recipient, notification);
+    const [first] = recipients as [string];
+    return {
+      batch: [head, ...later.filter((other) => lacks(first, other))],
+      recipients: recipients.filter((recipient) =>
+        later.every((other) => lacks(recipient, other) === lacks(first, other)),
+      ),
+    };
   }
 
-  async #attempt(waiting: QueueEntry, notification: Notification, recipients: readonly string[]): Promise<void> {
-    const { clock, onSettled, deferred } = this.#options;
-    const delivery = await this.#deliver(notification, recipients);
+  #listPendingRecipients(notification: Notification): string[] {
+    return this.#options.receiver.recipients.filter((recipient) => isPending(recipient, notification));
+  }
+
+  async #attempt({ batch, recipients }: Attempt): Promise<void> {
+    const { clock, onAttempt, onSettled, deferred } = this.#options;
+    const { sent, delivery } = await this.#deliver({ batch, recipients });
     for (const recipient of delivery.delivered) this.#pauses.delete(recipient);
     for (const { recipient } of delivery.rejected) this.#pauses.delete(recipient);
-    this.#lastRejection = delivery.rejected[0]?.reason ?? "";
     if (this.#stopped && delivery.deferred.length === recipients.length) return;
+    onAttempt?.(delivery);
 
-    const isExpired = clock.monotonicMs() >= waiting.giveUpAtMs;
-    const rejected = isExpired ? [...delivery.rejected, ...delivery.deferred] : delivery.rejected;
-    const remaining =
-      delivery === NOTHING_SENT
-        ? 0
-        : this.#listPendingRecipients(notification).length - delivery.delivered.length - rejected.length;
     const reason = delivery.deferred[0]?.reason ?? "";
-    // A notification that the server rejects must not block other notifications.
-    if (delivery.isNotificationRejected === true) this.#pause(waiting.id, { reason });
-    else for (const rejection of delivery.deferred) this.#pause(rejection.recipient, rejection);
-    if (reason !== "" && !isExpired) deferred(reason);
-    if (remaining === 0) this.#remove(waiting);
-    if (remaining === 0 || delivery.delivered.length + rejected.length > 0) {
-      onSettled(notification, { delivered: delivery.delivered, rejected, isLast: remaining === 0 });
-    }
+    const isDropped = reason !== "" && batch.every(({ entry }) => clock.monotonicMs() >= entry.giveUpAtMs);
+    const rejected = isDropped ? [...delivery.rejected, ...delivery.deferred] : delivery.rejected;
+    const settledCount = delivery.delivered.length + rejected.length;
+    // A notification that the server rejects must not block notifications about other incidents.
+    if (delivery.isNotificationRejected === true) this.#pause(batch[0].entry.id);
+    else for (const { recipient, retryAfterMs } of delivery.deferred) this.#pause(recipient, retryAfterMs);
+    if (reason !== "" && !isDropped) deferred(reason);
+    if (settledCount === 0 && delivery !== NOTHING_SENT) return;
+    const parts = batch.map(({ entry, notification }) => {
+      const isLast = delivery === NOTHING_SENT || this.#listPendingRecipients(notification).length === settledCount;
+      if (isLast) this.#remove(entry);
+      return { notification, isLast };
+    });
+    const isLast = parts.every((part) => part.isLast);
+    onSettled(sent, { delivered: delivery.delivered, rejected, isDropped, isLast, parts });
   }
 
-  /**
-   * Calls the receiver. Receivers are not supposed to throw, but errors are caught anyway so that other receivers are
-   * not affected.
-   */
-  async #deliver(notification: Notification, recipients: readonly string[]): Promise<Delivery> {
-    if (recipients.length === 0) return NOTHING_SENT;
-    try {
-      return await this.#options.receiver.deliver(notification, recipients, this.#abort.signal);
-    } catch (error) {
-      const reason = `BUG: ${getErrorMessage(error)}`;
-      return { delivered: [], rejected: [], deferred: recipients.map((recipient) => ({ recipient, reason })) };
-    }
+  async #deliver({ batch, recipients }: Attempt): Promise<{ sent: Notification; delivery: Delivery }> {
+    const { receiver, merge } = this.#options;
+    let sent = batch[0].notification;
+    if (recipients.length === 0) return { sent, delivery: NOTHING_SENT };
+    const delivery = await attemptDelivery(recipients, () => {
+      sent = merge?.(batch.map(({ notification }) => notification)) ?? sent;
+      return receiver.deliver(sent, recipients, this.#abort.signal);
+    });
+    return { sent, delivery };
   }
 
-  #pause(key: string, { reason, retryAfterMs = 0 }: Pick<Undelivered, "reason" | "retryAfterMs">): void {
+  #pause(key: string, retryAfterMs = 0): void {
     const failures = this.#pauses.get(key)?.failures ?? 0;
     const maxDelayMs = failures < FAILURES_PER_HOUR ? RETRY_MAX_MS : RETRY_SLOW_MS;
     const delayMs = Math.max(retryAfterMs, Math.min(maxDelayMs, RETRY_FIRST_MS * 2 ** Math.min(failures, 20)));
     const untilMs = this.#options.clock.monotonicMs() + delayMs;
-    this.#pauses.set(key, { failures: failures + 1, untilMs, reason });
+    this.#pauses.set(key, { failures: failures + 1, untilMs });
   }
 
   /** Waits until the earliest pause ends. */
@@ -234,5 +272,21 @@ export class ReceiverQueue {
   #remove(waiting: QueueEntry): void {
     this.#waiting = this.#waiting.filter((other) => other !== waiting);
     this.#pauses.delete(waiting.id);
+  }
+}
+
+function isPending(recipient: string, { deliveredTo = [], rejectedBy = [] }: Notification): boolean {
+  return !deliveredTo.includes(recipient) && !rejectedBy.includes(recipient);
+}
+
+/** Finds the notifications that share an incident with `head`, directly or through a digest. Their order is kept. */
+function findRelated(head: Queued, others: readonly Queued[]): Queued[] {
+  const listIncidents = ({ notification }: Queued) => notification.reports.map(({ incident }) => incident);
+  const incidents = new Set(listIncidents(head));
+  for (;;) {
+    const { size } = incidents;
+    const related = others.filter((other) => listIncidents(other).some((incident) => incidents.has(incident)));
+    for (const incident of related.flatMap(listIncidents)) incidents.add(incident);
+    if (incidents.size === size) return related;
   }
 }

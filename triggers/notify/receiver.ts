@@ -3,11 +3,11 @@ import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
-import { printable } from "../../core/base/printable.js";
 import type { Alert } from "../../core/model/alerts/alert.js";
 import type { IncidentReport, Notification } from "../state/incident.js";
 import type { RecentValues } from "./chart/recent-values.js";
 import type { Site } from "./facts.js";
+import { formatFailureReason } from "./failure-reason.js";
 
 export interface Delivery {
   /** Recipients who received the notification; may be empty. */
@@ -31,12 +31,26 @@ export async function deliverTogether(recipients: readonly string[], send: () =>
     await send();
     return { delivered: recipients, rejected: [], deferred: [] };
   } catch (error) {
-    const reason = printable(getErrorMessage(error), REASON_LENGTH_MAX);
+    const reason = formatFailureReason(error);
     return { delivered: [], rejected: [], deferred: recipients.map((recipient) => ({ recipient, reason })) };
   }
 }
 
-const REASON_LENGTH_MAX = 300;
+/**
+ * Makes a delivery attempt. Receivers are not supposed to throw, but errors are caught anyway so that other receivers
+ * are not affected.
+ */
+export async function attemptDelivery(
+  recipients: readonly string[],
+  deliver: () => Promise<Delivery>,
+): Promise<Delivery> {
+  try {
+    return await deliver();
+  } catch (error) {
+    const reason = `BUG: ${getErrorMessage(error)}`;
+    return { delivered: [], rejected: [], deferred: recipients.map((recipient) => ({ recipient, reason })) };
+  }
+}
 
 export interface Undelivered {
   readonly recipient: string;
@@ -102,8 +116,6 @@ export interface ReceiverContext {
   readonly messages?: IncidentMessages | undefined;
   /** Data source for charts. If absent, charts are omitted. */
   readonly recent?: RecentValues | undefined;
-  /** Called for each delivery step when testing a receiver, for example with "connected to 10.0.0.1 port 25". */
-  readonly onStep?: (step: string) => void;
 }
 
 /**

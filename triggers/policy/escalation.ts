@@ -4,7 +4,7 @@
  */
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Severity } from "../../core/model/alerts/alert.js";
-import type { FiredAlert, Incident, IncidentReport } from "../state/incident.js";
+import { type FiredAlert, getDeliveredMs, type Incident, type IncidentReport } from "../state/incident.js";
 import type { NextReport, ReceiverView } from "./next-report.js";
 import type { Escalation, Routes } from "./routes.js";
 
@@ -20,8 +20,6 @@ export interface EscalationContext {
   readonly resolveReceiver: (receiver: string) => readonly string[];
   /** Whether the alert is suppressed for the receiver, for example because it has been acknowledged. */
   readonly isHeld: (alert: FiredAlert, receiver: string) => boolean;
-  /** Whether the notification sent at `sentMs` (epoch ms) is still waiting to be accepted by the receiver. */
-  readonly isUnderWay: (incident: Incident, receiver: string, sentMs: number) => boolean;
   /** How long an incident must stay clear before people are notified of its end. */
   readonly clearedForMs: number;
   readonly nowMs: number;
@@ -135,7 +133,7 @@ export class EscalationState {
         const notifiedMs = Math.max(knownMs, entry.firstMs);
         const atMs = Math.max(notifiedMs, resumedMs?.[joined] ?? 0);
         sentMs = Math.min(sentMs, atMs);
-        if (this.#isAccepted(receiver, notifiedMs)) acceptedMs = Math.min(acceptedMs, atMs);
+        if (entry.unconfirmed?.has(joined) !== true) acceptedMs = Math.min(acceptedMs, atMs);
       }
     }
     return { sentMs, acceptedMs };
@@ -174,7 +172,7 @@ export class EscalationState {
       // A machine always knows first, which is worth mentioning only if a response was expected through it.
       const isRelevant = isEscalated ? isResponder || this.#responsible.has(name) : !isUnpaced;
       if (!this.#isNotified(name) || !isRelevant) return [];
-      return [{ receiver: name, agoMs: this.#context.nowMs - firstMs, isReached: this.#isAccepted(name, firstMs) }];
+      return [{ receiver: name, agoMs: this.#context.nowMs - firstMs, isReached: this.#isReached(name) }];
     });
     return earlierNotices.length === 0 ? {} : { before: earlierNotices };
   }
@@ -183,14 +181,14 @@ export class EscalationState {
   #listNewlyEscalated(receiver: string): string[] {
     const alreadyKnown = this.#incident.notified.get(receiver)?.toldOf ?? [];
     return [...this.#escalatedTo].filter(
-      (name) => name !== receiver && this.#isNotified(name) && !alreadyKnown.includes(name),
+      (name) => name !== receiver && this.#isReached(name) && !alreadyKnown.includes(name),
     );
   }
 
-  #isAccepted(receiver: string, sentMs: number): boolean {
-    const { notified } = this.#incident;
-    const isInFlight = this.#context.isUnderWay(this.#incident, receiver, sentMs);
-    return !isInFlight && notified.get(receiver)?.isUndelivered !== true;
+  /** Whether the receiver has accepted a notification since the incident last started firing. */
+  #isReached(receiver: string): boolean {
+    const entry = this.#incident.notified.get(receiver);
+    return entry?.state === "firing" && getDeliveredMs(entry) >= entry.firstMs;
   }
 
   #isNotified(receiver: string): boolean {

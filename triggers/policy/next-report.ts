@@ -8,6 +8,7 @@ import {
   type CommandProblem,
   type FiredAlert,
   FLAPPING_THRESHOLD,
+  getDeliveredMs,
   type Incident,
   type ProblemNoticeState,
   type ReceiverState,
@@ -95,7 +96,9 @@ export function planReports(
     reports.push({ kind: "flapping", atMs: lastMs + groupWaitMs });
   }
   if (isCritical && knownAlerts.length > 0) {
-    const sinceMs = notified.isFlapping ? Math.max(lastMs, getFirstFiredMs(knownAlerts)) : lastMs;
+    // A notification that arrives late must not be followed by its reminder at once.
+    const notifiedMs = Math.max(lastMs, getDeliveredMs(notified));
+    const sinceMs = notified.isFlapping ? Math.max(notifiedMs, getFirstFiredMs(knownAlerts)) : notifiedMs;
     const { expiredMs = 0 } = incident;
     // The incident is still firing after an acknowledgement or a silence has expired.
     reports.push({ kind: "reminder", atMs: expiredMs > lastMs ? expiredMs : sinceMs + repeatMs });
@@ -196,12 +199,15 @@ function getFirstFiredMs(alerts: readonly FiredAlert[]): number {
  * Returns the time at which the incident is considered resolved, based on the alerts that were reported to the
  * receiver.
  */
-function getEndMs({ ended, pauseMs }: Incident, { known, isFlapping }: ReceiverState, timing: Timing): number {
+function getEndMs({ ended, pauseMs }: Incident, notified: ReceiverState, timing: Timing): number {
+  const { known, isFlapping, lastMs } = notified;
   let clearedMs = 0;
   for (const { alert, endedAtMs } of ended.values()) {
     if (known.has(alert.joined)) clearedMs = Math.max(clearedMs, endedAtMs);
   }
   // Receivers that already know about the flapping are not notified each time the incident clears.
   const calmMs = Math.max(timing.calmForMs, Math.min(2 * pauseMs, timing.returnMs));
-  return clearedMs + (isFlapping ? calmMs : timing.clearedForMs);
+  if (isFlapping) return clearedMs + calmMs;
+  // If the last report is still queued, the end replaces it at once, so that it does not arrive as stale news.
+  return clearedMs + (getDeliveredMs(notified) < lastMs ? 0 : timing.clearedForMs);
 }

@@ -1,6 +1,7 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { CommandProblem, FiredAlert, Incident, ReceiverState } from "../state/incident.js";
+import { Deliveries } from "./deliveries.js";
 import { type EscalationContext, EscalationState } from "./escalation.js";
 import {
   type NextReport,
@@ -46,6 +47,7 @@ interface PartialView {
  * nothing changes. Each alert is considered separately, with its own routes, causes, silences and acknowledgements.
  */
 export class Outlook {
+  readonly deliveries: Deliveries;
   readonly #options: OutlookOptions;
   readonly #states: AlertStates;
   readonly #suppression: SuppressionSnapshot;
@@ -64,19 +66,13 @@ export class Outlook {
     this.#states = states;
     this.#suppression = suppression;
     this.#nowMs = nowMs;
-    const getKey = (incident: string, receiver: string, createdMs: number) => `${incident} ${receiver} ${createdMs}`;
-    const inFlight = new Set(
-      [...states.notifications.values()].flatMap(({ receiver, createdMs, reports, acceptedMs }) =>
-        acceptedMs === undefined ? reports.map(({ incident }) => getKey(incident, receiver, createdMs)) : [],
-      ),
-    );
+    this.deliveries = new Deliveries(states);
     this.#escalation = {
       getRoutes: (alert) => this.getRoutes(alert),
       getSeverity: (alert) => suppression.getSeverity(alert),
       resolveReceiver: options.resolveReceiver,
       isHeld: (alert, receiver) => this.#getReasonForPeople(alert, receiver) !== "",
       clearedForMs: options.timing.clearedForMs,
-      isUnderWay: ({ id }, receiver, sentMs) => inFlight.has(getKey(id, receiver, sentMs)),
       nowMs,
     };
     // Process causes first, because their notifications determine which dependent alerts are reported.

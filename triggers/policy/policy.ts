@@ -4,7 +4,12 @@ import { formatLocalTime } from "../../core/chart/time-zone.js";
 import type { Alert, Audience, Notice, Severity } from "../../core/model/alerts/alert.js";
 import { alertKey, hostKey } from "../../core/model/alerts/alert-location.js";
 import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
-import type { Acknowledgement, IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
+import {
+  type Acknowledgement,
+  formatAcknowledgement,
+  type IncidentStatus,
+  type SilenceStatus,
+} from "../../core/model/alerts/incident.js";
 import { isDrainReason } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import type { AlertStates } from "../state/alert-states.js";
@@ -20,7 +25,7 @@ import { type FilterableAlert, formatFilter, getCoveredHosts, type Silence } fro
 import { describeOutOfService, listReportedAlerts } from "./out-of-service.js";
 import { Outlook, type Plan } from "./outlook.js";
 import { buildReport, findCommonCluster, findSmallestLocation, formatNotes, summarizeCommands } from "./report.js";
-import { pickMostUrgent, type Routes, resolveRosters } from "./routes.js";
+import { pickMostUrgent, RECEIVER_FAILING, type Routes, resolveRosters, routeAroundReceiver } from "./routes.js";
 import type { PolicySettings } from "./settings.js";
 import { getWorstSeverity } from "./suppression.js";
 import { sendChanges } from "./unpaced.js";
@@ -194,8 +199,8 @@ export class Policy {
         fired === undefined ? this.#getRoutes(alert, alert.severity, nowMs) : outlook.getRoutes(fired);
       const names = [...new Set([...routes.keys(), ...(incident?.notified.keys() ?? [])])];
       const notices = names.flatMap((receiver): Notice[] => {
-        const sentMs = incident?.notified.get(receiver)?.known.get(fired?.joined ?? 0);
-        if (sentMs !== undefined) return [{ receiver, state: "sent", atMs: sentMs }];
+        const created = incident && fired && outlook.deliveries.listNotices(incident, fired, receiver);
+        if (created !== undefined) return created;
         const sending = routes.get(receiver) ?? "never";
         if (sending === "weekly") return [{ receiver, state: "weekly", atMs: weeklyMs }];
         if (sending === "never") return [];
@@ -270,7 +275,12 @@ export class Policy {
   }
 
   #getRoutes(alert: FilterableAlert, severity: Severity, nowMs: number): Routes {
-    const { findRoutes, triggers, duty } = this.#options;
+    const { findRoutes, triggers, duty, receivers, isPartlyFailing } = this.#options;
+    const failing = alert.trigger === RECEIVER_FAILING ? alert.labels["receiver"] : undefined;
+    if (failing !== undefined) {
+      const isOffDuty = (receiver: string) => duty?.isOffDuty(receiver, nowMs) === true;
+      return routeAroundReceiver(failing, receivers, { isOffDuty, isPartial: isPartlyFailing(failing) });
+    }
     const known = getOrInsert(this.#routes, alert, () => new Map<string, Routes>());
     const routes = getOrInsert(known, severity, () => findRoutes(alert, severity, triggers.get(alert.trigger)));
     return duty === undefined ? routes : resolveRosters(routes, (receiver) => duty.resolveReceiver(receiver, nowMs));
@@ -317,11 +327,7 @@ export class Policy {
           ...(silenced !== undefined && { silenced }),
         },
       }),
-      notified: [...incident.notified].map(([receiver, { lastMs, state }]) => ({
-        receiver,
-        lastMs,
-        isEnded: state === "ended",
-      })),
+      ...outlook.deliveries.summarize(incident),
       ...(next === undefined ? {} : { next }),
       suppressed: [...reasons].map(([reason, count]) => ({ reason, count })),
     };
@@ -352,6 +358,33 @@ export class Policy {
         return { receiver, kind, atMs: Math.max(atMs, this.#getHeldUntilMs(plan, nowMs), freeMs) };
       })
       .sort((a, b) => a.atMs - b.atMs);
+  }
+
+  /**
+   * Updates a report that could not be delivered on time to the current state of its incident, and mentions the delay.
+   * @param queuedMs when the report was queued, epoch ms
+   */
+  refreshReport(report: IncidentReport, queuedMs: number, states: AlertStates, nowMs: number): IncidentReport {
+    // What other receivers knew at the time is out of date.
+    const { before: _before, escalatedTo: _escalatedTo, ...original } = report;
+    const { kind, severity, suppressed, problems } = report;
+    const formatTime = (timeMs: number) => formatLocalTime(timeMs, nowMs, this.#options.timezone);
+    const notes = [`This notification is late: it could not be delivered at ${formatTime(queuedMs)}.`];
+    const incident = states.incidents.get(report.incident);
+    let current: IncidentReport = original;
+    if (incident !== undefined && (NEWS_KINDS.has(kind) || kind === "reminder")) {
+      const alerts = new Set(report.alerts);
+      const shown = [...incident.firing.values()].filter(({ joined }) => alerts.has(joined));
+      const { acknowledgement } = incident;
+      if (acknowledgement !== undefined) notes.push(`It has been ${formatAcknowledgement(acknowledgement)}.`);
+      if (shown.length === 0) notes.push("It is not firing at the moment.");
+      else if (shown.length < alerts.size) {
+        const view = { notified: undefined, shown, severity, isCritical: false, reasons: new Map(), problems: [] };
+        const rebuilt = this.#enrichReport(buildReport({ kind, atMs: nowMs }, incident, view), states, nowMs);
+        current = { ...rebuilt, suppressed, ...(problems && { problems }) };
+      }
+    }
+    return { ...current, notes: [...notes, ...(current.notes ?? [])] };
   }
 
   /** Adds notes, the outcome of commands, the runbook, and the location of hosts that went silent together. */

@@ -104,6 +104,24 @@ export function resolveRosters(routes: Routes, resolveReceiver: (receiver: strin
   return { ...routes, sending };
 }
 
+/** The built-in trigger whose alerts are about a receiver, and therefore cannot follow the routes. */
+export const RECEIVER_FAILING = "receiver-failing";
+
+/**
+ * Routes the alert about a failing receiver to all other receivers. People who are off duty are notified only if there
+ * is nobody else, and after them the failing receiver's remaining recipients.
+ */
+export function routeAroundReceiver(
+  failing: string,
+  receivers: Iterable<string>,
+  { isOffDuty, isPartial }: { readonly isOffDuty: (receiver: string) => boolean; readonly isPartial: boolean },
+): Routes {
+  const others = [...receivers].filter((name) => name !== failing);
+  const choices = [others.filter((name) => !isOffDuty(name)), others, isPartial ? [failing] : []];
+  const names = choices.find(({ length }) => length > 0) ?? [];
+  return { sending: new Map(names.map((name) => [name, "at-once"])), escalations: [] };
+}
+
 /** Returns the most urgent of the sending modes, or "never" if there are none. */
 export function pickMostUrgent(modes: Iterable<SendingMode>): SendingMode {
   const ranks = [...modes].map((sending) => SENDING_MODES.indexOf(sending));

@@ -21,7 +21,11 @@ export interface PolicyContext extends Partial<Pick<SuppressionOptions, "isMeasu
     readonly names: readonly string[];
     /** Returns the people on duty at the given time for a roster, otherwise the receiver itself. */
     resolveReceiver(receiver: string, nowMs: number): readonly string[];
+    /** Whether the receiver has shifts in a roster, but none at the given time. */
+    isOffDuty(receiver: string, nowMs: number): boolean;
   };
+  /** Whether only some of the receiver's recipients are failing. */
+  readonly isPartlyFailing?: (receiver: string) => boolean;
   /** Returns the labels of every known host. */
   readonly hosts?: () => Iterable<AlertLabels>;
   /** Receivers that show who has acknowledged an incident. */
@@ -82,6 +86,7 @@ export function createPolicySettings(
     timezone,
     perHour: notifications["per-hour"],
     isAwaited,
+    isPartlyFailing: context.isPartlyFailing ?? (() => false),
     duty: duty?.names.length === 0 ? undefined : duty,
     hosts,
     openNotes,

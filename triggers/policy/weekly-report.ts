@@ -4,7 +4,7 @@
  */
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
-import type { AlertEvent, AlertLabels } from "../../core/model/alerts/alert.js";
+import { type AlertEvent, type AlertLabels, formatUndelivered } from "../../core/model/alerts/alert.js";
 import { alertKey, withCluster } from "../../core/model/alerts/alert-location.js";
 import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
 import type { IncidentStatus } from "../../core/model/alerts/incident.js";
@@ -68,6 +68,11 @@ export function buildWeeklyReport({
     [`From ${dateFormat.format(fromMs)} to ${dateFormat.format(toMs)} (${timezone}).`],
     formatSection("Still open", open, (incident) =>
       [formatOpenLine(incident, toMs), ...(describeHosts?.(incident.id) ?? [])].join("\n    "),
+    ),
+    formatSection(
+      "Not delivered",
+      open.flatMap(({ trigger, undelivered = [] }) => undelivered.map((notice) => ({ trigger, notice }))),
+      ({ trigger, notice }) => `${trigger} to ${formatUndelivered(notice, dateFormat.format)}`,
     ),
     formatSection("Triggers that fired", fired, formatFiredLine),
     suggestions.length === 0

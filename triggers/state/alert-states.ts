@@ -6,16 +6,20 @@ import { isOpen, type Note } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { CommandStates } from "./command-states.js";
 import { EventRing } from "./event-feed.js";
-import type {
-  CommandProblem,
-  EndedAlert,
-  FiredAlert,
-  Incident,
-  IncidentRecord,
-  IncidentReport,
-  Notification,
+import {
+  type CommandProblem,
+  type DeliveryFailure,
+  type EndedAlert,
+  type FiredAlert,
+  getDeliveredMs,
+  type Incident,
+  type IncidentRecord,
+  type IncidentReport,
+  isFirstReport,
+  type Notification,
 } from "./incident.js";
 import { type CompletedRequest, JOURNAL_VERSION, type JournalRecord } from "./journal-records.js";
+import type { ReceiverFailure } from "./receiver-failure.js";
 import { compileAlertFilter, type Silence } from "./silence.js";
 
 interface Pending {
@@ -73,6 +77,8 @@ export class AlertStates {
   forwarded: { readonly sequence: number; readonly endings: EndedAlert[] } | undefined;
   /** Unfinished notifications, in order of creation. */
   readonly notifications = new Map<string, Notification>();
+  /** The receivers that have failing recipients. */
+  readonly receiverFailures = new Map<string, ReceiverFailure>();
   readonly commands = new CommandStates();
   /** Incidents that are still firing or fired recently, oldest first. */
   readonly incidents = new Map<string, Incident>();
@@ -177,7 +183,11 @@ export class AlertStates {
         this.#notify(entry.notification);
         return;
       case "notification-done":
-        this.#finishNotification(entry.id, entry.delivered, entry.atMs);
+        this.#finishNotification(entry);
+        return;
+      case "receiver":
+        if (entry.failure.recipients.length === 0) this.receiverFailures.delete(entry.receiver);
+        else this.receiverFailures.set(entry.receiver, entry.failure);
         return;
       case "message":
         this.incidents.get(entry.incident)?.messages.set(entry.receiver, entry.message);
@@ -215,6 +225,7 @@ export class AlertStates {
       } else yield { k: "fired", alert: active.alert, known: true };
     }
     for (const [receiver, timesMs] of this.recent) yield { k: "recent", receiver, timesMs };
+    for (const [receiver, failure] of this.receiverFailures) yield { k: "receiver", receiver, failure };
     for (const silence of this.silences.values()) yield { k: "silence", silence };
     for (const note of [...this.openNotes.values(), ...this.closedNotes.values()]) yield { k: "note", note };
     for (const request of this.requests.values()) yield { k: "request", request };
@@ -234,6 +245,7 @@ export class AlertStates {
     this.reportedMs = 0;
     this.forwarded = undefined;
     this.notifications.clear();
+    this.receiverFailures.clear();
     this.commands.clear();
     this.incidents.clear();
     this.silences.clear();
@@ -314,7 +326,7 @@ export class AlertStates {
     this.notifications.set(id, notification);
     // Partial results are recorded with the same id.
     if (!isNew) {
-      this.#markAccepted(notification, notification.acceptedMs);
+      if (notification.acceptedMs !== undefined) this.#markAccepted(notification, notification.acceptedMs);
       return;
     }
     if (notification.isUnpaced) {
@@ -351,11 +363,14 @@ export class AlertStates {
       if (kind === "ended") known.delete(joined);
       else known.set(joined, createdMs);
     }
+    const unconfirmed = new Set([...(ongoing?.unconfirmed ?? []), ...alerts].filter((joined) => known.has(joined)));
     notified?.set(receiver, {
       first: previous?.first ?? id,
       firstMs: ongoing?.firstMs ?? createdMs,
       lastMs: createdMs,
       known,
+      unconfirmed,
+      deliveredMs: previous === undefined ? 0 : getDeliveredMs(previous),
       slowUpdates: 0,
       state: known.size === 0 ? "ended" : "firing",
       returns,
@@ -375,13 +390,19 @@ export class AlertStates {
     const alsoNotified = previous?.state === "firing" ? (previous.toldOf ?? []) : [];
     const others = [...(report.before ?? []).map((item) => item.receiver), ...(report.escalatedTo ?? [])];
     const known = new Map(previous?.known);
-    for (const joined of alerts) if (!known.has(joined)) known.set(joined, createdMs);
+    const unconfirmed = new Set(previous?.unconfirmed);
+    for (const joined of alerts) {
+      if (!known.has(joined) || previous?.state === "ended") unconfirmed.add(joined);
+      if (!known.has(joined)) known.set(joined, createdMs);
+    }
     incident?.notified.set(receiver, {
       ...(previous?.acknowledged !== undefined && { acknowledged: previous.acknowledged }),
       first: previous?.first ?? id,
       firstMs: previous?.state === "firing" ? previous.firstMs : createdMs,
       lastMs: createdMs,
       known,
+      unconfirmed,
+      deliveredMs: previous === undefined ? 0 : getDeliveredMs(previous),
       slowUpdates: (previous?.slowUpdates ?? 0) + Number(isSlow),
       state: kind === "ended" ? "ended" : "firing",
       returns,
@@ -393,28 +414,44 @@ export class AlertStates {
 
   /** Records the time at which the receiver learned of the alerts. */
   #markAccepted({ receiver, createdMs, reports }: Notification, atMs = createdMs): void {
-    for (const { incident: id, alerts } of reports) {
+    for (const { incident: id, alerts, kind } of reports) {
       const notified = this.incidents.get(id)?.notified.get(receiver);
-      if (notified === undefined) continue;
+      if (notified === undefined || kind === "command" || kind === "acknowledged") continue;
       const known = new Map(notified.known);
-      for (const joined of alerts) if (known.get(joined) === createdMs) known.set(joined, atMs);
-      const firstMs = notified.firstMs === createdMs ? atMs : notified.firstMs;
-      this.incidents.get(id)?.notified.set(receiver, { ...notified, known, firstMs });
+      const unconfirmed = new Set(notified.unconfirmed);
+      for (const joined of alerts) if (unconfirmed.delete(joined)) known.set(joined, atMs);
+      const previousMs = getDeliveredMs(notified);
+      const firstMs = previousMs < notified.firstMs ? Math.max(atMs, notified.firstMs) : notified.firstMs;
+      const deliveredMs = Math.max(atMs, previousMs);
+      this.incidents.get(id)?.notified.set(receiver, { ...notified, known, unconfirmed, firstMs, deliveredMs });
     }
   }
 
-  #finishNotification(id: string, isDelivered: boolean, atMs: number | undefined): void {
+  /** Records the notification's final failure, or clears an earlier one if it reached all recipients. */
+  #setFailure({ receiver, reports }: Notification, failure: DeliveryFailure | undefined): void {
+    for (const { incident: id } of reports) {
+      const notified = this.incidents.get(id)?.notified;
+      const previous = notified?.get(receiver);
+      if (previous === undefined) continue;
+      const { failure: _, ...state } = previous;
+      notified?.set(receiver, { ...state, ...(failure && { failure }) });
+    }
+  }
+
+  #finishNotification({ id, delivered, atMs, failure }: Extract<JournalRecord, { k: "notification-done" }>): void {
     const notification = this.notifications.get(id);
     if (notification === undefined) return;
     this.notifications.delete(id);
-    if (isDelivered) {
+    this.#setFailure(notification, failure);
+    if (delivered) {
       this.#markAccepted(notification, atMs);
       return;
     }
     const { receiver } = notification;
-    for (const { kind, incident: incidentId, escalatedTo } of notification.reports) {
+    for (const report of notification.reports) {
       // A receiver that was never notified of a problem is not notified of its resolution.
-      if (kind !== "firing" && (kind !== "escalated" || escalatedTo !== undefined)) continue;
+      if (!isFirstReport(report)) continue;
+      const incidentId = report.incident;
       const incident = this.incidents.get(incidentId);
       const isOver = incident === undefined || incident.firing.size === 0;
       // The other notifications for an unpaced receiver may be about alerts that it does know.
@@ -453,7 +490,12 @@ function toIncident(record: IncidentRecord): Incident {
     acknowledgement: record.acknowledgement,
     firing: new Map(),
     ended: new Map(record.ended.map((end) => [alertKey(end.alert.labels), end])),
-    notified: new Map(record.notified.map(([receiver, item]) => [receiver, { ...item, known: new Map(item.known) }])),
+    notified: new Map(
+      record.notified.map(([receiver, item]) => [
+        receiver,
+        { ...item, known: new Map(item.known), unconfirmed: new Set(item.unconfirmed) },
+      ]),
+    ),
   };
 }
 
@@ -461,7 +503,10 @@ function toIncidentRecord({ firing: _, ended, notified, informed, messages, ...r
   return {
     ...record,
     ended: [...ended.values()],
-    notified: [...notified].map(([receiver, item]) => [receiver, { ...item, known: [...item.known] }]),
+    notified: [...notified].map(([receiver, item]) => [
+      receiver,
+      { ...item, known: [...item.known], unconfirmed: [...(item.unconfirmed ?? [])] },
+    ]),
     informed: [...informed],
     messages: [...messages],
   };

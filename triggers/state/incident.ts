@@ -51,7 +51,17 @@ export interface EndedAlert {
   readonly reason: string;
 }
 
-/** What a receiver knows about an incident. */
+/** The final failure of a notification, for at least one of its recipients. */
+export interface DeliveryFailure {
+  readonly state: "rejected" | "dropped";
+  readonly atMs: number;
+  readonly reason: string;
+}
+
+/**
+ * What a receiver knows about an incident, or will know once its queue is empty. Only `deliveredMs` and `unconfirmed`
+ * say what has arrived.
+ */
 export interface ReceiverState {
   /** ID of the notification that started the thread. */
   readonly first: string;
@@ -63,6 +73,12 @@ export interface ReceiverState {
    * delivery time once the notification is accepted.
    */
   readonly known: ReadonlyMap<number, number>;
+  /** The keys of `known` that were in no accepted notification. */
+  readonly unconfirmed?: ReadonlySet<number>;
+  /** When the receiver last accepted a notification; read it with getDeliveredMs. */
+  readonly deliveredMs?: number;
+  /** Set if the last finished notification did not reach all recipients. */
+  readonly failure?: DeliveryFailure;
   /** Number of non-urgent updates sent. */
   readonly slowUpdates: number;
   readonly state: "firing" | "ended";
@@ -86,6 +102,14 @@ export interface ReceiverState {
   readonly isUnpaced?: boolean;
   /** Whether an escalation expected the receiver to respond. This stays true when its shift ends. */
   readonly isResponder?: boolean;
+}
+
+/**
+ * Returns when the receiver last accepted a notification about the incident, or 0 if it never has. Journals of earlier
+ * versions recorded only the time of creation.
+ */
+export function getDeliveredMs({ lastMs, deliveredMs = lastMs }: ReceiverState): number {
+  return deliveredMs;
 }
 
 /**
@@ -157,7 +181,8 @@ export interface Incident extends IncidentHead {
   readonly messages: Map<string, string>;
 }
 
-export interface ReceiverStateRecord extends Omit<ReceiverState, "known"> {
+export interface ReceiverStateRecord extends Omit<ReceiverState, "known" | "unconfirmed"> {
+  readonly unconfirmed?: readonly number[];
   readonly known: readonly (readonly [joined: number, timeMs: number])[];
 }
 
@@ -234,6 +259,8 @@ export interface IncidentReport
   readonly alerts: readonly number[];
   /** Whether this is a non-urgent update that adds only a few alerts. */
   readonly isSlow?: true;
+  /** Whether the incident ended before the report of its start could be delivered. Set at delivery time. */
+  readonly isMissed?: true;
   /** Descriptions of omitted alerts, such as "3 more (silenced by eva: BIOS update)". */
   readonly suppressed: readonly string[];
   /**
@@ -268,6 +295,11 @@ export interface IncidentReport
   readonly idle?: readonly ReportedIdleness[];
 }
 
+/** Whether the report tells its receiver about the incident for the first time. */
+export function isFirstReport({ kind, escalatedTo }: IncidentReport): boolean {
+  return kind === "firing" || (kind === "escalated" && escalatedTo === undefined);
+}
+
 /** A preformatted message that is sent instead of incident reports, such as a test message or the weekly report. */
 export interface PlainMessage {
   readonly subject: string;
@@ -296,6 +328,8 @@ export interface Notification {
   readonly acceptedMs?: number;
   /** Recipients for whom delivery has failed permanently. */
   readonly rejectedBy?: readonly string[];
+  /** Why delivery has failed for those recipients. */
+  readonly failure?: DeliveryFailure;
   /**
    * Whether the notification was created while the journal was unwritable. If so, a crash may cause it to be lost or
    * sent again.

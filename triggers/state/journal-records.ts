@@ -8,12 +8,14 @@ import type { CommandRecord } from "./command-states.js";
 import type {
   AlertAcknowledgement,
   CommandProblem,
+  DeliveryFailure,
   EndedAlert,
   Ending,
   FiredAlert,
   IncidentRecord,
   Notification,
 } from "./incident.js";
+import type { ReceiverFailure } from "./receiver-failure.js";
 import type { Silence } from "./silence.js";
 
 /** Version of the journal format. It is incremented for every incompatible change to the entries. */
@@ -82,7 +84,15 @@ export type JournalRecord =
   | { readonly k: "event"; readonly event: AlertEvent }
   | { readonly k: "notification"; readonly notification: Notification }
   /** `atMs` is when the first recipient accepted the notification. */
-  | { readonly k: "notification-done"; readonly id: string; readonly delivered: boolean; readonly atMs?: number }
+  | {
+      readonly k: "notification-done";
+      readonly id: string;
+      readonly delivered: boolean;
+      readonly atMs?: number;
+      readonly failure?: DeliveryFailure;
+    }
+  /** The receiver's failing recipients have changed. The list is empty once all of them work again. */
+  | { readonly k: "receiver"; readonly receiver: string; readonly failure: ReceiverFailure }
   /**
    * Records the ID of the receiver's chat message about an incident, so that later notifications can update the
    * message.

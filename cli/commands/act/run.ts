@@ -97,6 +97,7 @@ export async function run(name: string | undefined, hosts: readonly string[], op
     if (options.dryRun === true) {
       const format = () => formatRunPreview(preview, systemClock.nowMs(), output);
       printLines(output.json ? [printableJson(withTimes(preview))] : format());
+      printNote("nothing was run, so this does not show that the command works");
       return EXIT.ok;
     }
     const isConfirmed = !preview.mustConfirm || options.yes === true || (await confirm(name, preview, options));

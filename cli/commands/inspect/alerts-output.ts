@@ -1,5 +1,5 @@
 /** Output of `grate alerts`. */
-import type { Alert, AlertEvent } from "../../../core/model/alerts/alert.js";
+import { type Alert, type AlertEvent, formatUndelivered, isUndelivered } from "../../../core/model/alerts/alert.js";
 import { foldSubjects, formatAlertSubject } from "../../../core/model/alerts/alert-location.js";
 import { isOpen } from "../../../core/model/alerts/note.js";
 import { groupBy } from "../../../core/model/util/group-by.js";
@@ -7,7 +7,14 @@ import { AlertBoard } from "../../../viewer/client/alert-board.js";
 import type { AlertsResult } from "../../../viewer/client/client.js";
 import { formatIncidents, SEVERITY_TONES } from "../../terminal/incidents.js";
 import { formatNotes } from "../../terminal/notes.js";
-import { formatAge, formatGroupSize, formatTime, type OutputOptions, withTimes } from "../../terminal/output.js";
+import {
+  formatAge,
+  formatClockTime,
+  formatGroupSize,
+  formatTime,
+  type OutputOptions,
+  withTimes,
+} from "../../terminal/output.js";
 import { printable, printableJson } from "../../terminal/printable.js";
 import { formatSilences } from "../../terminal/silences.js";
 import { formatTable, type TableColumn } from "../../terminal/table.js";
@@ -87,7 +94,9 @@ function formatAudience(alerts: Group, nowMs: number): string {
   const [{ audience }] = alerts;
   if (audience === undefined) return "";
   const { held } = audience;
-  const notices = audience.notices.map(({ receiver, state }, i) => {
+  const notices = audience.notices.map((notice, i) => {
+    if (isUndelivered(notice)) return formatUndelivered(notice, (timeMs) => formatClockTime(timeMs, nowMs));
+    const { receiver, state } = notice;
     const times = alerts.map((alert) => alert.audience?.notices[i]?.atMs ?? 0);
     if (state === "weekly") return `${receiver} in the weekly report`;
     if (state === "sent") return `${receiver} ${formatAge(nowMs, Math.max(...times))} ago`;

@@ -30,6 +30,7 @@ export async function checkSchedulers(file: string): Promise<void> {
   if (sources.length === 0) return;
   const hosts = await withQueryClient({ config: file }, fetchSeenHosts);
   for (const source of sources) printLines(await checkScheduler(source, hosts, config["host-names"]));
+  printLines(["not checked: whether the collector's user can query the scheduler from its sandbox; see grate status"]);
 }
 
 async function checkScheduler(

@@ -24,7 +24,8 @@ import { printData, printLines, printNote } from "../terminal.js";
 import { printWarnings } from "./check-warnings.js";
 
 export const command: CommandDefinition = {
-  details: "Every error is reported with its file, line and column.",
+  details:
+    "Every error is reported with its file, line and column. Files, calendars and schedulers are read with your permissions, outside the collector's sandbox; after a reload, grate status shows whether the collector can read them too.",
   define: (command) =>
     command
       .argument("[file]", "the configuration file")
@@ -93,7 +94,7 @@ export function check(file: string | undefined, options: CheckOptions): number {
   if (tlsProblems.length > 0) throw new ConfigError(tlsProblems);
   if (options.print) process.stdout.write(formatEffectiveConfig(written, config));
   else {
-    printLines([`${file}: good: ${formatCounts(config)}`]);
+    printLines([`${file}: good: ${formatCounts(config)}`, ...listUnchecked(config)]);
     // The advice contains lines to copy.
     printData(formatHostKeyAdvice(loaded));
   }
@@ -132,6 +133,18 @@ function formatEffectiveConfig(written: unknown, config: Configuration): string 
   const triggers = listAllTriggers(config);
   const merged = { ...(written as object), triggers: triggers.map(serializeTrigger), "trigger-files": [] };
   return formatEffectiveYaml(merged, { ...config, triggers }, getConfigurationJsonSchema());
+}
+
+/** Says what a valid file does not prove, because this command runs outside the collector's sandbox. */
+function listUnchecked({ receivers, commands }: Configuration): string[] {
+  return [
+    ...(Object.keys(receivers).length === 0
+      ? []
+      : [
+          "not checked: whether the collector can use the receivers; once it has loaded this file, run grate notify-test NAME",
+        ]),
+    ...(Object.keys(commands).length === 0 ? [] : ["not checked: whether the commands work as the collector's user"]),
+  ];
 }
 
 function formatCounts(config: Configuration): string {

@@ -1,84 +1,76 @@
-/** `grate notify-test`: sends a test notification to a receiver and shows each step. */
-import { hostname } from "node:os";
-import { loadConfiguration } from "../../../app/config/configuration.js";
-import { readRosters } from "../../../app/config/duty-warnings.js";
-import { systemClock } from "../../../core/base/clock.js";
-import { EXIT, UsageError } from "../../../core/base/errors.js";
-import { silentLogger } from "../../../core/base/log.js";
-import { getSite } from "../../../triggers/notify/facts.js";
-import { createReceiver } from "../../../triggers/notify/list.js";
-import { NOTHING_SENT } from "../../../triggers/notify/receiver.js";
-import type { Notification } from "../../../triggers/state/incident.js";
-import { printable } from "../../terminal/printable.js";
-import { type CommandDefinition, createConfigOption } from "../options.js";
-import { printLines } from "../terminal.js";
+/** `grate notify-test`: has the running collector send a test notification, and shows each step. */
+import { sleep, systemClock } from "../../../core/base/clock.js";
+import { EXIT, GrateError, UsageError } from "../../../core/base/errors.js";
+import { type NotifyTest, notifyTestSchema } from "../../../core/control-port/notify-test-response.js";
+import { CollectorNotConnected, CollectorRejected } from "../../../viewer/client/client.js";
+import { printable, printableJson } from "../../terminal/printable.js";
+import { type ControlAccess, withControlClient } from "../control-access.js";
+import { addTerminalOptions, type CommandDefinition } from "../options.js";
+import { printData, printLines, printNote, type TerminalOptions } from "../terminal.js";
 
 export const command: CommandDefinition = {
-  define: (command) =>
-    command
-      .argument("<receiver>", "the receiver's name in the configuration")
-      .addOption(createConfigOption().default("/etc/grate/grate.yaml")),
+  details:
+    "The running collector sends it, with the user, sandbox and configuration of a real alert, so reload the collector after changing a receiver. Exits with 0 if every recipient accepts it. Routes and silences are not tested.",
+  define: (command) => addTerminalOptions(command).argument("<receiver>", "the receiver's name in the configuration"),
   examples: [
     "grate notify-test ops",
-    "grate notify-test ops -c grate.yaml                works without a running collector",
     "grate notify-test night                            for a duty roster, notifies whoever is on duty",
-    "sudo -u grate grate notify-test ops                with the collector's permissions",
+    "grate notify-test ops --state state                for the collector that uses this state directory",
   ],
   run: sendTestNotification,
+};
+
+const PATH = "/notify-test";
+const POLL_MS = 200;
+
+const OUTCOME_WORDS: Readonly<Record<NotifyTest["results"][number]["outcome"], string>> = {
+  accepted: "accepted",
+  rejected: "rejected",
+  failed: "failed, a real notification would be retried",
+  skipped: "nothing was sent",
 };
 
 /**
  * Sends a test notification to a receiver. If the receiver is a duty roster, notifies each person on duty.
  * @returns the exit code, which is 0 if the notification was delivered to every recipient
  */
-export async function sendTestNotification(
-  name: string,
-  { config: file }: { readonly config: string },
-): Promise<number> {
-  const { config: configuration } = loadConfiguration(file);
-  const { receivers } = configuration;
-  const config = Object.hasOwn(receivers, name) ? receivers[name] : undefined;
-  if (config === undefined) {
-    const knownNames = Object.keys(receivers).join(", ") || "none";
-    throw new UsageError(`notify-test: there is no receiver ${name} in ${file}, expected one of: ${knownNames}`);
-  }
-  const startMs = systemClock.monotonicMs();
-  const onStep = (step: string) => {
-    const elapsedMs = Math.round(systemClock.monotonicMs() - startMs);
-    printLines([`${String(elapsedMs).padStart(6)} ms  ${printable(step)}`]);
-  };
-  if (config.type === "duty") {
-    const rosters = await readRosters(configuration);
-    const people = rosters.resolveReceiver(name, systemClock.nowMs());
-    for (const message of rosters.messages()) onStep(message);
-    onStep(`on duty for ${name}: ${people.join(", ")}`);
-    let code: number = people.length === 0 ? EXIT.runtime : EXIT.ok;
-    for (const person of people) code = (await sendTestNotification(person, { config: file })) || code;
-    return code;
-  }
-  const receiver = createReceiver(config, { logger: silentLogger, site: getSite(configuration), onStep });
-  onStep(`sending a test notification to ${name} (${config.type}): ${receiver.recipients.join(", ")}`);
-  const notification = createTestNotification(name, systemClock.nowMs());
-  const result = await receiver.deliver(notification, receiver.recipients, new AbortController().signal);
-  if (result === NOTHING_SENT) {
-    onStep("nothing was sent: the template produced no text for the test notification");
-    return EXIT.runtime;
-  }
-  for (const recipient of result.delivered) onStep(`${recipient}: accepted`);
-  for (const { recipient, reason } of result.rejected) onStep(`${recipient}: rejected: ${reason}`);
-  for (const { recipient, reason } of result.deferred) {
-    onStep(`${recipient}: failed, the collector would retry: ${reason}`);
-  }
-  return result.rejected.length + result.deferred.length === 0 ? EXIT.ok : EXIT.runtime;
+async function sendTestNotification(receiver: string, options: TerminalOptions): Promise<number> {
+  const test = await withControlClient("notify-test", options, async (access) => {
+    let progress: NotifyTest | undefined = await startTest(receiver, access);
+    for (let shown = 0; progress !== undefined; ) {
+      if (!options.json) printLines(progress.steps.slice(shown).map(formatStep));
+      if (progress.isFinished) break;
+      shown = progress.steps.length;
+      await sleep(systemClock, POLL_MS);
+      progress = await access.client.read(PATH, { id: progress.id }, notifyTestSchema);
+    }
+    return progress;
+  });
+  if (options.json) printData([printableJson(test)]);
+  else printLines(test.results.map(formatResult));
+  for (const caveat of test.caveats) printNote(`warning: ${printable(caveat)}`);
+  const isDelivered = test.results.length > 0 && test.results.every(({ outcome }) => outcome === "accepted");
+  return isDelivered ? EXIT.ok : EXIT.runtime;
 }
 
-function createTestNotification(receiver: string, nowMs: number): Notification {
-  const id = `test-${nowMs.toString(36)}-${receiver}`;
-  const letter = {
-    subject: `[grate] Test notification for receiver ${receiver}`,
-    body:
-      `This is a test from Grate, the cluster monitoring system on ${hostname()}. No action is needed.\n\n` +
-      `Someone ran "grate notify-test ${receiver}" on that host. Alerts for "${receiver}" will reach you the same way.\n`,
-  };
-  return { id, thread: id, receiver, createdMs: nowMs, reports: [], letter, unrecorded: false };
+async function startTest(receiver: string, { client, user }: ControlAccess): Promise<NotifyTest> {
+  try {
+    return await client.change(PATH, user, { receiver }, notifyTestSchema);
+  } catch (error) {
+    if (error instanceof CollectorNotConnected) {
+      throw new GrateError(
+        `notify-test: nothing was tested, because the collector sends the test: ${printable(error.message)}`,
+      );
+    }
+    const isUnknownReceiver = error instanceof CollectorRejected && error.code === "bad-request";
+    throw isUnknownReceiver ? new UsageError(`notify-test: ${printable(error.message)}`) : error;
+  }
+}
+
+function formatStep({ elapsedMs, text }: NotifyTest["steps"][number]): string {
+  return `${String(elapsedMs).padStart(6)} ms  ${printable(text)}`;
+}
+
+function formatResult({ recipient, outcome, reason }: NotifyTest["results"][number]): string {
+  return printable(`${recipient}: ${OUTCOME_WORDS[outcome]}${reason === "" ? "" : `: ${reason}`}`);
 }

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { compileHostPatterns } from "../../../core/config/host-pattern.js";
 import { namePatterns } from "../../../core/control-port/fields.js";
 import type { Actions } from "../../../core/control-port/handlers.js";
+import type { NotifyTest } from "../../../core/control-port/notify-test-response.js";
 import { parseBody } from "../../../core/control-port/parse-body.js";
 import { NAME_LENGTH_MAX } from "../../../core/model/hosts/names.js";
 import type { ForgetResult } from "../../ingest/expiry.js";
@@ -17,6 +18,8 @@ export interface ActionParts {
   readonly manualRuns?: (() => ManualRunPort) | undefined;
   /** Removes a user's name from all job records. */
   readonly eraseUser?: (user: string) => ErasedJobs;
+  /** Starts sending a test notification. */
+  readonly testReceiver?: (body: unknown, by: string, requestId: string) => NotifyTest;
 }
 
 const forgetSchema = z.strictObject({
@@ -29,7 +32,7 @@ const forgetSchema = z.strictObject({
 const eraseSchema = z.strictObject({ user: z.string().min(1).max(NAME_LENGTH_MAX) });
 
 /** Creates the actions supported by the given components, keyed by path. */
-export function createActions({ forget, operations, manualRuns, eraseUser }: ActionParts): Actions {
+export function createActions({ forget, operations, manualRuns, eraseUser, testReceiver }: ActionParts): Actions {
   return {
     ...(forget !== undefined && {
       "/forget": {
@@ -43,6 +46,9 @@ export function createActions({ forget, operations, manualRuns, eraseUser }: Act
     }),
     ...(eraseUser !== undefined && {
       "/jobs/erase-user": { permission: "erase-user", run: (body) => eraseUser(parseBody(eraseSchema, body).user) },
+    }),
+    ...(testReceiver !== undefined && {
+      "/notify-test": { permission: "notify-test", run: (body, { name }, id) => testReceiver(body, name, id) },
     }),
     ...(operations !== undefined && {
       "/silence/preview": {

@@ -28,11 +28,14 @@ export type AlertLabels = Readonly<Record<string, string>>;
 
 /**
  * The notification states of a receiver.
- * - sent: the receiver has been notified.
+ * - sent: the receiver has accepted a notification.
+ * - queued: a notification is waiting to be accepted.
+ * - rejected: the receiver has permanently refused a notification.
+ * - dropped: Grate has given up on a notification.
  * - due: the receiver will be notified if nothing changes.
  * - weekly: the alert will be included in the next weekly report.
  */
-export const NOTICE_STATES = ["sent", "due", "weekly"] as const;
+export const NOTICE_STATES = ["sent", "queued", "rejected", "dropped", "due", "weekly"] as const;
 
 /** The notification state of one receiver of an alert. */
 export interface Notice {
@@ -40,6 +43,23 @@ export interface Notice {
   readonly state: (typeof NOTICE_STATES)[number];
   /** Epoch ms. */
   readonly atMs: number;
+  /** Why the notification has not been delivered, as one line; absent if no attempt has failed. */
+  readonly reason?: string;
+}
+
+/** Whether the notice is about a notification that was created but has not reached all of its recipients. */
+export function isUndelivered({ state }: Notice): boolean {
+  return state === "queued" || state === "rejected" || state === "dropped";
+}
+
+/**
+ * Describes an undelivered notification: "ops: queued since 08:12: the mail server refuses connections".
+ * @param formatTime formats a time of day in the reader's time zone
+ */
+export function formatUndelivered(notice: Notice, formatTime: (timeMs: number) => string): string {
+  const { receiver, state, atMs, reason } = notice;
+  const when = `${state === "queued" ? "since" : "at"} ${formatTime(atMs)}`;
+  return `${receiver}: ${state} ${when}${reason === undefined ? "" : `: ${reason}`}`;
 }
 
 /** Who is notified of an alert, and when. */

@@ -1,7 +1,7 @@
 /**
  * Types for incidents (groups of alerts that began together) and user actions on them, as used by pages and commands.
  */
-import type { Severity } from "./alert.js";
+import type { Notice, Severity } from "./alert.js";
 
 /**
  * When notifications about an incident are sent: immediately, in a weekly report, or never (the incident is only shown
@@ -81,7 +81,10 @@ export interface IncidentStatus {
    * alerts are also suppressed for another reason, such as "silenced by eva: new fan".
    */
   readonly acknowledgement?: Acknowledgement & { readonly covered: number; readonly silenced?: string };
+  /** The receivers that have accepted a notification, and when they last did. */
   readonly notified: readonly { readonly receiver: string; readonly lastMs: number; readonly isEnded: boolean }[];
+  /** Receivers whose latest notification is queued, rejected or dropped; absent if there are none. */
+  readonly undelivered?: readonly Notice[];
   /** The next notification if nothing changes; "escalated" is only sent if nobody acknowledges the incident. */
   readonly next?: { readonly receiver: string; readonly kind: ReportKind; readonly atMs: number };
   /** Reasons why notifications are suppressed, with the number of alerts affected by each reason. */

@@ -25,6 +25,8 @@ const OWN_METRICS = [
   "node_state",
   "planned_absence",
   "pool_failing",
+  "receiver_error",
+  "receiver_up",
   "series_discarded",
   "planned_absence:metrics",
   "silent_together",

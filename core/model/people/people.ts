@@ -25,6 +25,8 @@ const MINIMUM_ROLE_BY_PERMISSION = Object.freeze({
   commands: "admin",
   /** Managing all users' sessions and tokens, and reading the audit log. */
   people: "admin",
+  /** Sending test notifications, whose steps include the output of programs. */
+  "notify-test": "admin",
   forget: "admin",
   "erase-user": "admin",
 } satisfies Record<string, Role>);

@@ -14,7 +14,12 @@ const count = z.int().nonnegative();
 const timeMs = z.number();
 const severity = z.enum(SEVERITIES);
 
-const notice = z.object({ receiver: text, state: z.enum(NOTICE_STATES), atMs: timeMs });
+const notice = z.object({
+  receiver: text,
+  state: z.enum(NOTICE_STATES),
+  atMs: timeMs,
+  reason: text.exactOptional().describe("why the notification has not been delivered"),
+});
 
 const alert = z.object({
   trigger: text,
@@ -65,7 +70,13 @@ const incident = z.object({
       silenced: text.exactOptional().describe("the silence or maintenance that also applies to these alerts"),
     })
     .exactOptional(),
-  notified: z.array(z.object({ receiver: text, lastMs: timeMs, isEnded: z.boolean() })),
+  notified: z
+    .array(z.object({ receiver: text, lastMs: timeMs, isEnded: z.boolean() }))
+    .describe("the receivers that have accepted a notification"),
+  undelivered: z
+    .array(notice)
+    .exactOptional()
+    .describe("receivers whose latest notification is queued, rejected or dropped"),
   next: z
     .object({ receiver: text, kind: z.enum(REPORT_KINDS), atMs: timeMs })
     .exactOptional()

@@ -6,6 +6,6 @@ sources:
   # - { name: cluster, type: ganglia-xml, address: "10.0.0.1:8649" }
 trigger-packs: [machine]
 
-# Without a receiver, alerts appear only in the web interface. To test the receiver: grate notify-test ops
+# Without a receiver, alerts appear only in the web interface. After a reload, test it with: grate notify-test ops
 # receivers:
 #   ops: { type: email, smtp: "smtp://mail.example.org:25", from: grate@example.org, to: [root@example.org] }

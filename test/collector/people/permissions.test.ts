@@ -39,6 +39,8 @@ const PERMISSION_TABLE: Readonly<Record<string, string>> = {
   "GET /people/sessions   ": "401 ok  ok  ok | ok  ok  ok | ok",
   "GET /people/tokens     ": "401 ok  ok  ok | ok  ok  ok | ok",
   "GET /people/audit      ": "401 403 403 ok | 403 403 ok | ok",
+  "GET /notify-test       ": "401 403 403 ok | 403 403 ok | ok",
+  "POST /notify-test      ": "401 403 403 ok | 403 403 ok | ok",
   "POST /acknowledge      ": "401 403 ok  ok | 403 ok  ok | ok",
   "POST /acknowledge/end  ": "401 403 ok  ok | 403 ok  ok | ok",
   "POST /note             ": "401 403 ok  ok | 403 ok  ok | ok",

@@ -28,6 +28,9 @@ sources:
   - { name: web, type: ganglia-xml, address: "127.0.0.1:${WEB_PORT}", every: 1s }
   - { name: own, type: openmetrics, cluster: own, targets: "127.0.0.1:8663", bearer-token: { file: /var/lib/grate/control.token }, sample-limit: 1, every: 1s }
 pools: [{ name: free.khab.example, hosts: "nfs*", server: "127.0.0.1:1", key: { file: "${folder}/pool.key" } }]
+receivers: { ops: { type: webhook, url: "http://127.0.0.1:1" } }
+notifications: { group-wait: 0s }
+triggers: [{ name: login-lost, when: source_up == 0, notify: [ops] }]
 `;
 
 /** A fake gmond that sends the same document to every client. */
@@ -116,6 +119,7 @@ const SITE_RUNBOOKS: readonly Runbook[] = [
     [/pool free\.khab\.example: \w/, /zone is frozen/, /frozen: yes/],
   ],
   ["queue-stalled", {}, [/PD .*\(Resources\)/, /64 +idle/, /Last cycle when: .* 04:37/]],
+  ["receiver-failing", { RECEIVER: "ops" }, [/receiver ops: the server\s+refuses/, /ops:\s+queued/, /failed, a real/]],
   ["runaway-load", { HOST: "cn024" }, [/Load: 214/, / 8 D\w* .*perl/, /load average: 214/]],
   ["series-discarded", {}, [/more samples than\s+sample-limit/, /own .*[1-9]/, /limits\.cells/]],
   ["source-failing", { SOURCE: "login1" }, [/login +failing .*login1:8649/, /Active: failed/, /multicast server/]],
@@ -194,6 +198,7 @@ describeWithPeers("a runbook's commands show the fault", ["ip", "ping", "lsof", 
     await waitForOutput(site, "grate explain cn027", /Idle for/);
     await waitForOutput(site, "grate explain web1", /not measuring/);
     await waitForOutput(site, "grate status", /pool free/);
+    await waitForOutput(site, "grate status", /receiver ops: /);
     for (const problem of [/ERROR: alerts: .*ENOSPC/, /ERROR: archive/, /ERROR: window/]) {
       await waitForOutput(head, "grate status", problem);
     }

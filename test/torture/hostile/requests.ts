@@ -144,6 +144,7 @@ const ACTIONS = [
   ["/acknowledge", { incident: "1-1", version: 1, note: "seen", forMs: 60_000 }],
   ["/command/resume", { command: "drain" }],
   ["/forget", { hosts: ["x1"], cluster: "nowhere", isPreview: true }],
+  ["/notify-test", { receiver: "nobody-at-all" }],
   ["/jobs/erase-user", { user: "nobody-at-all" }],
 ] as const;
 

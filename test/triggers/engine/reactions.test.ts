@@ -29,7 +29,7 @@ describe("notifications", () => {
     expect(lines).toMatchObject([warning, { ...warning, suppressed: 5 }]);
   });
 
-  test("sends a problem and its recovery in order when both are queued", async () => {
+  test("sends a problem and its recovery as one notification when both are queued", async () => {
     const h = await Harness.started({ triggers: [hot] });
     h.ops.respond = deferAll;
     await h.frame(0, { node1: 90 });
@@ -38,42 +38,9 @@ describe("notifications", () => {
     h.ops.attempts.length = 0;
     h.ops.respond = new TestReceiver().respond;
     await h.clock.advance(60_000);
-    expect(h.ops.notified).toEqual(["firing hot node1", "ended hot node1"]);
+    expect(h.ops.notified).toEqual(["ended hot node1"]);
+    expect(h.event("notification-sent").message).toBe("notified ops (root@khab): hot fired and cleared on node1");
     expect(h.alerting.health().receivers).toEqual([{ receiver: "ops", queued: 0, message: "" }]);
-  });
-
-  test("does not send a recovery if no recipient accepted the problem notification", async () => {
-    const h = await Harness.started({ triggers: [hot] });
-    h.ops.respond = deferAll;
-    await h.frame(0, { node1: 90, node2: 10 });
-    await h.frame(1, { node2: 90 });
-    await h.frame(2, { node1: 10, node2: 10 });
-    h.ops.attempts.length = 0;
-    h.ops.respond = (notification, recipients) =>
-      notification.reports[0]?.items[0]?.labels["host"] === "node1" && notification.reports[0].kind === "firing"
-        ? rejectAll(notification, recipients)
-        : { delivered: recipients, rejected: [], deferred: [] };
-    await h.clock.advance(60_000);
-    expect(h.ops.notified).toEqual(["firing hot node1", "firing hot node2", "ended hot node2"]);
-  });
-
-  test("retries delivery every 30 s for an hour, then every 2 minutes, and gives up after a day", async () => {
-    const h = await Harness.started({ triggers: [hot] });
-    const times: number[] = [];
-    h.ops.respond = (notification, recipients) => {
-      times.push(h.nowS);
-      return deferAll(notification, recipients);
-    };
-    await h.frame(0, { node1: 90 });
-    await h.clock.advance(25 * 3_600_000);
-    expect(times.slice(0, 9)).toEqual([0, 1, 3, 7, 15, 31, 61, 91, 121]);
-    const retryDelays = times.slice(1).map((timeS, i) => timeS - (times[i] ?? 0));
-    expect(Math.max(...retryDelays.filter((_, i) => (times[i] ?? 0) < 3_400))).toBe(30);
-    expect(retryDelays.at(-1)).toBe(120);
-    expect(times.at(-1)).toBeGreaterThanOrEqual(86_400);
-    expect(times.at(-1)).toBeLessThan(86_400 + 120);
-    expect(h.event("notification-failed").details["error"]).toBe("root@khab 451 later");
-    expect(h.alerting.health().receivers[0]?.queued).toBe(0);
   });
 
   test("tracks the outcome separately for each recipient", async () => {
@@ -117,7 +84,7 @@ describe("notifications", () => {
     await h.frame(100, { node2: 90 });
     await h.frame(3_600, { node1: 10, node2: 90 });
     expect(received).toEqual(["firing node1", "firing node2", "ended node1"]);
-    expect(h.alerting.health().receivers).toEqual([{ receiver: "ops", queued: 3, message: "452 over quota" }]);
+    expect(h.alerting.health().receivers).toEqual([{ receiver: "ops", queued: 3, message: "full@x: 452 over quota" }]);
 
     const restarted = await h.crashAndRestart();
     await restarted.frame(3_615, { node1: 10, node2: 90 });
@@ -125,7 +92,7 @@ describe("notifications", () => {
     ops.respond = new TestReceiver().respond;
     ops.attempts.length = 0;
     await restarted.clock.advance(120_000);
-    expect(ops.notified).toEqual(["firing hot node1", "firing hot node2", "ended hot node1"]);
+    expect(ops.notified).toEqual(["ended hot node1", "firing hot node2"]);
     expect(restarted.alerting.health().receivers).toEqual([{ receiver: "ops", queued: 0, message: "" }]);
   });
 

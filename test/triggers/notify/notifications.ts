@@ -1,8 +1,10 @@
 /** Notification fixtures for delivery tests, in the form that the policy creates them. */
+
 import { silentLogger } from "../../../core/base/log.js";
 import { receiversSchema } from "../../../triggers/config.js";
 import { createReceiver } from "../../../triggers/notify/list.js";
 import type { Delivery, Receiver, ReceiverContext } from "../../../triggers/notify/receiver.js";
+import { withStepListener } from "../../../triggers/notify/steps.js";
 import type { IncidentReport, Notification, NotificationItem } from "../../../triggers/state/incident.js";
 
 export const AT = Date.UTC(2026, 10, 21, 20, 0, 0);
@@ -73,7 +75,9 @@ export function createTestReceiver(config: object, context: Partial<ReceiverCont
   return createReceiver(parsed, { logger: silentLogger, site: SITE, ...context });
 }
 
-/** Delivers a notification to all recipients of a receiver. */
-export function deliver(to: Receiver, notification = fired): Promise<Delivery> {
-  return to.deliver(notification, to.recipients, new AbortController().signal);
+/** Delivers a notification to all recipients of a receiver, and collects the steps in `steps` if it is given. */
+export function deliver(to: Receiver, notification = fired, steps?: string[]): Promise<Delivery> {
+  const { signal } = new AbortController();
+  const onStep = (step: string) => steps?.push(step);
+  return to.deliver(notification, to.recipients, steps === undefined ? signal : withStepListener(signal, onStep));
 }

@@ -1,5 +1,7 @@
 /** Runs real programs. The shell is only the program under test, and is never used to start others. */
+
 import { describe, expect, test } from "vitest";
+import { withStepListener } from "../../../triggers/notify/steps.js";
 import { eventually } from "../../support/rig/eventually.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { createTestReceiver, deliver, fired } from "./notifications.js";
@@ -12,8 +14,8 @@ const createShellConfig = (script: string, overrides: object = {}) => ({
 
 test("passes the notification to the program on standard input", async () => {
   const steps: string[] = [];
-  const receiver = createTestReceiver(createShellConfig("cat; echo; env"), { onStep: (step) => steps.push(step) });
-  expect(await deliver(receiver)).toEqual({ delivered: ["/bin/sh"], rejected: [], deferred: [] });
+  const receiver = createTestReceiver(createShellConfig("cat; echo; env"));
+  expect(await deliver(receiver, fired, steps)).toEqual({ delivered: ["/bin/sh"], rejected: [], deferred: [] });
   expect(steps[0]).toMatch(/^\/bin\/sh exited with code 0 after /);
   expect(JSON.parse(steps[1] ?? "")).toMatchObject({ version: 1, id: fired.id });
   expect(steps.slice(2).map((line) => line.split("=")[0])).not.toContain("HOME");
@@ -43,9 +45,13 @@ describe("reports a temporary error without delaying the next notification", () 
 
   test("for a program that is still running at shutdown", async () => {
     const steps: string[] = [];
-    const receiver = createTestReceiver(createShellConfig("exec sleep 1000"), { onStep: (step) => steps.push(step) });
+    const receiver = createTestReceiver(createShellConfig("exec sleep 1000"));
     const abort = new AbortController();
-    const delivery = receiver.deliver(fired, receiver.recipients, abort.signal);
+    const delivery = receiver.deliver(
+      fired,
+      receiver.recipients,
+      withStepListener(abort.signal, (step) => steps.push(step)),
+    );
     abort.abort();
     expect((await delivery).deferred[0]?.reason).toContain("because Grate is shutting down");
     await eventually("a step", () => expect(steps.length).toBe(1));

@@ -31,11 +31,8 @@ test.each(["loghost", "udp://", "http://x", "udp://x:0"])("rejects %s", (server)
 
 test("logs a line for a preformatted message", async () => {
   const steps: string[] = [];
-  const receiver = createTestReceiver(
-    { type: "syslog", server: "udp://127.0.0.1:9" },
-    { onStep: (step) => steps.push(step) },
-  );
-  await deliver(receiver, { ...fired, letter: { subject: "The week", body: "..." } });
+  const receiver = createTestReceiver({ type: "syslog", server: "udp://127.0.0.1:9" });
+  await deliver(receiver, { ...fired, letter: { subject: "The week", body: "..." } }, steps);
   expect(steps).toEqual(["sent; UDP does not confirm delivery"]);
 });
 

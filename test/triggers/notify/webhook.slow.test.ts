@@ -18,7 +18,7 @@ test.skipIf(findProgram("openssl") === undefined)(
   async () => {
     const steps: string[] = [];
     const plain = await startHttpServer();
-    await deliver(createTestReceiver({ type: "webhook", url: plain.url }, { onStep: (step) => steps.push(step) }));
+    await deliver(createTestReceiver({ type: "webhook", url: plain.url }), undefined, steps);
     const port = plain.host.split(":")[1];
     expect(steps).toEqual([`connected to 127.0.0.1 port ${port}`, "received 200 OK"]);
 

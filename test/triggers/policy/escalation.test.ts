@@ -63,7 +63,9 @@ async function playScenario(script: string, options: Partial<HarnessOptions> = {
     else while (minute < Number(what)) await h.frame(++minute * 60, values);
   }
   const notified = [...receivers].flatMap(([name, { attempts }]) => {
-    const created = new Map(attempts.map((notification) => [notification.id, notification]));
+    // Retries are left out. A late one has a new time, and a new id if it was merged with later notifications.
+    const onTime = attempts.filter(({ reports }) => !reports[0]?.notes?.[0]?.startsWith("This notification is late"));
+    const created = new Map(onTime.map((notification) => [notification.id, notification]));
     return [...created.values()].flatMap(({ createdMs, reports }) =>
       reports.map(({ kind }) => ({ minute: Math.floor((createdMs - START_MS) / 60_000), text: `${name} ${kind}` })),
     );
@@ -237,6 +239,10 @@ describe("notification text", () => {
     expect(subject).toBe("[grate] ESCALATED critical: hot on node1 (khab)");
     expect(body).toContain("Nobody has acknowledged it: first was notified 15m ago.\n");
     expect(body).toContain("Since:     2023-11-14 22:13:20 UTC");
+  });
+
+  test("does not tell the first responder that an unreachable receiver was notified", async () => {
+    expect(getTextSentTo("first", await playScenario("deaf:second 16")).body).not.toContain("second");
   });
 
   test("tells the first responder who else was notified", async () => {

@@ -59,7 +59,9 @@ test("evaluates each rule at its group's interval, and a failing rule does not a
   for (const x of [1, 2, 3, 4, 5, 6]) {
     await h.frame(x * 15, { node1: x, node2: 0 });
     seen.push(
-      ...[...h.alerting.recordedSamples()].filter(({ labels }) => labels["host"] === "node1").map(({ value }) => value),
+      ...[...h.alerting.recordedSamples()]
+        .filter(({ labels }) => labels["host"] === "node1")
+        .map(({ value }) => Number(value)),
     );
   }
   expect(seen).toEqual([1, 1, 1, 1, 5, 5]);

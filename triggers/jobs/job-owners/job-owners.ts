@@ -175,6 +175,8 @@ export class JobOwners {
       name: config.copy,
       receiver: mailTo([...new Set([formatUserAddress(config.mail, user), ...copies])]),
       clock,
+      // After a day, the job has probably ended.
+      giveUpMs: 24 * HOUR_MS,
       lookUp: () => waiting,
       onSettled,
       deferred: (reason) =>

@@ -1,10 +1,11 @@
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { format } from "node:util";
 import { getErrorMessage } from "../../../core/base/errors.js";
-import { printable } from "../../../core/base/printable.js";
 import { readSecret } from "../../../core/config/read-secret.js";
+import { formatFailureReason } from "../failure-reason.js";
 import { describeCertificate } from "../http.js";
 import type { Delivery, Receiver, ReceiverContext, Undelivered } from "../receiver.js";
+import { getStepListener, type StepListener } from "../steps.js";
 import type { EmailConfig } from "./config.js";
 import { buildMail } from "./mail.js";
 
@@ -13,14 +14,12 @@ const CONNECT_TIMEOUT_MS = 15_000;
 /** Socket inactivity timeout. RFC 5321 allows a server several minutes to respond after the end of the data. */
 const SOCKET_TIMEOUT_MS = 120_000;
 
-const REASON_LENGTH_MAX = 300;
-
 /**
  * Creates a receiver that sends email through an SMTP server, using a new connection for each notification. Connections
  * are not kept open, because emails are rare and the first email after a server restart would fail.
  */
 export function createEmailReceiver(config: EmailConfig, context: ReceiverContext): Receiver {
-  const { logger, onStep } = context;
+  const { logger } = context;
   // nodemailer uses 3 MB of heap, so it is loaded only if an email receiver is configured. Loading cannot be deferred
   // until the first email, because an upgrade may have moved the files by then.
   const mailer = import("nodemailer");
@@ -28,6 +27,7 @@ export function createEmailReceiver(config: EmailConfig, context: ReceiverContex
   return {
     recipients: config.to,
     async deliver(notification, recipients, signal) {
+      const onStep = getStepListener(signal);
       try {
         const { createTransport } = await mailer;
         const transport = createTransport({
@@ -45,7 +45,7 @@ export function createEmailReceiver(config: EmailConfig, context: ReceiverContex
   };
 }
 
-async function buildTransportOptions(config: EmailConfig, onStep: ReceiverContext["onStep"]) {
+async function buildTransportOptions(config: EmailConfig, onStep: StepListener | undefined) {
   const { host, port, secure } = config.smtp;
   const tls = config.tls ?? (secure || config.user !== undefined ? "verified" : "opportunistic");
   return {
@@ -122,7 +122,7 @@ function isPermanent({ responseCode = 0 }: SmtpError): boolean {
 }
 
 function formatReason(error: unknown): string {
-  return printable(getErrorMessage(error), REASON_LENGTH_MAX);
+  return formatFailureReason(error, "the mail server");
 }
 
 /**
@@ -132,7 +132,7 @@ function formatReason(error: unknown): string {
 const LOG_PREFIXES: Readonly<Record<string, string>> = { dns: "", network: "", smtp: "", client: "> ", server: "< " };
 
 /** Returns transport options that forward nodemailer's log to onStep. The result is empty if onStep is not set. */
-function createLoggingOptions(onStep: ReceiverContext["onStep"]) {
+function createLoggingOptions(onStep: StepListener | undefined) {
   if (onStep === undefined) return {};
   const log = (entry?: unknown, message = "", ...values: readonly unknown[]) => {
     const prefix = LOG_PREFIXES[(entry as { tnx?: string } | undefined)?.tnx ?? ""];
@@ -146,7 +146,7 @@ function createLoggingOptions(onStep: ReceiverContext["onStep"]) {
  * Returns TLS options that report the server's certificate to onStep. This works only for certificates from a trusted
  * authority. If an untrusted certificate is rejected, the error message describes it instead.
  */
-function createCertificateReportOptions(onStep: ReceiverContext["onStep"]) {
+function createCertificateReportOptions(onStep: StepListener | undefined) {
   if (onStep === undefined) return {};
   return {
     checkServerIdentity(host: string, certificate: PeerCertificate) {

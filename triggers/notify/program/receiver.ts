@@ -9,6 +9,7 @@ import { createProcessRunner, DEFAULT_PATH, type ProcessJob } from "../../../cor
 import { describeOutcome, withLastLine } from "../../actions/outcome.js";
 import { serializeNotification } from "../json.js";
 import { createPacingSchema, deliverTogether, type ReceiverContext, type ReceiverFactory } from "../receiver.js";
+import { getStepListener } from "../steps.js";
 
 const createArgumentSchema = (expected?: string) =>
   z
@@ -57,15 +58,16 @@ export const createProgramReceiver: ReceiverFactory<typeof programSchema> = ({ r
 const STOP_GRACE_MS = 500;
 
 /**
- * Runs a program to completion. The output is passed to the log and to onStep. It is omitted from the error, because it
+ * Runs a program to completion. The output is passed to the log and to a test. It is omitted from the error, because it
  * may contain secrets and errors are shown in the web view.
  * @throws Error describing the outcome if the program does not exit with code 0
  */
 export async function runProgram(
   job: Omit<ProcessJob, "env">,
-  { clock, logger, onStep }: Pick<ReceiverContext, "clock" | "logger" | "onStep">,
+  { clock, logger }: Pick<ReceiverContext, "clock" | "logger">,
   signal: AbortSignal,
 ): Promise<void> {
+  const onStep = getStepListener(signal);
   const [program = ""] = job.argv;
   const running = createProcessRunner(clock)({ ...job, env: { PATH: DEFAULT_PATH } });
   const stop = () => running.terminate(STOP_GRACE_MS);

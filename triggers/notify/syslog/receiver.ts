@@ -14,6 +14,7 @@ import { describeReport, type Site } from "../facts.js";
 import { runProgram } from "../program/receiver.js";
 import { createPacingSchema, deliverTogether, type Receiver, type ReceiverContext } from "../receiver.js";
 import { parseServerUrl, type ServerUrl } from "../server-url.js";
+import { getStepListener } from "../steps.js";
 
 const SERVER_EXPECTED = '"udp://loghost:514", "tcp://loghost:514" or a socket such as "/dev/log"';
 
@@ -81,7 +82,7 @@ export function createSyslogReceiver(config: SyslogConfig, context: ReceiverCont
     const host = hostname();
     const lines = messages.map((message) => formatRfc5424(message, facility, host, context.clock.nowMs()));
     await (server.scheme === "udp" ? sendDatagrams(server, lines) : sendStream(server, lines, context, signal));
-    context.onStep?.(server.scheme === "udp" ? "sent; UDP does not confirm delivery" : "sent and accepted");
+    getStepListener(signal)?.(server.scheme === "udp" ? "sent; UDP does not confirm delivery" : "sent and accepted");
   };
 
   return {
@@ -125,7 +126,7 @@ async function sendDatagrams({ host, port }: Address, lines: readonly Buffer[]):
 function sendStream(
   { host, port }: Address,
   lines: readonly Buffer[],
-  { clock, onStep }: ReceiverContext,
+  { clock }: ReceiverContext,
   signal: AbortSignal,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -133,7 +134,7 @@ function sendStream(
     const timeoutError = new Error(`${host}:${port} did not accept the message within ${TIMEOUT_MS / 1_000} s`);
     const timer = clock.setTimer(() => socket.destroy(timeoutError), TIMEOUT_MS);
     socket.once("connect", () => {
-      onStep?.(`connected to ${socket.remoteAddress} port ${socket.remotePort}`);
+      getStepListener(signal)?.(`connected to ${socket.remoteAddress} port ${socket.remotePort}`);
       socket.end(Buffer.concat(lines.flatMap((line) => [Buffer.from(`${line.length} `), line])));
     });
     socket.once("error", reject);

@@ -138,7 +138,10 @@ function summariseNotifications(attempts: readonly AlertEvent[]): NotifiedReceiv
   });
 }
 
-/** Adds receivers that were notified too long ago to appear in the events, using the incident's status. */
+/**
+ * Adds receivers that were notified too long ago to appear in the events, using the incident's status. Failures that
+ * the status already reports are not repeated.
+ */
 function withReceiversFromStatus(
   notified: readonly NotifiedReceiver[],
   status: IncidentStatus | undefined,
@@ -146,7 +149,11 @@ function withReceiversFromStatus(
   const missing = (status?.notified ?? []).filter(
     ({ receiver }) => !notified.some((entry) => entry.receiver === receiver),
   );
-  return [...notified, ...missing.map(({ receiver, lastMs }) => ({ receiver, timesMs: [lastMs], error: "" }))];
+  const reported = new Set(status?.undelivered?.map(({ receiver }) => receiver));
+  const rest = notified
+    .map((entry) => (reported.has(entry.receiver) ? { ...entry, error: "" } : entry))
+    .filter(({ timesMs, error }) => timesMs.length > 0 || error !== "");
+  return [...rest, ...missing.map(({ receiver, lastMs }) => ({ receiver, timesMs: [lastMs], error: "" }))];
 }
 
 /** Groups pending alerts by trigger and cluster. Each group has the values of its oldest alert, which will fire first. */

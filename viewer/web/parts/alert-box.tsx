@@ -1,7 +1,7 @@
 /** Shows a host's alerts, who was notified, and the available actions. */
 import "./alert-box.css";
 import { formatValue } from "../../../core/chart/units.js";
-import type { Audience } from "../../../core/model/alerts/alert.js";
+import { type Audience, formatUndelivered, isUndelivered } from "../../../core/model/alerts/alert.js";
 import { formatAcknowledgement, isQuiet } from "../../../core/model/alerts/incident.js";
 import type { HostAlert, HostResponse } from "../../api/responses.js";
 import { now } from "../data/clock.js";
@@ -116,6 +116,7 @@ function describeNotifications({ notices, held }: Audience): string {
   return [
     sent.length > 0 && `Notified: ${sent.join(", ")}`,
     sent.length === 0 && held !== undefined && "Nobody was notified",
+    ...notices.filter(isUndelivered).map((notice) => formatUndelivered(notice, formatWhen)),
     held,
     ...due.map(({ receiver, atMs }) => `${receiver} will be notified at ${formatWhen(atMs)}`),
     notices.some(({ state }) => state === "weekly") && "It will be in the weekly report",

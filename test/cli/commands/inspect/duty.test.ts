@@ -1,4 +1,4 @@
-/** Tests duty rosters in `grate check`, `grate notify-test` and `grate duty`. */
+/** Tests duty rosters in `grate check` and `grate duty`. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -56,16 +56,6 @@ test("rejects a fallback that is itself a roster", async () => {
   expect((await grate(["check", file])).stderr).toContain(
     "the fallback night must be an existing receiver and must not be a duty roster",
   );
-});
-
-test("grate notify-test reaches the person on duty", async () => {
-  const { code, stdout } = await grate([
-    "notify-test",
-    "night",
-    "-c",
-    writeConfig(buildCalendar(`eva ${ALL_TIME_RANGE}`)),
-  ]);
-  expect([code, stdout]).toEqual([0, expect.stringMatching(/on duty for night: eva\n.*test notification to eva/)]);
 });
 
 test("grate duty shows who is on duty now and next", () => {

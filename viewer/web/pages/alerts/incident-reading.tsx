@@ -1,6 +1,7 @@
 import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { toReading } from "../../../../core/chart/units.js";
+import { formatUndelivered } from "../../../../core/model/alerts/alert.js";
 import type { Steps } from "../../../api/chart.js";
 import type { Incident, NotifiedReceiver } from "../../../api/incidents.js";
 import type { Strip } from "../../../chart/strips.js";
@@ -46,6 +47,11 @@ export function IncidentReading(props: Props) {
       {isOngoing && <SuppressionNote incident={incident} />}
       {notified.map((notification) => (
         <Receiver key={notification.receiver} notified={notification} />
+      ))}
+      {status?.undelivered?.map((notice) => (
+        <p key={notice.receiver} class="delivery-failed" data-testid="undelivered">
+          {formatUndelivered(notice, (timeMs) => formatNear(timeMs, currentMinuteMs.value))}
+        </p>
       ))}
       {isOngoing && <p class="quiet">{describeNextNotification(incident, hasNoReceivers)}</p>}
       {canSilence && status?.sending !== "never" && (
