@@ -24,6 +24,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[] | string>> = {
   viewer: "prints a log",
   ssh: "prints the output of another program",
   rrd: "prints exactly what rrdtool prints",
+  "check-services": "runs from a systemd timer and prints a log",
   adopt: ["--gmetad GMETAD -o NEW"],
   check: ["FILE"],
   "notify-test": ["default -c FILE"],
