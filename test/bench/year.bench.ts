@@ -216,6 +216,9 @@ test("counts the emails of a simulated year", { timeout: 0 }, async () => {
     createScheduler: createSchedulerFactory(),
     startMs: START_MS,
   });
+  // There are no jobs to simulate, and each new series of node_state would slow down the evaluation that follows it.
+  const listCores = () => [...(h.scheduler?.samples() ?? [])].filter(({ metric }) => metric === "node_cores");
+  h.own.others = () => [...h.alerting.recordedSamples(), ...listCores()];
   const suddenEventTimes = year.filter(({ isSudden }) => isSudden).map(({ atMs }) => atMs);
   let suddenUntilMs = 0;
   let next = 0;
