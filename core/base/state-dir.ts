@@ -8,7 +8,7 @@ import { GrateError, getErrorCode, getErrorMessage } from "./errors.js";
  * Returns the path of the state directory: --state DIR if given, otherwise systemd's state directory, otherwise the
  * location from the XDG base directory specification.
  */
-export function resolveStateDir(option: string | undefined, env: NodeJS.ProcessEnv, home: string = homedir()): string {
+export function resolveStateDir(option: string | undefined, env: NodeJS.ProcessEnv, home: string = findHome()): string {
   if (option !== undefined && option !== "") return resolve(option);
   // If a unit configures several directories, systemd separates them with colons. The first is ours.
   const fromSystemd = env["STATE_DIRECTORY"]?.split(":")[0];
@@ -17,6 +17,15 @@ export function resolveStateDir(option: string | undefined, env: NodeJS.ProcessE
   // The XDG specification requires relative paths to be ignored.
   const base = fromXdg?.startsWith("/") ? fromXdg : join(home, ".local", "state");
   return join(base, "grate");
+}
+
+/** Returns the home directory. A dynamic user has no account, and thus no home, unless nss-systemd is installed. */
+function findHome(): string {
+  try {
+    return homedir();
+  } catch {
+    return "/nonexistent";
+  }
 }
 
 const REASONS: Readonly<Record<string, string>> = Object.freeze({

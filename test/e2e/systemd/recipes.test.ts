@@ -12,6 +12,7 @@ const NOT_RUN_HERE: Readonly<Record<string, string>> = {
   "grafana.md#Grafana": "Debian has no Grafana",
   "install.md#From a package": "release.torture.ts",
   "install.md#From a source tree to a package": "release.torture.ts",
+  "service.md#The check": "check.test.ts",
   "sign-in.md#For a user": "sign-in.test.ts",
   "sign-in.md#With munge": "sign-in.test.ts",
   "two-head-nodes.md#Alertmanager": "a settings file",
