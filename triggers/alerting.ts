@@ -6,7 +6,8 @@ import { createRateLimitedLog, type Logger } from "../core/base/log.js";
 import { readTextFile } from "../core/base/read-text-file.js";
 import type { TextStore } from "../core/base/text-store.js";
 import { ALLOCATED_BUT_IDLE } from "../core/jobs/conditions.js";
-import type { Alert } from "../core/model/alerts/alert.js";
+import type { Alert, AlertLabels } from "../core/model/alerts/alert.js";
+import { getAlertHost } from "../core/model/alerts/alert-location.js";
 import { isAboutCollector } from "../core/model/alerts/collector-alert.js";
 import type { Note } from "../core/model/alerts/note.js";
 import type { NearestToLimit, TriggerList } from "../core/model/alerts/trigger-info.js";
@@ -32,7 +33,7 @@ import { type EngineHealth, SLICE_MS, TriggerEngine } from "./engine/engine.js";
 import { findNearestToLimit } from "./engine/nearest.js";
 import { generateRemovalSamples } from "./engine/removals.js";
 import { Reporting } from "./engine/reporting.js";
-import { generateSilentTogetherSamples } from "./engine/silent-together.js";
+import { SilentTogether } from "./engine/silent-together.js";
 import { prepareTrigger, type Trigger, toTriggerInfo } from "./engine/trigger.js";
 import { findMainJob, type HostAllocation, type IdleExplainer, withIdleCauses } from "./jobs/idle-explainer.js";
 import { JobOwners } from "./jobs/job-owners/job-owners.js";
@@ -141,6 +142,7 @@ export class Alerting implements Component {
   readonly #series: CurrentSeries;
   readonly #hosts: () => KnownHost[];
   readonly #recorder: Recorder;
+  readonly #silentTogether: SilentTogether;
   readonly #disks: DiskEstimates;
   readonly #absences: PlannedAbsences;
   readonly #commands: CommandRunner;
@@ -151,6 +153,9 @@ export class Alerting implements Component {
   readonly #blindSpots: BlindSpots;
   #isRestored = false;
   #stopping: Promise<void> | undefined;
+  /** Returns the series for which a condition held at the last evaluation. */
+  readonly #find = (condition: Expression): readonly Labels[] =>
+    this.#series.isReady ? evaluateCondition(condition, this.#series, EVERYTHING, this.#series.nowMs).holds : [];
 
   constructor(options: AlertingOptions) {
     const { config, clock, logger, views, eventSink: sink, labels = new HostLabels(), compactBytes } = options;
@@ -175,6 +180,7 @@ export class Alerting implements Component {
     this.#series = series;
     this.#hosts = () => [...listKnownHosts(views(), labels)];
     for (const { expression } of listConditions(config, triggers)) series.track(expression);
+    this.#silentTogether = new SilentTogether(store.states);
     this.#disks = new DiskEstimates(series);
     this.#blindSpots = new BlindSpots(triggers, series, common);
 
@@ -223,6 +229,7 @@ export class Alerting implements Component {
       duty: this.duty,
       isAwaited: (incident) => this.#commands.hasUnfinishedCommands(incident),
       hosts: () => this.#hosts().map(({ labels }) => labels.toObject()),
+      presence: () => this.#silentTogether.listPresence({ hosts: this.#hosts, find: this.#find }),
       drainReasons: () => scheduler?.listDrainReasons() ?? [],
       isCollectorTrigger: (name) => this.#isCollectorTrigger(name),
       isMeasuredElsewhere: ({ trigger, labels }) =>
@@ -248,7 +255,7 @@ export class Alerting implements Component {
       history: options.history,
       recorder: this.#recorder,
       commands: this.#commands,
-      context: { ...timing, run, findJobId },
+      context: { ...timing, run, findJobId, findOutageIncident: (labels) => this.#silentTogether.findIncident(labels) },
       // Wait until absences and duty rosters are loaded, so that commands do not run on out-of-service hosts and
       // off-duty staff are not paged.
       isReady: () => this.#absences.isKnown && this.duty.isKnown,
@@ -432,7 +439,7 @@ export class Alerting implements Component {
     }
     const series = this.#series;
     if (!series.isReady) return;
-    const find = (condition: Expression) => evaluateCondition(condition, series, EVERYTHING, series.nowMs).holds;
+    const find = this.#find;
     const maintenance = this.reporting.createSilenceLookup(["maintenance"]);
     yield* this.#absences.samples(find, maintenance);
     yield* generateRemovalSamples({
@@ -443,14 +450,11 @@ export class Alerting implements Component {
       events: () => this.store.states.events.all(),
     });
     const silenced = this.reporting.createSilenceLookup(["silence", "maintenance"]);
-    const isExpected = (cluster: string, host: string) =>
-      (this.#absences.getAbsenceReason(cluster, host) ?? silenced(cluster, host)) === undefined;
-    yield* generateSilentTogetherSamples({
-      hosts: this.#hosts(),
-      find,
-      isExpected,
-      nowMs: this.#options.clock.nowMs(),
-    });
+    const isPlanned = (labels: AlertLabels) => {
+      const { cluster, host } = getAlertHost(labels);
+      return (this.#absences.getAbsenceReason(cluster, host) ?? silenced(cluster, host, labels)) !== undefined;
+    };
+    yield* this.#silentTogether.samples({ hosts: this.#hosts, find, isPlanned, nowMs: this.#options.clock.nowMs() });
   }
 
   health(): TriggerHealth {

@@ -26,7 +26,7 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
   silent_together: {
     topic: "hosts",
     labels: HOST_LABELS,
-    meaning: "1 for a host that went silent at the same time as most hosts in its rack or another location.",
+    meaning: "1 for a silent host that is part of an outage of a rack, another place or many hosts.",
   },
   planned_absence: {
     topic: "hosts",

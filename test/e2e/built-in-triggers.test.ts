@@ -109,11 +109,11 @@ describeWithPeers("the built-in triggers", ["gmond", "gmetad", "ip"], () => {
   });
 
   const hostDown = ["FIRING critical: host-down on 10.77.0.13 (rig)"];
-  const clusterDown = [...hostDown, "FIRING critical: cluster rig silent, 3 hosts"];
+  const clusterDown = [...hostDown, "FIRING critical: cluster rig silent, 3 of 3 hosts"];
   const sourceFailing = [...clusterDown, "FIRING critical: source-failing on source site"];
   const cleared = [
     "RESOLVED critical: host-down on 10.77.0.13 (rig)",
-    "RESOLVED critical: cluster rig silent, 3 hosts",
+    "RESOLVED critical: cluster rig silent, 3 of 3 hosts",
     "RESOLVED critical: source-failing on source site",
   ];
 
@@ -161,5 +161,9 @@ describeWithPeers("the built-in triggers", ["gmond", "gmetad", "ip"], () => {
 /** Returns the subject of an email, without the program's name. Long subjects may be folded. */
 function parseSubject(mail: string): string {
   const [, subject = ""] = /^Subject: \[grate\] (.*(?:\r?\n[ \t].*)*)/m.exec(mail) ?? [];
-  return subject.replaceAll(/\r?\n[ \t]/g, " ").trim();
+  // The gmonds come back one by one, so some may still be silent when the outage of the cluster ends.
+  return subject
+    .replaceAll(/\r?\n[ \t]/g, " ")
+    .trim()
+    .replace(/, \d still silent$/, "");
 }

@@ -40,23 +40,21 @@ export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
       "The host is running but is not sending data: has its gmond or grate-sensor stopped, or has it run out of memory?",
   },
   {
-    // Matches hosts in one location that went silent within a minute of each other, at least 45 s ago; see
-    // engine/silent-together.ts.
+    // Matches the hosts of an outage; see engine/silent-together.ts.
     name: "place-silent",
     when: "silent_together == 1",
-    recover: "up == 1",
+    recover: "up == 1 or silent_together == 0",
     severity: "critical",
     // A single power outage may affect racks in several clusters.
     "group-by": [],
-    description:
-      "These hosts stopped reporting at the same time: check shared infrastructure such as power, a switch or cooling",
+    description: "Many hosts have stopped reporting: check what they share, such as power, a switch or cooling",
   },
   {
     // In smaller clusters, host-down already covers this case.
     name: "many-hosts-down",
     when: `up == 0 unless planned_absence == 1 unless silent_together == 1 unless on (cluster) (${FRACTION_DOWN} <= 0.03 or count by (cluster) (up) <= 64)`,
     for: "10m",
-    recover: `up == 1 or up == 0 and on (cluster) ${FRACTION_DOWN} < 0.02`,
+    recover: `up == 1 or (up == 0 unless silent_together == 1) and on (cluster) ${FRACTION_DOWN} < 0.02`,
     severity: "critical",
     description: "More than 3 % of the hosts in this cluster are silent",
   },

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
+import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import type { IncidentStatus, SilenceStatus } from "../../core/model/alerts/incident.js";
 import type { Note } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
@@ -13,7 +14,7 @@ import { Notes } from "../policy/notes.js";
 import { Operations } from "../policy/operations.js";
 import { Policy } from "../policy/policy.js";
 import { createPolicySettings, type PolicyContext } from "../policy/settings.js";
-import type { PlannedAbsence, Suppression } from "../policy/suppression.js";
+import type { SilencedHostLookup, Suppression } from "../policy/suppression.js";
 import type { AlertStore } from "../state/alert-store.js";
 import type { IncidentTiming } from "../state/evaluation.js";
 import type { FiredAlert } from "../state/incident.js";
@@ -32,6 +33,8 @@ export interface ReportingOptions
   readonly duty: DutyRosters;
   readonly store: AlertStore;
   readonly timing: IncidentTiming;
+  /** Returns the labels of every known host. */
+  readonly hosts: () => Iterable<AlertLabels>;
   /** Returns the scheduler's reasons for drained hosts, as notes. */
   readonly drainReasons: () => readonly Note[];
   /** Whether the trigger's alerts are about the collector itself. */
@@ -147,7 +150,7 @@ export class Reporting {
   }
 
   /** Returns a function that looks up whether a host is currently silenced, and why. */
-  createSilenceLookup(kinds: readonly Silence["kind"][]): PlannedAbsence {
+  createSilenceLookup(kinds: readonly Silence["kind"][]): SilencedHostLookup {
     return this.#suppression.createSilencedHostLookup(this.#store.states, this.#clock.nowMs(), kinds);
   }
 

@@ -12,13 +12,13 @@ import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { formatDuration, HOUR_MS, MINUTE_MS } from "../../core/model/util/duration.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import { hostPath, incidentPath } from "../../core/model/util/page-paths.js";
-import type { EarlierNotice, IncidentReport, Notification, NotificationItem } from "../state/incident.js";
+import type { EarlierNotice, IncidentReport, Notification, NotificationItem, Outage } from "../state/incident.js";
 import {
   describeIdleCauses,
   type Finding,
   formatCondition,
   formatEvidence,
-  formatHostNames,
+  formatExtent,
   groupFindings,
   isCompoundEvidence,
   isHostSilentEvidence,
@@ -106,36 +106,28 @@ interface Wording {
   readonly status: string;
   /** The words between the trigger name and the location. */
   readonly verb: string;
-  /** The phrase that follows the location name when its hosts went silent together, such as "is still silent". */
+  /** The state of the hosts in an outage, such as "still silent". */
   readonly silence: string;
 }
 
 const WORDING_BY_KIND: Readonly<Record<ReportKind, Wording>> = {
-  firing: { status: "FIRING", verb: "is firing on", silence: "is silent" },
-  growing: { status: "FIRING ON MORE", verb: "is now also firing on", silence: "has more silent hosts" },
-  flapping: { status: "FLAPPING", verb: "keeps firing and clearing on", silence: "keeps going silent" },
-  reminder: { status: "STILL FIRING", verb: "is still firing on", silence: "is still silent" },
-  acknowledged: { status: "ACKNOWLEDGED", verb: "is still firing on", silence: "is still silent" },
-  escalated: { status: "ESCALATED", verb: "is firing on", silence: "is silent" },
-  ended: { status: "RESOLVED", verb: "has cleared on", silence: "is reporting again" },
-  command: { status: "COMMAND FAILED", verb: "is firing on", silence: "is silent" },
+  firing: { status: "FIRING", verb: "is firing on", silence: "silent" },
+  growing: { status: "FIRING ON MORE", verb: "is now also firing on", silence: "now silent" },
+  flapping: { status: "FLAPPING", verb: "keeps firing and clearing on", silence: "repeatedly silent" },
+  reminder: { status: "STILL FIRING", verb: "is still firing on", silence: "still silent" },
+  acknowledged: { status: "ACKNOWLEDGED", verb: "is still firing on", silence: "still silent" },
+  escalated: { status: "ESCALATED", verb: "is firing on", silence: "silent" },
+  ended: { status: "RESOLVED", verb: "has cleared on", silence: "reporting again" },
+  command: { status: "COMMAND FAILED", verb: "is firing on", silence: "silent" },
 };
-const RECURRING_WORDING: Wording = { status: "FIRING AGAIN", verb: "is firing again on", silence: "is silent again" };
 const MISSED_WORDING: Wording = {
   status: "FIRED AND RESOLVED",
   verb: "fired and has since cleared on",
-  silence: "was silent and is reporting again",
+  silence: "reporting again after an outage",
 };
-const CLOSED_WORDING: Wording = {
-  status: "CLOSED",
-  verb: "is no longer monitored on",
-  silence: "is no longer monitored",
-};
-const EXPIRED_WORDING: Wording = {
-  status: "EXPIRED",
-  verb: "ended without recovery on",
-  silence: "was removed while silent",
-};
+const RECURRING_WORDING: Wording = { status: "FIRING AGAIN", verb: "is firing again on", silence: "silent again" };
+const CLOSED_WORDING: Wording = { status: "CLOSED", verb: "is no longer monitored on", silence: "no longer monitored" };
+const EXPIRED_WORDING: Wording = { status: "EXPIRED", verb: "ended without recovery on", silence: "gone" };
 
 /** Reports in display order. Incidents that have ended are summarized in one line if others are still firing. */
 export interface SortedReports {
@@ -162,7 +154,7 @@ export function sortReports({ reports }: Pick<Notification, "reports">): SortedR
   return { included, over: texts.join(". ") + (more > 0 ? `; and ${more} more` : "") };
 }
 
-/** Formats a headline for the most severe problem: "FIRING critical: rack 2 (khab) silent, 40 hosts, and 1 more". */
+/** Formats a headline for the most severe problem: "FIRING critical: rack 2 (khab) silent, 40 of 40 hosts". */
 export function formatHeadline(notification: Notification): string {
   const { letter: plainMessage, reports } = notification;
   if (plainMessage !== undefined) return plainMessage.subject;
@@ -201,6 +193,7 @@ export function describeReport(report: IncidentReport, site: Site): ReportFacts 
     kind === "command" && report.problems !== undefined ? [] : [formatSentence(report, findings, site)];
   const [sentence = "", ...notes] = [
     ...firstSentence,
+    ...describeOutage(report),
     ...describeProblems(report),
     ...describeIdleCauses(report),
     ...buildNotes(report),
@@ -218,7 +211,8 @@ export function describeReport(report: IncidentReport, site: Site): ReportFacts 
     sentence,
     notes,
     description,
-    alerts: isSingle ? [] : alertRows,
+    // The opening sentence of an outage lists its hosts, and they have no values to show.
+    alerts: isSingle || report.outage !== undefined ? [] : alertRows,
     more: isSummarized ? unlisted : count - items.length,
     facts: [
       ...(isSingle ? listAlertFacts(first, site) : [{ name: "Since", value: formatTimestamp(firstMs, site) }]),
@@ -236,22 +230,50 @@ export function describeReport(report: IncidentReport, site: Site): ReportFacts 
  * Formats the opening sentence: "cpu-too-hot is firing in cluster khab: 94 to 95 °C on cn[204-233], first at 15:39."
  */
 function formatSentence(report: IncidentReport, findings: readonly Finding[], site: Site): string {
-  const { trigger, place, joined, count, silent, items } = report;
-  const { verb, silence } = selectWording(report);
+  const { trigger, place, joined, count, outage, items } = report;
+  if (outage !== undefined) return formatOutageSentence(report, outage, site);
+  const { verb } = selectWording(report);
   const [finding, other] = findings;
   const end = joined === undefined ? "" : `, ${count} alerts in total`;
-  if (silent !== undefined) {
-    const hosts = formatHostNames([...new Set(report.items.flatMap(({ labels }) => labels["host"] ?? []))]);
-    const what = `${capitalize(silent)}${formatClusterSuffix(report, silent)} ${silence}: ${hosts}`;
-    return `${what}${finding === undefined ? "" : `, first at ${formatTime(finding.firstMs, site)}`}${end}.`;
-  }
   if (finding !== undefined && other === undefined && finding.count > ALERTS_LISTED_MAX && finding.hosts !== "") {
-    const seen = `${finding.seen} on ${finding.hosts}, first at ${formatTime(finding.firstMs, site)}`;
+    const unlisted = count > items.length ? ` and ${count - items.length} more` : "";
+    const seen = `${finding.seen} on ${finding.hosts}${unlisted}, first at ${formatTime(finding.firstMs, site)}`;
     return `${trigger} ${verb.replace(/ on$/, "")}${formatClusterSuffix(report, place)}: ${seen}${end}.`;
   }
   const where = `${joined?.place ?? place}${formatClusterSuffix(report, place)}`;
   const seen = finding?.count === 1 && other === undefined && !items.some(isMoreInformative) ? finding.seen : "";
   return `${trigger} ${verb} ${where}${seen === "" ? "" : `: ${seen}`}${end}.`;
+}
+
+/** Formats the opening sentence of an outage: "Rack 8 in cluster khab is silent, 40 of 40 hosts: n[281-320]." */
+function formatOutageSentence(report: IncidentReport, outage: Outage, site: Site): string {
+  const { kind, items, recovered, stillSilent } = report;
+  const { where, isPlural, isWhole, count, hosts } = outage;
+  const { silence } = selectWording(report);
+  const cluster = formatClusterSuffix(report, where);
+  if (stillSilent !== undefined) {
+    const back = recovered === undefined ? "" : `: ${formatHostCount(recovered.count)} ${silence}, ${recovered.hosts}`;
+    return `The outage${where === "" ? "" : ` of ${where}`}${cluster} has ended${back}.`;
+  }
+  const firstMs = Math.min(...items.map(({ activeAtMs }) => activeAtMs));
+  const end = `${hosts}${kind === "ended" ? "" : `, first at ${formatTime(firstMs, site)}`}.`;
+  if (where === "") return `${formatExtent(outage)}${cluster} ${count === 1 ? "is" : "are"} ${silence}: ${end}`;
+  const state = isWhole ? silence : silence.replace("silent", "partly silent");
+  return `${capitalize(where)}${cluster} ${isPlural ? "are" : "is"} ${state}, ${formatExtent(outage)}: ${end}`;
+}
+
+const formatHostCount = (count: number) => (count === 1 ? "1 host is" : `${count} hosts are`);
+
+/** Describes what has changed in an outage, and the hosts that its opening sentence does not count. */
+function describeOutage({ kind, outage, joined, recovered, stillSilent }: IncidentReport): string[] {
+  const { shares = [], others } = outage ?? {};
+  return [
+    stillSilent && `${formatHostCount(stillSilent.count)} still silent: ${stillSilent.hosts}.`,
+    outage && joined && `New: ${joined.place}.`,
+    kind !== "ended" && shares.length > 1 && `${capitalize(shares.join("; "))}.`,
+    kind !== "ended" && recovered && `${formatHostCount(recovered.count)} reporting again: ${recovered.hosts}.`,
+    others && `In addition, ${formatHostCount(others.count)} not reporting: ${others.hosts}.`,
+  ].filter((note) => typeof note === "string");
 }
 
 /** Whether the alert's description is easier to understand than its metric values. */
@@ -273,11 +295,23 @@ export function getPageUrl(
   return `${link}${path}${path.includes("?") ? "&" : "?"}from=${fromS}&to=${fromS + (2 * HOUR_MS) / 1_000}`;
 }
 
-/** Formats the trigger and location, such as "cpu-too-hot on node3 (khab)" or "rack 2 (khab) silent, 40 hosts". */
+/** Formats the trigger and location, such as "cpu-too-hot on node3 (khab)" or "rack 2 (khab) silent, 40 of 40 hosts". */
 function formatTopic(report: IncidentReport): string {
-  const { kind, trigger, problems = [], place, joined, count, silent } = report;
+  const { outage, stillSilent } = report;
+  const topic =
+    outage === undefined ? formatAlertTopic(report) : formatOutageTopic(outage, printableName(report.cluster));
+  return stillSilent === undefined ? topic : `${topic}, ${stillSilent.count} still silent`;
+}
+
+function formatOutageTopic(outage: Outage, cluster: string): string {
+  const { where, isWhole } = outage;
+  if (where === "") return `${withCluster(formatExtent(outage), cluster)} silent`;
+  return `${withCluster(where, cluster)} ${isWhole ? "silent" : "partly silent"}, ${formatExtent(outage)}`;
+}
+
+function formatAlertTopic(report: IncidentReport): string {
+  const { kind, trigger, problems = [], place, joined, count } = report;
   const cluster = printableName(report.cluster);
-  if (silent !== undefined) return `${withCluster(silent, cluster)} silent, ${count} ${count === 1 ? "host" : "hosts"}`;
   const commands = new Set(problems.map(({ command }) => command));
   const what = kind === "command" ? `${[...commands].join(" and ")} for ${trigger}` : trigger;
   const location = joined?.place ?? place;
@@ -415,7 +449,7 @@ function describeCondition({ condition, forMs, items }: IncidentReport): Fact[] 
 }
 
 function buildAdvice(
-  { kind, incident, version, trigger, items, count }: IncidentReport,
+  { kind, incident, version, trigger, items, count, outage }: IncidentReport,
   { link }: Site,
 ): ReportFacts["advice"] {
   if (kind === "command") {
@@ -433,13 +467,15 @@ function buildAdvice(
   const hostsArgument = !isShort ? "" : /[,[]/.test(hosts) ? `'${hosts}' ` : `${hosts} `;
   const getFormUrl = (action: string) => (link === "" ? "" : `${link}${incidentPath(incident)}&do=${action}`);
   const acknowledge = `grate ack ${formatIncidentReference({ id: incident, version })} --note "..."`;
-  const silence = `grate silence ${hostsArgument}--trigger ${trigger} --for 2h --why "..."`;
+  // Silencing an outage's trigger for all hosts would hide the next outage.
+  const silence =
+    outage !== undefined && !isShort ? "" : `grate silence ${hostsArgument}--trigger ${trigger} --for 2h --why "..."`;
   return [
     { what: "Stop reminders", command: acknowledge, form: getFormUrl("ack") },
     ...(items.some(({ labels }) => isAboutCollector(labels))
       ? []
       : [{ what: "Silence for 2 hours", command: silence, form: getFormUrl("silence") }]),
-  ];
+  ].filter(({ command, form }) => command + form !== "");
 }
 
 function formatAlertDuration({ activeAtMs, endedAtMs }: NotificationItem): string {

@@ -4,7 +4,7 @@ import { SPACE, toReading } from "../../core/chart/units.js";
 import { parseSimpleComparison } from "../../core/model/alerts/comparison.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { groupBy } from "../../core/model/util/group-by.js";
-import type { IncidentReport, NotificationItem, ReportedIdleness } from "../state/incident.js";
+import type { IncidentReport, NotificationItem, Outage, ReportedIdleness } from "../state/incident.js";
 
 /** Matches one metric and its value, as formatted by engine/evidence.ts. */
 const READING_PATTERN =
@@ -107,6 +107,11 @@ type IdleReport = Pick<IncidentReport, "idle">;
 /** Formats host names in printable range notation, such as "node[01-03,12]". */
 export function formatHostNames(hosts: readonly string[]): string {
   return printable(foldHosts(hosts.map(printableName)), HOSTS_SHOWN_MAX);
+}
+
+/** Formats the numbers of an outage: "40 of 40 hosts", or "40 of 40 hosts and 2 elsewhere". */
+export function formatExtent({ count, size, elsewhere }: Outage): string {
+  return `${count} of ${size} ${size === 1 ? "host" : "hosts"}${elsewhere === 0 ? "" : ` and ${elsewhere} elsewhere`}`;
 }
 
 /** Explains why jobs are underusing their hosts, with one single-line sentence per cause. */

@@ -38,7 +38,7 @@ export function getNotificationFields(notification: Notification, site: Site) {
 function toIncidentJson(report: IncidentReport, site: Site) {
   const { kind, incident, trigger, severity, condition, forMs, cluster, place, count, total, openedMs, items } = report;
   const hosts = new Set(items.flatMap(({ labels }) => labels["host"] ?? []));
-  const { problems = [], notes = [], idle = [] } = report;
+  const { problems = [], notes = [], idle = [], outage } = report;
   return {
     kind,
     incident,
@@ -52,6 +52,7 @@ function toIncidentJson(report: IncidentReport, site: Site) {
     since: toIsoTime(openedMs),
     count,
     total,
+    ...(outage && { outage: { silent: outage.count, of: outage.size, elsewhere: outage.elsewhere } }),
     alerts: items.map(toAlertJson),
     problems,
     notes,

@@ -4,6 +4,8 @@ import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { alertKey } from "../../core/model/alerts/alert-location.js";
 import { formatAcknowledgement, NOT_ACKNOWLEDGED, type ReportKind } from "../../core/model/alerts/incident.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
+import { groupBy } from "../../core/model/util/group-by.js";
+import { OUTAGE_HOSTS_MIN, PLACE_HOSTS_MIN, PLACE_SILENT } from "../engine/places.js";
 import {
   type CommandProblem,
   type FiredAlert,
@@ -13,6 +15,7 @@ import {
   type ProblemNoticeState,
   type ReceiverState,
 } from "../state/incident.js";
+import { GROUP_LOSS_TRIGGERS } from "./outage.js";
 
 export interface Timing {
   /** How long to wait for additional alerts, so that simultaneous alerts are sent in one notification. */
@@ -50,6 +53,9 @@ const GROWTH_FACTOR = 1.5;
 /** Each newly affected rack triggers an urgent update until this many racks are affected. */
 const URGENT_RACKS_MAX = 3;
 
+/** Fraction of an outage's hosts that must have come back before receivers are notified of what is still silent. */
+const RECOVERED_SHARE_MIN = 1 / 3;
+
 /** The parts of an incident that a receiver may be notified about. */
 export interface ReceiverView {
   readonly notified: ReceiverState | undefined;
@@ -62,6 +68,8 @@ export interface NextReport {
   readonly kind: ReportKind;
   readonly atMs: number;
   readonly isSlow?: true;
+  /** The alerts to report, if they differ from those that are not suppressed. */
+  readonly alerts?: readonly FiredAlert[];
 }
 
 /** Lists the reports that will become due if nothing changes. The first one to become due is sent. */
@@ -95,6 +103,8 @@ export function planReports(
   if (knownAlerts.length > 0 && !notified.isFlapping && incident.returns - notified.returns >= FLAPPING_THRESHOLD) {
     reports.push({ kind: "flapping", atMs: lastMs + groupWaitMs });
   }
+  if (GROUP_LOSS_TRIGGERS.has(incident.trigger))
+    reports.push(...planPartialRecovery(incident, notified, shown, timing));
   if (isCritical && knownAlerts.length > 0) {
     // A notification that arrives late must not be followed by its reminder at once.
     const notifiedMs = Math.max(lastMs, getDeliveredMs(notified));
@@ -147,6 +157,28 @@ export function planCommandReport(
   return { kind: "command", atMs: Math.max(first.atMs + groupWaitMs, lastMs + intervalMs) };
 }
 
+/**
+ * Schedules a report of what is still silent, for when hosts have stopped coming back. Like the end of an incident, it
+ * is sent despite an acknowledgement, which was meant for the outage rather than for the hosts that did not survive it.
+ */
+function planPartialRecovery(
+  { firing, ended, acknowledgement }: Incident,
+  { known, lastMs, isFlapping }: ReceiverState,
+  shown: readonly FiredAlert[],
+  { clearedForMs }: Timing,
+): NextReport[] {
+  const recovered = [...ended.values()].filter(({ alert, endedAtMs }) => endedAtMs > lastMs && known.has(alert.joined));
+  if (
+    isFlapping ||
+    recovered.length < Math.max(PLACE_HOSTS_MIN, RECOVERED_SHARE_MIN * (recovered.length + firing.size))
+  )
+    return [];
+  const included = new Set([...shown.map(({ joined }) => joined), ...(acknowledgement?.covers ?? [])]);
+  const alerts = [...firing.values()].filter(({ joined }) => included.has(joined));
+  const latestMs = recovered.reduce((max, { endedAtMs }) => Math.max(max, endedAtMs), 0);
+  return alerts.length === 0 ? [] : [{ kind: "reminder", atMs: latestMs + clearedForMs, alerts }];
+}
+
 /** Schedules a report of alerts that are new to the receiver. Larger changes to the incident are reported sooner. */
 function planGrowthReport(
   incident: Incident,
@@ -160,12 +192,35 @@ function planGrowthReport(
   // Ignore flapping alerts so that they cannot delay updates about other alerts.
   const steadyHosts = getHostKeys(knownAlerts.filter(({ isFlapping }) => !isFlapping));
   if (steadyHosts.size === 0) return { kind: "growing", atMs: minDueMs };
+  const outageMs = incident.trigger === PLACE_SILENT ? getOutageIntervalMs(incident, notified, newAlerts) : undefined;
+  if (outageMs !== undefined) return { kind: "growing", atMs: Math.max(minDueMs, lastMs + outageMs) };
   const allHosts = new Set([...steadyHosts, ...getHostKeys(newAlerts)]);
   if (allHosts.size >= GROWTH_FACTOR * steadyHosts.size || affectsNewLocation(newAlerts, knownAlerts)) {
     return { kind: "growing", atMs: Math.max(minDueMs, lastMs + URGENT_INTERVAL_MS) };
   }
   const intervalMs = slowUpdates < SLOW_UPDATES ? SLOW_INTERVAL_MS : SLOWER_INTERVAL_MS;
   return { kind: "growing", atMs: Math.max(minDueMs, lastMs + intervalMs), isSlow: true };
+}
+
+/**
+ * Returns the minimum time between the last report of an outage and the report of its growth, or undefined if the
+ * general rules apply. Hosts that would be an outage on their own must not wait because another one is larger.
+ */
+function getOutageIntervalMs(
+  { firing, acknowledgement }: Incident,
+  { known, firstMs, lastMs }: ReceiverState,
+  newAlerts: readonly FiredAlert[],
+): number | undefined {
+  const listRacks = (alerts: readonly FiredAlert[]) =>
+    [...groupBy(alerts, ({ labels }) => JSON.stringify([labels["cluster"], labels["rack"]]))].flatMap(
+      ([rack, members]) => (members.length >= PLACE_HOSTS_MIN ? [rack] : []),
+    );
+  const knownRacks = new Set(listRacks([...firing.values()].filter(({ joined }) => known.has(joined))));
+  const hasNewRack = listRacks(newAlerts).some((rack) => !knownRacks.has(rack));
+  if (hasNewRack && knownRacks.size < URGENT_RACKS_MAX) return 0;
+  if (hasNewRack || newAlerts.length >= OUTAGE_HOSTS_MIN) return acknowledgement === undefined ? URGENT_INTERVAL_MS : 0;
+  // The first notifications are often sent while hosts are still failing, so their numbers are corrected soon.
+  return lastMs - firstMs < SLOW_INTERVAL_MS ? URGENT_INTERVAL_MS : undefined;
 }
 
 /** Whether the new alerts are in another room or cluster, or in a second or third rack. */

@@ -15,7 +15,7 @@ import { parseQuery } from "../../core/promql/parse/parse.js";
 import type { RecordedSample } from "../rules/recorder.js";
 import type { RuleGroup } from "../rules/rule-group.js";
 import type { PolicyConfig } from "./config.js";
-import type { PlannedAbsence } from "./suppression.js";
+import type { SilencedHostLookup } from "./suppression.js";
 
 type SourceConfig = PolicyConfig["planned-absence"][number];
 
@@ -229,13 +229,17 @@ export class PlannedAbsences implements Component {
    * @param find returns the series for which a condition holds
    * @param maintenance looks up hosts in maintenance, so that switching them off is not mistaken for a power outage
    */
-  *samples(find: (condition: Expression) => readonly Labels[], maintenance: PlannedAbsence): Generator<RecordedSample> {
+  *samples(
+    find: (condition: Expression) => readonly Labels[],
+    maintenance: SilencedHostLookup,
+  ): Generator<RecordedSample> {
     if (!this.isKnown) return;
     const previous = new Set(find(PREVIOUSLY_ABSENT));
     for (const labels of new Set([...previous, ...find(SILENT)])) {
       const [cluster, host] = [labels.get("cluster"), labels.get("host")];
       const isAbsent =
-        host !== "" && (this.getAbsenceReason(cluster, host) ?? maintenance(cluster, host)) !== undefined;
+        host !== "" &&
+        (this.getAbsenceReason(cluster, host) ?? maintenance(cluster, host, labels.toObject())) !== undefined;
       if (!isAbsent && !previous.has(labels)) continue;
       yield { labels: { cluster, host }, metric: PLANNED_ABSENCE, value: Number(isAbsent) };
     }

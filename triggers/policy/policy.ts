@@ -1,5 +1,5 @@
 import { getOrInsert } from "../../core/base/maps.js";
-import { printable, printableName } from "../../core/base/printable.js";
+import { printable } from "../../core/base/printable.js";
 import { formatLocalTime } from "../../core/chart/time-zone.js";
 import type { Alert, Audience, Notice, Severity } from "../../core/model/alerts/alert.js";
 import { alertKey, hostKey } from "../../core/model/alerts/alert-location.js";
@@ -23,8 +23,9 @@ import {
 } from "../state/incident.js";
 import { type FilterableAlert, formatFilter, getCoveredHosts, type Silence } from "../state/silence.js";
 import { describeOutOfService, listReportedAlerts } from "./out-of-service.js";
+import { Outages } from "./outage.js";
 import { Outlook, type Plan } from "./outlook.js";
-import { buildReport, findCommonCluster, findSmallestLocation, formatNotes, summarizeCommands } from "./report.js";
+import { buildReport, findCommonCluster, formatNotes, summarizeCommands } from "./report.js";
 import { pickMostUrgent, RECEIVER_FAILING, type Routes, resolveRosters, routeAroundReceiver } from "./routes.js";
 import type { PolicySettings } from "./settings.js";
 import { getWorstSeverity } from "./suppression.js";
@@ -38,12 +39,6 @@ import { buildWeeklyReport } from "./weekly-report.js";
 const EVENTS_SCANNED_MAX = 1_000;
 
 const NOTHING_DUE: ReadonlyMap<FiredAlert, number> = new Map();
-
-/**
- * Triggers that fire when a group of hosts goes down at once. For these triggers, the location is more informative than
- * the host names.
- */
-const GROUP_LOSS_TRIGGERS = new Set(["place-silent", "cluster-down"]);
 
 /**
  * Number of notifications in each receiver's hourly limit that are reserved for digests. Once only this many remain,
@@ -136,6 +131,7 @@ export class Policy {
 
   #collectDueReports(states: AlertStates, nowMs: number, outlook: Outlook): Map<string, IncidentReport[]> {
     const due = new Map<string, IncidentReport[]>();
+    const outages = new Outages(states, this.#options.presence);
     for (const incident of states.incidents.values()) {
       for (const plan of outlook.getPlans(incident)) {
         const heldUntilMs = this.#getHeldUntilMs(plan, nowMs);
@@ -147,7 +143,8 @@ export class Policy {
           ...escalated.describeOthers(next.kind, receiver),
           ...(escalated.isResponder(receiver) && { isResponder: true as const }),
         };
-        getOrInsert(due, receiver, () => []).push(this.#enrichReport(report, states, nowMs));
+        const described = { ...report, ...outages.describeReport(incident, report) };
+        getOrInsert(due, receiver, () => []).push(this.#enrichReport(described, states, nowMs));
       }
     }
     return due;
@@ -168,8 +165,9 @@ export class Policy {
    */
   incidents(states: AlertStates, nowMs: number, silences?: Iterable<Silence>): IncidentStatus[] {
     const outlook = this.#createOutlook(states, nowMs, silences);
+    const outages = new Outages(states, this.#options.presence);
     const statuses = [...states.incidents.values()].map((incident) =>
-      this.#getStatus(incident, states, outlook, nowMs),
+      this.#getStatus(incident, states, outlook, outages, nowMs),
     );
     return statuses.sort(
       (a, b) => Number(a.clearedMs > 0) - Number(b.clearedMs > 0) || b.openedMs - a.openedMs || (a.id < b.id ? -1 : 1),
@@ -286,7 +284,13 @@ export class Policy {
     return duty === undefined ? routes : resolveRosters(routes, (receiver) => duty.resolveReceiver(receiver, nowMs));
   }
 
-  #getStatus(incident: Incident, states: AlertStates, outlook: Outlook, nowMs: number): IncidentStatus {
+  #getStatus(
+    incident: Incident,
+    states: AlertStates,
+    outlook: Outlook,
+    outages: Outages,
+    nowMs: number,
+  ): IncidentStatus {
     const { id, version, trigger, severity, forMs, total, returns, openedMs, clearedMs } = incident;
     const { condition } = this.#options.triggers.get(trigger) ?? incident;
     const firing = [...incident.firing.values()];
@@ -317,7 +321,8 @@ export class Policy {
       openedMs,
       clearedMs,
       cluster: findCommonCluster(labels),
-      place: printable(formatCommonLocation(labels), COMMON_LOCATION_LENGTH_MAX),
+      place:
+        outages.formatPlace(incident, alerts) ?? printable(formatCommonLocation(labels), COMMON_LOCATION_LENGTH_MAX),
       firing: firing.length,
       sending: pickMostUrgent(alerts.flatMap((alert) => [...outlook.getRoutes(alert).sending.values()])),
       ...(incident.acknowledgement !== undefined && {
@@ -381,15 +386,16 @@ export class Policy {
       else if (shown.length < alerts.size) {
         const view = { notified: undefined, shown, severity, isCritical: false, reasons: new Map(), problems: [] };
         const rebuilt = this.#enrichReport(buildReport({ kind, atMs: nowMs }, incident, view), states, nowMs);
-        current = { ...rebuilt, suppressed, ...(problems && { problems }) };
+        const outage = new Outages(states, this.#options.presence).describeReport(incident, rebuilt);
+        current = { ...rebuilt, ...outage, suppressed, ...(problems && { problems }) };
       }
     }
     return { ...current, notes: [...notes, ...(current.notes ?? [])] };
   }
 
-  /** Adds notes, the outcome of commands, the runbook, and the location of hosts that went silent together. */
+  /** Adds notes, the outcome of commands and the runbook. */
   #enrichReport(report: IncidentReport, { events, incidents }: AlertStates, nowMs: number): IncidentReport {
-    const { triggers, hosts, openNotes, findNode, timezone } = this.#options;
+    const { triggers, openNotes, findNode, timezone } = this.#options;
     const formatTime = (timeMs: number) => formatLocalTime(timeMs, nowMs, timezone);
     const alerts = listReportedAlerts(report, incidents.get(report.incident));
     const { lines, stillOut } = describeOutOfService(alerts, report.kind === "ended", findNode, formatTime);
@@ -398,13 +404,6 @@ export class Policy {
     const { run = [], runbook = "", condition = report.condition } = triggers.get(report.trigger) ?? {};
     const incidentEvents = events.newest(EVENTS_SCANNED_MAX).filter(({ incident }) => incident === report.incident);
     const commands = run.length === 0 ? [] : summarizeCommands(incidentEvents);
-    const isGroupLoss = GROUP_LOSS_TRIGGERS.has(report.trigger) && report.kind !== "command";
-    const silent = isGroupLoss
-      ? findSmallestLocation(
-          report.items.map(({ labels }) => labels),
-          hosts(),
-        )
-      : undefined;
     return {
       ...report,
       condition,
@@ -412,7 +411,6 @@ export class Policy {
       ...(stillOut !== undefined && { stillOut }),
       ...(commands.length === 0 ? {} : { commands }),
       ...(runbook === "" ? {} : { runbook }),
-      ...(silent !== undefined && { silent: printableName(silent) }),
     };
   }
 

@@ -3,12 +3,8 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
 import type { AlertEvent, AlertLabels, Severity } from "../../core/model/alerts/alert.js";
-import { alertKey, hostKey, SCHEDULER_LABELS } from "../../core/model/alerts/alert-location.js";
-import {
-  COMMON_LOCATION_LENGTH_MAX,
-  findSharedLabel,
-  formatCommonLocation,
-} from "../../core/model/alerts/common-location.js";
+import { alertKey, hostKey } from "../../core/model/alerts/alert-location.js";
+import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
 import type { ReportKind } from "../../core/model/alerts/incident.js";
 import { NOTE_LENGTH_MAX, type Note } from "../../core/model/alerts/note.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
@@ -41,8 +37,13 @@ export interface IncidentView extends ReceiverView {
  * Builds the report of an incident for one receiver.
  * @param kind the report kind, as returned by planReports
  */
-export function buildReport({ kind, isSlow }: NextReport, incident: Incident, view: IncidentView): IncidentReport {
-  const { notified, shown, reasons } = view;
+export function buildReport(
+  { kind, isSlow, alerts }: NextReport,
+  incident: Incident,
+  view: IncidentView,
+): IncidentReport {
+  const { notified } = view;
+  const shown = alerts ?? view.shown;
   if (kind === "ended") return buildEndReport(incident, view);
   if (kind === "command") return buildCommandReport(incident, view);
   if (kind === "acknowledged") return buildAcknowledgedReport(incident, view);
@@ -55,8 +56,12 @@ export function buildReport({ kind, isSlow }: NextReport, incident: Incident, vi
     ...(isSlow && { isSlow }),
     ...(hasBoth && { joined: { count: joined.length, place: formatLocation(joined) } }),
     items: items.slice(0, ITEMS_MAX).map((alert) => toItem(alert)),
-    suppressed: [...reasons].slice(0, REASONS_MAX).map(([reason, count]) => `${count} more (${reason})`),
+    suppressed: shown.length > view.shown.length ? [] : listOmitted(view),
   };
+}
+
+function listOmitted({ reasons }: IncidentView): string[] {
+  return [...reasons].slice(0, REASONS_MAX).map(([reason, count]) => `${count} more (${reason})`);
 }
 
 /**
@@ -133,7 +138,10 @@ function buildEndReport(incident: Incident, view: IncidentView): IncidentReport 
   const ended = [...incident.ended.values()].filter(({ alert }) => view.notified?.known.has(alert.joined));
   const alerts = ended.map(({ alert }) => alert);
   const items = ended.slice(0, ITEMS_MAX).map((end) => ({ ...toItem(end.alert), ...getEndFields(end) }));
-  return { ...getCommonFields("ended", incident, alerts, view), items, suppressed: [] };
+  // Without these, the receiver would believe that the whole problem is over.
+  const unreported = view.shown.length === 0 ? [] : [`still firing on ${formatLocation(view.shown)}`];
+  const suppressed = [...unreported, ...listOmitted(view).map((omitted) => `still firing: ${omitted}`)];
+  return { ...getCommonFields("ended", incident, alerts, view), items, suppressed };
 }
 
 function getEndFields({ ending, endedAtMs, evidence, reason }: EndedAlert): Partial<NotificationItem> {
@@ -179,31 +187,6 @@ export function findCommonCluster(labelSets: readonly AlertLabels[]): string {
 function toItem({ labels, added, limit, evidence, description, activeAtMs, firedAtMs }: FiredAlert): NotificationItem {
   const optionalFields = { ...(added && { added }), ...(limit !== undefined && { limit }) };
   return { labels, ...optionalFields, evidence, description, activeAtMs, firedAtMs, endedAtMs: 0 };
-}
-
-/** Label that wins ties between locations of the same size. The cluster name is the most informative. */
-const PREFERRED_LABEL = "cluster";
-
-/**
- * Finds the smallest location that contains nearly all of the hosts that were lost together.
- * @param known labels of all hosts
- * @returns a location such as "rack 2" or "cluster khab", with unsanitized names from the network; undefined if the
- *   hosts have no location in common
- */
-export function findSmallestLocation(lost: readonly AlertLabels[], known: Iterable<AlertLabels>): string | undefined {
-  const shared = new Map<string, string>();
-  for (const label of new Set(lost.flatMap((labels) => Object.keys(labels)))) {
-    if (label === "host" || SCHEDULER_LABELS.has(label)) continue;
-    const place = findSharedLabel(lost, label);
-    if (place !== undefined) shared.set(label, place.name);
-  }
-  const sizes = new Map([...shared.keys()].map((label) => [label, 0]));
-  for (const labels of known) {
-    for (const [label, name] of shared) if (labels[label] === name) sizes.set(label, (sizes.get(label) ?? 0) + 1);
-  }
-  const getSize = (label: string) => (sizes.get(label) ?? 0) - Number(label === PREFERRED_LABEL) / 2;
-  const [smallest] = [...shared.keys()].sort((a, b) => getSize(a) - getSize(b));
-  return smallest === undefined ? undefined : `${smallest} ${shared.get(smallest)}`;
 }
 
 const NOTES_SHOWN_MAX = 5;

@@ -1,6 +1,6 @@
 /** Policy settings derived from the configuration. */
-import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import type { Note } from "../../core/model/alerts/note.js";
+import type { HostPresence } from "../engine/places.js";
 import { Calendar } from "./calendar.js";
 import { type PolicyConfig, toAlertFilter } from "./config.js";
 import type { FindNode } from "./out-of-service.js";
@@ -26,8 +26,8 @@ export interface PolicyContext extends Partial<Pick<SuppressionOptions, "isMeasu
   };
   /** Whether only some of the receiver's recipients are failing. */
   readonly isPartlyFailing?: (receiver: string) => boolean;
-  /** Returns the labels of every known host. */
-  readonly hosts?: () => Iterable<AlertLabels>;
+  /** Returns every known host, and whether it is silent. */
+  readonly presence?: () => readonly HostPresence[];
   /** Receivers that show who has acknowledged an incident. */
   readonly chats?: readonly string[];
   /** Receivers that get every start and end of an alert at once. */
@@ -51,7 +51,7 @@ export function createPolicySettings(
   context: PolicyContext = {},
 ) {
   const { findExplanation = () => undefined, findNode = () => undefined, isMeasuredElsewhere = () => false } = context;
-  const { isAwaited = () => false, hosts = () => [], openNotes = () => [], chats = [], duty } = context;
+  const { isAwaited = () => false, presence = () => [], openNotes = () => [], chats = [], duty } = context;
   const { timezone, "quiet-hours": quiet } = notifications;
   const unpaced = new Set(context.unpaced);
   return {
@@ -88,7 +88,7 @@ export function createPolicySettings(
     isAwaited,
     isPartlyFailing: context.isPartlyFailing ?? (() => false),
     duty: duty?.names.length === 0 ? undefined : duty,
-    hosts,
+    presence,
     openNotes,
     findNode,
   };

@@ -49,6 +49,9 @@ export interface Maintenance {
 /** Returns the reason for a host's planned absence, or undefined if there is none. */
 export type PlannedAbsence = (cluster: string, host: string) => string | undefined;
 
+/** Returns why a host is silenced, or undefined if it is not. Silences of a rack apply only if `labels` are given. */
+export type SilencedHostLookup = (cluster: string, host: string, labels?: FiredAlert["labels"]) => string | undefined;
+
 export interface SuppressionOptions {
   readonly inhibitions: readonly Inhibition[];
   readonly maintenance: readonly Maintenance[];
@@ -131,14 +134,14 @@ export class Suppression {
   }
 
   /** Creates a function that returns the reason if a host's downtime is covered by a silence or maintenance period. */
-  createSilencedHostLookup(states: AlertStates, nowMs: number, kinds: readonly Silence["kind"][]): PlannedAbsence {
+  createSilencedHostLookup(states: AlertStates, nowMs: number, kinds: readonly Silence["kind"][]): SilencedHostLookup {
     const silences = [...states.silences.values()].filter(
       ({ kind, fromMs, untilMs }) => kinds.includes(kind) && fromMs <= nowMs && nowMs < untilMs,
     );
     const windows = this.#maintenance.filter(({ calendar }) => calendar.getPeriodEndMs(nowMs) !== undefined);
     if (silences.length + windows.length === 0) return () => undefined;
-    return (cluster, host) => {
-      const down = { trigger: "host-down", labels: { cluster, host } };
+    return (cluster, host, labels) => {
+      const down = { trigger: "host-down", labels: { ...labels, cluster, host } };
       return (silences.find((candidate) => this.matches(candidate, down)) ?? windows.find(({ test }) => test(down)))
         ?.why;
     };

@@ -3,11 +3,19 @@ import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { alertKey, formatAlertLocation } from "../../core/model/alerts/alert-location.js";
 import { formatDuration, HOUR_MS } from "../../core/model/util/duration.js";
 import { groupBy } from "../../core/model/util/group-by.js";
+import { PLACE_SILENT } from "../engine/places.js";
 import type { Trigger, Variant } from "../engine/trigger.js";
 import type { Firing } from "./alert-states.js";
 import type { Subject, Transaction } from "./alert-store.js";
 import { type CommandJob, createJobId } from "./command-states.js";
-import { createIncidentRecord, type Ending, type FiredAlert, FLAPPING_THRESHOLD, type Incident } from "./incident.js";
+import {
+  createIncidentRecord,
+  type EndedAlert,
+  type Ending,
+  type FiredAlert,
+  FLAPPING_THRESHOLD,
+  type Incident,
+} from "./incident.js";
 
 /** Time limits that determine which alerts belong to the same incident. */
 export interface IncidentTiming {
@@ -24,6 +32,8 @@ export interface EvaluationContext extends IncidentTiming {
   readonly run: string;
   /** Returns the id of the job that occupies the host, for triggers that group alerts by job. */
   readonly findJobId?: ((labels: AlertLabels) => string | undefined) | undefined;
+  /** Returns the id of the incident that covers a silent host's place. The host joins it however late it is. */
+  readonly findOutageIncident?: ((labels: AlertLabels) => string | undefined) | undefined;
   /**
    * Accepts a command, or records in the transaction why it was rejected.
    * @returns whether the command will run
@@ -73,7 +83,7 @@ export class Evaluation {
     const sequence = transaction.nextSequence;
     const id = `${sequence.toString(36)}-${this.#context.run}`;
     const incident = this.#getOrCreateIncident(trigger, variant, labels, id, firedAtMs);
-    const previous = incident.ended.get(alertKey(labels))?.alert;
+    const previous = findRecurrence(incident, alertKey(labels), firedAtMs)?.alert;
     const returns = previous === undefined ? 0 : previous.returns + 1;
     const alert: FiredAlert = {
       id,
@@ -143,10 +153,13 @@ export class Evaluation {
     const group = this.#groups.get(key) ?? [];
     const series = alertKey(labels);
     const returning = group.find(
-      (incident) => nowMs - (incident.ended.get(series)?.endedAtMs ?? -Infinity) <= returnMs,
+      (incident) => nowMs - (findRecurrence(incident, series, nowMs)?.endedAtMs ?? -Infinity) <= returnMs,
     );
+    const outage = trigger.name === PLACE_SILENT ? this.#context.findOutageIncident?.(labels) : undefined;
     const existing =
-      returning ?? group.findLast((incident) => nowMs - incident.joinedMs <= joinMs && isOngoing(incident));
+      group.find((incident) => incident.id === outage) ??
+      returning ??
+      group.findLast((incident) => nowMs - incident.joinedMs <= joinMs && isOngoing(incident));
     if (existing !== undefined) return existing;
     const { name, condition } = trigger;
     const { severity, forMs } = variant;
@@ -162,6 +175,20 @@ export class Evaluation {
     const job = { id: createJobId(id, command), command, trigger, labels, severity, alert: id, incident, evidence };
     if (this.#context.request(this.transaction, job)) this.jobs.push(job);
   }
+}
+
+/** A host that has been back for this long has left its outage, even if other hosts keep the incident open. */
+const RECOVERED_MS = 5 * 60_000;
+
+/**
+ * Returns the series' previous alert if a new one counts as its recurrence. Otherwise, one host that never came back
+ * would extend an old notification or acknowledgement to the next outage of its rack.
+ */
+function findRecurrence({ trigger, firing, ended }: Incident, series: string, nowMs: number): EndedAlert | undefined {
+  const previous = ended.get(series);
+  if (previous === undefined || trigger !== PLACE_SILENT || nowMs - previous.endedAtMs < RECOVERED_MS) return previous;
+  const [oldest] = firing.values();
+  return oldest !== undefined && oldest.firedAtMs <= previous.endedAtMs ? undefined : previous;
 }
 
 /** Whether at least one paced receiver was notified that the incident ended. */

@@ -238,6 +238,33 @@ export interface ReportedIdleness extends FormattedIdleExplanation {
   readonly jobs: readonly { readonly id: string; readonly name: string; readonly user: string }[];
 }
 
+export interface CountedHosts {
+  readonly count: number;
+  /** Printable host names in range notation. */
+  readonly hosts: string;
+}
+
+/** The extent of an outage. All texts are printable. */
+export interface Outage {
+  /** The affected places, such as "racks 3, 7 and 8" or "cluster khab"; "" if the hosts are scattered. */
+  readonly where: string;
+  readonly isPlural: boolean;
+  /** Whether no host in those places is reporting. */
+  readonly isWhole: boolean;
+  /** Number of the outage's hosts in those places. */
+  readonly count: number;
+  /** Number of hosts in the place if there is exactly one, otherwise in the clusters. */
+  readonly size: number;
+  /** Number of the outage's hosts outside those places. */
+  readonly elsewhere: number;
+  /** All hosts of the outage, in range notation. */
+  readonly hosts: string;
+  /** The numbers of each place, such as "rack 3: 40 of 40". */
+  readonly shares: readonly string[];
+  /** Silent hosts in those places that are not part of the outage, for example because their absence is planned. */
+  readonly others?: CountedHosts;
+}
+
 /** Describes an earlier notification to another receiver. */
 export interface EarlierNotice {
   readonly receiver: string;
@@ -281,8 +308,12 @@ export interface IncidentReport
    * alerts are new.
    */
   readonly joined?: { readonly count: number; readonly place: string };
-  /** The smallest location that contains nearly all hosts that went silent, such as "rack 2". */
-  readonly silent?: string;
+  /** The extent of the outage, if the incident is about hosts that went silent together. */
+  readonly outage?: Outage;
+  /** Hosts of the outage that are reporting again. */
+  readonly recovered?: CountedHosts;
+  /** Hosts that have not come back although the outage has ended. */
+  readonly stillSilent?: CountedHosts;
   /** Receivers that were notified earlier. Set only if this receiver is new to the incident. */
   readonly before?: readonly EarlierNotice[];
   /** Receivers that were notified because nobody acknowledged the incident. */

@@ -1,6 +1,7 @@
 /** Summarizes the location of a group of alerts in one line: their common location and an abbreviated host list. */
 
-import { foldHosts } from "../hosts/host-list.js";
+import { compareHosts, foldHosts } from "../hosts/host-list.js";
+import { groupBy } from "../util/group-by.js";
 import type { AlertLabels } from "./alert.js";
 import { formatAlertSubject } from "./alert-location.js";
 
@@ -18,20 +19,29 @@ const LOCATION_LABELS = ["enclosure", "rack", "row", "room"];
  */
 const SHARED_FRACTION_MIN = 0.9;
 
-export interface SharedLocation {
-  /** The location label, such as "rack". */
-  readonly label: string;
-  readonly name: string;
-  /** Number of hosts in this location; the others are elsewhere. */
-  readonly count: number;
-}
+/** Several locations are named if there are at most `names` of them, each with at least `subjects` hosts. */
+const SEVERAL = { names: 6, subjects: 4 };
 
-/** Finds the value of a label that nearly all alerts share; undefined if there is none. */
-export function findSharedLabel(labelSets: readonly AlertLabels[], label: string): SharedLocation | undefined {
-  const counts = new Map<string, number>();
-  for (const { [label]: name = "" } of labelSets) counts.set(name, (counts.get(name) ?? 0) + 1);
-  const [name = "", count = 0] = [...counts].reduce((max, entry) => (entry[1] > max[1] ? entry : max), ["", 0]);
-  return name !== "" && count >= SHARED_FRACTION_MIN * labelSets.length ? { label, name, count } : undefined;
+/**
+ * Formats the locations that contain nearly all subjects: " in rack r3", ", 80 of them in racks 3 and 7", or "".
+ * @param subjects the labels of each host or other subject
+ */
+function formatLocationSuffix(subjects: readonly AlertLabels[]): string {
+  const isEnough = (count: number) => count >= SHARED_FRACTION_MIN * subjects.length;
+  const candidates = LOCATION_LABELS.flatMap((label) => {
+    const groups = [...groupBy(subjects, (labels) => labels[label] ?? "")].filter(
+      ([name, { length }]) => name !== "" && (length >= SEVERAL.subjects || isEnough(length)),
+    );
+    const count = groups.reduce((sum, [, { length }]) => sum + length, 0);
+    const names = groups.map(([name]) => name.slice(0, NAME_CHARS_MAX / groups.length)).sort(compareHosts);
+    return isEnough(count) && names.length <= SEVERAL.names ? [{ label, names, count }] : [];
+  });
+  // One rack is a better description than its enclosures, but a few racks say more than their room.
+  const best = candidates.find(({ label, names }) => names.length === 1 || label !== "enclosure");
+  if (best === undefined) return "";
+  const { label, names, count } = best;
+  const share = count < subjects.length ? `, ${count} of them` : "";
+  return `${share} in ${label}${names.length > 1 ? "s" : ""} ${new Intl.ListFormat("en-GB").format(names)}`;
 }
 
 /**
@@ -42,21 +52,16 @@ export function formatCommonLocation(labelSets: readonly AlertLabels[]): string 
   const [first] = labelSets;
   if (first === undefined) return "nothing";
   if (labelSets.length === 1) return formatAlertSubject(first).slice(0, NAME_CHARS_MAX);
-  const closest = LOCATION_LABELS.map((locationLabel) => findSharedLabel(labelSets, locationLabel)).find(
-    (found) => found !== undefined,
-  );
-  const { label = "", name: locationName = "", count = 0 } = closest ?? {};
-  const countSuffix = count < labelSets.length ? `, ${count} of them` : "";
-  const locationSuffix = label === "" ? "" : `${countSuffix} in ${label} ${locationName.slice(0, NAME_CHARS_MAX)}`;
   const noun = getPluralNoun(labelSets);
   const name = noun.slice(0, -1);
-  const names = new Set(
-    labelSets.map((labels) => (labels[name] ?? formatAlertSubject(labels)).slice(0, NAME_CHARS_MAX)),
+  const subjects = new Map(
+    labelSets.map((labels) => [(labels[name] ?? formatAlertSubject(labels)).slice(0, NAME_CHARS_MAX), labels]),
   );
+  const names = new Set(subjects.keys());
   const [single = ""] = names;
   // Several alerts can have the same subject, such as two disks on one host.
   if (names.size === 1) return `${noun === "hosts" ? "" : `${name} `}${single} (${labelSets.length} alerts)`;
-  return `${names.size} ${noun}${locationSuffix}: ${formatNames(names, noun)}`;
+  return `${names.size} ${noun}${formatLocationSuffix([...subjects.values()])}: ${formatNames(names, noun)}`;
 }
 
 function formatNames(names: ReadonlySet<string>, noun: string): string {

@@ -107,7 +107,11 @@ describe("a simulated day with 80 hosts", () => {
 
   test("prints a line for each notification and writes the full text to a file", () => {
     const lines = demo.stderr().split("\n");
-    expect(lines.filter((line) => /FIRING critical: rack \d+ \(khab\) silent, 16 hosts$/.test(line))).toHaveLength(1);
+    expect(
+      lines.filter((line) =>
+        /FIRING critical: rack \d+ \(khab\) silent, 16 of 16 hosts( and \d+ elsewhere)?$/.test(line),
+      ),
+    ).toHaveLength(1);
     expect(lines.filter((line) => /FIRING critical: cpu-too-hot on cn\d+ \(khab\)$/.test(line))).toHaveLength(1);
     const fullText = readFileSync(join(directory, "notifications.txt"), "utf8");
     expect(fullText).toMatch(/^cpu-too-hot is firing on cn\d+ in cluster khab: [\d.]+ °C\.$/m);

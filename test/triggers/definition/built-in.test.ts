@@ -28,7 +28,8 @@ test.each<[hosts: number, dead: number, notified: string[]]>([
   [400, 9, []],
   [400, 11, ["firing place-silent 11"]],
   [400, 400, ["firing place-silent 400"]],
-  [4_000, 40, []],
+  [4_000, 19, []],
+  [4_000, 20, ["firing place-silent 20"]],
   [4_000, 200, ["firing place-silent 200"]],
 ])("sends the expected notifications in a %i-host cluster with %i down", async (count, dead, notified) => {
   const h = await Harness.started({ triggers: [], builtIn: {}, table: new TestTable("khab", count) });

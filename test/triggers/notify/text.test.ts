@@ -174,11 +174,20 @@ describe("several hosts", () => {
       ...createMultiHostReport(40),
       trigger: "place-silent",
       place: "40 hosts in rack 2: cn[1-40]",
-      silent: "rack 2",
+      outage: {
+        where: "rack 2",
+        isPlural: false,
+        isWhole: true,
+        count: 40,
+        size: 40,
+        elsewhere: 0,
+        hosts: "node[0-39]",
+        shares: [],
+      },
     };
     const { subject, body } = renderReport(silent);
-    expect(subject).toBe("[grate] FIRING critical: rack 2 (khab) silent, 40 hosts");
-    expect(body).toContain("Rack 2 in cluster khab is silent: node[0-39], first at 21:00.\n");
+    expect(subject).toBe("[grate] FIRING critical: rack 2 (khab) silent, 40 of 40 hosts");
+    expect(body).toContain("Rack 2 in cluster khab is silent, 40 of 40 hosts: node[0-39], first at 21:00.\n");
   });
 
   test("that recovered are each shown with their duration", () => {

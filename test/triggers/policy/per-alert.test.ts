@@ -197,7 +197,7 @@ describe("a root-cause alert", () => {
     scenario.silence(gpus);
     await scenario.runUntil(9);
     expect(scenario.listNotifications(receivers.get("gpu"))).toEqual([
-      expect.stringMatching(/^7\.\d+ firing 9 hosts in rack g1/),
+      expect.stringMatching(/^7\.\d+ firing rack g1, 9 of 9 hosts/),
     ]);
     expect(scenario.listNotifications(receivers.get("ops"))).toEqual([]);
   });
@@ -231,22 +231,22 @@ describe("a silent rack", () => {
   };
   const listSilentHosts = ({ h }: Scenario) =>
     h.ops.attempts.flatMap(({ createdMs, reports }) =>
-      reports.map(({ silent, count }) => [silent, count, createdMs - START_MS < 8.25 * 60_000]),
+      reports.map(({ outage, count }) => [outage?.where, count, createdMs - START_MS < 8.25 * 60_000]),
     );
 
   test.each<[string, object, string[], unknown[]]>([
     ["is reported within three minutes", RACKS, createHostNames(1, 20), [["rack r1", 20, true]]],
-    ["is reported if 80 % are silent", RACKS, createHostNames(1, 16), [["rack r1", 16, true]]],
-    ["is not reported if too few of its hosts are silent", RACKS, createHostNames(1, 15), []],
+    ["is reported if half of it is silent", RACKS, createHostNames(1, 10), [["rack r1", 10, true]]],
+    ["is not reported if too few of its hosts are silent", RACKS, createHostNames(1, 9), []],
     ["can have as few as four hosts", { ...RACKS, r1: ["n[01-04]"] }, createHostNames(1, 4), [["rack r1", 4, true]]],
     ["cannot have fewer than four hosts", { ...RACKS, r1: ["n[01-03]"] }, createHostNames(1, 3), []],
-    ["is reported together with its neighbor", RACKS, createHostNames(1, 40), [["cluster khab", 40, true]]],
+    ["is reported together with its neighbor", RACKS, createHostNames(1, 40), [["racks r1 and r2", 40, true]]],
   ])("%s", async (_what, rack, dead, expected) => {
     expect(listSilentHosts(await play({ labels: { rack } } as never, dead))).toEqual(expected);
   });
 
   test("needs ten silent hosts if there are no rack labels", async () => {
-    expect(listSilentHosts(await play({}, createHostNames(1, 10)))).toEqual([["cluster khab", 10, true]]);
+    expect(listSilentHosts(await play({}, createHostNames(1, 10)))).toEqual([["", 10, true]]);
     expect(listSilentHosts(await play({}, createHostNames(1, 9)))).toEqual([]);
   });
 

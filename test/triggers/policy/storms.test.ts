@@ -72,14 +72,18 @@ test("the notification also names the rack when only built-in triggers are used"
     labels: { rack: { r3: ["n[081-120]"], r4: ["n[121-160]"] } },
   });
   expect(subjects).toEqual([
-    "[grate] FIRING critical: rack r3 (khab) silent, 40 hosts",
-    "[grate] RESOLVED critical: rack r3 (khab) silent, 40 hosts",
+    "[grate] FIRING critical: rack r3 (khab) silent, 40 of 40 hosts and 2 elsewhere",
+    "[grate] RESOLVED critical: rack r3 (khab) silent, 40 of 40 hosts and 2 elsewhere",
   ]);
   const [firing = "", resolved = ""] = h.ops.attempts.map((entry) => formatNotification(entry, SITE).body);
-  expect(firing).toMatch(/^Rack r3 in cluster khab is silent: n\[081-120\], first at \d\d:\d\d\.\n/);
-  expect(resolved).toMatch(/^Rack r3 in cluster khab is reporting again: n\[081-120\]\.\n/);
+  expect(firing).toMatch(
+    /^Rack r3 in cluster khab is silent, 40 of 40 hosts and 2 elsewhere: n\[007,081-120,150\], first at \d\d:\d\d\.\n/,
+  );
+  expect(resolved).toMatch(
+    /^Rack r3 in cluster khab is reporting again, 40 of 40 hosts and 2 elsewhere: n\[007,081-120,150\]\.\n/,
+  );
   expect(h.alerting.reporting.incidents().find(({ trigger }) => trigger === "place-silent")?.place).toBe(
-    "40 hosts in rack r3: n[081-120]",
+    "rack r3, 40 of 40 hosts and 2 elsewhere: n[007,081-120,150]",
   );
 });
 
@@ -89,7 +93,7 @@ test("a cluster that is completely down is reported by its name, regardless of i
     builtIn: {},
     labels: { rack: { r3: ["n*"] } },
   });
-  expect(subjects).toEqual(["[grate] FIRING critical: cluster khab silent, 10 hosts"]);
+  expect(subjects).toEqual(["[grate] FIRING critical: cluster khab silent, 10 of 10 hosts"]);
 });
 
 test("a value that oscillates around its limit for an hour is reported as flapping, with three notifications", async () => {

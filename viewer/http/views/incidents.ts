@@ -21,7 +21,7 @@ import {
 } from "../../api/incidents.js";
 import type { AlertsResult } from "../../client/client.js";
 import { type AlertSpan, deriveAlertSpans, isAbout, listDistinctLabels, mergeFiringPeriods } from "./alert-spans.js";
-import { isHandled, isInCluster, overlapsRange, type TimelineRange } from "./timeline.js";
+import { formatIncidentPlace, isHandled, isInCluster, overlapsRange, type TimelineRange } from "./timeline.js";
 
 /** Maximum number of resolved incidents in a response. A longer list would be too long to read. */
 const ENDED_MAX = 500;
@@ -106,7 +106,7 @@ function buildIncident(
     evidence: scope.labels.length === 1 ? evidence : "",
     cluster: clusters.size === 1 ? (labels["cluster"] ?? "") : "",
     hosts: clusters.size === 1 ? [...hosts].slice(0, HOSTS_MAX) : [],
-    place: formatCommonLocation(scope.labels),
+    place: formatIncidentPlace(scope.labels, status),
     count: scope.labels.length,
     ...computeSpan(alerts),
     spans: mergeFiringPeriods(alerts)

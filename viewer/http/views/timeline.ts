@@ -1,6 +1,6 @@
 /** Pure functions that build alert, silence and maintenance spans from events. */
 import { compileGlobs } from "../../../core/config/glob.js";
-import type { AlertEvent } from "../../../core/model/alerts/alert.js";
+import type { AlertEvent, AlertLabels } from "../../../core/model/alerts/alert.js";
 import { formatCommonLocation } from "../../../core/model/alerts/common-location.js";
 import { type CoveredHosts, type IncidentStatus, isQuiet } from "../../../core/model/alerts/incident.js";
 import { isOpen, type Note } from "../../../core/model/alerts/note.js";
@@ -83,6 +83,15 @@ export function isHandled({ acknowledgement, suppressed, firing }: IncidentStatu
   return firing > 0 && suppressed.reduce((sum, { count }) => sum + count, acknowledgement?.covered ?? 0) >= firing;
 }
 
+/**
+ * Describes where alerts are. If they are a whole incident, the collector's description is used, because only the
+ * collector knows how many hosts a place has.
+ */
+export function formatIncidentPlace(labels: readonly AlertLabels[], status: IncidentStatus | undefined): string {
+  const isWhole = status !== undefined && labels.length > 1 && labels.length === (status.firing || status.total);
+  return isWhole ? status.place : formatCommonLocation(labels);
+}
+
 function buildAlertSpan(
   id: string,
   { alerts, fromMs, toMs }: FiringPeriod,
@@ -98,7 +107,10 @@ function buildAlertSpan(
     severity,
     cluster: clusters.size === 1 ? (labels["cluster"] ?? "") : "",
     hosts: clusters.size === 1 ? hosts : [],
-    place: formatCommonLocation(listDistinctLabels(alerts)),
+    place: formatIncidentPlace(
+      listDistinctLabels(toMs === 0 ? alerts.filter((alert) => alert.toMs === 0) : alerts),
+      status,
+    ),
     fromMs,
     toMs,
     isHandled: status !== undefined && isHandled(status),
