@@ -168,9 +168,12 @@ export class SensorSource extends PeriodicSource<SensorConfig> {
 
   #updateHealth(outcomes: readonly Outcome[]): void {
     const failed = outcomes.filter(({ problem }) => problem !== undefined);
-    const message = failed.map(({ slot, problem }) => `${slot.probe.name}: ${problem}`).join("; ");
-    if (failed.length === 0) this.record.markOk();
-    else if (failed.length < outcomes.length) this.record.markPartial(message, failed.length);
+    const lines = outcomes.flatMap(({ slot: { probe }, problem = probe.getWarning?.() }) =>
+      problem === undefined ? [] : [`${probe.name}: ${problem}`],
+    );
+    const message = lines.join("; ");
+    if (lines.length === 0) this.record.markOk();
+    else if (failed.length < outcomes.length) this.record.markPartial(message, lines.length);
     else this.record.markFailed(message);
   }
 

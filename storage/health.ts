@@ -5,6 +5,8 @@ export interface StoreHealth {
   readonly store: string;
   /** A one-line description of the problem, or "" if there is none. */
   readonly message: string;
+  /** True while the store has not been opened since the collector started. */
+  readonly isUnopened?: boolean;
   /** Counters by name. Those whose name ends in "Total" never decrease. */
   readonly counters: Readonly<Record<string, number>>;
 }

@@ -1,9 +1,8 @@
 /** The entry point of the storage layer, used by composition roots. */
 import { resolve } from "node:path";
 import type { Clock } from "../core/base/clock.js";
-import { getErrorCode } from "../core/base/errors.js";
 import type { Logger } from "../core/base/log.js";
-import type { Archive, ArchiveTraits } from "../core/model/history/archive.js";
+import type { Archive } from "../core/model/history/archive.js";
 import type { StorageConfig } from "./config.js";
 import type { EventStore } from "./event-store.js";
 import type { StoreHealth } from "./health.js";
@@ -11,7 +10,7 @@ import { HistoryArchive } from "./history/history-archive.js";
 import type { HistoryFeed } from "./history/history-feed.js";
 import { Output } from "./history/output.js";
 import { SECONDARY_STORES, type StoreName } from "./list.js";
-import { createRrdTraits, REMOTE_TRAITS, SQLITE_TRAITS } from "./traits.js";
+import { getTraits } from "./traits.js";
 import {
   createWorkerArchive,
   createWorkerEventStore,
@@ -47,7 +46,8 @@ interface OpenedStore {
 
 /**
  * Opens the configured stores, each in its own worker thread.
- * @throws StorageError, for example for a damaged file or a network file system; the message says what to do
+ * A store that cannot be opened reports that in its health, and is opened in the background.
+ * @throws StorageError for a network file system; the message says what to do
  */
 export async function openStorage(options: StorageOptions): Promise<Storage> {
   const opened: OpenedStore[] = [];
@@ -87,13 +87,6 @@ async function startStore(name: StoreName, { stateDir, config, logger, clock, wo
   return { client, archive: createWorkerArchive(client, getTraits(name, config)) };
 }
 
-function getTraits(name: StoreName, { rrd }: StorageConfig): ArchiveTraits {
-  if (name === "sqlite") return SQLITE_TRAITS;
-  if (name === "remote") return REMOTE_TRAITS;
-  if (rrd === undefined) throw new Error("BUG: the configuration has no storage.rrd");
-  return createRrdTraits(rrd.step, rrd.mode);
-}
-
 async function createOutput(
   name: StoreName,
   store: WorkerArchive,
@@ -101,9 +94,8 @@ async function createOutput(
   { clock, logger }: StorageOptions,
 ) {
   const output = new Output({ store, feed, clock, log: createStoreLog(logger, name) });
-  await output.loadBacklog().catch((error: unknown) => {
-    if (getErrorCode(error) !== "storage-busy") throw error;
-  });
+  // If the history is not open yet, the first append loads the backlog.
+  await output.loadBacklog().catch(() => {});
   return output;
 }
 

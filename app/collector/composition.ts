@@ -62,26 +62,24 @@ export function composeCollector(context: CollectorContext): Composition {
   collector.onExpired((cluster, host) => alerting.current.engine.onHostExpired(cluster, host));
   sources.running.onStateChange(() => ownSeries.updateSoon());
 
-  // Storage starts before the servers, and the servers before the sources, so that clients never see a partially
-  // replayed log.
-  const components = [
-    samples.stores,
-    collector,
-    ownSeries,
-    alerting,
-    // Obsolete clusters are removed before clients can see them, but after alerting has started, so that their alerts
-    // get resolved.
-    sources.claims,
-    jobs.history,
-    queryProcess,
-    servers.ports,
-    sources.running,
-    health.names,
+  // The collector exits if one of these cannot start, because it could not raise any alert. Obsolete clusters are
+  // removed before clients can see them, but after alerting has started, so that their alerts get resolved.
+  const essential = [samples.stores, collector, ownSeries, alerting, sources.claims];
+  // Every other part belongs here, where a failure is reported and retried. The servers start after storage and before
+  // the sources, so that clients never see a partially replayed log.
+  const others = {
+    jobs: jobs.history,
+    "jobs.sqlite": jobs.database,
+    queries: queryProcess,
+    serve: servers.ports,
+    sources: sources.running,
+    "name-check": health.names,
     pools,
-    health.watchdog,
-    backup,
-    ...(recorder === undefined ? [] : [recorder]),
-    servers.addressFile,
-  ];
+    watchdog: health.watchdog,
+    "backup-schedule": backup,
+    ...(recorder !== undefined && { recorder }),
+    "address-file": servers.addressFile,
+  };
+  const components = [...essential, ...Object.entries(others).map(([name, part]) => context.optional.add(name, part))];
   return { components, samples, sources, alerting, backup, health };
 }

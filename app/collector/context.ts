@@ -2,6 +2,8 @@
 import { join } from "node:path";
 import type { Clock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
+import { OptionalParts } from "../../core/base/optional-parts.js";
+import type { LoadedConfig } from "../../core/config/load.js";
 import type { LogFiles } from "../../core/record-log/record-log.js";
 import { createNodeLogFiles } from "../../core/record-log/record-log-files.js";
 import type { Storage } from "../../storage/open.js";
@@ -9,7 +11,6 @@ import type { Receiver } from "../../triggers/notify/receiver.js";
 import type { ConfigFileTracker } from "../config/config-file-tracker.js";
 import type { Configuration } from "../config/configuration.js";
 import type { ReloadableConfiguration } from "../config/reload-table.js";
-import type { LocatedConfiguration } from "../config/unmatched-names.js";
 import { StateFile } from "../state/state-file.js";
 
 /** The dependencies required to start a collector. */
@@ -17,7 +18,7 @@ export interface CollectorParts {
   /** The configuration at startup. */
   readonly config: Configuration;
   /** The startup configuration with source locations; absent if there is no configuration file. */
-  readonly loaded?: LocatedConfiguration;
+  readonly loaded?: LoadedConfig<Configuration>;
   /** Path of the configuration file, which is read at startup and on SIGHUP. */
   readonly file: string;
   /** Tracks changes to the configuration files since they were read. If absent, changes are not tracked. */
@@ -41,6 +42,8 @@ export interface CollectorContext extends Omit<CollectorParts, "logFiles"> {
   /** The settings that are replaced on reload. Read them on each use rather than caching them. */
   readonly live: { config: ReloadableConfiguration };
   readonly stateFile: StateFile;
+  /** The parts that the collector can run without. */
+  readonly optional: OptionalParts;
   /** Opens the log files in a subdirectory of the state directory. */
   readonly openLogFiles: (subdirectory: string) => LogFiles;
 }
@@ -50,6 +53,7 @@ export function createContext({ logFiles = createNodeLogFiles, ...parts }: Colle
   return {
     ...parts,
     live: { config: parts.config },
+    optional: new OptionalParts(parts.clock, parts.logger),
     stateFile: new StateFile(parts.stateDir),
     openLogFiles: (subdirectory) => logFiles(join(parts.stateDir, subdirectory)),
   };

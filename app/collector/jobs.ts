@@ -4,15 +4,18 @@ import { JobHistory } from "../../collector/jobs/job-history.js";
 import { JobVisibility } from "../../collector/jobs/job-visibility.js";
 import { SchedulerState } from "../../collector/jobs/scheduler-state.js";
 import { systemClock } from "../../core/base/clock.js";
+import type { Component } from "../../core/base/component.js";
 import { SqliteJobStore } from "../../storage/jobs/sqlite-job-store.js";
 import { IdleExplainer } from "../../triggers/jobs/idle-explainer.js";
 import type { CollectorContext } from "./context.js";
 import type { Samples } from "./samples.js";
 
-/** The job tracking components. Only `history` needs to be started. */
+/** The job tracking components. Only `history` and `database` need to be started. */
 export interface Jobs {
   readonly scheduler: SchedulerState;
   readonly history: JobHistory;
+  /** Fails to start while the stored jobs cannot be read. */
+  readonly database: Pick<Component, "start">;
   readonly visibility: JobVisibility;
   readonly explainer: IdleExplainer;
 }
@@ -31,8 +34,9 @@ export function createJobs(context: CollectorContext, samples: Samples): Jobs {
   });
   scheduler.setSources(sourceNames);
   labels.setDynamicLabels(scheduler);
+  const store = new SqliteJobStore({ file: join(stateDir, "jobs.sqlite"), clock, log: logger });
   const history = new JobHistory({
-    store: new SqliteJobStore({ file: join(stateDir, "jobs.sqlite"), clock, log: logger }),
+    store,
     keepMs: config.jobs.keep,
     views: () => collector.views(),
     sources: sourceNames,
@@ -43,6 +47,7 @@ export function createJobs(context: CollectorContext, samples: Samples): Jobs {
   return {
     scheduler,
     history,
+    database: { start: async () => void store.running() },
     visibility: new JobVisibility(scheduler, history),
     explainer: new IdleExplainer({ queries, allocation: scheduler, clock: systemClock }),
   };

@@ -46,7 +46,7 @@ export interface Servers {
 
 /** Creates the servers. No other part depends on them. */
 export function createServers(context: CollectorContext, dependencies: ServersDependencies): Servers {
-  const { config, stateDir, clock, logger } = context;
+  const { config, stateDir, optional, clock, logger } = context;
   const { samples, jobs, alerting, queryProcess, pickSite, people, self } = dependencies;
   const { collector } = samples;
   const servers = new CollectorServers({
@@ -70,10 +70,11 @@ export function createServers(context: CollectorContext, dependencies: ServersDe
     reads: createReadHandlers(context, dependencies),
     self,
     people,
+    optional,
   });
   const addresses = () => ({
-    query: { ...config.serve.query, port: servers.ports.query },
-    control: { ...config.serve.control, port: servers.ports.control },
+    query: { ...config.serve.query, port: servers.ports.query || config.serve.query.port },
+    control: { ...config.serve.control, port: servers.ports.control || config.serve.control.port },
   });
   return { ports: servers, addressFile: createAddressFile(stateDir, addresses, logger) };
 }

@@ -16,6 +16,8 @@ export const READY_MESSAGE = "ready";
 export interface ChildSpec {
   readonly name: string;
   readonly spawn: () => Child;
+  /** Whether the child is restarted even if it has never been ready, so that the others keep running. */
+  readonly isOptional?: boolean;
 }
 
 export interface SupervisorOptions {
@@ -58,7 +60,7 @@ interface Slot {
 
 /**
  * Keeps child processes running, restarting them with exponential backoff when they exit. A child that exits without
- * ever becoming ready is not restarted, since it would only fail again. Children send "ready" over their IPC channel.
+ * ever becoming ready is not restarted unless it is optional. Children send "ready" over their IPC channel.
  */
 export class Supervisor {
   readonly #options: SupervisorOptions;
@@ -168,7 +170,7 @@ export class Supervisor {
     if (this.#stopping !== undefined) return;
     const { clock, logger } = this.#options;
     const { name } = slot.spec;
-    if (!slot.hasBeenReady) {
+    if (!slot.hasBeenReady && !slot.spec.isOptional) {
       this.#failures.set(slot, exitCode);
       this.#reportFailures();
       return;
@@ -181,6 +183,7 @@ export class Supervisor {
       `${name} exited (${exitReason}), restarting in ${formatDuration(delayMs)}`,
     );
     slot.restart = clock.setTimer(() => this.#spawn(slot), delayMs);
+    this.#reportFailures();
   }
 
   #reportFailures(): void {

@@ -8,6 +8,7 @@ import type { DataRequest, DataRequestPort } from "../../collector/serve/query-p
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import type { Logger } from "../../core/base/log.js";
+import { SKIPPING_STORE } from "../../storage/history/history-archive.js";
 import { ALLOCATOR_ENVIRONMENT } from "../process/allocator.js";
 import type { QueryMessage, QuerySettings, ResponsePart, StoreWarning } from "./child.js";
 
@@ -81,6 +82,7 @@ export class QueryProcess implements DataRequestPort, Component {
   #failure = "";
   /** The latest storage warning from the query process. */
   #warning = "";
+  #warningExpiresMs = 0;
 
   constructor(options: QueryProcessOptions) {
     this.#options = options;
@@ -88,7 +90,8 @@ export class QueryProcess implements DataRequestPort, Component {
 
   /** Problems that affect responses; empty if there are none. */
   get messages(): string[] {
-    return [this.#isPausing ? this.#failure : "", this.#warning].filter((message) => message !== "");
+    const warning = this.#options.clock.monotonicMs() < this.#warningExpiresMs ? this.#warning : "";
+    return [this.#isPausing ? this.#failure : "", warning].filter((message) => message !== "");
   }
 
   get #isPausing(): boolean {
@@ -190,6 +193,9 @@ export class QueryProcess implements DataRequestPort, Component {
     running.activeMs = this.#options.clock.monotonicMs();
     if ("warning" in message) {
       this.#warning = message.warning;
+      // A store that stays unavailable repeats its warning once a minute. Other warnings are sent only once.
+      const isRepeated = message.warning.startsWith(SKIPPING_STORE);
+      this.#warningExpiresMs = isRepeated ? running.activeMs + 2 * 60_000 : Number.POSITIVE_INFINITY;
       return;
     }
     const { id, text, end } = message;

@@ -73,7 +73,7 @@ function getDefaultAddresses(): CollectorAddresses {
 async function loadConfiguredAddresses(file: string): Promise<CollectorAddresses> {
   // Import this module lazily, because loading its schemas would dominate the startup time.
   const { loadConfiguration } = await import("../../app/config/configuration.js");
-  const { viewer } = loadConfiguration(file).config;
+  const { viewer } = loadConfiguration(file, { skipsUnusableTriggerFiles: true }).config;
   return { query: viewer.collector, control: viewer.control, tls: toTlsPeer(viewer.tls) };
 }
 

@@ -43,17 +43,25 @@ export type NewCredential = Omit<Credential, "hash" | "createdMs" | "usedMs">;
 export class Credentials {
   readonly #options: CredentialsOptions;
   readonly #byHash = new Map<string, Credential>();
+  #isLoaded = false;
 
   constructor(options: CredentialsOptions) {
     this.#options = options;
     try {
-      for (const credential of options.store.load()) this.#byHash.set(credential.hash, credential);
-    } catch (error) {
-      options.logger.error(
-        { error: getErrorMessage(error) },
-        "sessions and tokens cannot be read; users must sign in again",
-      );
+      this.load();
+    } catch {
+      // The owner calls load() again, and reports the error.
     }
+  }
+
+  /**
+   * Loads the stored credentials, unless that has already succeeded.
+   * @throws if the store cannot be read
+   */
+  load(): void {
+    if (this.#isLoaded) return;
+    for (const credential of this.#options.store.load()) this.#byHash.set(credential.hash, credential);
+    this.#isLoaded = true;
   }
 
   /**

@@ -25,6 +25,7 @@ const auditRequest = z.strictObject({
 
 /** Combines the control port's user-related features: authentication, sign-in, sessions, tokens and the audit log. */
 export class People {
+  readonly credentials: Credentials;
   readonly callers: Callers;
   readonly actions: Actions;
   readonly reads: Reads;
@@ -32,6 +33,7 @@ export class People {
   constructor(options: PeopleOptions) {
     const { controlToken: key, audit } = options;
     const credentials = new Credentials({ ...options, key });
+    this.credentials = credentials;
     const parts = { ...options, credentials };
     this.callers = new Callers(parts);
     const signIn = new SignIn({ ...parts, callers: this.callers });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Clock } from "../../core/base/clock.js";
 import { type Component, startAll, stopAll } from "../../core/base/component.js";
 import type { Logger } from "../../core/base/log.js";
+import type { OptionalParts } from "../../core/base/optional-parts.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { Reads } from "../../core/control-port/handlers.js";
 import { isLoopback, LOOPBACK, NetworkList } from "../../core/net/access-list.js";
@@ -53,6 +54,8 @@ export interface ServersOptions extends ActionParts {
   readonly people: PeoplePorts;
   /** Endpoints that only the control port serves, such as jobs and their users. */
   readonly reads?: Reads;
+  /** Reports and retries the ports and files that are unavailable. */
+  readonly optional: OptionalParts;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -64,7 +67,10 @@ export interface ServedPorts {
   readonly control: number;
 }
 
-/** Creates and runs the collector's dump, query and control ports according to the configuration. */
+/** The ports that also have a private socket. */
+type PrivatePort = "query" | "control";
+
+/** Runs the collector's dump, query and control ports. A port that is unavailable does not affect the others. */
 export class CollectorServers implements Component {
   readonly #options: ServersOptions;
   readonly #documents: Documents;
@@ -73,9 +79,11 @@ export class CollectorServers implements Component {
   readonly #dump: TcpServer;
   readonly #query: TcpServer;
   #control: ControlServer | undefined;
-  readonly #privateSockets: Server[] = [];
+  #people: People | undefined;
+  readonly #privateSockets = new Map<PrivatePort, Server>();
+  readonly #parts: readonly Component[];
   /** One acceptor per port, because a peer may connect to several ports from the same source port. */
-  #tlsAcceptors: Readonly<Record<"dump" | "query" | "control", TlsAcceptor>> | undefined;
+  readonly #tlsAcceptors: Readonly<Record<"dump" | "query" | "control", TlsAcceptor>> | undefined;
 
   /**
    * Creates the dump and query servers without starting them.
@@ -83,7 +91,8 @@ export class CollectorServers implements Component {
    */
   constructor(options: ServersOptions) {
     this.#options = options;
-    const { config, current, alerts, self, clock, logger } = options;
+    const { config, current, alerts, self, optional, clock, logger } = options;
+    this.#tlsAcceptors = this.#createTlsAcceptors();
     const grid = getGrid(config);
     this.#documents = new Documents(clock);
     this.#reporter = new StatusReporter(current, self, clock);
@@ -113,6 +122,23 @@ export class CollectorServers implements Component {
       names: new Set([config.query.host, hostname(), ...config.names].map((name) => name.toLowerCase())),
       router: this.#router,
     });
+    this.#parts = [
+      ...(config.tls === undefined ? [] : [optional.add("serve.tls", { start: async () => this.#loadTlsFiles() })]),
+      // The control port opens first, so that users can sign in as soon as the query port responds.
+      optional.add("serve.control", {
+        start: async () => {
+          this.#control ??= await this.#createControlServer();
+          await this.#open("control", this.#control);
+        },
+        stop: () => this.#close("control", this.#control),
+      }),
+      optional.add("people.sqlite", { start: async () => this.#people?.credentials.load() }),
+      optional.add("serve.dump", this.#dump),
+      optional.add("serve.query", {
+        start: () => this.#open("query", this.#query),
+        stop: () => this.#close("query", this.#query),
+      }),
+    ];
   }
 
   get ports(): ServedPorts {
@@ -123,13 +149,18 @@ export class CollectorServers implements Component {
     return { dump: this.#dump.counters, query: this.#query.counters };
   }
 
-  /**
-   * Opens all ports.
-   * @throws GrateError naming the unavailable port, or the unusable token or file
-   */
+  /** Opens the ports. Those that are unavailable are retried in the background. */
   async start(): Promise<void> {
+    await startAll(this.#parts);
+    this.#options.logger.info(this.ports, "serving");
+  }
+
+  /**
+   * Creates the control server without starting it.
+   * @throws GrateError if a token is unusable
+   */
+  async #createControlServer(): Promise<ControlServer> {
     const { config, stateDir, current, self, manualRuns, clock, logger } = this.#options;
-    this.#tlsAcceptors = this.#createTlsAcceptors();
     const audit = new AuditLog(join(stateDir, "audit.log"), clock);
     const people = new People({
       ...this.#options.people,
@@ -139,7 +170,8 @@ export class CollectorServers implements Component {
       clock,
       logger,
     });
-    this.#control = new ControlServer({
+    this.#people = people;
+    return new ControlServer({
       address: config.control,
       tls: this.#tlsAcceptors?.control,
       callers: people.callers,
@@ -160,29 +192,32 @@ export class CollectorServers implements Component {
       clock,
       logger,
     });
-    // The control port opens first, so that users can sign in as soon as the query port responds.
-    await startAll([this.#control, this.#dump, this.#query]);
-    await this.#openPrivateSockets(this.#control);
-    logger.info(this.ports, "serving");
   }
 
-  async #openPrivateSockets(control: ControlServer): Promise<void> {
+  /** Opens a port and its private socket. The socket is opened even if the port fails, so that commands can show why. */
+  async #open(name: PrivatePort, server: TcpServer | ControlServer): Promise<void> {
     const { config, privateSocketDirectories = [] } = this.#options;
-    for (const [address, server] of [
-      [config.query, this.#query],
-      [config.control, control],
-    ] as const) {
-      const boundAddress = { ...address, port: server.port };
-      const listening = await listenOnPrivateSocket(boundAddress, privateSocketDirectories, (socket) =>
-        server.serve(socket),
-      );
-      if (listening !== undefined) this.#privateSockets.push(listening);
+    try {
+      await server.start();
+    } finally {
+      const address = { ...config[name], port: server.port || config[name].port };
+      if (address.port !== 0 && !this.#privateSockets.has(name)) {
+        const opening = listenOnPrivateSocket(address, privateSocketDirectories, (socket) => server.serve(socket));
+        // Clients use the port if there is no socket.
+        const listening = await opening.catch(() => undefined);
+        if (listening !== undefined) this.#privateSockets.set(name, listening);
+      }
     }
   }
 
+  async #close(name: PrivatePort, server: Component | undefined): Promise<void> {
+    this.#privateSockets.get(name)?.close();
+    this.#privateSockets.delete(name);
+    await server?.stop();
+  }
+
   async stop(): Promise<void> {
-    for (const server of this.#privateSockets.splice(0)) server.close();
-    await stopAll([this.#dump, this.#query, ...(this.#control === undefined ? [] : [this.#control])]);
+    await stopAll(this.#parts);
     this.#options.people.store.close();
     this.#documents.close();
   }
@@ -195,19 +230,20 @@ export class CollectorServers implements Component {
     return { events: await this.#options.alerts.events(limit) };
   }
 
-  /** Creates the TLS acceptors. The files are read only once, so new certificates need a restart. */
   #createTlsAcceptors() {
-    const { config, clock, logger, isPlain } = this.#options;
+    const { config, clock, isPlain = (address) => address !== undefined && isLoopback(address) } = this.#options;
     if (config.tls === undefined) return undefined;
+    const createAcceptor = () => new TlsAcceptor({ isPlain, clock });
+    return { dump: createAcceptor(), query: createAcceptor(), control: createAcceptor() };
+  }
+
+  /** Loads the TLS files. They are loaded only once, so new certificates need a restart. */
+  #loadTlsFiles(): void {
+    const { config, logger } = this.#options;
+    if (config.tls === undefined) return;
     const files = readTlsFiles(config.tls, "serve.tls");
     for (const warning of files.warnings) logger.warn(warning);
-    const createAcceptor = () =>
-      new TlsAcceptor({
-        files,
-        isPlain: isPlain ?? ((address) => address !== undefined && isLoopback(address)),
-        clock,
-      });
-    return { dump: createAcceptor(), query: createAcceptor(), control: createAcceptor() };
+    for (const acceptor of Object.values(this.#tlsAcceptors ?? {})) acceptor.setFiles(files);
   }
 
   #formatMetrics(): string {

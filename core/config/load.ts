@@ -29,6 +29,11 @@ const PROBLEMS_MAX = 100;
 
 export interface LoadOptions {
   readonly files?: ConfigFiles;
+  /**
+   * Whether to load the configuration without the trigger files that are missing or invalid. A service that is starting
+   * does that, because it has no previous configuration to fall back on.
+   */
+  readonly skipsUnusableTriggerFiles?: boolean;
 }
 
 export interface LoadedConfig<T> {
@@ -38,6 +43,8 @@ export interface LoadedConfig<T> {
   readonly written: unknown;
   /** All files that were read, starting with the main file. */
   readonly files: readonly string[];
+  /** Problems of the trigger files that were skipped. */
+  readonly skipped: readonly ConfigProblem[];
   /** Creates a problem that points to the value at the given path, to its key, or to an offset within the value. */
   readonly createProblemAt: (path: readonly PropertyKey[], message: string, offset?: number | "key") => ConfigProblem;
 }
@@ -51,9 +58,19 @@ export function loadConfigFiles<S extends z.ZodType>(
   schema: S,
   options: LoadOptions = {},
 ): LoadedConfig<z.output<S>> {
-  const loader = new Loader(options.files ?? nodeConfigFiles);
-  const root = loader.load(file);
-  return validate(file, schema, loader, root, toPlainValue(root));
+  const skipped: ConfigProblem[] = [];
+  for (;;) {
+    const loader = new Loader(options.files ?? nodeConfigFiles, skipped);
+    const root = loader.load(file);
+    try {
+      return { ...validate(file, schema, loader, root, toPlainValue(root)), skipped };
+    } catch (error) {
+      if (!options.skipsUnusableTriggerFiles || !(error instanceof ConfigError)) throw error;
+      const skippable = error.problems.filter((problem) => loader.isAboutTriggerFile(problem));
+      if (skippable.length === 0) throw new ConfigError([...error.problems, ...skipped]);
+      skipped.push(...skippable);
+    }
+  }
 }
 
 /**
@@ -85,6 +102,7 @@ function validate<S extends z.ZodType>(
     config: deepFreeze(result.data),
     written,
     files: loader.paths,
+    skipped: [],
     createProblemAt: (path, message, offset) => createProblemAt(root, path, message, offset),
   };
 }
@@ -103,9 +121,20 @@ class Loader {
   readonly problems: ConfigProblem[] = [];
   readonly paths: string[] = [];
   readonly #files: ConfigFiles;
+  /** Problems that an earlier attempt found. The trigger files that they are about are left out. */
+  readonly #skipped: readonly ConfigProblem[];
+  readonly #triggerFiles = new Set<string>();
+  /** Messages about patterns in trigger-files that could not be expanded. */
+  readonly #listingErrors = new Set<string>();
 
-  constructor(files: ConfigFiles) {
+  constructor(files: ConfigFiles, skipped: readonly ConfigProblem[] = []) {
     this.#files = files;
+    this.#skipped = skipped;
+  }
+
+  /** Returns whether the problem would disappear if an entry of trigger-files, or one of its files, were left out. */
+  isAboutTriggerFile({ file, message }: ConfigProblem): boolean {
+    return this.#triggerFiles.has(file) || this.#listingErrors.has(message);
   }
 
   load(file: string): LocatedMap {
@@ -190,7 +219,7 @@ class Loader {
     // The schema will reject anything except a list.
     if (patterns?.kind !== "list") return root;
     const itemsBySection: Record<TriggerSection, Located[]> = { triggers: [], groups: [] };
-    const seen = new Set<string>();
+    const seen = new Set(this.#skipped.map(({ file }) => file));
     for (const item of patterns.items) {
       const defaults = item.kind === "map" ? item.entries : new Map<string, LocatedEntry>();
       for (const path of this.#expand(defaults.get("path")?.value ?? item)) {
@@ -217,6 +246,8 @@ class Loader {
     } catch (error) {
       // An unreadable directory is an error, because its triggers would be missing. An empty directory is valid.
       const message = `cannot list the files matching ${JSON.stringify(pattern.value)}: ${describeSystemError(error)}`;
+      if (this.#skipped.some((problem) => problem.message === message)) return [];
+      this.#listingErrors.add(message);
       this.problems.push({ ...pattern.source.getPosition(pattern.offset), message });
       return [];
     }
@@ -228,6 +259,7 @@ class Loader {
     defaults: ReadonlyMap<string, LocatedEntry>,
     itemsBySection: Record<TriggerSection, Located[]>,
   ): void {
+    this.#triggerFiles.add(path);
     const root = this.#read(path);
     if (root === undefined) return;
     const add = (section: TriggerSection, list: Located) => {

@@ -12,12 +12,17 @@ import { formatAddress } from "./address.js";
  */
 export function listen(server: Server, address: Address, setting: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    const fail = (error: Error) => reject(createListenError(address, setting, error));
-    server.once("error", fail);
-    server.listen({ host: address.host, port: address.port, backlog: 128 }, () => {
+    // Both listeners are removed, because a server that has failed may try again.
+    const fail = (error: Error) => {
+      server.off("listening", succeed);
+      reject(createListenError(address, setting, error));
+    };
+    const succeed = () => {
       server.off("error", fail);
       resolve((server.address() as AddressInfo).port);
-    });
+    };
+    server.once("error", fail).once("listening", succeed);
+    server.listen({ host: address.host, port: address.port, backlog: 128 });
   });
 }
 

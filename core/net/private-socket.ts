@@ -30,7 +30,7 @@ export function listPrivateSocketDirectories(env: NodeJS.ProcessEnv = process.en
 
 /**
  * Listens on the private Unix socket that corresponds to a TCP address.
- * @param address an address that this process has already bound, so any existing socket with that name is stale
+ * @param address an address that no other collector serves, so any existing socket with that name is stale
  * @param directories candidate directories, of which the first usable one is chosen
  * @returns undefined if no directory is usable; clients then connect to the port
  */

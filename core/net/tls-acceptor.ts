@@ -7,7 +7,6 @@ import type { TlsFiles } from "./tls-files.js";
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 export interface TlsAcceptorOptions {
-  readonly files: Pick<TlsFiles, "cert" | "key" | "ca">;
   /** Whether a client may use plain TCP. The address is undefined if the client has disconnected. */
   readonly isPlain: (remoteAddress: string | undefined) => boolean;
   readonly clock: Clock;
@@ -28,7 +27,7 @@ export interface TlsOutcome {
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   /** This server never listens; it is handed accepted connections, and holds the TLS context and sessions. */
-  readonly #server: Server;
+  #server: Server | undefined;
   /**
    * Handshakes in progress, keyed by the peer's address and port. The key is the same for a raw socket and its TLS
    * socket.
@@ -37,7 +36,10 @@ export class TlsAcceptor {
 
   constructor(options: TlsAcceptorOptions) {
     this.#options = options;
-    const { cert, key, ca } = options.files;
+  }
+
+  /** Sets the certificates. Until then, only clients that may use plain TCP are accepted. */
+  setFiles({ cert, key, ca }: Pick<TlsFiles, "cert" | "key" | "ca">): void {
     this.#server = createServer({
       cert,
       key,
@@ -62,6 +64,11 @@ export class TlsAcceptor {
     const { isPlain, clock } = this.#options;
     if (isPlain(socket.remoteAddress)) {
       outcome.accepted(socket);
+      return;
+    }
+    if (this.#server === undefined) {
+      socket.destroy();
+      outcome.rejected("our own certificate has not been loaded");
       return;
     }
     const peer = getPeerKey(socket);

@@ -145,5 +145,11 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
     labels: "collector",
     meaning: "1 if an upgrade failed and the previous version is still running.",
   },
+  collector_part_up: {
+    topic: "collector",
+    labels: "part",
+    meaning: "0 while the collector is running without an optional part, such as a port or a store; 1 otherwise.",
+  },
+  collector_part_error: { topic: "collector", labels: "part", unit: "text", meaning: "Why the part is failing." },
   pool_failing: { topic: "collector", labels: "pool", meaning: "1 while DNS updates for a pool are failing." },
 };

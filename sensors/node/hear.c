@@ -39,7 +39,7 @@ enum { OWN_MISSES_MAX = 3 };
 /** Number of rounds for which a value stays valid. The memory and GPU probes only run every other round. */
 enum { VALID_ROUNDS = 3 };
 
-static int send_socket = -1, receive_socket;
+static int send_socket = -1, receive_socket = -1;
 static char own_name[SETTING_BYTES];
 static struct {
   double number;
@@ -167,37 +167,75 @@ static bool filter_senders(struct in_addr own_address) {
   return setsockopt(receive_socket, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) == 0;
 }
 
-/** Opens both sockets and joins the multicast group. On failure, returns false and sets errno. */
-static bool join_group(const struct settings *settings) {
-  const struct sockaddr *group = (const struct sockaddr *)&settings->group;
+/** Opens both sockets, which requires root but no network. On failure, returns false and sets errno. */
+static bool open_sockets(const struct settings *settings) {
   const int on = 1, off = 0, receive_bytes = RECEIVE_BYTES;
-  struct sockaddr_in own_address;
-  socklen_t size = sizeof own_address;
   send_socket = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  configure_multicast(send_socket, AF_INET, settings->interface, 1);
-  if (!bind_port(send_socket, AF_INET) || connect(send_socket, group, size) < 0) return false;
-  if (getsockname(send_socket, (struct sockaddr *)&own_address, &size) < 0) return false;
+  drop_incoming(send_socket);
+  if (!bind_port(send_socket, AF_INET)) return false;
 
   receive_socket = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  drop_incoming(receive_socket);
   setsockopt(receive_socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   setsockopt(receive_socket, SOL_SOCKET, SO_RCVBUF, &receive_bytes, sizeof receive_bytes);
   // Disable IP_MULTICAST_ALL. Otherwise, this socket would also receive from any interface on which another process
   // joins the group.
   setsockopt(receive_socket, IPPROTO_IP, IP_MULTICAST_ALL, &off, sizeof off);
-  struct ip_mreq member = {settings->group.sin_addr, own_address.sin_addr};
-  return filter_senders(own_address.sin_addr) && bind(receive_socket, group, size) == 0 &&
-         setsockopt(receive_socket, IPPROTO_IP, IP_ADD_MEMBERSHIP, &member, sizeof member) == 0;
+  return bind(receive_socket, (const struct sockaddr *)&settings->group, sizeof settings->group) == 0;
 }
 
-bool start_listening(const struct settings *settings) {
+static bool connect_to_group(int socket, const struct settings *settings) {
+  return configure_multicast(socket, AF_INET, settings->interface, 1) &&
+         connect(socket, (const struct sockaddr *)&settings->group, sizeof settings->group) == 0;
+}
+
+/** Joins the multicast group, which requires a route to it but not root. On failure, returns false and sets errno. */
+static bool join_group(const struct settings *settings) {
+  struct sockaddr_in own_address;
+  socklen_t size = sizeof own_address;
+  if (!connect_to_group(send_socket, settings) || getsockname(send_socket, (struct sockaddr *)&own_address, &size) < 0) return false;
+  struct ip_mreq member = {settings->group.sin_addr, own_address.sin_addr};
+  return filter_senders(own_address.sin_addr) && setsockopt(receive_socket, IPPROTO_IP, IP_ADD_MEMBERSHIP, &member, sizeof member) == 0;
+}
+
+static void report_join_error(const struct settings *settings) {
+  const char *reason = errno == ENETUNREACH ? "there is no route to it; set \"interface\"" : strerror(errno);
+  log_line("cannot join group %s: %s (the sensor keeps trying)", settings->hear, reason);
+}
+
+/** Joins the group as soon as that is possible. Runs in a child process, because the sandbox forbids it. */
+static _Noreturn void join_group_later(const struct settings *settings) {
+  enum { PAUSE_S_MAX = 20 };
+  for (unsigned pause_s = 1;; pause_s += pause_s < PAUSE_S_MAX) {
+    sleep(pause_s);
+    if (join_group(settings)) break;
+    report_join_error(settings);
+  }
+  log_line("joined group %s", settings->hear);
+  _exit(0);
+}
+
+static bool choose_own_name(const struct settings *settings) {
   strcpy(own_name, settings->name);
   if (strlen(own_name) > NODE_NAME_CHARS) own_name[strcspn(own_name, ".")] = '\0';
-  if (strlen(own_name) > NODE_NAME_CHARS || !is_safe_name(own_name)) {
-    log_line("\"hear\" requires a host name of at most %d characters, got \"%s\"; set \"name\"", NODE_NAME_CHARS, own_name);
-    return false;
-  }
-  if (!join_group(settings)) {
-    log_line("cannot join group %s: %s", settings->hear, errno == ENETUNREACH ? "there is no route to it; set \"interface\"" : describe_port_error());
+  if (strlen(own_name) <= NODE_NAME_CHARS && is_safe_name(own_name)) return true;
+  log_line("\"hear\" requires a host name of at most %d characters, got \"%s\"; set \"name\"", NODE_NAME_CHARS, own_name);
+  return false;
+}
+
+bool check_group(const struct settings *settings) {
+  if (!choose_own_name(settings)) return false;
+  int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  bool has_route = connect_to_group(fd, settings);
+  if (!has_route) report_join_error(settings);
+  close(fd);
+  return has_route;
+}
+
+/** Opens the sockets and the file. On failure, prints an error and returns false. */
+static bool open_sockets_and_file(const struct settings *settings) {
+  if (!open_sockets(settings)) {
+    log_line("cannot join group %s: %s", settings->hear, describe_port_error());
     return false;
   }
   // Create the directory in case the sensor was started from rc.local rather than by systemd.
@@ -205,6 +243,19 @@ bool start_listening(const struct settings *settings) {
   if (open_nodes()) return true;
   log_line("cannot write %s: %s", get_nodes_path(), strerror(errno));
   return false;
+}
+
+bool start_listening(const struct settings *settings) {
+  if (!choose_own_name(settings) || !open_sockets_and_file(settings)) {
+    close(send_socket);
+    close(receive_socket);
+    send_socket = -1;
+    return false;
+  }
+  if (join_group(settings)) return true;
+  report_join_error(settings);
+  if (fork_retry_process()) join_group_later(settings);
+  return true;
 }
 
 void record_own_value(const char *name, const struct value *value) {
@@ -237,8 +288,8 @@ void exchange_datagrams(void) {
   if (own[LOAD_AVERAGE].rounds_left > 0 && own[CORES].number > 0) {
     snprintf(text, sizeof text, "grate1 %s %.2f %.0f %s %s", own_name, fmin(own[LOAD_AVERAGE].number, 9999), own[CORES].number,
              format_own_value(free_mb, FREE_MB, 1024, 99999999), format_own_value(free_gpus, FREE_GPUS, 1, 999));
-    send(send_socket, text, strlen(text), 0);
-    own_misses++;
+    // Until the group has been joined, the socket has no destination. That has already been reported.
+    if (send(send_socket, text, strlen(text), 0) >= 0 || errno != EDESTADDRREQ) own_misses++;
   }
   int64_t now_s = now_ms(CLOCK_REALTIME) / 1000;
   for (unsigned i = 0; i < READS_MAX; i++) {

@@ -14,9 +14,12 @@
 enum { DATAGRAM_BYTES = 96 };
 
 /**
- * Opens the sockets and the file, which requires root. Prints an error and returns false if the sensor must not start.
+ * Opens the sockets and the file, which requires root. If the group cannot be joined yet, a child process keeps trying.
+ * Prints an error and returns false if `hear` cannot work at all.
  */
 bool start_listening(const struct settings *settings);
+/** Checks that this machine could join the group now. Prints an error and returns false otherwise. */
+bool check_group(const struct settings *settings);
 /** Stores the value if it is one of the metrics that this node announces to its peers. */
 void record_own_value(const char *name, const struct value *value);
 /** Ages this node's values, so that a value expires if it is no longer being measured. Call before each round. */

@@ -10,6 +10,7 @@
 
 #include "files.h"
 #include "gmond.h"
+#include "hear.h"
 #include "responses.h"
 #include "services.h"
 
@@ -281,6 +282,18 @@ static bool should_start(const struct service *service, bool is_image) {
   return false;
 }
 
+/** Whether the service that has just been started keeps running. Prints an error if not. */
+static bool keeps_running(const struct service *service) {
+  // systemctl succeeds as soon as the process exists. A service that cannot work exits within milliseconds after that.
+  enum { SETTLE_S = 2 };
+  sleep(SETTLE_S);
+  int output = open("/dev/null", O_WRONLY | O_CLOEXEC);
+  bool is_active = run_systemctl("is-active", service->name, output);
+  close(output);
+  if (!is_active) fprintf(stderr, "grate-sensor: %s is not running; \"journalctl -u %s\" shows why\n", service->name, service->name);
+  return is_active;
+}
+
 /** Whether systemd is running on this machine, or is installed in the image. */
 static bool has_systemd(const struct options *options) {
   return exists(options->root == NULL ? "/run/systemd/system" : UNITS);
@@ -311,15 +324,18 @@ int install(int count, char **arguments) {
     return 0;
   }
   if (is_service && !systemctl("daemon-reload", NULL)) return 1;
-  bool has_companions = (!starts_gpu || systemctl("restart", GPU.name)) && (!starts_page || systemctl("restart", PAGE.name));
+  bool has_companions = !starts_gpu || (systemctl("restart", GPU.name) && keeps_running(&GPU));
+  if (starts_page && !systemctl("restart", PAGE.name)) has_companions = false;
   if (!starts_sensor) return has_companions ? 0 : 1;
   // Stop the service during the connectivity check, because the check needs to bind the service's port.
   if (is_service && is_update) systemctl("stop", SENSOR.name);
-  bool has_response = options.settings.send_count == 0 || check_responses(&options.settings);
-  if (is_service && !systemctl("restart", SENSOR.name)) return 1;
-  if (*options.settings.hear != '\0') printf("In a minute, \"grate-sensor nodes\" will list the nodes on %s.\n", options.settings.hear);
+  bool has_response = options.settings.send_count > 0 && check_responses(&options.settings);
+  if (is_service && !(systemctl("restart", SENSOR.name) && keeps_running(&SENSOR))) return 1;
+  bool has_group = *options.settings.hear != '\0' && check_group(&options.settings);
+  if (has_group) printf("In a minute, \"grate-sensor nodes\" will list the nodes on %s.\n", options.settings.hear);
   if (options.settings.send_count > 0) report_running_gmond();
-  return has_response && has_companions ? 0 : 1;
+  bool is_useful = options.settings.send_count > 0 ? has_response : has_group;
+  return is_useful && has_companions ? 0 : 1;
 }
 
 static bool remove_file(const char *path) {

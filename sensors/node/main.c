@@ -88,7 +88,8 @@ int main(int count, char **arguments) {
   if (!read_options(&settings, &is_once, count, arguments)) return EXIT_USAGE;
   if (!is_once) {
     if (!open_destinations(&settings)) return 1;
-    if (*settings.hear != '\0' && !start_listening(&settings)) return 1;
+    // A sensor that has collectors is useful without the group.
+    if (*settings.hear != '\0' && !start_listening(&settings) && settings.send_count == 0) return 1;
     if (settings.has_custom_name && destination_count > 0) add_own_address(&settings);
     retry_destinations(&settings);
   }

@@ -22,8 +22,9 @@ unsigned destination_count;
 /** Destinations that could not be resolved or reached at startup. */
 static const char *late_names[DESTINATIONS_MAX];
 static unsigned late_count;
-/** PID of the child process that retries the late destinations; 0 if there is none. */
-static pid_t retry_pid;
+/** PIDs of the child processes that retry the late destinations and the `hear` group; 0 after they have exited. */
+static pid_t retry_pids[2];
+static unsigned retry_count;
 
 /** Splits an address such as "head1:8649", "10.0.0.1", "[fe80::1]:8649" or "fe80::1" into host and port. */
 static void split_address(const char *text, int default_port, char host[SETTING_BYTES], char port[8]) {
@@ -43,8 +44,12 @@ bool is_multicast(const struct sockaddr *address) {
   return IN_MULTICAST(ntohl(((const struct sockaddr_in *)address)->sin_addr.s_addr));
 }
 
-void configure_multicast(int socket, int family, const char *interface_name, int ttl) {
+bool configure_multicast(int socket, int family, const char *interface_name, int ttl) {
   unsigned interface = if_nametoindex(interface_name);
+  if (interface == 0 && *interface_name != '\0') {
+    errno = ENODEV;
+    return false;
+  }
   if (family == AF_INET6) {
     setsockopt(socket, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &ttl, sizeof ttl);
     if (interface != 0) setsockopt(socket, IPPROTO_IPV6, IPV6_MULTICAST_IF, &interface, sizeof interface);
@@ -53,6 +58,7 @@ void configure_multicast(int socket, int family, const char *interface_name, int
     setsockopt(socket, IPPROTO_IP, IP_MULTICAST_TTL, &ttl, sizeof ttl);
     if (interface != 0) setsockopt(socket, IPPROTO_IP, IP_MULTICAST_IF, &request, sizeof request);
   }
+  return true;
 }
 
 const char *describe_port_error(void) {
@@ -96,8 +102,8 @@ static int open_socket(int family) {
 }
 
 static bool connect_to(int fd, const struct addrinfo *found, const struct settings *settings, const char *name) {
-  if (is_multicast(found->ai_addr)) configure_multicast(fd, found->ai_family, settings->interface, (int)settings->ttl);
-  if (fd >= 0 && connect(fd, found->ai_addr, found->ai_addrlen) == 0) return true;
+  bool is_ready = !is_multicast(found->ai_addr) || configure_multicast(fd, found->ai_family, settings->interface, (int)settings->ttl);
+  if (fd >= 0 && is_ready && connect(fd, found->ai_addr, found->ai_addrlen) == 0) return true;
   log_line("cannot send to %s (%s)", name, strerror(errno));
   return false;
 }
@@ -133,24 +139,35 @@ bool open_destinations(const struct settings *settings) {
     log_line("no collectors: list them after \"send\" in " SETTINGS_FILE);
     return false;
   }
-  if (*settings->interface != '\0' && if_nametoindex(settings->interface) == 0) {
-    log_line("no such interface: %s", settings->interface);
-    return false;
-  }
+  // Only multicast needs the interface, which may still appear.
+  if (*settings->interface != '\0' && if_nametoindex(settings->interface) == 0) log_line("no such interface: %s", settings->interface);
   for (unsigned i = 0; i < settings->send_count; i++) {
     if (!open_destination(settings, settings->send[i])) return false;
   }
   return destination_count > 0 || *settings->hear != '\0';
 }
 
+void drop_incoming(int socket) {
+  static const struct instruction DROP = {RETURN, 0, 0, 0};
+  const struct program drop_all = {1, &DROP};
+  setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &drop_all, sizeof drop_all);
+}
+
+bool fork_retry_process(void) {
+  pid_t sensor = getpid(), child = fork();
+  if (child > 0) retry_pids[retry_count++] = child;
+  if (child != 0) return false;
+  if (!become_nobody() || prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != sensor) _exit(1);
+  return true;
+}
+
 /**
  * Connects the late destinations. Runs in a child process that shares its sockets with the sensor, so the sensor can
  * use each socket as soon as it is connected.
  */
-static _Noreturn void connect_late_destinations(const struct settings *settings, pid_t sensor) {
+static _Noreturn void connect_late_destinations(const struct settings *settings) {
   enum { PAUSE_S_MAX = 300 };
   struct destination *late = destinations + destination_count - late_count;
-  if (!become_nobody() || prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != sensor) _exit(1);
   for (unsigned left = late_count, pause_s = 1; left > 0; pause_s += pause_s < PAUSE_S_MAX ? pause_s / 2 + 1 : 0) {
     sleep(pause_s);
     for (struct destination *destination = late; destination < late + late_count; destination++) {
@@ -167,21 +184,20 @@ static _Noreturn void connect_late_destinations(const struct settings *settings,
 }
 
 void retry_destinations(const struct settings *settings) {
-  static const struct instruction DROP = {RETURN, 0, 0, 0};
-  const struct program drop_all = {1, &DROP};
   for (unsigned i = 0; i < late_count; i++) {
     int fd = open_socket(AF_INET);
     // Drop all incoming packets until the socket is connected, because anyone could send requests to it.
-    setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &drop_all, sizeof drop_all);
+    drop_incoming(fd);
     bind_port(fd, AF_INET);
     destinations[destination_count++] = (struct destination){fd, late_names[i]};
   }
-  pid_t sensor = getpid();
-  if (late_count > 0 && (retry_pid = fork()) == 0) connect_late_destinations(settings, sensor);
+  if (late_count > 0 && fork_retry_process()) connect_late_destinations(settings);
 }
 
 void reap_retries(void) {
-  if (retry_pid > 0 && waitpid(retry_pid, NULL, WNOHANG) != 0) retry_pid = 0;
+  for (unsigned i = 0; i < retry_count; i++) {
+    if (retry_pids[i] > 0 && waitpid(retry_pids[i], NULL, WNOHANG) != 0) retry_pids[i] = 0;
+  }
 }
 
 void add_own_address(struct settings *settings) {

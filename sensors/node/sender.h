@@ -30,8 +30,11 @@ int resolve(const char *name, int default_port, struct addrinfo **found);
 bool bind_port(int socket, int family);
 /** Returns the error message for errno, including a hint if the port is already in use. */
 const char *describe_port_error(void);
-/** Sets the outgoing interface and the TTL of multicast datagrams. `interface_name` is "" for the default. */
-void configure_multicast(int socket, int family, const char *interface_name, int ttl);
+/**
+ * Sets the outgoing interface and the TTL of multicast datagrams. `interface_name` is "" for the default. Returns false
+ * and sets errno if there is no such interface.
+ */
+bool configure_multicast(int socket, int family, const char *interface_name, int ttl);
 /**
  * Makes a single attempt to resolve the names and open the sockets, and prints any errors. Returns false if there is no
  * way to send packets, even through the `hear` group.
@@ -42,7 +45,11 @@ bool open_destinations(const struct settings *settings);
  * process running as nobody retries at increasing intervals and exits once it has succeeded. Supports IPv4 only.
  */
 void retry_destinations(const struct settings *settings);
-/** Reaps the retry process once it has exited. */
+/** Makes the kernel drop all packets for the socket, until the filter is replaced or removed. */
+void drop_incoming(int socket);
+/** Starts a child process that shares the sensor's sockets, runs as nobody and dies with the sensor. Returns true in it. */
+bool fork_retry_process(void);
+/** Reaps the retry processes that have exited. */
 void reap_retries(void);
 /** Prefixes the configured name with this host's address, as Ganglia's packet format requires for a custom name. */
 void add_own_address(struct settings *settings);

@@ -89,6 +89,8 @@ export interface Probe {
    * @throws if nothing could be read; the message names the file and what was expected
    */
   measure(at: Instant): Promise<readonly Reading[]>;
+  /** Describes what the last reading had to leave out, or returns undefined if it was complete. */
+  getWarning?(): string | undefined;
 }
 
 /**

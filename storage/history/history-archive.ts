@@ -32,6 +32,9 @@ const READ_TIMEOUT_MS = 40_000;
 /** Minimum interval between warnings about a store that cannot be read. */
 const UNREADABLE_LOG_INTERVAL_MS = 60_000;
 
+/** The beginning of the warning about a store that cannot be read. */
+export const SKIPPING_STORE = "history queries are skipping";
+
 export interface HistoryArchiveOptions {
   readonly history: Archive & PackedAppender;
   readonly feed: HistoryFeed;
@@ -293,7 +296,7 @@ export class HistoryArchive implements Archive {
       const nowMs = clock.monotonicMs();
       if (nowMs - (this.#lastLoggedMs.get(store) ?? Number.NEGATIVE_INFINITY) >= UNREADABLE_LOG_INTERVAL_MS) {
         this.#lastLoggedMs.set(store, nowMs);
-        log.warn(`history queries are skipping ${store.traits.name}: ${getErrorMessage(error)}`);
+        log.warn(`${SKIPPING_STORE} ${store.traits.name}: ${getErrorMessage(error)}`);
       }
       return undefined;
     }

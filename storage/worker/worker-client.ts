@@ -1,5 +1,5 @@
 import type { Transferable } from "node:worker_threads";
-import { type Clock, withDeadline } from "../../core/base/clock.js";
+import { type Clock, type Timer, withDeadline } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { formatDuration } from "../../core/model/util/duration.js";
@@ -65,13 +65,11 @@ export class WorkerClient {
   #crashCount = 0;
   #retryAtMs = 0;
   #lastReason = "";
-  /** Whether start() has completed. */
+  /** Whether the store has ever been open. */
   #isOpened = false;
-  /**
-   * The error to return while the store is still opening after the open timeout, which happens if its disk is
-   * unresponsive.
-   */
-  #openTimeoutError: StorageError | undefined;
+  /** The error to return until the store has been opened for the first time. */
+  #openError: StorageError | undefined;
+  #reopenTimer: Timer | undefined;
   /** Number of threads started so far. */
   starts = 0;
   #closing: Promise<void> | undefined;
@@ -90,7 +88,7 @@ export class WorkerClient {
     const { data, clock } = this.#options;
     const health = this.#health ?? { store: data.store, message: "", counters: {} };
     if (this.#thread === undefined && this.#isOpened) return { ...health, message: this.#lastReason };
-    if (this.#openTimeoutError !== undefined) return { ...health, message: this.#openTimeoutError.message };
+    if (this.#openError !== undefined) return { ...health, message: this.#openError.message, isUnopened: true };
     const silentMs = clock.monotonicMs() - this.#lastResponseMs;
     if ((this.#thread?.pendingCount ?? 0) === 0 || silentMs < UNRESPONSIVE_AFTER_MS) return health;
     const silence = `no response for ${formatDuration(Math.floor(silentMs / 1_000) * 1_000)}`;
@@ -98,28 +96,44 @@ export class WorkerClient {
   }
 
   /**
-   * Opens the store. If opening times out, the promise still resolves, but requests fail until the store is open.
-   * @throws StorageError if the store cannot be opened; there is no need to call close() in that case
+   * Opens the store. If that fails or times out, the promise still resolves, and requests fail until the store has been
+   * opened in the background.
+   * @throws StorageError if the store is on a network file system, which waiting would not change; there is no need to
+   *   call close() in that case
    */
   async start(): Promise<void> {
     const { clock, data, logger } = this.#options;
-    const { opened } = this.#startThread();
     const timeoutError = new StorageError(
       "storage-busy",
       `the storage did not open within ${formatDuration(OPEN_TIMEOUT_MS)}: is its disk or file server responding?`,
     );
-    try {
-      await withDeadline(clock, opened, OPEN_TIMEOUT_MS, () => timeoutError);
-    } catch (error) {
-      if (error !== timeoutError) throw error;
-      this.#openTimeoutError = timeoutError;
+    const opened = this.#open();
+    await withDeadline(clock, opened, OPEN_TIMEOUT_MS, () => timeoutError).catch(() => {
+      this.#openError = timeoutError;
       logger.error({ store: data.store }, timeoutError.message);
-      const clearError = () => {
-        this.#openTimeoutError = undefined;
-      };
-      opened.then(clearError, clearError);
+    });
+    if (this.#openError?.code !== "storage-network-file-system") return;
+    this.#reopenTimer?.cancel();
+    throw this.#openError;
+  }
+
+  /** Tries to open the store, and schedules the next attempt if that fails. Never rejects. */
+  async #open(): Promise<void> {
+    const { clock, data, logger } = this.#options;
+    try {
+      await this.#startThread().opened;
+      if (this.#openError !== undefined) logger.info({ store: data.store }, "the storage is now open");
+      this.#openError = undefined;
+      this.#isOpened = true;
+    } catch (cause) {
+      if (this.#closing !== undefined) return;
+      const error = cause instanceof StorageError ? cause : new StorageError("storage-error", getErrorMessage(cause));
+      const isNews = error.message !== this.#openError?.message && error.code !== "storage-network-file-system";
+      if (isNews) logger.error({ store: data.store, code: error.code }, `${error.message}; retrying`);
+      this.#openError = error;
+      const waitMs = Math.max(BACKOFF_FIRST_MS, this.#retryAtMs - clock.monotonicMs());
+      this.#reopenTimer = clock.setTimer(() => void this.#open(), waitMs);
     }
-    this.#isOpened = true;
   }
 
   /**
@@ -134,7 +148,7 @@ export class WorkerClient {
     if (this.#closing !== undefined) {
       throw new StorageError("storage-closed", `cannot ${op}: the storage is closed`);
     }
-    if (this.#openTimeoutError !== undefined) throw this.#openTimeoutError;
+    if (this.#openError !== undefined) throw this.#openError;
     const thread = this.#thread ?? this.#restart(op);
     this.#requireCapacity(thread, op, bytes);
     const { clock } = this.#options;
@@ -204,11 +218,12 @@ export class WorkerClient {
     this.#crashCount++;
     this.#retryAtMs = clock.monotonicMs() + backoffMs;
     this.#lastReason = reason.message;
-    // Until the store has opened, the caller of start() reports the error.
+    // Until the store has opened, #open() reports the error.
     if (this.#isOpened) logger.error({ store: data.store, code: reason.code, backoffMs }, reason.message);
   }
 
   async #close(): Promise<void> {
+    this.#reopenTimer?.cancel();
     const thread = this.#thread;
     if (thread === undefined) return;
     const { clock, data, logger } = this.#options;

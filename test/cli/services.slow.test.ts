@@ -554,19 +554,27 @@ triggers: [{ name: there, when: cpu_num > 0, severity: critical, notify: [ops] }
     });
   });
 
-  test("exits with code 1 and a one-line error if a port is in use", async () => {
-    const file = writeConfig({ ...anywhere, query: await occupyPort() });
+  test("exits with code 1 and a one-line error if another collector is using its ports", async () => {
+    const [query = 0] = await findFreePorts(1);
+    const file = writeConfig({ ...anywhere, query });
+    await startCollector(file);
     const { code, stderr } = runGrateProcess([
       "collector",
       "-c",
       file,
       "--state",
-      getStateDir(),
+      `${getStateDir()}-second`,
       "--log-level",
       "silent",
     ]);
     expect(code).toBe(1);
     expect(stderr).toMatch(/^grate: cannot listen on 127\.0\.0\.1:\d+ \(serve\.query\): the port is in use.*\n$/);
+  });
+
+  test("keeps running if another program is using a port", async () => {
+    const { collector, query } = await startCollector(writeConfig({ ...anywhere, dump: await occupyPort() }));
+    expect(collector.stderr()).toContain("running without serve.dump");
+    expect((await fetchStatus(query)).sources).toMatchObject([{ name: "made" }]);
   });
 
   test("exits with code 1 and a one-line error if the state directory is unusable", () => {
@@ -638,13 +646,15 @@ describe("start", () => {
   });
 
   test("propagates the exit code and message of a collector that fails to start", async () => {
-    const file = writeConfig({ ...anywhere, query: await occupyPort() });
+    const [query = 0] = await findFreePorts(1);
+    const file = writeConfig({ ...anywhere, query });
+    await startCollector(file);
     const { code, stdout, stderr } = runGrateProcess([
       "start",
       "-c",
       file,
       "--state",
-      getStateDir(),
+      `${getStateDir()}-second`,
       "--log-level",
       "silent",
     ]);

@@ -41,7 +41,7 @@ const REQUIRED: readonly (readonly [key: string, value: string | undefined])[] =
   ["ConfigurationDirectory", "grate"],
   ["NoNewPrivileges", "yes"],
   ["ProtectSystem", "strict"],
-  ["ProtectHome", "yes"],
+  ["ProtectHome", undefined],
   ["PrivateTmp", "yes"],
   ["PrivateDevices", "yes"],
   ["ProtectKernelTunables", "yes"],

@@ -194,8 +194,6 @@ describeWithPeers("the node sensor's settings", ["ip"], () => {
     ["no collectors", [], 1, "no collectors"],
     ["an empty list", ["--send", ""], 2, "--send requires at least one name or address"],
     ["too many collectors", ["--send", "1 2 3 4 5 6 7 8 9"], 2, "--send has more than 8 destinations"],
-    ["an unknown interface", ["--send", "127.0.0.1", "--interface", "ib7"], 1, "no such interface: ib7"],
-    ["a group without a route", ["--hear", "239.2.11.72"], 1, "cannot join group 239.2.11.72: there is no route"],
     ["a name that does not resolve", ["--send", "nosuch.invalid"], 1, "cannot resolve nosuch.invalid"],
     ["an invalid port", ["--send", "127.0.0.1:99999"], 1, "cannot resolve 127.0.0.1:99999"],
   ])("exits with a one-line error for %s", async (_name, args, exitCode, message) => {

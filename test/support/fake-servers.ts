@@ -1,15 +1,19 @@
 import { collectorSchema } from "../../collector/config.js";
 import { CollectorServers, type ServersOptions } from "../../collector/serve/servers.js";
 import { silentLogger } from "../../core/base/log.js";
+import { OptionalParts } from "../../core/base/optional-parts.js";
 import { NO_ALERTS } from "./alerts.js";
 import { createFakeHandlers, type FakeHandlerSources } from "./fake-handlers.js";
 import { createFakePickSite } from "./fake-lab.js";
 import { createFakePeople } from "./fake-people.js";
 
 interface FakeServersOptions
-  extends Omit<ServersOptions, "config" | "alerts" | "self" | "logger" | "dataRequests" | "people" | "pickSite">,
+  extends Omit<
+      ServersOptions,
+      "config" | "alerts" | "self" | "logger" | "dataRequests" | "people" | "pickSite" | "optional"
+    >,
     FakeHandlerSources,
-    Partial<Pick<ServersOptions, "alerts" | "logger" | "people">> {
+    Partial<Pick<ServersOptions, "alerts" | "logger" | "people" | "optional">> {
   /** The `serve` section, as written in the configuration file. */
   readonly serve?: Readonly<Record<string, unknown>>;
   readonly self?: Partial<ServersOptions["self"]>;
@@ -28,6 +32,7 @@ export function makeServers({ serve, self, history, queries, ...options }: FakeS
     self: { version: "0", sources: () => [], health, families: () => [], ...self },
     logger: silentLogger,
     people: createFakePeople(),
+    optional: new OptionalParts(clock, options.logger ?? silentLogger),
     ...options,
   });
 }

@@ -227,6 +227,7 @@ describe("built-in triggers", () => {
       ["source-failing", 300_000, undefined],
       ["receiver-failing", 300_000, undefined],
       ["series-discarded", 0, undefined],
+      ["part-failing", 300_000, undefined],
       ["collector-log", 0, undefined],
       ["collector-memory", 0, undefined],
       ["collector-journal", 0, undefined],

@@ -106,6 +106,15 @@ export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
     severity: "warning",
     description: "Some series are missing from charts and triggers: run grate status for details",
   },
+  {
+    name: "part-failing",
+    when: "collector_part_up == 0",
+    // An address or a file system may come up a few minutes after the boot.
+    for: "5m",
+    severity: "warning",
+    send: "at-once",
+    description: "The collector is running without this part, and keeps retrying it",
+  },
   { name: "collector-log", when: "frame_log_failing > 0", severity: "critical" },
   { name: "collector-memory", when: "frames_lost > 0", severity: "critical" },
   { name: "collector-journal", when: "alert_journal_failing > 0", severity: "critical" },

@@ -131,6 +131,13 @@ export class DutyRosters implements Component {
     return { rosters };
   }
 
+  /** Returns one line for each calendar that cannot be read. */
+  listReadErrors(): string[] {
+    return [...this.#rosters.values()].flatMap(({ name, problem = "" }) =>
+      problem === "" ? [] : [`duty roster ${name}: ${problem}`],
+    );
+  }
+
   /** Describes roster problems in the next 24 hours, one per line. */
   messages(): string[] {
     return [...this.#rosters.values()].flatMap((roster) =>

@@ -33,6 +33,7 @@ const QUERIES_MAX = 100;
 const REASON_METRICS: Readonly<Record<string, string>> = {
   source_up: "source_error",
   receiver_up: "receiver_error",
+  collector_part_up: "collector_part_error",
   fs_mounted: "fs_missing",
   fs_responding: "fs_silent",
   gpu_ok: "gpu_faults",

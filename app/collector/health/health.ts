@@ -5,6 +5,7 @@ import { hostname } from "node:os";
 import { OwnSeries } from "../../../collector/ingest/own-series.js";
 import type { Pools } from "../../../collector/pick/pools.js";
 import type { SelfPort } from "../../../collector/serve/ports.js";
+import type { PartHealth } from "../../../core/base/optional-parts.js";
 import type { Matcher } from "../../../core/promql/ast.js";
 import { METRIC_NAME } from "../../../core/promql/labels.js";
 import { NameWatcher } from "../../config/name-watch.js";
@@ -24,6 +25,7 @@ import {
   createCollectorSamples,
   createDiscardSamples,
   createMissingHostSamples,
+  createPartSamples,
   createSourceSamples,
   createSummarySamples,
 } from "./own-samples.js";
@@ -86,6 +88,7 @@ export function createHealth(context: CollectorContext, dependencies: HealthDepe
     queries: () => queryProcess.messages,
     reload: {
       messages: () => [
+        ...context.optional.messages(),
         ...reloadReport.messages(),
         ...names.messages(),
         ...backup.messages(),
@@ -100,15 +103,32 @@ export function createHealth(context: CollectorContext, dependencies: HealthDepe
   return { ownSeries: createOwnSeries(context, dependencies, listQuarantined), names, watchdog, reloadReport, self };
 }
 
+/** Lists the optional parts, including those that retry on their own and have no alert of their own. */
+function listParts({ optional, storage }: CollectorContext, dependencies: HealthDependencies): PartHealth[] {
+  const { samples, alerting, backup } = dependencies;
+  return [
+    ...optional.health(),
+    ...storage.health().map(({ store, message, isUnopened }) => ({
+      name: `storage.${store}`,
+      problem: isUnopened ? message : "",
+    })),
+    { name: "backup", problem: backup.messages().join("; ") },
+    { name: "storage.xml", problem: samples.recorder?.health().message ?? "" },
+    { name: "calendars", problem: alerting.current.duty.listReadErrors().join("; ") },
+  ];
+}
+
 /**
  * Creates the component that writes the collector's own series.
  * @param listQuarantined returns one line for each unreadable state file that was moved aside
  */
 function createOwnSeries(
-  { config, storage, clock }: CollectorContext,
-  { samples, jobs, sources, alerting, pools }: HealthDependencies,
+  context: CollectorContext,
+  dependencies: HealthDependencies,
   listQuarantined: () => readonly string[],
 ): OwnSeries {
+  const { config, storage, clock } = context;
+  const { samples, jobs, sources, alerting, pools } = dependencies;
   const { collector } = samples;
   const listClusters = (source: string) => collector.listSourceClusters(source);
   const collectSamples = () => [
@@ -119,6 +139,7 @@ function createOwnSeries(
       unreadableFiles: listQuarantined().length,
       hasUpgradeFailed: readUpgradeFailure().length > 0,
     }),
+    ...createPartSamples(listParts(context, dependencies)),
     ...createSourceSamples(sources.running.health()),
     ...createDiscardSamples(collector.views()),
     ...createMissingHostSamples(sources.running.configs, listClusters, collector.views(), config["host-names"]),

@@ -1,5 +1,6 @@
 /** Builds samples for the collector itself, its sources, and clusters that have no per-host data. */
 import type { OwnSample } from "../../../collector/ingest/own-series.js";
+import type { PartHealth } from "../../../core/base/optional-parts.js";
 import { HostNames, type HostNamesConfig, PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
 import { SERIES_DISCARDED } from "../../../core/model/hosts/cluster-index.js";
 import type { ClusterView } from "../../../core/model/hosts/columns.js";
@@ -42,6 +43,14 @@ export function createCollectorSamples(collector: string, state: CollectorState)
     const metric = name as keyof typeof values;
     return { labels: { collector }, metric, value, isAssumed: isUnknown && metric === "gmetad_silent" };
   });
+}
+
+/** Returns `collector_part_up` and `collector_part_error` samples for each optional part. */
+export function createPartSamples(parts: readonly PartHealth[]): OwnSample[] {
+  return parts.flatMap(({ name, problem }) => [
+    { labels: { part: name }, metric: "collector_part_up", value: Number(problem === "") },
+    { labels: { part: name }, metric: "collector_part_error", value: problem },
+  ]);
 }
 
 /** Returns `source_up` and `source_error` samples for each source. */

@@ -24,9 +24,7 @@ export interface SourceSetOptions {
   readonly logger: Logger;
 }
 
-/**
- * Retry interval for sources that failed to start. After a reload, a source's address may be temporarily unavailable.
- */
+/** Retry interval for sources that failed to start, for example because their address was not up yet. */
 const RETRY_MS = 60_000;
 
 /** Manages the running sources. They are started together and replaced individually when the configuration changes. */
@@ -49,18 +47,13 @@ export class SourceSet implements Component {
     this.#listeners.push(listener);
   }
 
-  /** Starts all sources. If any source fails to start, stops them all and rejects with that source's error. */
+  /** Starts all sources. A source that fails to start is shown as failing, and is retried every minute. */
   async start(): Promise<void> {
-    for (const config of this.#options.configs) {
-      const source = this.#create(config);
-      this.#entries.set(config.name, { config, source, startError: "" });
-      try {
-        await source.start();
-      } catch (error) {
-        await this.stop();
-        throw error;
-      }
-    }
+    await this.#serialize(async () => {
+      for (const config of this.#options.configs) this.#entries.set(config.name, await this.#tryStart(config));
+      this.#scheduleRetry();
+      if (this.#stopped) await this.stop();
+    });
   }
 
   async stop(): Promise<void> {

@@ -5,6 +5,7 @@ import { startCollector } from "../../../app/collector/collector.js";
 import { ConfigFileTracker } from "../../../app/config/config-file-tracker.js";
 import { loadCollectorConfiguration } from "../../../app/config/configuration.js";
 import { runService } from "../../../app/process/service.js";
+import { rejectSecondCollector } from "../../../app/state/other-collector.js";
 import { lockStateDir } from "../../../app/state/state-lock.js";
 import { quarantineUnreadable } from "../../../app/state/unreadable-state.js";
 import { saveReceivers } from "../../../app/systemd/saved-receivers.js";
@@ -44,7 +45,7 @@ export const command: CommandDefinition = {
 export async function runCollector(options: ServiceOptions & { readonly config: string }): Promise<number> {
   const clock = systemClock;
   const files = new ConfigFileTracker();
-  const loaded = loadCollectorConfiguration(options.config, { files });
+  const loaded = loadCollectorConfiguration(options.config, { files, skipsUnusableTriggerFiles: true });
   const { viewer, ...others } = loaded.config;
   const config = { ...others, viewer: { ...viewer, ...(options.listen && { listen: options.listen }) } };
   const logger = createLogger("collector", options.logLevel);
@@ -53,6 +54,7 @@ export async function runCollector(options: ServiceOptions & { readonly config: 
   claimStateDir(stateDir);
   const lock = lockStateDir(stateDir, `grate collector -c ${options.config}`, clock.nowMs());
   try {
+    await rejectSecondCollector(config.serve);
     await quarantineUnreadable(stateDir, config.storage.sqlite.file, clock.nowMs(), logger);
     // Opening the storage rejects network file systems before anything is written to them.
     const storage = await openStorage({ stateDir, config: config.storage, logger, clock });

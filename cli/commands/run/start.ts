@@ -66,7 +66,11 @@ export async function start(options: ServiceOptions): Promise<number> {
   const supervisor = new Supervisor({
     children: [
       defineChild("collector", "--state", stateDir, "--listen", formatAddress(addresses.listen)),
-      defineChild("viewer", "--state", stateDir, "--listen", formatAddress(addresses.listen)),
+      {
+        ...defineChild("viewer", "--state", stateDir, "--listen", formatAddress(addresses.listen)),
+        // A person at a terminal can fix the problem at once. Otherwise, alerting must not depend on the pages.
+        isOptional: !process.stderr.isTTY,
+      },
     ],
     clock: systemClock,
     logger,
@@ -109,7 +113,7 @@ async function resolveSettings(options: ServiceOptions, stateDir: string): Promi
     return { file, listen: options.listen ?? DEFAULT_LISTEN, query: DEFAULT_QUERY, control: DEFAULT_CONTROL };
   }
   const { loadConfiguration } = await import("../../../app/config/configuration.js");
-  const { viewer } = loadConfiguration(options.config).config;
+  const { viewer } = loadConfiguration(options.config, { skipsUnusableTriggerFiles: true }).config;
   return {
     file: options.config,
     listen: options.listen ?? viewer.listen,

@@ -44,7 +44,7 @@ function listAcceptedNames({ viewer: { names }, notifications: { link } }: Confi
 
 /** Runs the web server until it is stopped, and returns the exit code. */
 export async function runViewer(options: ServiceOptions & { readonly config: string }): Promise<number> {
-  const { config } = loadConfiguration(options.config);
+  const { config } = loadConfiguration(options.config, { skipsUnusableTriggerFiles: true });
   const logger = createLogger("viewer", options.logLevel);
   const viewerConfig = {
     ...config.viewer,

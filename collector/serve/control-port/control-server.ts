@@ -93,6 +93,7 @@ export class ControlServer implements Component {
   readonly #slots = new WeakMap<Socket, Pick<ClientSlot, "isIdle">>();
   readonly #log: RateLimitedLog;
   readonly #userRateLimit: RateLimit;
+  #isChecking = false;
 
   constructor(options: ControlOptions) {
     const { address, tls, clock, logger } = options;
@@ -130,7 +131,8 @@ export class ControlServer implements Component {
 
   async start(): Promise<void> {
     // Start the check for slow requests, which Node.js normally starts only when the server itself listens.
-    this.#http.emit("listening");
+    if (!this.#isChecking) this.#http.emit("listening");
+    this.#isChecking = true;
     await this.#port.start();
   }
 

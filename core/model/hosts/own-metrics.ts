@@ -10,6 +10,8 @@ const OWN_METRICS = [
   "ALERTS",
   "alert_journal_failing",
   "archive_failing",
+  "collector_part_error",
+  "collector_part_up",
   "disk_full_seconds",
   "frame_log_failing",
   "frames_lost",

@@ -2,7 +2,9 @@
 import { statfs } from "node:fs/promises";
 import { type Clock, withDeadline } from "../../../core/base/clock.js";
 import { GrateError, getErrorCode, getErrorMessage } from "../../../core/base/errors.js";
-import { createParseError, gmondSpec, type Probe, type Roots, readProc, splitWords } from "../probe.js";
+import { gmondSpec, type Probe, type Roots } from "../probe.js";
+import { findOwnPath, type MountTables, readMountTables } from "./machine-mounts.js";
+import type { Mount } from "./mount-table.js";
 
 /** A GB is 10^9 bytes here, as in gmond. */
 // biome-ignore format: a table is read by columns
@@ -20,7 +22,8 @@ const STATFS_TIMEOUT_MS = 2_000;
 
 /**
  * Creates a function that queries one file system and rejects on timeout. The function resolves to undefined if
- * permission is denied, so root-only file systems are always excluded.
+ * permission is denied, so root-only file systems are always excluded, and to "hidden" if the sandbox hides the file
+ * system.
  */
 export function createSpaceReader(clock: Clock, querySpace: (path: string) => Promise<Space>) {
   /**
@@ -29,7 +32,9 @@ export function createSpaceReader(clock: Clock, querySpace: (path: string) => Pr
    */
   const pendingPaths = new Set<string>();
 
-  return async (path: string): Promise<Space | undefined> => {
+  return async (mount: Mount, tables: MountTables): Promise<Space | "hidden" | undefined> => {
+    const path = findOwnPath(mount, tables);
+    if (path === undefined) return "hidden";
     const createTimeoutError = () =>
       new GrateError(`Cannot determine the free space of ${path}: its file system is not responding`);
     if (pendingPaths.has(path)) throw createTimeoutError();
@@ -39,6 +44,8 @@ export function createSpaceReader(clock: Clock, querySpace: (path: string) => Pr
       return await withDeadline(clock, query, STATFS_TIMEOUT_MS, createTimeoutError);
     } catch (error) {
       if (getErrorCode(error) === "EACCES") return undefined;
+      // The sandbox has covered a directory above the mount point, as PrivateTmp= does.
+      if (getErrorCode(error) === "ENOENT" && tables.machine !== tables.own) return "hidden";
       if (error instanceof GrateError) throw error;
       throw new GrateError(`Cannot determine the free space of ${path}: ${getErrorMessage(error)}`);
     }
@@ -52,15 +59,21 @@ export function createDiskProbe(
   querySpace: (path: string) => Promise<Space> = statfs,
 ): Probe {
   const readSpace = createSpaceReader(clock, querySpace);
+  let hidden: readonly string[] = [];
   return {
     name: "disk",
+    getWarning: () => (hidden.length === 0 ? undefined : `the service's sandbox hides ${hidden.join(", ")}`),
     async measure() {
+      const tables = await readMountTables(roots);
+      const unreachable: string[] = [];
       const spaces: [LocalDisk, Space][] = [];
       // The disks are queried one at a time, so that hung disks occupy at most one thread.
-      for (const mount of findLocalDisks(parseMounts(await readProc(roots, "mounts")))) {
-        const space = await readSpace(mount.path);
-        if (space !== undefined) spaces.push([mount, space]);
+      for (const mount of findLocalDisks(tables.machine)) {
+        const space = await readSpace(mount, tables);
+        if (space === "hidden") unreachable.push(mount.path);
+        else if (space !== undefined) spaces.push([mount, space]);
       }
+      hidden = unreachable;
       // Without disks there is nothing to report.
       if (spaces.length === 0) return [];
       const { totalGb, freeGb, usedMaxPercent } = sumSpace(mergeByDisk(spaces));
@@ -71,14 +84,6 @@ export function createDiskProbe(
       ];
     },
   };
-}
-
-/** A line of /proc/mounts, such as "/dev/vda / ext4 rw,relatime 0 0". */
-export interface Mount {
-  readonly device: string;
-  readonly path: string;
-  readonly type: string;
-  readonly options: readonly string[];
 }
 
 interface LocalDisk extends Mount {
@@ -169,30 +174,6 @@ export function findLocalDisks(mounts: readonly Mount[]): LocalDisk[] {
     if (isWritable && disk !== undefined && !disks.has(mount.device)) disks.set(mount.device, { ...mount, disk });
   }
   return [...disks.values()];
-}
-
-/**
- * Parses the mount table, skipping malformed lines.
- * @param text /proc/mounts
- * @throws SyntaxError if no line is a valid mount entry
- */
-export function parseMounts(text: string): Mount[] {
-  const mounts = text.split("\n").flatMap((line) => parseMount(line) ?? []);
-  if (mounts.length === 0)
-    throw createParseError("/proc/mounts", text, 'lines such as "/dev/vda / ext4 rw,relatime 0 0"');
-  return mounts;
-}
-
-/** Parses a line of /proc/mounts or /etc/fstab. Returns undefined if it has fewer than four fields. */
-export function parseMount(line: string): Mount | undefined {
-  const [device, path, type, options] = splitWords(line).map(unescapeOctal);
-  if (device === undefined || path === undefined || type === undefined || options === undefined) return undefined;
-  return { device, path, type, options: options.split(",") };
-}
-
-/** Decodes the three-digit octal escapes that the kernel writes for spaces, tabs, newlines and backslashes. */
-function unescapeOctal(word: string): string {
-  return word.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)));
 }
 
 /** The result of statfs(2) for one file system. */

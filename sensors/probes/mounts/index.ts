@@ -2,8 +2,10 @@
 
 import { join } from "node:path";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
-import { isOnLocalDevice, isShared, isUserMount, type Mount, parseMount, parseMounts } from "../disk/index.js";
-import { type MetricSpec, type ProbeFactory, readOptional, readProc } from "../probe.js";
+import { isOnLocalDevice, isShared, isUserMount } from "../disk/index.js";
+import { readMountTables } from "../disk/machine-mounts.js";
+import { type Mount, parseMount } from "../disk/mount-table.js";
+import { type MetricSpec, type ProbeFactory, readOptional } from "../probe.js";
 
 const common = { units: "", slope: "both", tmaxS: 180, decimals: 0, group: "disk" } as const;
 
@@ -22,7 +24,7 @@ export const createMountsProbe: ProbeFactory = (roots) => {
   return {
     name: "mounts",
     async measure({ monotonicMs }) {
-      const mounts = parseMounts(await readProc(roots, "mounts")).filter((mount) => !isUserMount(mount));
+      const mounts = (await readMountTables(roots)).machine.filter((mount) => !isUserMount(mount));
       // The path is relative to /proc: if the host's files are at /host, this is /host/etc/fstab.
       const expected = parseFstab((await readOptional(join(roots.procfs, "../etc/fstab"))) ?? "");
       const vanished = shared.update(mounts, monotonicMs);

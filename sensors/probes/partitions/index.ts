@@ -2,8 +2,10 @@
 import { statfs } from "node:fs/promises";
 import type { Clock } from "../../../core/base/clock.js";
 import { getOrInsert } from "../../../core/base/maps.js";
-import { createSpaceReader, findLocalDisks, type Mount, parseMounts, type Space } from "../disk/index.js";
-import { createPartSpec, type MetricSpec, type Probe, type Reading, type Roots, readProc } from "../probe.js";
+import { createSpaceReader, findLocalDisks, type Space } from "../disk/index.js";
+import { readMountTables } from "../disk/machine-mounts.js";
+import type { Mount } from "../disk/mount-table.js";
+import { createPartSpec, type MetricSpec, type Probe, type Reading, type Roots } from "../probe.js";
 
 const commonProperties = { type: "float", units: "%", slope: "both", tmaxS: 180, decimals: 1, group: "disk" } as const;
 
@@ -31,12 +33,13 @@ export function createPartitionsProbe(
   return {
     name: "partitions",
     async measure() {
-      const mounts = parseMounts(await readProc(roots, "mounts"));
+      const tables = await readMountTables(roots);
       const readings = new Map<MetricSpec, number>();
-      for (const { path } of findLocalDisks(mounts.filter(isOutsideEtc)).slice(0, PARTITIONS_MAX)) {
+      for (const mount of findLocalDisks(tables.machine.filter(isOutsideEtc)).slice(0, PARTITIONS_MAX)) {
+        const { path } = mount;
         // The "disk" probe queries the same file systems and reports any errors.
-        const space = await readSpace(path).catch(() => undefined);
-        if (space === undefined || space.blocks === 0) continue;
+        const space = await readSpace(mount, tables).catch(() => undefined);
+        if (space === undefined || space === "hidden" || space.blocks === 0) continue;
         const spec = getOrInsert(specs, toPartName(path), () => ({
           space: createPartSpec(PARTITION_SPECS.space, toPartName(path), path),
           inodes: createPartSpec(PARTITION_SPECS.inodes, toPartName(path), path),

@@ -69,10 +69,14 @@ describe("sources", () => {
     expect(log).toEqual(["+a:1", "+b:2", "-a:1", "-b:2"]);
   });
 
-  test("stops all sources and rethrows the error when one fails to start", async () => {
-    const { set, log } = setUp([2], "a:1", "b:2", "c:3");
-    await expect(set.start()).rejects.toThrow("port 2 is taken");
-    expect(log).toEqual(["+a:1", "-a:1", "-b:2"]);
+  test("starts the other sources when one fails to start, and retries that one", async () => {
+    const busyPorts = [2];
+    const { set, clock } = setUp(busyPorts, "a:1", "b:2", "c:3");
+    await set.start();
+    expect(formatHealth(set)).toEqual(["a ok", "b failing port 2 is taken", "c ok"]);
+    busyPorts.length = 0;
+    await clock.advance(60_000);
+    expect(formatHealth(set)).toEqual(["a ok", "b ok", "c ok"]);
   });
 
   test("replaces only the sources that changed", async () => {

@@ -24,13 +24,14 @@ class FakeChild extends EventEmitter implements Child {
   }
 }
 
-function setUp() {
+function setUp(optionalName = "") {
   const clock = new VirtualClock();
   const spawned: Record<"a" | "b", FakeChild[]> = { a: [], b: [] };
   const failed: [string, number][] = [];
   let ready = 0;
   const createChildSpec = (name: "a" | "b") => ({
     name,
+    isOptional: name === optionalName,
     spawn: () => {
       const child = new FakeChild();
       spawned[name].push(child);
@@ -63,6 +64,14 @@ test("starts all children concurrently and reports readiness once all are ready"
   getLatestChild("a").ready();
   getLatestChild("a").ready();
   expect(readyCount()).toBe(1);
+});
+
+test("keeps restarting an optional child that exits before becoming ready", async () => {
+  const { clock, newest: getLatestChild, spawned, failed } = setUp("b");
+  getLatestChild("a").ready();
+  getLatestChild("b").emit("exit", 1, null);
+  await clock.advance(1_000);
+  expect([failed, spawned.a.length, spawned.b.length]).toEqual([[], 1, 2]);
 });
 
 test("does not restart a child that exits before becoming ready", async () => {

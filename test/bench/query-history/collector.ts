@@ -12,6 +12,7 @@ import { collectorSchema } from "../../../collector/config.js";
 import { CollectorServers } from "../../../collector/serve/servers.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
+import { OptionalParts } from "../../../core/base/optional-parts.js";
 import { Frame } from "../../../core/model/hosts/frame.js";
 import { createHostFacts } from "../../../core/model/hosts/host.js";
 import { parseQuery } from "../../../core/promql/parse/parse.js";
@@ -102,6 +103,7 @@ async function main({ directory, hosts, seed }: Settings): Promise<void> {
   }
   const servers = new CollectorServers({
     config: config.serve,
+    optional: new OptionalParts(common.clock, common.logger),
     stateDir: directory,
     current: collector,
     dataRequests: createFakeHandlers({

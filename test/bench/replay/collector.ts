@@ -12,6 +12,7 @@ import { OWN_SOURCE } from "../../../collector/ingest/own-series.js";
 import { CollectorServers } from "../../../collector/serve/servers.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
+import { OptionalParts } from "../../../core/base/optional-parts.js";
 import { SELF_CLUSTER } from "../../../core/model/alerts/alert.js";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
 import { Frame } from "../../../core/model/hosts/frame.js";
@@ -88,6 +89,7 @@ async function main(directory: string, hosts: number, seed: number): Promise<voi
   }
   const servers = new CollectorServers({
     config: config.serve,
+    optional: new OptionalParts(common.clock, common.logger),
     stateDir: directory,
     current: collector,
     dataRequests: createFakeHandlers({

@@ -1,10 +1,12 @@
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { readToken } from "../../../collector/people/token.js";
+import { silentLogger } from "../../../core/base/log.js";
+import { OptionalParts } from "../../../core/base/optional-parts.js";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { makeEvent, NO_ALERTS } from "../../support/alerts.js";
 import { FakeCurrentState } from "../../support/fake-current-state.js";
@@ -18,7 +20,9 @@ afterAll(() => rmSync(stateDir, { recursive: true }));
 function createFixture(serve: Record<string, unknown> = {}, state = stateDir, events: AlertEvent[] = []) {
   const clock = new VirtualClock();
   const current = new FakeCurrentState();
+  const optional = new OptionalParts(clock, silentLogger);
   const servers = makeServers({
+    optional,
     serve,
     stateDir: state,
     current,
@@ -26,7 +30,7 @@ function createFixture(serve: Record<string, unknown> = {}, state = stateDir, ev
     alerts: { ...NO_ALERTS, events: () => events },
     self: { families: () => [{ name: "more_total", type: "counter", help: "More.", samples: [{ value: 3 }] }] },
   });
-  return { servers, clock };
+  return { servers, clock, optional };
 }
 
 test("an unnamed collector without data serves an empty grid under gmetad's default name", async () => {
@@ -79,21 +83,32 @@ test("command arguments and output can be read only with the control token", asy
   await servers.stop();
 });
 
-test.each(["dump", "query", "control"])("closes all ports if the %s port is in use", async (name) => {
+const PORTS = ["dump", "query", "control"] as const;
+
+test.each(PORTS)("serves the other ports while the %s port is in use, and opens it once it is free", async (name) => {
   const portHolder = createServer().listen(0, "127.0.0.1");
   await once(portHolder, "listening");
   const { port } = portHolder.address() as AddressInfo;
-  const { servers, clock } = createFixture({ [name]: `127.0.0.1:${port}` });
-  await expect(servers.start()).rejects.toThrow(`cannot listen on 127.0.0.1:${port} (serve.${name})`);
-  const others = Object.values(servers.ports).filter((other) => other !== 0);
-  for (const other of others) await expect(openConnection(other)).rejects.toThrow("ECONNREFUSED");
-  expect(clock.pendingTimers).toBe(0);
-  portHolder.close();
+  const { servers, clock, optional } = createFixture({ [name]: `127.0.0.1:${port}` });
+  await servers.start();
+  expect(optional.messages()).toEqual([expect.stringContaining(`cannot listen on 127.0.0.1:${port} (serve.${name})`)]);
+  expect(PORTS.filter((other) => servers.ports[other] === 0)).toEqual([name]);
+
+  await once(portHolder.close(), "close");
+  await clock.advance(1_000);
+  await expect.poll(() => optional.messages()).toEqual([]);
+  (await openConnection(port)).destroy();
+  await servers.stop();
 });
 
-test("does not open any port if the token cannot be stored", async () => {
-  const { servers } = createFixture({}, join(stateDir, "nosuch"));
-  await expect(servers.start()).rejects.toThrow("cannot create");
-  expect(servers.ports).toEqual({ dump: 0, query: 0, control: 0 });
+test("opens the control port only once its token can be stored", async () => {
+  const { servers, clock, optional } = createFixture({}, join(stateDir, "late"));
+  await servers.start();
+  expect(optional.messages()).toEqual([expect.stringContaining("serve.control, retrying: cannot create")]);
+  expect(PORTS.filter((name) => servers.ports[name] === 0)).toEqual(["control"]);
+
+  mkdirSync(join(stateDir, "late"));
+  await clock.advance(1_000);
+  await expect.poll(() => servers.ports.control).toBeGreaterThan(0);
   await servers.stop();
 });

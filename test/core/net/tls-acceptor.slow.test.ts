@@ -3,7 +3,7 @@
  * not treated as local.
  */
 import { once } from "node:events";
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
@@ -232,12 +232,16 @@ describe.skipIf(findProgram("openssl") === undefined)("ports with serve.tls", ()
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test("fails to start without opening any port if a TLS file is invalid", async () => {
-    const misconfigured = createServers({ tls: { cert: server.cert, key: join(folder, "nosuch.key"), ca: ours.ca } });
-    await expect(misconfigured.servers.start()).rejects.toThrow(
-      `cannot read serve.tls.key: ${join(folder, "nosuch.key")}: no such file`,
-    );
-    expect(misconfigured.servers.ports).toEqual({ dump: 0, query: 0, control: 0 });
+  test("rejects other machines until a missing TLS file appears", async () => {
+    const key = join(folder, "late.key");
+    const { query, clock, lines } = await startServers({ tls: { cert: server.cert, key, ca: ours.ca } });
+    expect(lines.join("")).toContain(`cannot read serve.tls.key: ${key}: no such file`);
+    await waitForClose(await openConnection(query));
+    expect(lines.join("")).toContain("our own certificate has not been loaded");
+
+    copyFileSync(server.key, key);
+    await clock.advance(1_000);
+    expect((await sendOverTls(query, "/\n", client)).text).toContain("<GANGLIA_XML");
   });
 
   test("warns at startup about a key that others can read", async () => {

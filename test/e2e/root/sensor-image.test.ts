@@ -1,6 +1,6 @@
 /**
- * Tests `grate-sensor install --root` on diskless node images. test/e2e/sensor-install.test.ts covers installation on a
- * running machine.
+ * Tests `grate-sensor install --root` on diskless node images. test/e2e/systemd/sensor-install.test.ts covers
+ * installation on a running machine.
  */
 import { spawnSync } from "node:child_process";
 import {

@@ -27,6 +27,7 @@ sources:
   - { name: login, type: ganglia-xml, address: "login1:8649", every: 1s }
   - { name: web, type: ganglia-xml, address: "127.0.0.1:${WEB_PORT}", every: 1s }
   - { name: own, type: openmetrics, cluster: own, targets: "127.0.0.1:8663", bearer-token: { file: /var/lib/grate/control.token }, sample-limit: 1, every: 1s }
+serve: { dump: "192.0.2.1:8661" }
 pools: [{ name: free.khab.example, hosts: "nfs*", server: "127.0.0.1:1", key: { file: "${folder}/pool.key" } }]
 receivers: { ops: { type: webhook, url: "http://127.0.0.1:1" } }
 notifications: { group-wait: 0s }
@@ -112,6 +113,7 @@ const SITE_RUNBOOKS: readonly Runbook[] = [
   ["node-disk-full", { HOST: "cn023", DIR: "/mnt" }, [MNT_FULL_PATTERN, /eva\/core\.4711/, /cfd +eva/]],
   ["not-measuring", { HOST: "web1" }, [/not measuring/, /Active: failed/, /Out of memory/]],
   ["out-of-memory", { HOST: "cn009" }, [/4711 \(matlab\)/, /cfd +eva/, / 402Mi$/m]],
+  ["part-failing", {}, [/running without serve\.dump/, /^lo /m, /:8662 /]],
   ["place-silent", { SWITCH: "sw3", BMC: "cn033-bmc" }, [/^3 +16$/m, PACKET_LOSS_PATTERN, /System Power +: off/]],
   [
     "pool-failing",

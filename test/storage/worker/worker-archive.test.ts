@@ -124,13 +124,15 @@ describe("openStorage", () => {
     await expect(archive.read(READ)).rejects.toMatchObject({ code: "storage-closed" });
   });
 
-  test("rejects a file that is not a database with an actionable one-line error", async () => {
+  test("reports a file that is not a database with an actionable one-line error", async () => {
     const stateDir = join(directory.path, "bad");
     await (await open(stateDir)).close();
     writeFileSync(join(stateDir, "history.db"), "sources: []\n".repeat(50));
-    await expect(open(stateDir)).rejects.toMatchObject({
-      name: "StorageError",
-      code: "storage-corrupt",
+    const unopened = await open(stateDir);
+    const [health] = unopened.health();
+    await unopened.close();
+    expect(health).toMatchObject({
+      isUnopened: true,
       message: expect.stringMatching(/^\S+history\.db is not a valid Grate SQLite database: .* Move it aside .*$/),
     });
   });
@@ -239,12 +241,12 @@ describe("worker client", () => {
     await expect(coverage()).rejects.toThrow("the storage worker died: it exited with code 3");
   });
 
-  test("reports the reason only once when the store cannot be opened", async () => {
+  test("reports the reason only once when the store is on a network file system", async () => {
     await expect(
       createClient(
-        `post({ kind: "not-opened", error: { code: "storage-newer", message: "too new" } }); parentPort.close();`,
+        `post({ kind: "not-opened", error: { code: "storage-network-file-system", message: "NFS" } }); parentPort.close();`,
       ).start(),
-    ).rejects.toMatchObject({ name: "StorageError", code: "storage-newer", message: "too new" });
+    ).rejects.toMatchObject({ name: "StorageError", code: "storage-network-file-system", message: "NFS" });
     expect(lines).toEqual([]);
     expect(clock.pendingTimers).toBe(0);
   });
@@ -257,7 +259,8 @@ describe("worker client", () => {
       clock,
       logger: silentLogger,
     });
-    await expect(client.start()).rejects.toMatchObject({
+    await client.start();
+    await expect(coverage()).rejects.toMatchObject({
       code: "storage-crashed",
       message: expect.stringContaining("/nowhere/worker.js"),
     });

@@ -173,6 +173,11 @@ export class SystemdMachine {
       systemctl daemon-reload`);
   }
 
+  /** Starts one of the host's programs among the machine's processes and in its network. It dies with the machine. */
+  startHostProgram(program: string, args: readonly string[]): RunningProcess {
+    return startProcess("nsenter", ["--target", this.#findInitPid(), "--pid", "--net", program, ...args]);
+  }
+
   /** Starts an SMTP server that the machine reaches at 127.0.0.1, and waits until it listens. It survives reboots. */
   async startMailSink(port: number): Promise<MailSink> {
     const sink = startMailSink(this.namespace, port);

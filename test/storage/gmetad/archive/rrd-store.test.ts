@@ -1,5 +1,5 @@
 /** Tests the RRD store as the collector opens it: in a worker thread, alongside SQLite. */
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { systemClock } from "../../../../core/base/clock.js";
@@ -63,12 +63,18 @@ test("falls back to gmetad's files for time ranges that SQLite does not cover", 
   expect(series?.kind === "number" ? [...series.values] : []).toEqual([1, 2]);
 });
 
-test("reports an invalid directory at startup", async () => {
-  writeFileSync(join(directory.path, "file"), "");
-  await expect(open(join(directory.path, "third"), { dir: join(directory.path, "file") })).rejects.toThrow(
-    "cannot open the RRD files",
-  );
-  await expect(open(join(directory.path, "third"), { dir: "/nonexistent", mode: "read" })).rejects.toThrow(
-    "no such file or directory",
-  );
+test.each(["read", "write"])("keeps the history while the directory is unusable in %s mode", async (mode) => {
+  const dir = join(directory.path, `file-${mode}`);
+  writeFileSync(dir, "");
+  const { archive, health } = await open(join(directory.path, `third-${mode}`), { dir, mode });
+  expect(health()[1]).toMatchObject({
+    isUnopened: true,
+    message: expect.stringContaining("cannot open the RRD files"),
+  });
+  await archive.append([BATCH]);
+  expect((await archive.read({ key: KEY, fromMs: 0, toMs: 9e12 }))?.timesMs).toEqual(TIMES);
+
+  rmSync(dir);
+  mkdirSync(dir);
+  await expect.poll(() => health()[1]?.isUnopened).toBeUndefined();
 });
