@@ -24,35 +24,15 @@ import { SOURCE_TYPES } from "../../sensors/list.js";
 import { startGrate } from "../cli/entry-point.js";
 import { makeEvent } from "../support/alerts.js";
 import { EmulatedCollector, generateHostNames } from "../support/emulated-collector.js";
+import { getSampleParameters, listControlEntryPoints } from "../support/entry-points.js";
 import { createQueryPort } from "../support/query-port-server.js";
 import { FakeControl, makeJob, READER } from "../viewer/support/fake-control.js";
 import { makeViewerApp } from "../viewer/support/viewer-app.js";
 
 afterEach(() => vi.restoreAllMocks());
 
-const RANGE = "from=-1h&step=1m";
-/** Required query parameters for each route. */
-const PARAMETERS: Readonly<Record<string, string>> = {
-  "/api/v1/alerts": "before=1000",
-  "/api/v1/chart": `query=load_one&${RANGE}`,
-  "/api/v1/chart.png": "query=load_one",
-  "/api/v1/chart.svg": "query=load_one",
-  "/api/v1/clusters/:cluster/totals": RANGE,
-  "/api/v1/history": "cluster=khab&host=node001&metric=load_one&from=-1h",
-  "/api/v1/hosts/:cluster/:host/history": RANGE,
-  "/api/v1/incidents": "from=-1h",
-  "/api/v1/incidents/:id/history": "from=-1h",
-  "/api/v1/job": "id=7",
-  "/api/v1/jobs": "from=-1h",
-  "/api/v1/timeline": "from=-1h",
-  "/ganglia/graph.php": "c=khab&m=load_one",
-  "/graph.php": "c=khab&m=load_one",
-  "/api/v1/difference": "cluster=khab",
-  "/prometheus/api/v1/format_query": "query=up",
-  "/prometheus/api/v1/query": "query=up",
-  "/prometheus/api/v1/query_range": "query=up&start=0&end=60&step=60",
-  "/prometheus/api/v1/series": "match[]=up",
-};
+const NAMES = { cluster: "khab", host: "node001", job: "7", incident: "x", command: "x", receiver: "x" };
+const PARAMETERS = getSampleParameters(NAMES);
 
 /** Returns the viewer's routes, grouped by the limits that apply to a request. */
 async function groupRoutesByLimit(): Promise<Map<string, string[]>> {
@@ -138,7 +118,7 @@ async function groupVerbsByLimit(): Promise<Map<string, string[]>> {
   return found;
 }
 
-/** Returns the paths of a collector's control port, as listed in its response to an unknown path. */
+/** Returns the reads of a collector's control port, as listed in its response to an unknown path. */
 async function listControlPaths(): Promise<string[]> {
   const directory = mkdtempSync(join(tmpdir(), "grate-limits-"));
   const file = join(directory, "grate.yaml");
@@ -150,11 +130,11 @@ async function listControlPaths(): Promise<string[]> {
     await collector.until(() => /"msg":"serving"/.test(collector.stderr()));
     const port = /"control":(\d+)/.exec(collector.stderr())?.[1];
     const headers = { authorization: `Bearer ${readFileSync(join(directory, "control.token"), "utf8").trim()}` };
-    const responses = ["GET", "POST"].map(async (method) => {
-      const response = await fetch(`http://127.0.0.1:${port}/nosuch`, { method, headers });
-      return (await response.text()).match(/(?<= )\/[\w/-]+/g) ?? [];
+    const entryPoints = await listControlEntryPoints(NAMES, async (method, path) => {
+      const named = { ...headers, "x-grate-user": "eva" };
+      return (await fetch(`http://127.0.0.1:${port}${path}`, { method, headers: named })).text();
     });
-    return (await Promise.all(responses)).flat();
+    return entryPoints.filter(({ method }) => method === "GET").map(({ route }) => route);
   } finally {
     await collector.kill();
     rmSync(directory, { recursive: true });
