@@ -54,6 +54,8 @@ function formatCurrent(alerts: readonly Alert[], nowMs: number, options: OutputO
   );
   const hasSeveralClusters = new Set(alerts.flatMap((alert) => alert.labels["cluster"] ?? [])).size > 1;
   const hasAudience = alerts.some(({ audience }) => audience !== undefined);
+  const hasUndelivered = alerts.some(({ audience }) => audience?.notices.some(isUndelivered));
+  const audienceTitle = hasUndelivered ? "DELIVERY" : "NOTIFIED";
   const getOldestMs = (group: Group) => Math.min(...group.map((alert) => alert.firedAtMs || alert.activeAtMs));
   const columns: TableColumn<Group>[] = [
     { title: "SEVERITY", of: ([{ severity }]) => ({ text: severity, tone: SEVERITY_TONES[severity] }) },
@@ -63,7 +65,7 @@ function formatCurrent(alerts: readonly Alert[], nowMs: number, options: OutputO
     { title: "CLUSTER", fit: "wrap", isShown: hasSeveralClusters, of: ([{ labels }]) => labels["cluster"] ?? "" },
     { title: "HOSTS", fit: "wrap", of: (group) => formatSubjects(group) + formatCount(group, options) },
     { title: "EVIDENCE", fit: "wrap", of: formatEvidence },
-    { title: "NOTIFIED", fit: "wrap", isShown: hasAudience, of: (group) => formatAudience(group, nowMs) },
+    { title: audienceTitle, fit: "wrap", isShown: hasAudience, of: (group) => formatAudience(group, nowMs) },
   ];
   return formatTable(columns, [...groups.values()], options);
 }
