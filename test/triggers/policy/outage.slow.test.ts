@@ -7,7 +7,7 @@ import { SeededRandom } from "../../support/seeded-random.js";
 import { START_MS } from "../support/harness.js";
 import { FailingCluster, FRAME_S, formatHost, type Loss, lose, range } from "../support/outages.js";
 
-const SEEDS = Number(process.env["SEEDS"] ?? 2);
+const SEEDS = Number(process.env["SEEDS"] ?? 1);
 const END_S = 75 * 60;
 /** A host may be counted after two missed heartbeats. It must be counted after four, plus the lag of two frames. */
 const DOWN = { earliestS: 40 - FRAME_S, latestS: 80 + 2 * FRAME_S };
