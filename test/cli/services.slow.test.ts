@@ -262,7 +262,10 @@ triggers: [{ name: there, when: cpu_num > 0, severity: critical, notify: [ops] }
       1,
       "grate: run: there is no command hidden to run manually, expected one of touch, fail\n",
     ]);
-    expect(await run("touch", "10.77.0.[11-12]", "--dry-run")).toEqual([0, "2 hosts: 10.77.0.[11-12]\n"]);
+    expect(await run("touch", "10.77.0.[11-12]", "--dry-run")).toEqual([
+      0,
+      "2 hosts: 10.77.0.[11-12]\nnothing was run, so this does not show that the command works\n",
+    ]);
     expect(listMarkerFiles()).toEqual([]);
 
     const [code, done] = await run("touch", "10.77.0.[11-12]", "--why", "disk");
