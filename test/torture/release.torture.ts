@@ -142,7 +142,7 @@ test.each([
   ["without Ganglia", "", "type: sensor"],
 ])("a fresh install %s writes a configuration and listens only on loopback", async (_, before, setting) => {
   const debian = await Debian.boot("trixie", files);
-  const recipe = readBlocks("install.md#From a package", "sh").join("");
+  const recipe = readBlocks("docs/admin/install.md#from-a-package", "sh").join("");
   expect(await debian.run(`${before}\n${recipe}`)).toMatch(/grate: running.*SOURCE/s);
   expect(await debian.run("cat /etc/grate/grate.yaml")).toContain(setting);
   const addresses = await debian.runFromHost("ss -Hltun | awk '{ print $5 }' | sort");
@@ -161,7 +161,7 @@ test("rolls back to the previous version and sends an email when the new version
   await expectVersion(debian, VERSION);
   await expect.poll(() => findEmails(debian, "upgrade-failed"), POLL_OPTIONS).toHaveLength(1);
   expect(await debian.run("grate status")).toContain("upgrade failed: version 9.0.1");
-  const recipe = readBlocks("upgrade.md#Rolling back", "sh").join("").replace("grate_OLD.deb", CURRENT_DEB);
+  const recipe = readBlocks("docs/admin/upgrade.md#rolling-back", "sh").join("").replace("grate_OLD.deb", CURRENT_DEB);
   await debian.run(`${SHORT_TRIAL}; echo y | ${recipe}`);
   await expect.poll(() => debian.run("grate query upgrade_failed --no-header"), POLL_OPTIONS).toMatch(/ 0$/);
   expect(findEmails(debian, "always")).toHaveLength(1);
@@ -315,7 +315,7 @@ test("leaves another installation's services untouched, even on purge, until the
   );
   await expectVersion(debian, VERSION);
   expect(await readPids(debian)).toBe(before);
-  await debian.run(readBlocks("install.md#From a source tree to a package", "sh").join(""));
+  await debian.run(readBlocks("docs/admin/install.md#from-a-source-tree-to-a-package", "sh").join(""));
   await expectVersion(debian, "9.0.0");
 });
 
@@ -397,7 +397,7 @@ test.each(SUITES)("%s: following the tarball's README results in a working web U
   await showsPages(start);
   expect(await debian.run(asEva(email))).toContain("root@example.org: accepted");
   await showsPages(startAgain);
-  await debian.run(asEva(readBlocks("upgrade.md#With the tarball", "sh").join("")));
+  await debian.run(asEva(readBlocks("docs/admin/upgrade.md#with-the-tarball", "sh").join("")));
   expect(debian.listSubjects(25)).toEqual(["[grate] Test notification for receiver ops"]);
   process.stdout.write(
     `${suite}: pages and a test email after ${Math.round((systemClock.monotonicMs() - startMs) / 1_000)} s\n`,

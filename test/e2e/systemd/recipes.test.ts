@@ -8,17 +8,17 @@ import { describeWithSystemd, SystemdMachine } from "../../support/rig/systemd.j
 
 /** The sections with shell commands that this file does not run, and where they are run or why they are not. */
 const NOT_RUN_HERE: Readonly<Record<string, string>> = {
-  "beside-ganglia.md#Getting started": "needs Ganglia; see adopt.test.ts",
-  "grafana.md#Grafana": "Debian has no Grafana",
-  "install.md#From a package": "release.torture.ts",
-  "install.md#From a source tree to a package": "release.torture.ts",
-  "service.md#The check": "check.test.ts",
-  "sign-in.md#For a user": "sign-in.test.ts",
-  "sign-in.md#With munge": "sign-in.test.ts",
-  "two-head-nodes.md#Alertmanager": "a settings file",
-  "two-head-nodes.md#When head1 is down": "two-head-nodes.test.ts",
-  "upgrade.md#Rolling back": "release.torture.ts",
-  "upgrade.md#With the tarball": "release.torture.ts",
+  "docs/admin/beside-ganglia.md#getting-started": "needs Ganglia; see adopt.test.ts",
+  "docs/admin/grafana.md#grafana": "Debian has no Grafana",
+  "docs/admin/install.md#from-a-package": "release.torture.ts",
+  "docs/admin/install.md#from-a-source-tree-to-a-package": "release.torture.ts",
+  "docs/admin/service.md#the-check": "a drill that follows the journal until it is interrupted",
+  "docs/admin/sign-in.md#for-a-user": "sign-in.test.ts",
+  "docs/admin/sign-in.md#with-munge": "sign-in.test.ts",
+  "docs/admin/two-head-nodes.md#alertmanager": "a settings file",
+  "docs/admin/two-head-nodes.md#when-head1-is-down": "two-head-nodes.test.ts",
+  "docs/admin/upgrade.md#rolling-back": "release.torture.ts",
+  "docs/admin/upgrade.md#with-the-tarball": "release.torture.ts",
 };
 
 const CONFIG = "sources: [{ name: self, type: sensor, cluster: local, every: 1s }]\n";
@@ -81,7 +81,7 @@ async function boot(namespace?: string): Promise<SystemdMachine> {
 
 async function bootAndInstall(): Promise<SystemdMachine> {
   const machine = await boot();
-  await runInTerminal(machine, readBlock("install.md#From a source tree", "sh"), CONFIG);
+  await runInTerminal(machine, readBlock("docs/admin/install.md#from-a-source-tree", "sh"), CONFIG);
   return machine;
 }
 
@@ -96,15 +96,18 @@ describeWithSystemd("the recipes in docs/admin", () => {
   it("install, reconfigure, upgrade and uninstall Grate", async () => {
     const machine = await bootAndInstall();
     await expectWorking(machine);
-    await follow(machine, "install.md#Changing the configuration");
-    await follow(machine, "before-you-rely-on-it.md#Before you rely on it");
-    await follow(machine, "upgrade.md#With a source tree");
+    await follow(machine, "docs/admin/install.md#changing-the-configuration");
+    await follow(machine, "docs/admin/before-you-rely-on-it.md#before-you-rely-on-it");
+    await follow(machine, "docs/admin/upgrade.md#with-a-source-tree");
     await expectWorking(machine);
     // These commands exit with 1 if they find a problem, or no line in the journal.
-    const diagnosis = await runInTerminal(machine, `set +e\n${readBlock("troubleshooting.md#Troubleshooting", "sh")}:`);
+    const diagnosis = await runInTerminal(
+      machine,
+      `set +e\n${readBlock("docs/admin/troubleshooting.md#troubleshooting", "sh")}:`,
+    );
     expect(diagnosis).toMatch(/SOURCE.*self/s);
 
-    await follow(machine, "install.md#Uninstalling");
+    await follow(machine, "docs/admin/install.md#uninstalling");
     expect(await machine.run("find /etc /opt /usr/local /var/lib -name 'grate*'")).toBe("");
     expect(await machine.run("systemctl list-units --all --no-legend 'grate*'")).toBe("");
   });
@@ -112,21 +115,21 @@ describeWithSystemd("the recipes in docs/admin", () => {
   it("pass a secret to the collector", async () => {
     const machine = await bootAndInstall();
     await machine.writeFile("/etc/grate/smtp-password", "secret", "600");
-    await addDropIn(machine, "collector", "install.md#Secrets");
-    await addSettings(machine, "install.md#Secrets");
+    await addDropIn(machine, "collector", "docs/admin/install.md#secrets");
+    await addSettings(machine, "docs/admin/install.md#secrets");
     await machine.run(RESTART);
-    await follow(machine, "install.md#Changing the configuration");
+    await follow(machine, "docs/admin/install.md#changing-the-configuration");
     await poll(() => machine.run("grate status")).toMatch(/^ops +ok/m);
     await expectWorking(machine);
   });
 
   it("connect a viewer on another machine", async () => {
-    const section = "install.md#A viewer on another machine";
+    const section = "docs/admin/install.md#a-viewer-on-another-machine";
     const head = await bootAndInstall();
-    const certify = readBlock("sign-in.md#For a machine", "sh");
-    const authorities = readBlock("sign-in.md#The certificate authorities", "sh");
+    const certify = readBlock("docs/admin/sign-in.md#for-a-machine", "sh");
+    const authorities = readBlock("docs/admin/sign-in.md#the-certificate-authorities", "sh");
     await head.run(`cd /etc/grate\n${authorities}${certify}${certify.replace("name=head", "name=web")}`);
-    await addDropIn(head, "collector", "sign-in.md#For a machine");
+    await addDropIn(head, "collector", "docs/admin/sign-in.md#for-a-machine");
     await addSettings(head, section);
     await head.run("systemctl stop grate-viewer; systemctl restart grate-collector; ip address add 10.0.0.7 dev lo");
 
@@ -149,15 +152,15 @@ describeWithSystemd("the recipes in docs/admin", () => {
 
   it("back up to another disk, and restore", async () => {
     const machine = await bootAndInstall();
-    await follow(machine, "backup.md#Nightly backups");
+    await follow(machine, "docs/admin/backup.md#nightly-backups");
     await machine.writeFile("/etc/grate/conf.d/backup.yaml", 'backup: { at: "* * * * *", to: /backup/grate }');
     await machine.run("systemctl restart grate-collector");
     await expectWorking(machine);
     await poll(() => machine.run("ls /backup/grate")).toMatch(/^\d{8}T\d{6}Z$/m);
     await machine.run("grate token create before-backup");
-    await follow(machine, "backup.md#A backup by hand");
+    await follow(machine, "docs/admin/backup.md#a-backup-by-hand");
     await machine.run("grate token create after-backup; mv /backup/grate-monday /backup/grate/20261122T020000Z");
-    await follow(machine, "backup.md#Restoring a backup");
+    await follow(machine, "docs/admin/backup.md#restoring-a-backup");
     await expectWorking(machine);
     expect((await machine.run("grate token")).match(/\w+-backup/g)).toEqual(["before-backup"]);
     expect(await machine.run("ls /var/lib/grate/")).not.toContain("unreadable");
@@ -166,7 +169,7 @@ describeWithSystemd("the recipes in docs/admin", () => {
   it("let the collector drain a node as Slurm's user", async () => {
     const machine = await bootAndInstall();
     await machine.run("useradd --system slurm");
-    await follow(machine, "schedulers.md#Draining nodes without administrator rights");
+    await follow(machine, "docs/admin/schedulers.md#draining-nodes-without-administrator-rights");
     await machine.writeFile(
       "/etc/grate/conf.d/drain.yaml",
       `commands: { drain: { run: [unix:/run/grate-slurm.sock, drain, "{{host}}"], dry-run: false } }
@@ -181,8 +184,8 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
   it("let users sign in with their passwords after a reboot, with a link, and with a token", async () => {
     const machine = await bootAndInstall();
     await machine.run("useradd eva; echo eva:secret | chpasswd");
-    await follow(machine, "sign-in.md#With the cluster's passwords");
-    await addSettings(machine, "sign-in.md#With the cluster's passwords");
+    await follow(machine, "docs/admin/sign-in.md#with-the-clusters-passwords");
+    await addSettings(machine, "docs/admin/sign-in.md#with-the-clusters-passwords");
     const signIn = (password: string) =>
       machine.run(`curl -sS -o /dev/null -w '%{http_code}' -H "X-Grate-Request: request-$RANDOM$RANDOM" \
         --json '{"name":"eva","password":"${password}"}' http://127.0.0.1:8660/api/v1/sign-in/password`);
@@ -192,10 +195,12 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
       expect([await signIn("secret"), await signIn("wrong")]).toEqual(["200", "401"]);
     }
 
-    expect((await follow(machine, "sign-in.md#With a link")).match(/http:\/\/127\.0\.0\.1:8660\//g)).toHaveLength(2);
+    expect(
+      (await follow(machine, "docs/admin/sign-in.md#with-a-link")).match(/http:\/\/127\.0\.0\.1:8660\//g),
+    ).toHaveLength(2);
     const id = /\b[0-9a-f]{16}\b/;
     const [oldId = ""] = id.exec(await machine.run("grate token create old > /dev/null; grate token")) ?? [];
-    await runInTerminal(machine, readBlock("sign-in.md#Tokens for scripts", "sh").replace(id, oldId));
+    await runInTerminal(machine, readBlock("docs/admin/sign-in.md#tokens-for-scripts", "sh").replace(id, oldId));
     expect((await machine.run("grate token")).match(/\b(?:old|grafana|chat-bot)\b/g)?.sort()).toEqual([
       "chat-bot",
       "grafana",
@@ -203,7 +208,7 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
   });
 
   it("let a reverse proxy name the user", async () => {
-    const section = "sign-in.md#Behind a reverse proxy";
+    const section = "docs/admin/sign-in.md#behind-a-reverse-proxy";
     const machine = await bootAndInstall();
     await follow(machine, section);
     await addDropIn(machine, "collector", section);
@@ -216,7 +221,7 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
   });
 
   it("run the collector as gmetad's user", async () => {
-    const section = "beside-ganglia.md#Replacing gmetad";
+    const section = "docs/admin/beside-ganglia.md#replacing-gmetad";
     const machine = await bootAndInstall();
     await machine.run("useradd --system ganglia; install -d -o ganglia /var/lib/ganglia/rrds");
     await addDropIn(machine, "collector", section);
@@ -228,7 +233,7 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
   });
 
   it("install the node sensor, and send a custom metric", async () => {
-    const section = "node-sensor.md#Installing it";
+    const section = "docs/admin/node-sensor.md#installing-it";
     const machine = await bootAndInstall();
     await machine.run(`ip link add eth0 type veth peer eth1; ip address add 10.0.0.1/24 dev eth0
       ip link set eth0 up; ip link set eth1 up; ip route add default dev eth0
@@ -236,11 +241,11 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
     await addSettings(machine, section);
     await machine.run("systemctl restart grate-collector");
     expect((await follow(machine, section)).match(/head1 is responding/g)).toHaveLength(2);
-    await follow(machine, "node-sensor.md#Custom metrics");
+    await follow(machine, "docs/admin/node-sensor.md#custom-metrics");
     await poll(() => machine.run("grate query fan_speed")).toMatch(/4200|4\.2/);
 
     await machine.run("grate-sensor uninstall");
-    await follow(machine, "node-sensor.md#Without a collector");
+    await follow(machine, "docs/admin/node-sensor.md#without-a-collector");
     await poll(() => machine.run("curl -sS http://10.0.0.1:8664/")).toContain("head");
   });
 });
