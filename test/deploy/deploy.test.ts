@@ -41,7 +41,6 @@ const REQUIRED: readonly (readonly [key: string, value: string | undefined])[] =
   ["ConfigurationDirectory", "grate"],
   ["NoNewPrivileges", "yes"],
   ["ProtectSystem", "strict"],
-  ["ProtectHome", undefined],
   ["PrivateTmp", "yes"],
   ["PrivateDevices", "yes"],
   ["ProtectKernelTunables", "yes"],
@@ -71,6 +70,10 @@ describe.each(UNITS)("%s", (name) => {
 
   test.each(REQUIRED)("sets %s to %j", (key, value) => {
     expect(service?.get(key)).toEqual([value ?? expect.stringMatching(/./)]);
+  });
+
+  test("hides home directories, unless it must measure their file system", () => {
+    expect(service?.get("ProtectHome")).toEqual([name.includes("collector") ? "read-only" : "yes"]);
   });
 
   test("omits MemoryDenyWriteExecute with a comment explaining that it breaks V8", () => {

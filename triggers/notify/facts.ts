@@ -85,7 +85,9 @@ export interface ReportFacts {
 
 /** Formats one line per alert, followed by the number of omitted alerts. */
 export function formatAlertLines({ alerts, more }: ReportFacts, linesMax = Number.POSITIVE_INFINITY): string[] {
-  const lines = alerts.slice(0, linesMax).map(({ subject, state }) => `${subject}: ${state}`);
+  const lines = alerts
+    .slice(0, linesMax)
+    .map(({ subject, state }) => (subject === "" ? state : `${subject}: ${state}`));
   const unlisted = more + alerts.length - lines.length;
   return unlisted > 0 ? [...lines, `and ${unlisted} more`] : lines;
 }

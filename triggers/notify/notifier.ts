@@ -45,13 +45,14 @@ export class Notifier {
     this.#logger = logger;
     const limitedLog = createRateLimitedLog(logger, clock);
     for (const [name, receiver] of receivers) {
+      const onAttempt = (delivery: Delivery) => this.#updateFailure(name, delivery);
       const queue: ReceiverQueue = new ReceiverQueue({
         name,
         receiver,
         clock,
         lookUp: (id) => store.states.notifications.get(id),
         merge: receiver.isUnpaced ? undefined : (queued) => mergeNotifications(queued, clock.nowMs(), refresh),
-        onAttempt: (delivery) => this.#updateFailure(name, delivery),
+        onAttempt,
         onSettled: (notification, outcome) => this.#settle(notification, outcome),
         deferred: (reason) =>
           limitedLog.warn(
@@ -61,7 +62,7 @@ export class Notifier {
           ),
       });
       this.#queues.set(name, queue);
-      this.#repeaters.push(new Repeater({ name, receiver, states: store.states, clock }));
+      this.#repeaters.push(new Repeater({ name, receiver, states: store.states, clock, onAttempt }));
     }
   }
 
@@ -256,6 +257,8 @@ interface RepeaterOptions {
   readonly receiver: Receiver;
   readonly states: AlertStates;
   readonly clock: Clock;
+  /** Called with the outcome of each resend, because alerts expire in a receiver that cannot be reached. */
+  readonly onAttempt: (delivery: Delivery) => void;
 }
 
 /** Periodically resends firing alerts to receivers that would otherwise treat the alerts as resolved. */
@@ -270,10 +273,13 @@ class Repeater {
 
   /** Starts repeating immediately, because alerts may be about to expire after downtime. */
   start(): void {
-    const { receiver, states, name, clock } = this.#options;
+    const { receiver, states, name, clock, onAttempt } = this.#options;
     if (receiver.repeat === undefined || this.#abort.signal.aborted) return;
     void receiver
       .repeat(() => listFiringReports(states, name), this.#abort.signal)
+      .then((delivery) => {
+        if (!this.#abort.signal.aborted) onAttempt(delivery);
+      })
       .finally(() => {
         if (!this.#abort.signal.aborted) this.#timer = clock.setTimer(() => this.start(), REPEAT_MS);
       });

@@ -82,8 +82,9 @@ export interface Receiver {
    * Resends firing alerts to services in which alerts expire unless they are refreshed. Called every minute; never
    * rejects.
    * @param firing returns the incidents that the receiver was notified of and that are still firing
+   * @returns the outcome for each recipient, or NOTHING_SENT if no alert is firing
    */
-  repeat?(firing: () => readonly IncidentReport[], signal: AbortSignal): Promise<void>;
+  repeat?(firing: () => readonly IncidentReport[], signal: AbortSignal): Promise<Delivery>;
 }
 
 /** Creates the schema of the setting with which a receiver opts out of the rules that spare people. */

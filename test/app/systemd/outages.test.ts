@@ -6,6 +6,7 @@ import type { UnitStatus } from "../../../app/systemd/unit-status.js";
 import { silentLogger } from "../../../core/base/log.js";
 import { MINUTE_MS } from "../../../core/model/util/duration.js";
 import { receiversSchema } from "../../../triggers/config.js";
+import { NOTHING_SENT } from "../../../triggers/notify/receiver.js";
 import { notificationsSchema, routesSchema } from "../../../triggers/policy/config.js";
 import type { Notification } from "../../../triggers/state/incident.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
@@ -59,7 +60,10 @@ async function simulate(minutes: string, { receivers = { ops: PROGRAM }, routes 
           .map((recipient) => ({ recipient, reason: "" }));
         return { delivered: to, rejected: [], deferred };
       },
-      repeat: async () => void repeats++,
+      repeat: async () => {
+        repeats++;
+        return NOTHING_SENT;
+      },
     }),
     signal: new AbortController().signal,
     clock,

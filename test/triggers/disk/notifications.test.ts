@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { withDiskEstimates } from "../../../triggers/disk/disk-estimates.js";
+import { NOTHING_SENT } from "../../../triggers/notify/receiver.js";
 import { formatNotification } from "../../../triggers/notify/text.js";
 import type { IncidentReport } from "../../../triggers/state/incident.js";
 import { createNotification, report, SITE } from "../notify/notifications.js";
@@ -53,6 +54,7 @@ test("includes the latest estimate in repeated Alertmanager notifications", asyn
   const repeated: string[] = [];
   const repeat = async (firing: () => readonly IncidentReport[]) => {
     repeated.push(...firing().flatMap(({ items }) => items.map(({ description }) => description)));
+    return NOTHING_SENT;
   };
   const receiver = withDiskEstimates(Object.assign(new TestReceiver(), { repeat }), () => seconds);
   const { signal } = new AbortController();

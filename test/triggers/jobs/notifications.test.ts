@@ -4,7 +4,7 @@ import { silentLogger } from "../../../core/base/log.js";
 import { IdleExplainer, type RunningJob, withIdleCauses } from "../../../triggers/jobs/idle-explainer.js";
 import { renderMailHtml } from "../../../triggers/notify/email/mail.js";
 import { serializeNotification } from "../../../triggers/notify/json.js";
-import type { Receiver } from "../../../triggers/notify/receiver.js";
+import { NOTHING_SENT, type Receiver } from "../../../triggers/notify/receiver.js";
 import { formatNotification } from "../../../triggers/notify/text.js";
 import type { IncidentReport } from "../../../triggers/state/incident.js";
 import { createMemoryQueryPort } from "../../support/memory-query-port.js";
@@ -84,6 +84,7 @@ test("includes the cause in repeated notifications while the alert is firing", a
   const repeated: unknown[] = [];
   const repeat: NonNullable<Receiver["repeat"]> = async (firing) => {
     repeated.push(firing().map(({ idle = [] }) => idle.map(({ cause }) => cause)));
+    return NOTHING_SENT;
   };
   const receiver = withIdleCauses(Object.assign(new TestReceiver(), { repeat }), explainer, silentLogger);
   const items = [{ ...item, labels: { cluster: "khab", host: "node02" }, activeAtMs: START_MS - 3_600_000 }];

@@ -1,7 +1,7 @@
 /** Tests receivers that get every start and end of an alert at once, using a virtual clock. */
 import { expect, test, vi } from "vitest";
 import { QUEUE_MAX } from "../../../triggers/notify/queue.js";
-import type { Receiver } from "../../../triggers/notify/receiver.js";
+import { NOTHING_SENT, type Receiver } from "../../../triggers/notify/receiver.js";
 import { formatNotification } from "../../../triggers/notify/text.js";
 import { policySchema } from "../../../triggers/policy/config.js";
 import { BACKLOG_MAX } from "../../../triggers/policy/unpaced.js";
@@ -31,6 +31,7 @@ class Machine extends TestReceiver {
 
   readonly repeat: NonNullable<Receiver["repeat"]> = async (firing) => {
     this.repeated = firing().flatMap(({ trigger, items }) => items.map(({ labels }) => `${trigger} ${labels["host"]}`));
+    return NOTHING_SENT;
   };
 
   /** One entry per start or end, such as "5 firing hot node1", beginning with the minute in which it was reported. */

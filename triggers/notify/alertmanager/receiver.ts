@@ -14,7 +14,7 @@ import type { IncidentReport, Notification, NotificationItem } from "../../state
 import { describeReport, getPageUrl, type Site } from "../facts.js";
 import { createExtraHeadersSchema, deliverToEach, sendRequest } from "../http.js";
 import { getRunbookUrl } from "../links.js";
-import type { ReceiverFactory } from "../receiver.js";
+import { NOTHING_SENT, type ReceiverFactory } from "../receiver.js";
 
 const url = () => httpUrl("http://alertmanager:9093");
 
@@ -39,7 +39,7 @@ function toRecipient(url: string): string {
 
 /** Creates a receiver that posts alerts to every Alertmanager instance and repeats them while they fire. */
 export const createAlertmanagerReceiver: ReceiverFactory<typeof alertmanagerSchema> = ({ url, headers }, context) => {
-  const { clock, site, logger } = context;
+  const { clock, site } = context;
   /** Requests to each instance are serialized, so that a delayed resend cannot reactivate a resolved alert. */
   const members = new Map(url.map((address) => [toRecipient(address), { address, enqueue: pLimit(1) }]));
 
@@ -62,18 +62,13 @@ export const createAlertmanagerReceiver: ReceiverFactory<typeof alertmanagerSche
       );
     },
     async repeat(firing, signal) {
-      if (firing().length === 0) return;
+      if (firing().length === 0) return NOTHING_SENT;
       const alerts = () =>
         withCurrentValues(firing(), context.alerts?.() ?? []).flatMap((report) => {
           const runbook = context.getRunbook?.(report.trigger);
           return convertReport(runbook === undefined ? report : { ...report, runbook }, site, clock.nowMs());
         });
-      const { rejected, deferred } = await deliverToEach([...members.keys()], (recipient) =>
-        post(recipient, signal, alerts),
-      );
-      for (const { recipient, reason } of [...rejected, ...deferred]) {
-        logger.debug({ recipient, reason }, "could not resend alerts");
-      }
+      return deliverToEach([...members.keys()], (recipient) => post(recipient, signal, alerts));
     },
   };
 };
