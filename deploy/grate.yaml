@@ -207,9 +207,8 @@ viewer:
 #   alertmanager: { type: alertmanager, url: "http://alertmanager:9093" }
 #   log: { type: syslog, server: "udp://loghost.example.org:514" }
 #   # Sends JSON to a URL or to your own program. For phones (ntfy, Pushover), PagerDuty and Teams, see receivers/.
-#   hook: { type: webhook, url: "https://example.org/hook" }
 #   # For a machine, `pacing: false` sends every start and end of an alert at once.
-#   events: { type: webhook, url: "https://events.example.org/grate", pacing: false }
+#   hook: { type: webhook, url: "https://example.org/hook", pacing: false }
 #   sms: { type: program, run: [/usr/local/bin/send-sms, "+49301234567"] }
 #   # The person on duty, from a calendar whose event titles are names of receivers.
 #   night: { type: duty, calendar: /etc/grate/oncall.ics, fallback: ops }

@@ -17,7 +17,7 @@ import { expandHosts } from "../../core/config/host-pattern.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { toPostedAlerts } from "../../triggers/notify/alertmanager/receiver.js";
 import { renderMailHtml } from "../../triggers/notify/email/mail.js";
-import type { Receiver } from "../../triggers/notify/receiver.js";
+import { NOTHING_SENT, type Receiver } from "../../triggers/notify/receiver.js";
 import { formatNotification } from "../../triggers/notify/text.js";
 import type { Notification } from "../../triggers/state/incident.js";
 import { startAlertmanager } from "../storage/remote/support/servers.js";
@@ -139,7 +139,10 @@ async function runGrateNight(): Promise<{ messages: Message[]; posts: Post[] }> 
       post(notification);
       return { delivered: recipients, rejected: [], deferred: [] };
     },
-    repeat: async (firing) => post({ ...createNotification(), reports: firing() }),
+    async repeat(firing) {
+      post({ ...createNotification(), reports: firing() });
+      return NOTHING_SENT;
+    },
   };
   let mails = 0;
   const h: Harness = await Harness.started({

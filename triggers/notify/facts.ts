@@ -83,11 +83,14 @@ export interface ReportFacts {
   readonly advice: readonly { readonly what: string; readonly command: string; readonly form: string }[];
 }
 
+/** Formats an alert as "subject: state". Alerts about no host in particular have only a state. */
+export function formatAlertLine({ subject, state }: ReportFacts["alerts"][number]): string {
+  return subject === "" ? state : `${subject}: ${state}`;
+}
+
 /** Formats one line per alert, followed by the number of omitted alerts. */
 export function formatAlertLines({ alerts, more }: ReportFacts, linesMax = Number.POSITIVE_INFINITY): string[] {
-  const lines = alerts
-    .slice(0, linesMax)
-    .map(({ subject, state }) => (subject === "" ? state : `${subject}: ${state}`));
+  const lines = alerts.slice(0, linesMax).map(formatAlertLine);
   const unlisted = more + alerts.length - lines.length;
   return unlisted > 0 ? [...lines, `and ${unlisted} more`] : lines;
 }

@@ -7,7 +7,15 @@ import type { Secret } from "../../../core/config/read-secret.js";
 import type { Notification } from "../../state/incident.js";
 import { createChatReceiver, getStringField } from "../chat.js";
 import { createCustomTextSchema } from "../custom-text/fill-text.js";
-import { describeReport, type Fact, formatHeadline, type ReportFacts, type Site, sortReports } from "../facts.js";
+import {
+  describeReport,
+  type Fact,
+  formatAlertLine,
+  formatHeadline,
+  type ReportFacts,
+  type Site,
+  sortReports,
+} from "../facts.js";
 import { ENDED_COLOR, SEVERITY_COLORS } from "../html.js";
 import { createSecretUrlSchema, deliverToEach, type HttpResponse, readUrl, sendRequest } from "../http.js";
 import type { Receiver, ReceiverContext, ReceiverFactory } from "../receiver.js";
@@ -54,9 +62,7 @@ export function formatSlackUpdate(notification: Notification, site: Site): strin
 
 function buildAttachment(report: ReportFacts): object {
   const { status, about, severity, isOver, sentence, notes, description, alerts, more, facts, advice, page } = report;
-  const listed = alerts
-    .slice(0, ALERTS_MAX)
-    .map(({ subject, state }) => `• ${escapeText(subject)}: ${escapeText(state)}`);
+  const listed = alerts.slice(0, ALERTS_MAX).map((alert) => `• ${escapeText(formatAlertLine(alert))}`);
   const unlisted = more + alerts.length - listed.length;
   const lines = [
     ...[sentence, ...notes, description].filter((line) => line !== "").map(escapeText),
