@@ -39,6 +39,8 @@ export interface ViewerParts {
    * Returns the current control port token. If the viewer has no token, the function is omitted or returns undefined.
    */
   readonly token?: () => Promise<string | undefined>;
+  /** The path of the token in the state directory, next to which the collector has its sockets. */
+  readonly tokenFile?: string;
   /** Overrides the client for the control port at `config.control`. */
   readonly control?: ControlPort;
 }
@@ -56,10 +58,10 @@ export class Viewer implements Component {
   #address: Address;
 
   constructor(config: ViewerConfig, parts: ViewerParts) {
-    const { clock, logger } = parts;
+    const { clock, logger, tokenFile } = parts;
     this.#config = config;
     this.#parts = parts;
-    this.#client = parts.client ?? new QueryClient(config.collector, clock, toTlsPeer(config.tls));
+    this.#client = parts.client ?? new QueryClient({ ...config.collector, tokenFile }, clock, toTlsPeer(config.tls));
     this.current = new CurrentState(clock, formatAddress(config.collector));
     this.#hub = new Hub(this.current, clock);
     this.#puller = new Puller({ client: this.#client, current: this.current, clock, logger });
@@ -72,7 +74,7 @@ export class Viewer implements Component {
   }
 
   async start(): Promise<void> {
-    const { clock, logger, publicDir, token = noToken } = this.#parts;
+    const { clock, logger, publicDir, tokenFile, token = noToken } = this.#parts;
     const { listen, names, control, tls, processes } = this.#config;
     await access(join(publicDir, "index.html")).catch(() => {
       throw new GrateError(`index.html was not found in ${publicDir}: run "npm run build"`);
@@ -92,7 +94,7 @@ export class Viewer implements Component {
         startedAtMs: clock.monotonicMs(),
         stopping: this.#stopping.signal,
       },
-      control: this.#parts.control ?? new ControlClient(control, token, clock, toTlsPeer(tls)),
+      control: this.#parts.control ?? new ControlClient({ ...control, tokenFile }, token, clock, toTlsPeer(tls)),
       publicDir,
       people: this.#parts.people,
       names: new Set([listen.host, hostname(), ...names].map((name) => name.toLowerCase())),

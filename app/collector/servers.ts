@@ -10,7 +10,6 @@ import { systemClock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { Reads } from "../../core/control-port/handlers.js";
-import { listPrivateSocketDirectories } from "../../core/net/private-socket.js";
 import { listEnabledTriggers } from "../../triggers/config.js";
 import { IdleHandlers } from "../../triggers/jobs/idle-handlers.js";
 import type { ReloadReport } from "../config/reload-report.js";
@@ -57,7 +56,6 @@ export function createServers(context: CollectorContext, dependencies: ServersDe
     current: collector,
     dataRequests: queryProcess,
     pickSite,
-    privateSocketDirectories: listPrivateSocketDirectories(),
     alerts: createAlertsPort(context, alerting),
     operations: () => alerting.current.reporting.operations,
     manualRuns: () => alerting.current.manualRuns,

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { VIEWER_TOKEN_FILE } from "../../collector/people/token.js";
 import { systemClock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
@@ -121,8 +122,9 @@ export class Demo implements Service {
     if (signal.aborted) return;
     this.#collector.requestSpill();
     const token = createViewerTokenReader(this.directory, logger);
+    const tokenFile = join(this.directory, VIEWER_TOKEN_FILE);
     const { links, infra } = config;
-    const parts = { clock: systemClock, logger, publicDir, version: readVersion(), token, links, infra };
+    const parts = { clock: systemClock, logger, publicDir, version: readVersion(), token, tokenFile, links, infra };
     this.#viewer = new Viewer(config.viewer, parts);
     await release("pages");
     await this.#viewer.start();

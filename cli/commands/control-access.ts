@@ -4,7 +4,6 @@ import type { z } from "zod";
 import { readFirstToken } from "../../app/state/control-token.js";
 import { systemClock } from "../../core/base/clock.js";
 import { GrateError, getErrorMessage } from "../../core/base/errors.js";
-import { resolveStateDir } from "../../core/base/state-dir.js";
 import { CollectorRejected, CollectorUnreachable, MalformedResponse } from "../../viewer/client/client.js";
 import { ControlClient, type Parameters } from "../../viewer/client/control-client.js";
 import { printable } from "../terminal/printable.js";
@@ -66,24 +65,12 @@ export function requestChange<S extends z.ZodType>(
 /** Creates a control port client for the collector selected by the options. */
 export async function createControlClient(options: TerminalOptions): Promise<ControlClient> {
   const { control, tls } = await findCollectorAddresses(options);
-  return new ControlClient(control, () => findToken(options), systemClock, tls);
-}
-
-/**
- * The state directory used by deploy/grate-collector.service. It is searched by default so that root does not have to
- * pass --state.
- */
-const SERVICE_STATE_DIR = "/var/lib/grate";
-
-/**
- * Reads the control token. Returns undefined if no token is available, for example when the collector belongs to
- * another user or runs on another machine.
- */
-async function findToken({ state }: TerminalOptions): Promise<string | undefined> {
-  const stateDir = resolveStateDir(state, process.env);
-  if (state === undefined) return readFirstToken([stateDir, SERVICE_STATE_DIR], () => {});
-  // Report an unusable token only if the directory was specified explicitly.
-  return readFirstToken([stateDir], (message) => printNote(`grate: ${printable(message)}`));
+  // There is no token if the collector belongs to another user or runs on another machine. An unusable token is
+  // reported only if its directory was specified explicitly.
+  const onError = (message: string) => {
+    if (options.state !== undefined) printNote(`grate: ${printable(message)}`);
+  };
+  return new ControlClient(control, () => readFirstToken([control.tokenFile], onError), systemClock, tls);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Code shared by all terminal commands for locating the collector and printing output. */
 
+import { findControlTokenFile } from "../../app/state/control-token.js";
 import { readListenAddresses } from "../../app/state/listening.js";
 import { systemClock } from "../../core/base/clock.js";
 import { GrateError, getErrorMessage, UsageError } from "../../core/base/errors.js";
@@ -46,7 +47,7 @@ const DEFAULT_ADDRESSES: CollectorAddresses = Object.freeze({
  * @throws ConfigError if the given file is invalid, or GrateError if only a state directory was given and no collector
  *   is using it
  */
-export async function findCollectorAddresses(options: TargetOptions): Promise<CollectorAddresses> {
+export async function findCollectorAddresses(options: TargetOptions) {
   const { config, state, query, control } = options;
   const listening = state && readListenAddresses(resolveStateDir(state, process.env));
   // Do not fall back to the default ports, because a different collector may be listening on them.
@@ -56,7 +57,9 @@ export async function findCollectorAddresses(options: TargetOptions): Promise<Co
     );
   }
   const addresses = config === undefined ? getDefaultAddresses() : await loadConfiguredAddresses(config);
-  return { ...addresses, ...(listening || {}), ...(query && { query }), ...(control && { control }) };
+  const found = { ...addresses, ...(listening || {}), ...(query && { query }), ...(control && { control }) };
+  const tokenFile = findControlTokenFile(state);
+  return { query: { ...found.query, tokenFile }, control: { ...found.control, tokenFile }, tls: found.tls };
 }
 
 /**

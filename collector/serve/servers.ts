@@ -3,13 +3,14 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import type { Clock } from "../../core/base/clock.js";
 import { type Component, startAll, stopAll } from "../../core/base/component.js";
+import { GrateError } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import type { OptionalParts } from "../../core/base/optional-parts.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { Reads } from "../../core/control-port/handlers.js";
 import { isLoopback, LOOPBACK, NetworkList } from "../../core/net/access-list.js";
 import type { PortCounters } from "../../core/net/counters.js";
-import { listenOnPrivateSocket } from "../../core/net/private-socket.js";
+import { listenOnPrivateSockets, removeStaleSockets } from "../../core/net/private-socket.js";
 import type { TcpServer } from "../../core/net/tcp-server.js";
 import { TlsAcceptor } from "../../core/net/tls-acceptor.js";
 import { readTlsFiles } from "../../core/net/tls-files.js";
@@ -42,8 +43,6 @@ export interface ServersOptions extends ActionParts {
    * tests override this.
    */
   readonly isPlain?: (remoteAddress: string | undefined) => boolean;
-  /** Directories for private sockets of the query and control ports; if absent, there are none. */
-  readonly privateSocketDirectories?: readonly string[];
   /** The collector's current state. */
   readonly current: StatePort;
   /** Handles time series requests. */
@@ -80,7 +79,7 @@ export class CollectorServers implements Component {
   readonly #query: TcpServer;
   #control: ControlServer | undefined;
   #people: People | undefined;
-  readonly #privateSockets = new Map<PrivatePort, Server>();
+  readonly #privateSockets = new Map<PrivatePort, readonly Server[]>();
   readonly #parts: readonly Component[];
   /** One acceptor per port, because a peer may connect to several ports from the same source port. */
   readonly #tlsAcceptors: Readonly<Record<"dump" | "query" | "control", TlsAcceptor>> | undefined;
@@ -151,6 +150,7 @@ export class CollectorServers implements Component {
 
   /** Opens the ports. Those that are unavailable are retried in the background. */
   async start(): Promise<void> {
+    removeStaleSockets(this.#options.stateDir);
     await startAll(this.#parts);
     this.#options.logger.info(this.ports, "serving");
   }
@@ -194,24 +194,28 @@ export class CollectorServers implements Component {
     });
   }
 
-  /** Opens a port and its private socket. The socket is opened even if the port fails, so that commands can show why. */
+  /**
+   * Opens a port and its private sockets. The sockets are opened even if the port fails, so that the viewer and the
+   * commands keep working and can show why.
+   * @throws GrateError if the port is unavailable, or if the control port has no socket
+   */
   async #open(name: PrivatePort, server: TcpServer | ControlServer): Promise<void> {
-    const { config, privateSocketDirectories = [] } = this.#options;
+    const { config, stateDir } = this.#options;
     try {
-      await server.start();
+      if (server.port === 0) await server.start();
     } finally {
       const address = { ...config[name], port: server.port || config[name].port };
       if (address.port !== 0 && !this.#privateSockets.has(name)) {
-        const opening = listenOnPrivateSocket(address, privateSocketDirectories, (socket) => server.serve(socket));
-        // Clients use the port if there is no socket.
-        const listening = await opening.catch(() => undefined);
-        if (listening !== undefined) this.#privateSockets.set(name, listening);
+        const sockets = await listenOnPrivateSockets(address, stateDir, (socket) => server.serve(socket));
+        if (sockets.length > 0) this.#privateSockets.set(name, sockets);
       }
     }
+    if (name === "control" && !this.#privateSockets.has(name))
+      throw new GrateError(`cannot create a Unix socket in ${stateDir}, so commands and sign-in are unavailable`);
   }
 
   async #close(name: PrivatePort, server: Component | undefined): Promise<void> {
-    this.#privateSockets.get(name)?.close();
+    for (const socket of this.#privateSockets.get(name) ?? []) socket.close();
     this.#privateSockets.delete(name);
     await server?.stop();
   }

@@ -1,12 +1,24 @@
 /**
- * A private Unix socket that local processes of the same user or group can use instead of a TCP port. Other users
- * cannot access its directory, so they cannot exhaust its connections. The viewer and the CLI commands find the socket
- * without any configuration.
+ * The collector's Unix sockets. Any user can listen on a loopback port while it is free, but only the owner of a
+ * directory can create a socket in it. Local clients therefore send secrets only to these sockets. Other users cannot
+ * connect to them, so they cannot exhaust the connections either. Clients find the sockets without any configuration.
  */
-import { chmodSync, lstatSync, mkdirSync, readlinkSync, rmSync } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  type Stats,
+  statSync,
+} from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { type Address, formatAddress } from "./address.js";
 
 /** Maximum number of connections. The only clients are one viewer and a few commands. */
@@ -15,73 +27,136 @@ export const CLIENTS_MAX = 256;
 /** The service's runtime directory. Only root can create it; systemd creates it when the service starts. */
 const SERVICE_DIRECTORY = "/run/grate-collector";
 
-/**
- * Lists the directories that may contain private sockets, in order of preference. The state directory is unsuitable:
- * its path may be too long for a socket, or on a network file system.
- */
-export function listPrivateSocketDirectories(env: NodeJS.ProcessEnv = process.env): readonly string[] {
-  const runtimeDirectory = env["XDG_RUNTIME_DIR"];
-  const others = [
+/** The subdirectory of the state directory that holds sockets. */
+export const SOCKETS_DIRECTORY = "sockets";
+
+/** The address of one of a collector's ports. */
+export interface CollectorAddress extends Address {
+  /** The path of the client's token in the collector's state directory. Its owner is trusted to be the collector. */
+  readonly tokenFile?: string | undefined;
+}
+
+/** Lists the directories in which clients that do not know the state directory look, in order of preference. */
+function listRuntimeDirectories(): readonly string[] {
+  const runtimeDirectory = process.env["XDG_RUNTIME_DIR"];
+  return [
+    SERVICE_DIRECTORY,
     ...(runtimeDirectory ? [join(runtimeDirectory, "grate-collector")] : []),
     join(tmpdir(), `grate-collector-${getOwnUid()}`),
   ];
-  return [SERVICE_DIRECTORY, ...others];
 }
 
 /**
- * Listens on the private Unix socket that corresponds to a TCP address.
+ * Listens on the Unix sockets that correspond to a TCP address. One is in the state directory, which no other user can
+ * occupy and which does not depend on the environment. Another is in the first usable runtime directory, which also
+ * works if the disk is full, and for a viewer that cannot enter the state directory.
  * @param address an address that no other collector serves, so any existing socket with that name is stale
- * @param directories candidate directories, of which the first usable one is chosen
- * @returns undefined if no directory is usable; clients then connect to the port
+ * @returns the servers; none if no directory is usable
  */
-export async function listenOnPrivateSocket(
+export async function listenOnPrivateSockets(
   address: Address,
-  directories: readonly string[],
+  stateDir: string | undefined,
+  onClient: (socket: Socket) => void,
+): Promise<Server[]> {
+  const servers: Server[] = [];
+  for (const candidates of [stateDir ? [join(stateDir, SOCKETS_DIRECTORY)] : [], listRuntimeDirectories()]) {
+    for (const directory of candidates) {
+      const server = await listenInDirectory(directory, getSocketName(address), onClient);
+      if (server === undefined) continue;
+      servers.push(server);
+      break;
+    }
+  }
+  return servers;
+}
+
+/** Removes the sockets that a killed collector left in a state directory. The caller must own that directory. */
+export function removeStaleSockets(stateDir: string): void {
+  const directory = openDirectory(join(stateDir, SOCKETS_DIRECTORY), (stats) => isPrivate(stats, getOwnUid()));
+  if (directory === undefined) return;
+  try {
+    for (const entry of readdirSync(directory.path, { withFileTypes: true }))
+      if (entry.isSocket()) rmSync(join(directory.path, entry.name));
+  } catch {
+    // A stale socket does no harm, because it refuses connections.
+  }
+  directory.close();
+}
+
+async function listenInDirectory(
+  path: string,
+  name: string,
   onClient: (socket: Socket) => void,
 ): Promise<Server | undefined> {
-  for (const directory of directories) {
-    try {
-      mkdirSync(directory, { mode: 0o700 });
-    } catch {
-      // The directory already exists, or cannot be created.
-    }
-    if (!isOurs(directory)) continue;
-    const path = join(directory, getSocketName(address));
-    rmSync(path, { force: true });
-    const server = createServer({ allowHalfOpen: true }, onClient);
-    server.maxConnections = CLIENTS_MAX;
-    const isOpen = await new Promise<boolean>((resolve) => {
-      server.on("error", () => resolve(false));
-      server.listen(path, () => resolve(true));
-    });
-    if (!isOpen) continue;
-    chmodSync(path, 0o660);
-    return server;
+  try {
+    mkdirSync(path, { mode: 0o700 });
+  } catch {
+    // The directory already exists, or cannot be created.
   }
-  return undefined;
+  const directory = openDirectory(path, (stats) => isPrivate(stats, getOwnUid()));
+  if (directory === undefined) return undefined;
+  const socketPath = join(directory.path, name);
+  const server = createServer({ allowHalfOpen: true }, onClient);
+  server.maxConnections = CLIENTS_MAX;
+  // Node.js removes the socket by its path when the server closes, so the directory has to stay open until then.
+  server.once("close", directory.close);
+  try {
+    rmSync(socketPath, { force: true });
+    await new Promise<void>((resolve, reject) => server.on("error", reject).listen(socketPath, resolve));
+    chmodSync(socketPath, 0o660);
+    return server;
+  } catch {
+    server.close();
+    return undefined;
+  }
 }
 
 /**
- * Connects to the private socket for an address. Returns undefined if there is none, access is denied, or no process is
- * listening on it.
+ * Connects to the Unix socket for an address, if its directory belongs to the owner of the token, to the service or to
+ * the current user. Returns undefined if there is no such socket, access is denied, or no process is listening on it.
  */
-export async function connectToPrivateSocket(address: Address): Promise<Socket | undefined> {
-  for (const directory of listPrivateSocketDirectories()) {
-    if (!isOurs(directory) && directory !== SERVICE_DIRECTORY) continue;
-    const socket = connect({ path: join(directory, getSocketName(address)) });
+export async function connectToPrivateSocket(address: CollectorAddress): Promise<Socket | undefined> {
+  const { tokenFile } = address;
+  const candidates = listRuntimeDirectories().map((path) => ({ path, ownerUid: getOwnUid() as number | undefined }));
+  if (tokenFile !== undefined)
+    candidates.unshift({ path: join(dirname(tokenFile), SOCKETS_DIRECTORY), ownerUid: findOwnerUid(tokenFile) });
+  for (const { path, ownerUid } of candidates) {
+    // The service's user may be dynamic. Whoever owns its directory was chosen by root.
+    const directory = openDirectory(path, (stats) =>
+      isPrivate(stats, path === SERVICE_DIRECTORY ? stats.uid : ownerUid),
+    );
+    if (directory === undefined) continue;
+    const socket = connect({ path: join(directory.path, getSocketName(address)) });
     const isOpen = await new Promise<boolean>((resolve) => {
       socket.once("error", () => resolve(false)).once("connect", () => resolve(true));
     });
+    directory.close();
     if (isOpen) return socket;
   }
   return undefined;
 }
 
-const LOOPBACK_BY_HOST: Readonly<Record<string, string>> = {
-  localhost: "127.0.0.1",
-  "0.0.0.0": "127.0.0.1",
-  "::": "::1",
-};
+/**
+ * Opens a directory if it passes a check. The returned path goes through the file descriptor, so the directory cannot be
+ * replaced after the check, and the path always fits into the 108 bytes of a socket address.
+ */
+function openDirectory(path: string, isTrusted: (stats: Stats) => boolean) {
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
+  } catch {
+    return undefined;
+  }
+  const close = () => closeSync(descriptor);
+  if (isTrusted(fstatSync(descriptor))) return { path: `/proc/self/fd/${descriptor}`, close };
+  close();
+  return undefined;
+}
+
+/** These hosts share a socket, because a client may use any of them to reach a collector that listens on another. */
+const LOCAL_HOSTS = ["localhost", "0.0.0.0", "::", "::1"];
+/** Longer host names are truncated, so that the socket's path fits into its address. */
+const HOST_LENGTH_MAX = 56;
 
 /**
  * Returns the socket's file name. The name includes the network namespace, because the same address inside a container
@@ -89,15 +164,20 @@ const LOOPBACK_BY_HOST: Readonly<Record<string, string>> = {
  */
 function getSocketName({ host, port }: Address): string {
   const [namespace = "0"] = /\d+/.exec(readlinkSync("/proc/self/ns/net")) ?? [];
-  return `${formatAddress({ host: LOOPBACK_BY_HOST[host] ?? host, port })}-${namespace}.sock`;
+  const name = LOCAL_HOSTS.includes(host) ? "127.0.0.1" : host.slice(0, HOST_LENGTH_MAX);
+  return `${formatAddress({ host: name, port })}-${namespace}.sock`;
 }
 
-function isOurs(directory: string): boolean {
+/** Checks that a directory has the given owner, that nobody else can write to it, and that only its group can enter. */
+function isPrivate({ uid, mode }: Stats, ownerUid: number | undefined): boolean {
+  return uid === ownerUid && (mode & 0o027) === 0;
+}
+
+function findOwnerUid(file: string): number | undefined {
   try {
-    const stats = lstatSync(directory);
-    return stats.isDirectory() && stats.uid === getOwnUid() && (stats.mode & 0o027) === 0;
+    return statSync(file).uid;
   } catch {
-    return false;
+    return undefined;
   }
 }
 

@@ -358,7 +358,7 @@ triggers: [{ name: there, when: cpu_num > 0, severity: critical, notify: [ops] }
     await collector.kill("SIGKILL");
     expect(await grate(["status", "--state", getStateDir()])).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining("connection refused"),
+      stderr: expect.stringContaining("is the collector running?"),
     });
   });
 

@@ -2,6 +2,7 @@
  * Checks scripts/reference/entry-points.ts, the source of docs/reference/limits.md, against the code. The test fails if
  * an entry point has no row in that table.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,6 +24,7 @@ import {
 import { SOURCE_TYPES } from "../../sensors/list.js";
 import { startGrate } from "../cli/entry-point.js";
 import { makeEvent } from "../support/alerts.js";
+import { fetchControl } from "../support/control-socket.js";
 import { EmulatedCollector, generateHostNames } from "../support/emulated-collector.js";
 import { getSampleParameters, listControlEntryPoints } from "../support/entry-points.js";
 import { createQueryPort } from "../support/query-port-server.js";
@@ -132,7 +134,7 @@ async function listControlPaths(): Promise<string[]> {
     const headers = { authorization: `Bearer ${readFileSync(join(directory, "control.token"), "utf8").trim()}` };
     const entryPoints = await listControlEntryPoints(NAMES, async (method, path) => {
       const named = { ...headers, "x-grate-user": "eva" };
-      return (await fetch(`http://127.0.0.1:${port}${path}`, { method, headers: named })).text();
+      return (await fetchControl(`http://127.0.0.1:${port}${path}`, { method, headers: named })).text();
     });
     return entryPoints.filter(({ method }) => method === "GET").map(({ route }) => route);
   } finally {

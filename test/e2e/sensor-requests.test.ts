@@ -2,7 +2,7 @@
  * Runs a real node sensor and a collector that starts later. The collector requests the metrics that it missed and the
  * list of processes on the host.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -55,7 +55,9 @@ describeWithPeers("requests to a node sensor", ["ip", "gcc"], () => {
 
   test("the sensor reports the processes on the host with their user names", async () => {
     const url = "http://127.0.0.1:8663/processes?cluster=nodes&host=127.0.0.1";
-    const { status, body } = await get(rig.namespace, url, await readToken(join(state, "control.token")));
+    const socket = readdirSync(join(state, "sockets")).find((name) => name.includes(":8663-")) ?? "";
+    const token = await readToken(join(state, "control.token"));
+    const { status, body } = await get(rig.namespace, url, token, join(state, "sockets", socket));
     expect([status, body]).toEqual([200, expect.any(String)]);
     const { isKnown, processes } = processesResponseSchema.parse(JSON.parse(body));
     expect([isKnown, processes.length]).toEqual([true, 10]);

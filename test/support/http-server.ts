@@ -1,8 +1,10 @@
 /** An HTTP server on a loopback port that records its requests. */
+
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { onTestFinished } from "vitest";
+import { listenOnPrivateSockets } from "../../core/net/private-socket.js";
 
 export interface ReceivedRequest {
   readonly method: string;
@@ -24,6 +26,7 @@ export interface TestHttpServer {
  */
 export async function startHttpServer(
   handler: (response: ServerResponse, request: ReceivedRequest) => void = (response) => response.end("ok"),
+  { hasUnixSocket = false } = {},
 ): Promise<TestHttpServer> {
   const received: ReceivedRequest[] = [];
   const server = createServer(async (request, response) => {
@@ -40,9 +43,21 @@ export async function startHttpServer(
     server.close();
     server.closeAllConnections();
   });
-  const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { port } = server.address() as AddressInfo;
+  if (hasUnixSocket) {
+    const onClient = (socket: Socket) => void server.emit("connection", socket);
+    const sockets = await listenOnPrivateSockets({ host: "127.0.0.1", port }, undefined, onClient);
+    onTestFinished(() => {
+      for (const socket of sockets) socket.close();
+    });
+  }
+  const host = `127.0.0.1:${port}`;
   return { received, url: `http://${host}`, host };
 }
+
+/** Starts a server that, like a collector's control port, also has a Unix socket. */
+export const startControlServer = (handler?: Parameters<typeof startHttpServer>[0]) =>
+  startHttpServer(handler, { hasUnixSocket: true });
 
 /** Returns a handler that always sends the given response. */
 export const respondWith =

@@ -1,7 +1,7 @@
+/** Opens connections to the collector. */
 import { connect, type Socket } from "node:net";
 import { isLoopback } from "../../core/net/access-list.js";
-import type { Address } from "../../core/net/address.js";
-import { connectToPrivateSocket } from "../../core/net/private-socket.js";
+import { type CollectorAddress, connectToPrivateSocket } from "../../core/net/private-socket.js";
 import { dialTls, TLS_READY, type TlsPeer } from "../../core/net/tls-client.js";
 
 export interface Connection {
@@ -10,22 +10,31 @@ export interface Connection {
   readonly tls: TlsPeer | undefined;
   /** Name of the socket event that signals readiness; undefined if the connection is already ready. */
   readonly readyEvent: string | undefined;
-  /** Whether the traffic is safe from eavesdropping on the network. */
-  readonly isPrivate: boolean;
 }
 
 /**
- * Connects to a collector port, using its Unix socket if accessible and TCP otherwise. Remote connections use TLS if
- * certificates are configured. Local connections never use TLS, because the collector expects plain TCP from its own
- * machine.
+ * Connects to a collector that has proved its identity, through the owner of its Unix socket or through its
+ * certificate. Only such a connection may carry secrets. Local connections never use TLS, because the collector expects
+ * plain TCP from its own machine.
+ * @returns undefined if neither is available
  * @throws GrateError if a certificate file is invalid
  */
-export async function openConnection(address: Address, tls: TlsPeer | undefined): Promise<Connection> {
+export async function openAuthenticatedConnection(
+  address: CollectorAddress,
+  tls: TlsPeer | undefined,
+): Promise<Connection | undefined> {
   const unixSocket = await connectToPrivateSocket(address);
-  if (unixSocket !== undefined) return { socket: unixSocket, tls: undefined, readyEvent: undefined, isPrivate: true };
-  const isLocal = isLoopback(address.host);
-  if (tls !== undefined && !isLocal)
-    return { socket: dialTls(address, tls), tls, readyEvent: TLS_READY, isPrivate: true };
-  const socket = connect({ host: address.host, port: address.port });
-  return { socket, tls: undefined, readyEvent: "connect", isPrivate: isLocal };
+  if (unixSocket !== undefined) return { socket: unixSocket, tls: undefined, readyEvent: undefined };
+  if (tls === undefined || isLoopback(address.host)) return undefined;
+  return { socket: dialTls(address, tls), tls, readyEvent: TLS_READY };
+}
+
+/**
+ * Connects to the query port, whose requests contain no secrets. Uses plain TCP if there is no better way.
+ * @throws GrateError if a certificate file is invalid
+ */
+export async function openQueryConnection(address: CollectorAddress, tls: TlsPeer | undefined): Promise<Connection> {
+  const authenticated = await openAuthenticatedConnection(address, tls);
+  if (authenticated !== undefined) return authenticated;
+  return { socket: connect({ host: address.host, port: address.port }), tls: undefined, readyEvent: "connect" };
 }

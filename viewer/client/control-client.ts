@@ -5,11 +5,13 @@ import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
 import { withAbort } from "../../core/base/clock.js";
 import { getErrorCode, getErrorMessage } from "../../core/base/errors.js";
-import { type Address, formatAddress } from "../../core/net/address.js";
+import { isLoopback } from "../../core/net/access-list.js";
+import { formatAddress } from "../../core/net/address.js";
 import { openRequest, readBody } from "../../core/net/outgoing.js";
+import type { CollectorAddress } from "../../core/net/private-socket.js";
 import { describeCloseAfterHandshake, describeTlsError, type TlsPeer } from "../../core/net/tls-client.js";
 import { CollectorNotConnected, CollectorRejected, CollectorUnreachable, MalformedResponse } from "./client.js";
-import { openConnection } from "./connection.js";
+import { openAuthenticatedConnection } from "./connection.js";
 
 /** Total timeout for a request, including sending it and reading the response. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
@@ -62,10 +64,10 @@ export interface ControlResponse {
 
 /**
  * A client for the collector's control port. The port requires a token, because it accepts changes and exposes data
- * that the query port does not, such as job owners.
+ * that the query port does not, such as job owners. The client never uses plain TCP, not even on loopback.
  */
 export class ControlClient implements ControlPort {
-  readonly #address: Address;
+  readonly #address: CollectorAddress;
   readonly #token: () => Promise<string | undefined>;
   readonly #clock: Clock;
   readonly #tls: TlsPeer | undefined;
@@ -77,7 +79,7 @@ export class ControlClient implements ControlPort {
    * @param tls required for a collector on another machine
    */
   constructor(
-    address: Address,
+    address: CollectorAddress,
     token: () => Promise<string | undefined>,
     clock: Clock,
     tls?: TlsPeer,
@@ -198,17 +200,19 @@ export class ControlClient implements ControlPort {
 
   /**
    * Opens a connection and returns a function that supplies its socket.
-   * @throws if the token could be intercepted on the network
+   * @throws if there is no peer that has proved to be the collector
    */
   async #connect(onOpen: () => void): Promise<() => Socket> {
-    const { socket, readyEvent, isPrivate } = await openConnection(this.#address, this.#tls);
-    if (isPrivate) {
-      if (readyEvent === undefined) onOpen();
-      else socket.once(readyEvent, onOpen);
-      return () => socket;
+    const connection = await openAuthenticatedConnection(this.#address, this.#tls);
+    if (connection === undefined) {
+      if (isLoopback(this.#address.host))
+        throw new Error("the collector's Unix socket is missing or inaccessible; is the collector running?");
+      throw new Error("viewer.tls is required, because tokens are only sent to other machines over TLS");
     }
-    socket.on("error", () => {}).destroy();
-    throw new Error("viewer.tls is required, because tokens are only sent to other machines over TLS");
+    const { socket, readyEvent } = connection;
+    if (readyEvent === undefined) onOpen();
+    else socket.once(readyEvent, onOpen);
+    return () => socket;
   }
 
   #describeFailure(error: unknown): string {

@@ -5,11 +5,12 @@ import type { Clock } from "../../core/base/clock.js";
 import { withAbort, withDeadline } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import { isLoopback } from "../../core/net/access-list.js";
-import { type Address, formatAddress } from "../../core/net/address.js";
+import { formatAddress } from "../../core/net/address.js";
 import { readBody } from "../../core/net/outgoing.js";
+import type { CollectorAddress } from "../../core/net/private-socket.js";
 import { describeCloseAfterHandshake, describeTlsError, type TlsPeer } from "../../core/net/tls-client.js";
 import { CollectorUnreachable, MalformedResponse } from "./client.js";
-import { openConnection } from "./connection.js";
+import { openQueryConnection } from "./connection.js";
 
 /** Connection timeout. Connecting on a LAN takes milliseconds, whereas three consecutive lost SYNs take 7 s. */
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -21,7 +22,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 export const RESPONSE_BYTES_MAX = 128 * 2 ** 20;
 
 export interface LineRequestOptions {
-  readonly address: Address;
+  readonly address: CollectorAddress;
   readonly clock: Clock;
   /** Total timeout for the call, including connecting and reading the response. */
   readonly totalLimitMs: number;
@@ -40,7 +41,7 @@ export interface LineRequestOptions {
  * @throws MalformedResponse if the document is too large or not UTF-8
  */
 export async function sendLine(line: string, options: LineRequestOptions): Promise<string> {
-  const { socket, tls, readyEvent } = await openConnection(options.address, options.tls);
+  const { socket, tls, readyEvent } = await openQueryConnection(options.address, options.tls);
   const { address, clock, totalLimitMs, bytesMax = RESPONSE_BYTES_MAX, signal } = options;
   const where = `request to ${formatAddress(address)}`;
   const late = new Error(`no complete response within ${totalLimitMs} ms`);

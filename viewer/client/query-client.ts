@@ -3,7 +3,7 @@ import { getErrorMessage } from "../../core/base/errors.js";
 import type { DifferenceRequest } from "../../core/difference/plan.js";
 import type { TriggerList } from "../../core/model/alerts/trigger-info.js";
 import type { MeasuredDifference } from "../../core/model/history/difference.js";
-import type { Address } from "../../core/net/address.js";
+import type { CollectorAddress } from "../../core/net/private-socket.js";
 import type { TlsPeer } from "../../core/net/tls-client.js";
 import { QueryError } from "../../core/promql/error.js";
 import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
@@ -59,7 +59,7 @@ const QUERY_ERROR_REASONS: readonly QueryError["reason"][] = ["syntax", "limit",
 
 /** A CollectorClient that sends its requests to a collector's query port. */
 export class QueryClient implements CollectorClient {
-  readonly #address: Address;
+  readonly #address: CollectorAddress;
   readonly #clock: Clock;
   readonly #tls: TlsPeer | undefined;
 
@@ -67,7 +67,7 @@ export class QueryClient implements CollectorClient {
    * Creates a client without connecting yet.
    * @param tls certificates for a query port that requires them
    */
-  constructor(address: Address, clock: Clock, tls?: TlsPeer) {
+  constructor(address: CollectorAddress, clock: Clock, tls?: TlsPeer) {
     this.#address = address;
     this.#clock = clock;
     this.#tls = tls;

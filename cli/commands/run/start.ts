@@ -1,15 +1,18 @@
 /** `grate start`: runs a collector and a viewer as child processes. */
+
 import { spawn } from "node:child_process";
 import { formatPageUrl } from "../../../app/collector/pages.js";
 import { ALLOCATOR_ENVIRONMENT } from "../../../app/process/allocator.js";
 import { isGmondAt, LOCAL_GMOND, writeEmbeddedConfiguration } from "../../../app/process/embedded.js";
 import { runService } from "../../../app/process/service.js";
 import { Supervisor } from "../../../app/process/supervisor.js";
+import { findControlTokenFile } from "../../../app/state/control-token.js";
 import { sleep, systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { claimStateDir, resolveStateDir } from "../../../core/base/state-dir.js";
 import { isLoopback } from "../../../core/net/access-list.js";
 import { type Address, formatAddress } from "../../../core/net/address.js";
+import type { CollectorAddress } from "../../../core/net/private-socket.js";
 import { QueryClient } from "../../../viewer/client/query-client.js";
 import {
   type CommandDefinition,
@@ -135,10 +138,11 @@ async function announce({ listen, query, control, stateDir }: AnnounceOptions, s
   // Load this module while the collector is starting.
   const signIn = process.stdout.isTTY ? import("../administer/sign-in.js") : undefined;
   const startedAtMs = systemClock.monotonicMs();
-  let hasData = await hasHosts(query, signal);
+  const collector = { ...query, tokenFile: findControlTokenFile(stateDir) };
+  let hasData = await hasHosts(collector, signal);
   while (!hasData && !signal.aborted && systemClock.monotonicMs() - startedAtMs < DATA_WAIT_MS) {
     await sleep(systemClock, RETRY_MS, signal);
-    hasData = await hasHosts(query, signal);
+    hasData = await hasHosts(collector, signal);
   }
   const target = { state: stateDir, control, header: true };
   // If the links cannot be created, users can still view the pages without signing in.
@@ -149,7 +153,7 @@ async function announce({ listen, query, control, stateDir }: AnnounceOptions, s
   process.stdout.write(`${lines.join("\n")}${hasData ? "" : " (no data yet)"}\n`);
 }
 
-async function hasHosts(query: Address, signal: AbortSignal): Promise<boolean> {
+async function hasHosts(query: CollectorAddress, signal: AbortSignal): Promise<boolean> {
   try {
     const changes = await new QueryClient(query, systemClock).changes(undefined, 0, signal);
     return changes.clusters.some((cluster) => cluster.hosts.length > 0);

@@ -1,4 +1,5 @@
 /** `grate viewer`: serves a collector's web pages. */
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
 import { findChangedKeys } from "../../../app/config/reload-table.js";
@@ -7,6 +8,7 @@ import { runService } from "../../../app/process/service.js";
 import { readVersion } from "../../../app/process/version.js";
 import { createViewerTokenReader } from "../../../app/state/control-token.js";
 import { ServiceManager } from "../../../app/systemd/service-manager.js";
+import { VIEWER_TOKEN_FILE } from "../../../collector/people/token.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { createLogger } from "../../../core/base/log.js";
 import { resolveStateDir } from "../../../core/base/state-dir.js";
@@ -51,13 +53,14 @@ export async function runViewer(options: ServiceOptions & { readonly config: str
     names: listAcceptedNames(config),
     ...(options.listen && { listen: options.listen }),
   };
-  const token = createViewerTokenReader(resolveStateDir(options.state, process.env), logger);
+  const stateDir = resolveStateDir(options.state, process.env);
   const parts = {
     clock: systemClock,
     logger,
     publicDir: PUBLIC_DIR,
     version: readVersion(),
-    token,
+    token: createViewerTokenReader(stateDir, logger),
+    tokenFile: join(stateDir, VIEWER_TOKEN_FILE),
     links: config.links,
     infra: config.infra,
     people: config,

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { TLSSocket } from "node:tls";
 import type { Clock } from "../../../core/base/clock.js";
 import type { Component } from "../../../core/base/component.js";
 import { getErrorMessage } from "../../../core/base/errors.js";
@@ -38,6 +39,11 @@ export const BODY_BYTES_MAX = 256 * 1_024;
  */
 export const USER_BODY_BYTES_MAX = 4 * 1_024;
 export const USER_CHANGES_PER_MINUTE = 30;
+/**
+ * The only paths that are served over plain TCP. A token that Prometheus sends to the port may reach another user who
+ * listens there while the collector is stopped, so it must not be usable for anything else.
+ */
+const PLAIN_TCP_PATHS: readonly string[] = ["/livez", "/readyz", "/metrics"];
 const TEXT_CONTENT_TYPE = "text/plain; charset=utf-8";
 
 export interface ControlOptions {
@@ -91,6 +97,7 @@ export class ControlServer implements Component {
   /** The HTTP server, which receives its connections from the TCP server. */
   readonly #http: Server;
   readonly #slots = new WeakMap<Socket, Pick<ClientSlot, "isIdle">>();
+  readonly #unixSockets = new WeakSet<Socket>();
   readonly #log: RateLimitedLog;
   readonly #userRateLimit: RateLimit;
   #isChecking = false;
@@ -126,6 +133,7 @@ export class ControlServer implements Component {
 
   /** Serves a client of a private socket. */
   serve(socket: Socket): void {
+    this.#unixSockets.add(socket);
     this.#port.serve(socket);
   }
 
@@ -160,6 +168,11 @@ export class ControlServer implements Component {
     try {
       if (isCrossSiteRequest(request.headers["sec-fetch-site"]))
         reply = createTextReply(403, "cross-site requests are not allowed");
+      else if (!this.#isAllowedOnTransport(request))
+        reply = createTextReply(
+          403,
+          `only ${PLAIN_TCP_PATHS.join(", ")} are served over plain TCP; use grate's commands or the viewer's HTTP API`,
+        );
       else reply = request.method === "POST" ? await this.#handlePost(request) : await this.#handleGet(request);
     } catch (error) {
       if (error instanceof Rejection) {
@@ -180,6 +193,11 @@ export class ControlServer implements Component {
       ...reply.headers,
     });
     response.end(request.method === "HEAD" ? undefined : reply.body);
+  }
+
+  #isAllowedOnTransport({ socket, url = "" }: IncomingMessage): boolean {
+    if (this.#unixSockets.has(socket) || socket instanceof TLSSocket) return true;
+    return PLAIN_TCP_PATHS.includes(url.split("?", 1)[0] ?? "");
   }
 
   async #handleGet(request: IncomingMessage): Promise<Reply> {

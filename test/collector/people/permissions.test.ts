@@ -2,6 +2,7 @@
  * Tests the permissions of every role for every action and read request, with every authentication method. The tests
  * use a real collector, and every endpoint it serves must be listed in this handwritten table.
  */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ import { readListenAddresses } from "../../../app/state/listening.js";
 import { readToken } from "../../../collector/people/token.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { silentLogger } from "../../../core/base/log.js";
+import { fetchControl } from "../../support/control-socket.js";
 import { MemoryArchive } from "../../support/memory-archive.js";
 
 /**
@@ -118,7 +120,7 @@ function sendRequest(
 ): Promise<Response> {
   const json = method === "POST" && { body: JSON.stringify(body) };
   const requestHeaders = { "content-type": "application/json", ...headers };
-  return fetch(`http://127.0.0.1:${port}${path}`, { method, headers: requestHeaders, ...json });
+  return fetchControl(`http://127.0.0.1:${port}${path}`, { method, headers: requestHeaders, ...json });
 }
 
 const expected = new Map(Object.entries(PERMISSION_TABLE).map(([name, row]) => [name.trim(), row.match(/\w+/g) ?? []]));

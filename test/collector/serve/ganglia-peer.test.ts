@@ -1,4 +1,5 @@
 /** Compares our responses with those of a real gmetad 3.7.2 for the same hosts. */
+
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +8,7 @@ import type { Collector } from "../../../collector/collector.js";
 import type { CollectorServers } from "../../../collector/serve/servers.js";
 import { GangliaXmlReader } from "../../../core/wire/ganglia/xml-reader.js";
 import { readChanges } from "../../../core/wire/query-port/index.js";
+import { fetchControl } from "../../support/control-socket.js";
 import { makeServers } from "../../support/fake-servers.js";
 import { type Element, parseTree, toComparable } from "../../support/ganglia-tree.js";
 import { sendRequest } from "../../support/loopback.js";
@@ -156,7 +158,7 @@ test("returns the same state in columnar form", async () => {
 test("the control port reports the same state", async () => {
   const token = readFileSync(join(stateDir, "control.token"), "utf8").trim();
   const get = (path: string) =>
-    fetch(`http://127.0.0.1:${servers.ports.control}${path}`, { headers: { authorization: `Bearer ${token}` } });
+    fetchControl(`http://127.0.0.1:${servers.ports.control}${path}`, { headers: { authorization: `Bearer ${token}` } });
   expect(await (await get("/status")).json()).toMatchObject({
     instance: "i1",
     frame: 1,

@@ -9,6 +9,7 @@ import { silentLogger } from "../../../core/base/log.js";
 import { OptionalParts } from "../../../core/base/optional-parts.js";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import { makeEvent, NO_ALERTS } from "../../support/alerts.js";
+import { fetchControl } from "../../support/control-socket.js";
 import { FakeCurrentState } from "../../support/fake-current-state.js";
 import { makeServers } from "../../support/fake-servers.js";
 import { openConnection, sendRequest } from "../../support/loopback.js";
@@ -47,7 +48,7 @@ test("an unnamed collector without data serves an empty grid under gmetad's defa
 test("creates both tokens on first start, and closes all ports and timers on shutdown", async () => {
   const { servers, clock } = createFixture();
   await servers.start();
-  expect(readdirSync(stateDir)).toEqual(["control.token", "viewer.token"]);
+  expect(readdirSync(stateDir)).toEqual(["control.token", "sockets", "viewer.token"]);
   const { dump, query, control } = servers.ports;
   await sendRequest(dump, "\n");
   await servers.stop();
@@ -76,9 +77,9 @@ test("command arguments and output can be read only with the control token", asy
   expect(response).toContain('"exitCode":"0"');
   expect(response).not.toContain("hunter2");
   const url = `http://127.0.0.1:${servers.ports.control}/events?limit=9`;
-  expect((await fetch(url)).status).toBe(401);
+  expect((await fetchControl(url)).status).toBe(401);
   const authorization = `Bearer ${await readToken(join(stateDir, "control.token"))}`;
-  const fullDetails = await (await fetch(url, { headers: { authorization } })).json();
+  const fullDetails = await (await fetchControl(url, { headers: { authorization } })).json();
   expect(fullDetails).toMatchObject({ events: [{ details }] });
   await servers.stop();
 });

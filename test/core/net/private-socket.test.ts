@@ -1,62 +1,119 @@
-import { chmodSync, mkdtempSync, rmSync } from "node:fs";
+import { once } from "node:events";
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import type { Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { connectToPrivateSocket, listenOnPrivateSocket } from "../../../core/net/private-socket.js";
+import {
+  connectToPrivateSocket,
+  listenOnPrivateSockets,
+  removeStaleSockets,
+} from "../../../core/net/private-socket.js";
 
-const ADDRESS = { host: "127.0.0.1", port: 1 };
+const ADDRESS = { host: "127.0.0.250", port: 1 };
+const OTHER_UID = 12_345;
 
-let runtime: string;
-let directory: string;
+let root: string;
+let stateDir: string;
+let sockets: string;
+let tokenFile: string;
 const servers: Server[] = [];
 beforeEach(() => {
-  runtime = mkdtempSync(join(tmpdir(), "grate-server-"));
-  directory = join(runtime, "grate-collector");
-  vi.stubEnv("XDG_RUNTIME_DIR", runtime);
+  root = mkdtempSync(join(tmpdir(), "grate-socket-"));
+  // The path is far too long for a socket address.
+  stateDir = join(root, "s".repeat(200));
+  sockets = join(stateDir, "sockets");
+  tokenFile = join(stateDir, "control.token");
+  mkdirSync(stateDir);
+  writeFileSync(tokenFile, "");
+  vi.stubEnv("XDG_RUNTIME_DIR", root);
 });
 afterEach(() => {
   for (const server of servers.splice(0)) server.close();
   vi.unstubAllEnvs();
-  rmSync(runtime, { recursive: true });
+  rmSync(root, { recursive: true });
 });
 
-async function open(directories = [directory]): Promise<Server | undefined> {
-  const server = await listenOnPrivateSocket(ADDRESS, directories, (socket) => {
-    // A client may disconnect immediately if it only checks whether the socket exists.
-    socket.on("error", () => {});
-    socket.end("hello");
-  });
-  if (server !== undefined) servers.push(server);
-  return server;
+async function listen(address = ADDRESS): Promise<Server[]> {
+  const opened = await listenOnPrivateSockets(address, stateDir, (socket) => socket.on("error", () => {}).end("hello"));
+  servers.push(...opened);
+  return opened;
+}
+
+async function listenInStateDirOnly(): Promise<void> {
+  const [, inRuntimeDirectory] = await listen();
+  inRuntimeDirectory?.close();
+}
+
+async function readGreeting(address: Parameters<typeof connectToPrivateSocket>[0]): Promise<string | undefined> {
+  return (await (await connectToPrivateSocket(address))?.toArray())?.join("");
 }
 
 test("a client locates the socket from the TCP address, using any local host name", async () => {
-  await open();
-  for (const host of ["127.0.0.1", "localhost", "0.0.0.0"]) {
-    const socket = await connectToPrivateSocket({ ...ADDRESS, host });
-    expect(String((await socket?.toArray())?.[0])).toBe("hello");
+  await listen({ host: "::", port: 2 });
+  for (const host of ["127.0.0.1", "localhost", "0.0.0.0", "::1"])
+    expect(await readGreeting({ host, port: 2 })).toBe("hello");
+  expect(await readGreeting({ host: "127.0.0.1", port: 3 })).toBeUndefined();
+});
+
+test("a client with a token locates the socket in the state directory, however long its path is", async () => {
+  await listenInStateDirOnly();
+  expect(await readGreeting(ADDRESS)).toBeUndefined();
+  expect(await readGreeting({ ...ADDRESS, tokenFile })).toBe("hello");
+});
+
+test("a collector replaces the socket of its predecessor, and removes its own when it stops", async () => {
+  await listen();
+  expect(await listen()).toHaveLength(2);
+  expect(await readGreeting({ ...ADDRESS, tokenFile })).toBe("hello");
+  await Promise.all(servers.splice(2).map((server) => once(server.close(), "close")));
+  expect(readdirSync(sockets)).toEqual([]);
+});
+
+test("removes stale sockets from the state directory, but no other files", async () => {
+  await listen();
+  writeFileSync(join(sockets, "notes"), "");
+  removeStaleSockets(stateDir);
+  expect(readdirSync(sockets)).toEqual(["notes"]);
+});
+
+test.each<[string, () => void]>([
+  ["other users can enter", () => chmodSync(sockets, 0o755)],
+  ["its group can write to", () => chmodSync(sockets, 0o770)],
+  [
+    "is a symbolic link",
+    () => {
+      renameSync(sockets, join(root, "elsewhere"));
+      symlinkSync(join(root, "elsewhere"), sockets);
+    },
+  ],
+])("servers and clients ignore a directory that %s", async (_, change) => {
+  await listenInStateDirOnly();
+  change();
+  expect(await readGreeting({ ...ADDRESS, tokenFile })).toBeUndefined();
+  expect(await listen()).toHaveLength(1);
+});
+
+test("a client uses another user's socket only if the token belongs to the same user", async () => {
+  await listenInStateDirOnly();
+  if (process.getuid?.() === 0) {
+    chownSync(sockets, OTHER_UID, OTHER_UID);
+    expect(await readGreeting({ ...ADDRESS, tokenFile })).toBeUndefined();
+    chownSync(tokenFile, OTHER_UID, OTHER_UID);
+    expect(await readGreeting({ ...ADDRESS, tokenFile })).toBe("hello");
+  } else {
+    rmSync(tokenFile);
+    symlinkSync("/etc/passwd", tokenFile);
+    expect(await readGreeting({ ...ADDRESS, tokenFile })).toBeUndefined();
   }
-  expect(await connectToPrivateSocket({ ...ADDRESS, port: 2 })).toBeUndefined();
-});
-
-test("a stale socket from a killed collector does not affect its successor or clients", async () => {
-  await open();
-  const server = servers.pop();
-  // The second server replaces the socket of the first.
-  await open();
-  server?.close();
-  await open();
-  (await connectToPrivateSocket(ADDRESS))?.destroy();
-  expect(servers).toHaveLength(2);
-});
-
-test("servers and clients ignore directories that other users can access", async () => {
-  await open();
-  chmodSync(directory, 0o750);
-  (await connectToPrivateSocket(ADDRESS))?.destroy();
-  expect(await open()).toBeDefined();
-  chmodSync(directory, 0o755);
-  expect(await connectToPrivateSocket(ADDRESS)).toBeUndefined();
-  expect(await open()).toBeUndefined();
 });

@@ -25,8 +25,8 @@ export interface HttpResponse {
 }
 
 /** Sends a GET request inside the namespace, with a bearer token if one is given. */
-export async function get(namespace: string, url: string, token?: string): Promise<HttpResponse> {
-  return dispatch<HttpResponse>(namespace, `GET ${url}`, { url, token });
+export async function get(namespace: string, url: string, token?: string, socketPath?: string): Promise<HttpResponse> {
+  return dispatch<HttpResponse>(namespace, `GET ${url}`, { url, token, socketPath });
 }
 
 /** Kills the namespace's requester process. The next request starts a new one. */

@@ -16,10 +16,10 @@ function exchange({ host, port, line }) {
 }
 
 /** Sends a GET request on a new connection, because the server may have been restarted. */
-function get({ url, token }) {
+function get({ url, token, socketPath }) {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   return new Promise((resolve, reject) => {
-    const outgoing = request(url, { agent: false, headers }, (response) => {
+    const outgoing = request(url, { agent: false, headers, socketPath }, (response) => {
       readAll(response).then((body) => resolve({ status: response.statusCode, body }), reject);
     });
     outgoing.setTimeout(TIMEOUT_MS, () => outgoing.destroy(new Error("timed out")));

@@ -1,3 +1,4 @@
+import { fetchControl } from "../../support/control-socket.js";
 import { createSocket } from "node:dgram";
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -14,8 +15,8 @@ export async function expectRecovered(site: Site): Promise<void> {
   const { ports, token, rrdDirectory } = site;
   const expectEventually = (what: string, check: () => Promise<void>) => eventually(what, check, 1_000);
   const buildViewerUrl = (path: string) => `http://127.0.0.1:${ports.viewer}${path}`;
-  const fetchText = async (address: string, headers = {}) => {
-    const response = await fetch(address, { headers });
+  const fetchText = async (address: string) => {
+    const response = await fetch(address);
     return `${response.status} ${await response.text()}`;
   };
   const fetchResult = async (query: string) => {
@@ -32,7 +33,8 @@ export async function expectRecovered(site: Site): Promise<void> {
   await expectEventually("the control port answers", async () => {
     const control = `http://127.0.0.1:${ports.control}`;
     expect(await fetchText(`${control}/livez`)).toBe("200 ok\n");
-    expect(await fetchText(`${control}/status`, { authorization: `Bearer ${token}` })).toMatch(/^200 .*"calm"/);
+    const status = await fetchControl(`${control}/status`, { headers: { authorization: `Bearer ${token}` } });
+    expect(`${status.status} ${await status.text()}`).toMatch(/^200 .*"calm"/);
   });
   for (const path of ["/", "/api/v1/overview", "/api/v1/alerts", "/graph.php?c=calm&h=n1&m=load"]) {
     await expectEventually(`${path} answers`, async () =>

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { IncidentStatus, SilenceStatus } from "../../../core/model/alerts/incident.js";
 import { isOpen, type Note } from "../../../core/model/alerts/note.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
+import { fetchControl } from "../../support/control-socket.js";
 import type { SeededRandom } from "../../support/seeded-random.js";
 
 /** How long to wait for a response. After a kill, another process may have taken over the port. */
@@ -59,7 +60,7 @@ export class SimulatedUsers {
         const { path, body, all, key, wanted, requestId } = this.#pending;
         const before = all.get(key);
         all.set(key, undefined);
-        const { ok } = await fetch(`http://127.0.0.1:${port}${path}`, {
+        const { ok } = await fetchControl(`http://127.0.0.1:${port}${path}`, {
           method: "POST",
           body: JSON.stringify(body),
           signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),

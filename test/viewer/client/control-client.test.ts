@@ -9,7 +9,7 @@ import {
   MalformedResponse,
 } from "../../../viewer/client/client.js";
 import { ControlClient } from "../../../viewer/client/control-client.js";
-import { respondWith, startHttpServer } from "../../support/http-server.js";
+import { respondWith, startControlServer, startHttpServer } from "../../support/http-server.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 const schema = z.object({ n: z.number() });
@@ -26,7 +26,7 @@ function readJobs(host: string, { clock = systemClock, signal = liveSignal } = {
 }
 
 test("sends the token and the parameters", async () => {
-  const server = await startHttpServer(respondWith(200, '{"n":1,"later":true}'));
+  const server = await startControlServer(respondWith(200, '{"n":1,"later":true}'));
   expect(await readJobs(server.host)).toEqual({ n: 1 });
   expect(server.received[0]).toMatchObject({ method: "GET", path: "/jobs?from=1&id=a%26b+c" });
   expect(server.received[0]?.headers["authorization"]).toBe("Bearer t0ken");
@@ -38,17 +38,19 @@ test("does not send requests without a token", async () => {
   expect(await client.hasToken()).toBe(false);
 });
 
-test("never sends the token to another machine in plain text", async () => {
-  const server = await startHttpServer(respondWith(200, '{"n":1}'));
+test.each([
+  ["127.0.0.1", /Unix socket is missing or inaccessible/],
+  ["localhost", /Unix socket is missing or inaccessible/],
   // 0.0.0.0 reaches this machine, but is not a loopback address.
-  await expect(readJobs(server.host.replace("127.0.0.1", "0.0.0.0"))).rejects.toThrow(
-    /viewer\.tls is required, because/,
-  );
+  ["0.0.0.0", /viewer\.tls is required, because/],
+])("never sends the token over plain TCP to %s", async (host, message) => {
+  const server = await startHttpServer(respondWith(200, '{"n":1}'));
+  await expect(readJobs(server.host.replace("127.0.0.1", host))).rejects.toThrow(message);
   expect(server.received).toEqual([]);
 });
 
 test("returns undefined for a path that an older collector does not support", async () => {
-  expect(await readJobs((await startHttpServer(respondWith(404, "nothing"))).host)).toBeUndefined();
+  expect(await readJobs((await startControlServer(respondWith(404, "nothing"))).host)).toBeUndefined();
 });
 
 describe("a forwarded request", () => {
@@ -58,7 +60,7 @@ describe("a forwarded request", () => {
       .forward({ path: "/notes?a=1", body });
 
   test("keeps its body, and cannot override the viewer's token", async () => {
-    const server = await startHttpServer(respondWith(409, "changed", { "retry-after": "7" }));
+    const server = await startControlServer(respondWith(409, "changed", { "retry-after": "7" }));
     expect(await forward(server.host, '{"a": 1}')).toEqual({ status: 409, text: "changed", retryAfter: "7" });
     expect(server.received[0]).toMatchObject({ method: "POST", path: "/notes?a=1", body: '{"a": 1}' });
     expect(server.received[0]?.headers).toMatchObject({ authorization: "Bearer t0ken", "x-grate-session": "s" });
@@ -67,7 +69,7 @@ describe("a forwarded request", () => {
   });
 
   test("reports the collector as unavailable instead of returning a 401 when the viewer's own token is rejected", async () => {
-    const server = await startHttpServer(respondWith(401, "wrong token", { "www-authenticate": "Bearer" }));
+    const server = await startControlServer(respondWith(401, "wrong token", { "www-authenticate": "Bearer" }));
     await expect(forward(server.host)).rejects.toMatchObject({ name: "CollectorRejected", code: "unavailable" });
   });
 });
@@ -76,7 +78,7 @@ describe("a change", () => {
   const sendChange = (host: string) => createClient(host).change("/forget", "Жанна", { hosts: ["n1"] }, schema);
 
   test("is requested on behalf of a user", async () => {
-    const server = await startHttpServer(respondWith(200, '{"n":1}'));
+    const server = await startControlServer(respondWith(200, '{"n":1}'));
     expect(await sendChange(server.host)).toEqual({ n: 1 });
     expect(server.received[0]).toMatchObject({ method: "POST", path: "/forget", body: '{"hosts":["n1"]}' });
     expect(server.received[0]?.headers).toMatchObject({
@@ -90,12 +92,12 @@ describe("a change", () => {
     [422, "unconfirmed"],
     [409, "unavailable"],
   ])("is reported as not applied when rejected with %i", async (status, code) => {
-    const result = sendChange((await startHttpServer(respondWith(status, "it has changed"))).host);
+    const result = sendChange((await startControlServer(respondWith(status, "it has changed"))).host);
     await expect(result).rejects.toMatchObject({ name: "CollectorRejected", code, message: "it has changed" });
   });
 
   test("is reported as possibly applied if the collector fails", async () => {
-    await expect(sendChange((await startHttpServer(respondWith(500, "internal error"))).host)).rejects.toThrow(
+    await expect(sendChange((await startControlServer(respondWith(500, "internal error"))).host)).rejects.toThrow(
       MalformedResponse,
     );
   });
@@ -115,14 +117,14 @@ describe("failed requests", () => {
     ["an unexpected document", 200, '{"n":"1"}', MalformedResponse, /unexpected response: n: /],
     ["a redirect", 302, "", CollectorRejected, /status 302$/],
   ] as const)("throws on %s", async (_label, status, text, kind, message) => {
-    const server = await startHttpServer(respondWith(status, text, { location: "http://127.0.0.1:1/" }));
+    const server = await startControlServer(respondWith(status, text, { location: "http://127.0.0.1:1/" }));
     const result = readJobs(server.host);
     await expect(result).rejects.toThrow(kind);
     await expect(result).rejects.toThrow(message);
   });
 
   test("rejects a response that is too large", async () => {
-    const server = await startHttpServer((response) => response.end(Buffer.alloc(33 * 2 ** 20)));
+    const server = await startControlServer((response) => response.end(Buffer.alloc(33 * 2 ** 20)));
     await expect(readJobs(server.host)).rejects.toThrow(/response exceeds 33554432 bytes/);
   });
 
@@ -131,7 +133,7 @@ describe("failed requests", () => {
   });
 
   test("reports that a request may have been executed if the collector received it but did not respond", async () => {
-    const server = await startHttpServer((response) => response.destroy());
+    const server = await startControlServer((response) => response.destroy());
     const error = await readJobs(server.host).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(CollectorUnreachable);
     expect(error).not.toBeInstanceOf(CollectorNotConnected);
@@ -143,7 +145,7 @@ describe("failed requests", () => {
     const wasReached = new Promise<void>((resolve) => {
       onRequestReceived = resolve;
     });
-    const server = await startHttpServer(() => onRequestReceived());
+    const server = await startControlServer(() => onRequestReceived());
     const outcome = expect(readJobs(server.host, { clock })).rejects.toThrow(/no complete response within 10000 ms/);
     await wasReached;
     await clock.advance(10_000);

@@ -80,6 +80,6 @@ test("does not report an unreachable collector as healthy", async () => {
   const { code, stderr } = await runDoctor(1);
   expect([code, stderr]).toEqual([
     1,
-    expect.stringMatching(/^grate: doctor: request to 127\.0\.0\.1:1: connection refused/),
+    expect.stringMatching(/^grate: doctor: request to 127\.0\.0\.1:1: the collector's Unix socket is missing/),
   ]);
 });

@@ -6,7 +6,7 @@ import type { OutputOptions } from "../../../../cli/terminal/output.js";
 import { systemClock } from "../../../../core/base/clock.js";
 import { type Address, parseAddress } from "../../../../core/net/address.js";
 import { ControlClient } from "../../../../viewer/client/control-client.js";
-import { startHttpServer } from "../../../support/http-server.js";
+import { startControlServer } from "../../../support/http-server.js";
 import { NOW_MS } from "../../../viewer/terminal/changes.js";
 
 const PLAIN: OutputOptions = { json: false, header: true, color: false, width: 80 };
@@ -140,7 +140,7 @@ describe("the control port", () => {
   const { faults, notes, ...status } = REPORT;
 
   async function fetchReport(respond: (path: string) => readonly [status: number, body: unknown], token?: string) {
-    const server = await startHttpServer((response, { path }) => {
+    const server = await startControlServer((response, { path }) => {
       const [code, said] = respond(path);
       response.writeHead(code).end(JSON.stringify(said));
     });

@@ -21,7 +21,9 @@ import { Rejection, type RejectionKind } from "../../../../core/base/rejection.j
 import type { SourceHealth } from "../../../../core/model/hosts/source.js";
 import { getRolePermissions } from "../../../../core/model/people/people.js";
 import { createPortCounters } from "../../../../core/net/counters.js";
+import { listenOnPrivateSockets } from "../../../../core/net/private-socket.js";
 import { NO_ALERTS } from "../../../support/alerts.js";
+import { fetchControl } from "../../../support/control-socket.js";
 import { createFakeCallers } from "../../../support/fake-people.js";
 import { openConnection, sendRequest } from "../../../support/loopback.js";
 import { makeStatus } from "../../../support/make-status.js";
@@ -47,14 +49,33 @@ async function startServer(options: Partial<ControlOptions> = {}): Promise<Contr
     ...options,
   });
   await server.start();
-  stop = () => server.stop();
+  const address = { host: "127.0.0.1", port: server.port };
+  const sockets = await listenOnPrivateSockets(address, undefined, (socket) => server.serve(socket));
+  stop = () => {
+    for (const socket of sockets) socket.close();
+    return server.stop();
+  };
   return server;
 }
 
 function get(server: ControlServer, path: string, token?: string, method = "GET"): Promise<Response> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  return fetch(`http://127.0.0.1:${server.port}${path}`, { method, headers });
+  return fetchControl(`http://127.0.0.1:${server.port}${path}`, { method, headers });
 }
+
+test.each<[method: string, path: string, status: number]>([
+  ["GET", "/livez", 200],
+  ["GET", "/readyz", 200],
+  ["GET", "/metrics?a=b", 200],
+  ["GET", "/status", 403],
+  ["GET", "/metrics/../status", 403],
+  ["POST", "/forget", 403],
+  ["POST", "/metrics", 404],
+])("over plain TCP, %s %s with the control token returns %i", async (method, path, status) => {
+  const { port } = await startServer({ actions: createActions({ forget: () => ({ forgotten: [], up: [] }) }) });
+  const headers = `host: a\r\nauthorization: Bearer ${TOKEN}\r\nx-grate-user: eva\r\nconnection: close`;
+  expect(await sendRequest(port, `${method} ${path} HTTP/1.1\r\n${headers}\r\n\r\n`)).toContain(`HTTP/1.1 ${status} `);
+});
 
 describe("without a token", () => {
   test.each<[string, number, string]>([
@@ -95,7 +116,7 @@ describe("a wrong token is rejected everywhere except at /livez", () => {
   test("a different authorization scheme is rejected too", async () => {
     const server = await startServer();
     const authorization = `Basic ${Buffer.from(`grate:${TOKEN}`).toString("base64")}`;
-    const response = await fetch(`http://127.0.0.1:${server.port}/status`, { headers: { authorization } });
+    const response = await fetchControl(`http://127.0.0.1:${server.port}/status`, { headers: { authorization } });
     expect(response.status).toBe(401);
   });
 });
@@ -144,7 +165,7 @@ describe("POST", () => {
   };
   const actions = createActions({ forget, operations: () => operations });
   const post = (server: ControlServer, path: string, body: string, headers: Record<string, string> = {}) =>
-    fetch(`http://127.0.0.1:${server.port}${path}`, {
+    fetchControl(`http://127.0.0.1:${server.port}${path}`, {
       method: "POST",
       headers: { authorization: `Bearer ${TOKEN}`, "content-type": TYPE, "x-grate-user": "eva", ...headers },
       body,
@@ -233,7 +254,7 @@ describe("POST", () => {
     await post(server, "/silence/preview", "{}");
     await post(server, "/silence", '{"why":"x\\ny"}');
     await post(server, "/acknowledge", "{}");
-    const common = '{"time":"1970-01-01T00:00:00.000Z","by":"eva","via":"shell","from":"127.0.0.1",';
+    const common = '{"time":"1970-01-01T00:00:00.000Z","by":"eva","via":"shell","from":"",';
     const requestLine = `${common}"action":"/silence","asked":{"why":"x\\ny"}}`;
     expect(before).toEqual([[requestLine]]);
     expect(readLines()).toEqual([
