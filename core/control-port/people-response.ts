@@ -36,7 +36,7 @@ export const linkSchema = z.object({
 
 /** Response of `POST /sign-in/link` and `/sign-in/password`. */
 export const signedInSchema = z.object({
-  /** The value of the session cookie, 256 random bits. */
+  /** The session's secret, 256 random bits. The viewer splits it between a cookie and the page. */
   session: z.string(),
   me: meSchema,
 });

@@ -68,12 +68,11 @@ interface Timings {
 function recordTimings(): void {
   const timings: Timings = { cellsMs: 0, carpetMs: 0 };
   Object.assign(window, { timings });
-  const listen = EventSource.prototype.addEventListener;
-  EventSource.prototype.addEventListener = function (this: EventSource, type: string, listener: unknown) {
-    listen.call(this, type, (event: Event) => {
-      performance.mark(type);
-      (listener as (event: Event) => void)(event);
-    });
+  // The page parses each event's data just before it handles the event, and uses JSON.parse for little else.
+  const { parse } = JSON;
+  JSON.parse = (text: string) => {
+    if (text.includes('"nowMs"')) performance.mark("tick");
+    return parse(text);
   };
   addEventListener("pointermove", () => performance.mark("move"), { capture: true });
   const check = () => {

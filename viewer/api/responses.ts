@@ -342,3 +342,6 @@ export const ALERT_LETTER: Readonly<Record<Severity | "no", string>> = Object.fr
 export interface RunbooksResponse {
   readonly runbooks: readonly { readonly name: string; readonly text: string }[];
 }
+
+/** The header with the page's half of a session. Signing in or out sets it, and the page sends it with each request. */
+export const SESSION_KEY_HEADER = "x-grate-key";

@@ -10,6 +10,7 @@ import { getClientKey } from "../../core/net/client-limit.js";
 import { CollectorUnreachable, MalformedResponse } from "../client/client.js";
 import { type ControlPort, RESPONSE_TIMEOUT_MS } from "../client/control-client.js";
 import { createQueueFullProblem, HttpProblem } from "./problem.js";
+import { readSession } from "./session.js";
 
 /**
  * How long an identity is cached. Users keep read access for up to this long after their session ends or their role is
@@ -178,7 +179,7 @@ export class Visitors {
 
   /** Extracts the credentials that the browser or script sent; they are empty for users who are not signed in. */
   #getCredentials({ headers, socket }: FastifyRequest): Headers {
-    const session = findCookie(headers.cookie, getCookieName(socket.localPort));
+    const session = readSession(headers, socket.localPort);
     const token = /^Bearer +(grate_[\w-]{1,200})$/i.exec(headers.authorization ?? "")?.[1];
     return {
       ...(session !== undefined && { "x-grate-session": session }),
@@ -221,23 +222,6 @@ function getOrigin({ headers, protocol, routeOptions }: FastifyRequest): string 
 function getCacheKey(request: FastifyRequest, credentials: Headers): string {
   const text = JSON.stringify([isLoopback(request.ip) && isLocalOrigin(getOrigin(request)), credentials]);
   return createHash("sha256").update(text).digest("base64url");
-}
-
-/**
- * Returns the name of the session cookie. It includes the port, because browsers send a cookie to all ports of a host.
- */
-export const getCookieName = (port = 0) => `__Host-grate-${port}`;
-
-/**
- * Returns the value of a cookie, or undefined if the cookie is missing or duplicated. A duplicate means that one of the
- * copies was injected.
- */
-function findCookie(header = "", name: string): string | undefined {
-  const values = header.split(";").flatMap((pair) => {
-    const [pairName, value = ""] = pair.trim().split("=", 2);
-    return pairName === name && /^[\w-]{1,200}$/.test(value) ? [value] : [];
-  });
-  return values.length === 1 ? values[0] : undefined;
 }
 
 /** Percent-encodes a header value. Node reads the bytes of a header as Latin-1, but proxies write UTF-8. */

@@ -11,6 +11,7 @@ import { CollectorNotConnected, CollectorRejected, CollectorUnreachable } from "
 import { CHANGE_BYTES_MAX, CONCURRENT_CHANGES_MAX, SIGN_IN_BYTES_MAX } from "../../../viewer/http/routes/people.js";
 import { CACHE_TTL_MS, OUTAGE_GRACE_MS } from "../../../viewer/http/visitors.js";
 import { FakeControl, READER } from "../support/fake-control.js";
+import { createSessionRequestHeaders } from "../support/session.js";
 import { makeViewerApp, type ViewerApp } from "../support/viewer-app.js";
 
 const OPERATOR: Me = {
@@ -22,7 +23,7 @@ const OPERATOR: Me = {
   signInMethods: ["link"],
 };
 const SECRET = "s".repeat(43);
-const COOKIE = { cookie: `__Host-grate-0=${SECRET}` };
+const COOKIE = createSessionRequestHeaders(SECRET);
 const HOST = "monitor.example.org";
 const POST = { host: HOST, "content-type": "application/json", "x-grate-request": "click-0001" };
 
@@ -186,12 +187,14 @@ describe("a change", () => {
 });
 
 describe("signing in", () => {
-  test.each(["link", "password"])("with %s sets an HttpOnly cookie", async (method) => {
+  test.each(["link", "password"])("with %s splits the session between an HttpOnly cookie and a key", async (method) => {
     viewer.control.respond = () => ({ status: 200, text: JSON.stringify({ session: SECRET, me: OPERATOR }) });
     const response = await post(`/sign-in/${method}`, { origin: `https://${HOST}` });
-    expect(response.headers["set-cookie"]).toBe(
-      `__Host-grate-0=${SECRET}; Path=/; Max-Age=2592000; Secure; HttpOnly; SameSite=Strict`,
-    );
+    const [cookie = "", ...attributes] = String(response.headers["set-cookie"]).split("; ");
+    expect(attributes).toEqual(["Path=/", "Max-Age=2592000", "Secure", "HttpOnly", "SameSite=Strict"]);
+    const key = String(response.headers["x-grate-key"]);
+    expect((await get("/me", { cookie, "x-grate-key": key })).json()).toEqual(OPERATOR);
+    expect(JSON.stringify(response.headers)).not.toContain(SECRET);
     expect(response.json()).toEqual(OPERATOR);
     expect(response.body).not.toContain(SECRET);
   });
@@ -220,6 +223,7 @@ describe("signing in", () => {
     const response = await post("/sign-out", COOKIE);
     expect(response.statusCode).toBe(status);
     expect(response.headers["set-cookie"]).toMatch(/^__Host-grate-0=; Path=\/; Max-Age=0; /);
+    expect(response.headers["x-grate-key"]).toBe("");
   });
 });
 
@@ -233,9 +237,17 @@ describe("the sender of a request", () => {
   test.each<[string, Record<string, string>, Record<string, string>]>([
     ["nobody", {}, {}],
     ["a session", COOKIE, { "x-grate-session": SECRET }],
-    ["a session among other cookies", { cookie: `a=1; ${COOKIE.cookie}; b` }, { "x-grate-session": SECRET }],
-    ["two sessions, one of them planted by an attacker", { cookie: `${COOKIE.cookie}; __Host-grate-0=other` }, {}],
-    ["a session for another port", { cookie: `__Host-grate-8660=${SECRET}` }, {}],
+    ["a session among other cookies", { ...COOKIE, cookie: `a=1; ${COOKIE.cookie}; b` }, { "x-grate-session": SECRET }],
+    [
+      "two sessions, one of them planted by an attacker",
+      { ...COOKIE, cookie: `${COOKIE.cookie}; __Host-grate-0=other` },
+      {},
+    ],
+    ["a session for another port", createSessionRequestHeaders(SECRET, 8_660), {}],
+    ["a cookie without its key", { cookie: COOKIE.cookie }, {}],
+    ["a key without its cookie", { "x-grate-key": COOKIE["x-grate-key"] }, {}],
+    ["a cookie that another port has replaced", { ...COOKIE, cookie: createSessionRequestHeaders(SECRET).cookie }, {}],
+    ["a planted cookie with a whole session", { cookie: `__Host-grate-0=${btoa(SECRET).replaceAll("=", "")}` }, {}],
     ["no session", { cookie: "__Host-grate-0=a b; __proto__=1" }, {}],
     ["a script", { authorization: "Bearer grate_abc-1" }, { "x-grate-token": "grate_abc-1" }],
     ["a password for the site's proxy", { authorization: "Basic YTpi" }, {}],
@@ -360,6 +372,19 @@ describe("anonymous: none", () => {
     );
   });
 
+  test("no route uses the session of a cookie that comes without its key", async () => {
+    const identify = vi.spyOn(viewer.control, "identify");
+    const headers = { ...POST, cookie: COOKIE.cookie, "x-forwarded-proto": "https", accept: "text/event-stream, */*" };
+    for (const [route, methods] of viewer.routes) {
+      const url = route.replaceAll(/:\w+|\*/g, "x");
+      await viewer.app.inject(
+        methods.includes("GET") ? { url, headers } : { method: "POST", url, headers, body: "{}" },
+      );
+    }
+    const sent = [...forwarded.map((request) => request.headers), ...identify.mock.calls.flat()];
+    expect(new Set(sent.map((each) => each["x-grate-session"]))).toEqual(new Set([undefined]));
+  });
+
   test("Grafana can read using a token", async () => {
     const headers = { host: HOST, authorization: "Bearer grate_grafana" };
     const response = await viewer.app.inject({ url: "/prometheus/api/v1/query?query=up", headers });
@@ -370,10 +395,9 @@ describe("anonymous: none", () => {
 test("closes the live stream within ten seconds after its session is revoked", async () => {
   await viewer.app.listen({ port: 0, host: "127.0.0.1" });
   const { port } = viewer.app.server.address() as { port: number };
-  const cookie = `__Host-grate-${port}=${SECRET}`;
   const open = (headers: Record<string, string>) =>
     fetch(`http://127.0.0.1:${port}/api/v1/events`, { headers: { accept: "text/event-stream", ...headers } });
-  const [mine, others] = [await open({ cookie }), await open({})];
+  const [mine, others] = [await open(createSessionRequestHeaders(SECRET, port)), await open({})];
   const ended = mine.text().then(
     () => "ended",
     () => "ended",

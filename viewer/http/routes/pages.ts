@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import fastifyStatic from "@fastify/static";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { isCrossSiteRequest } from "../../../core/net/browser-guard.js";
 import { sendText } from "../json.js";
 
 /** Paths that the front end recognises. All other paths get the same HTML with status 404. */
@@ -45,7 +46,10 @@ export async function registerPageRoutes(app: FastifyInstance, publicDir: string
   const sendPage: SendPage = async (request, reply) => {
     // Read the file on every request, because an upgrade may replace it and its assets while the viewer is running.
     const html = await readFile(join(publicDir, "index.html"), "utf8");
-    return sendText(request, reply, "text/html", rebaseAssetPaths(html, request.url));
+    const page = rebaseAssetPaths(html, request.url);
+    // A page cannot find out for itself who opened it. It must not use a sign-in link from another site unasked.
+    const isLinked = isCrossSiteRequest(request.headers["sec-fetch-site"]);
+    return sendText(request, reply, "text/html", isLinked ? page.replace("<html", "<html data-linked") : page);
   };
   for (const path of PAGES) app.get(path, { config: { isForOtherSites: true } }, sendPage);
   return sendPage;

@@ -6,14 +6,12 @@ import type { RouteContext } from "../context.js";
 import { sendJson, sendText } from "../json.js";
 import { HttpProblem } from "../problem.js";
 import { RequestLimiter } from "../request-limiter.js";
-import { getCookieName } from "../visitors.js";
+import { createSessionHeaders, createSignOutHeaders } from "../session.js";
 
 export const CONCURRENT_CHANGES_MAX = 16;
 /** Maximum body size of a change request. It matches the collector's limit and allows several thousand host names. */
 export const CHANGE_BYTES_MAX = 256 * 1_024;
 export const SIGN_IN_BYTES_MAX = 4 * 1_024;
-/** Lifetime of the session cookie. The collector expires the session before the cookie expires. */
-const COOKIE_MAX_AGE_S = 30 * 86_400;
 
 /** Read-only paths under /api/v1 that are forwarded unchanged to the control port. */
 const READ_PATHS = ["/people/sessions", "/people/tokens", "/people/audit", "/runs", "/commands", "/notes"];
@@ -95,7 +93,7 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
   for (const path of ["/sign-in/link", "/sign-in/password"]) {
     app.post(path, signInOptions, async (request, reply) => {
       const { session, me } = signedInSchema.parse(JSON.parse((await forwardChange(request, reply, path)).text));
-      return sendJson(request, reply.header("set-cookie", formatCookie(request, session, COOKIE_MAX_AGE_S)), me);
+      return sendJson(request, reply.headers(createSessionHeaders(session, request.socket.localPort)), me);
     });
   }
   // This route is called from a terminal (`munge | curl`), where a session cookie would be useless. It returns a
@@ -110,7 +108,7 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
   });
   app.post("/sign-out", signInOptions, async (request, reply) => {
     // Sign the browser out even if the collector does not respond.
-    reply.header("set-cookie", formatCookie(request, "", 0));
+    reply.headers(createSignOutHeaders(request.socket.localPort));
     return sendText(request, reply, "application/json", (await forwardChange(request, reply, "/sign-out")).text);
   });
 
@@ -137,10 +135,6 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
 const UNKNOWN_VISITOR = { name: "", signInMethods: [] };
 
 const isSignIn = (path: string) => path.startsWith("/sign-");
-
-function formatCookie({ socket }: FastifyRequest, value: string, maxAgeS: number): string {
-  return `${getCookieName(socket.localPort)}=${value}; Path=/; Max-Age=${maxAgeS}; Secure; HttpOnly; SameSite=Strict`;
-}
 
 function toChangeProblem(error: CollectorUnreachable): HttpProblem {
   if (error instanceof CollectorNotConnected) return new HttpProblem(503, `nothing was changed: ${error.message}`);

@@ -20,6 +20,7 @@ import type { TimelineResponse } from "../../api/timeline.js";
 import { BASE } from "../frame/address.js";
 import type { Range, Span } from "../time/range.js";
 import { syncClock } from "./clock.js";
+import { fetchWithSession } from "./session-key.js";
 
 /** A failed request. The message is shown to the user. */
 export class ApiError extends Error {
@@ -97,7 +98,7 @@ async function fetchJson<T>(url: string, { signal, ...options }: RequestInit): P
     },
   });
   try {
-    const { ok, status, headers, body } = await fetch(url, { ...options, signal: controller.signal });
+    const { ok, status, headers, body } = await fetchWithSession(url, { ...options, signal: controller.signal });
     syncClock(Number(headers.get(TIME_HEADER)));
     const response = new Response(body?.pipeThrough(watchdog)).json();
     if (ok) return (await response) as T;

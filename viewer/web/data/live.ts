@@ -8,7 +8,9 @@ import type { AlertsEvent, CollectorLink, OverviewResponse, TickEvent } from "..
 import { ApiError, buildApiUrl, getOverview } from "./api.js";
 import { applyTick } from "./apply-tick.js";
 import { syncClock } from "./clock.js";
+import { readEvents, type StreamEvent } from "./event-stream.js";
 import { oneAtATime } from "./one-at-a-time.js";
+import { fetchWithSession } from "./session-key.js";
 
 /** live: the stream is open. polling: the overview is requested at intervals. offline: the viewer is not responding. */
 export type Liveness = "starting" | "live" | "polling" | "offline";
@@ -27,11 +29,13 @@ export const resyncCount = signal(0);
 
 /** Polling interval when there is no stream: roughly once per frame. */
 const POLL_INTERVAL_MS = 15_000;
+/** Delay before reopening a broken stream. */
+const RECONNECT_DELAY_MS = 3_000;
 /** Delay before retrying a rejected stream. */
 const STREAM_RETRY_DELAY_MS = 60_000;
 /**
  * How long to wait for an event before falling back to polling. Ticks arrive every 10 s; heartbeats are sent as
- * comments, which EventSource does not expose.
+ * comments, which do not count.
  */
 const INACTIVITY_TIMEOUT_MS = 45_000;
 
@@ -43,7 +47,7 @@ let hasValues = true;
  * The latest alerts event received since the overview was requested. The event may be newer than the overview response.
  */
 let latestAlerts: AlertsEvent | undefined;
-let stream: EventSource | undefined;
+let stream: AbortController | undefined;
 /** The metric whose values the open stream carries. */
 let streamMetric: string | null | undefined;
 let pollTimer: ReturnType<typeof setTimeout> | undefined;
@@ -98,47 +102,62 @@ function openStream(): void {
   const current = overview.peek();
   const metric = shownMetric ?? current?.metric ?? undefined;
   streamMetric = metric;
-  const source = new EventSource(
-    buildApiUrl("/events", { since: current?.version, metric, values: hasValues ? undefined : "none" }),
-  );
-  stream = source;
-  const on = <T>(name: string, handler: (data: T) => void) =>
-    source.addEventListener(name, (event) => {
-      if (stream !== source) return;
+  stream = new AbortController();
+  void followStream({ metric, values: hasValues ? undefined : "none" }, current?.version, stream.signal);
+}
+
+/**
+ * Reads the stream, and reconnects whenever it breaks, until the signal is aborted.
+ * @param since the version of the data that the page has
+ */
+async function followStream(query: object, since: string | undefined, signal: AbortSignal): Promise<void> {
+  const options = { headers: { accept: "text/event-stream" }, cache: "no-store", signal } as const;
+  let version = since;
+  let isRejected = false;
+  try {
+    const { ok, body } = await fetchWithSession(buildApiUrl("/events", { ...query, since }), options);
+    isRejected = !ok;
+    if (ok && body !== null) {
+      liveness.value = "live";
       recordActivity();
-      handler(JSON.parse(event.data as string) as T);
-    });
-  source.onopen = () => {
-    if (stream !== source) return;
-    liveness.value = "live";
-    recordActivity();
-  };
-  source.onerror = () => {
-    if (stream !== source) return;
-    startPolling();
-    // In the CONNECTING state, the browser retries automatically. CLOSED means that the stream was rejected and the
-    // browser has given up.
-    if (source.readyState === EventSource.CLOSED) {
-      clearTimeout(retryTimer);
-      retryTimer = setTimeout(openStream, STREAM_RETRY_DELAY_MS);
+      await readEvents(body, (event) => {
+        if (signal.aborted) return;
+        version = event.id ?? version;
+        recordActivity();
+        handleEvent(event);
+      });
     }
-  };
-  on<TickEvent>("tick", handleTick);
-  on<AlertsEvent>("alerts", (update) => {
-    latestAlerts = update;
-    alertsVersion.value++;
-    const current = overview.peek();
-    if (current !== undefined) overview.value = { ...current, ...update };
-  });
-  on<CollectorLink>("link", (state) => {
-    const wasConnected = link.peek()?.connected;
-    link.value = state;
-    if (wasConnected === false && state.connected) void refresh();
-  });
-  on("resync", () => {
+  } catch {
+    // Polling finds out whether the viewer is still responding.
+  }
+  if (signal.aborted) return;
+  startPolling();
+  retryTimer = isRejected
+    ? setTimeout(openStream, STREAM_RETRY_DELAY_MS)
+    : setTimeout(() => followStream(query, version, signal), RECONNECT_DELAY_MS);
+}
+
+function handleEvent({ event, data = "" }: StreamEvent): void {
+  if (event === "tick") handleTick(JSON.parse(data));
+  else if (event === "alerts") handleAlerts(JSON.parse(data));
+  else if (event === "link") handleLink(JSON.parse(data));
+  else if (event === "resync") {
     resyncCount.value++;
     void refresh();
-  });
+  }
+}
+
+function handleAlerts(update: AlertsEvent): void {
+  latestAlerts = update;
+  alertsVersion.value++;
+  const current = overview.peek();
+  if (current !== undefined) overview.value = { ...current, ...update };
+}
+
+function handleLink(state: CollectorLink): void {
+  const wasConnected = link.peek()?.connected;
+  link.value = state;
+  if (wasConnected === false && state.connected) void refresh();
 }
 
 function handleTick(tick: TickEvent): void {
@@ -153,7 +172,7 @@ function closeStream(): void {
   clearTimeout(retryTimer);
   clearTimeout(silenceTimer);
   stopPolling();
-  stream?.close();
+  stream?.abort();
   stream = undefined;
 }
 

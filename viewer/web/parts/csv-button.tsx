@@ -1,3 +1,5 @@
+import { saveFile } from "./save-file.js";
+
 interface Props {
   /** File name without its extension. */
   readonly name: string;
@@ -7,13 +9,7 @@ interface Props {
 
 /** A button that downloads a page's data as CSV. */
 export function CsvButton({ name, isDisabled = false, csv }: Props) {
-  const save = () => {
-    const link = document.createElement("a");
-    link.href = URL.createObjectURL(new Blob([csv()], { type: "text/csv" }));
-    link.download = `${name}.csv`.replace(/[^\w.-]+/g, "_");
-    link.click();
-    URL.revokeObjectURL(link.href);
-  };
+  const save = () => saveFile(`${name}.csv`, new Blob([csv()], { type: "text/csv" }));
   return (
     <button type="button" class="button" disabled={isDisabled} onClick={save}>
       CSV

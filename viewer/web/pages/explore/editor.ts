@@ -18,6 +18,7 @@ export interface EditorOptions {
   readonly placeholder: string;
   /** URL of the Prometheus API, without a trailing slash. */
   readonly apiPrefix: string;
+  readonly fetch: (url: RequestInfo, options?: RequestInit) => Promise<Response>;
   readonly metrics: readonly string[];
   onChange(text: string): void;
   onRun(): void;
@@ -88,6 +89,7 @@ export function createEditor(host: HTMLElement, options: EditorOptions): Editor 
   const language = new PromQLExtension().activateLinter(false).setComplete({
     remote: {
       apiPrefix: options.apiPrefix,
+      fetchFn: options.fetch,
       httpErrorHandler: () => {},
       cache: { initialMetricList: [...options.metrics] },
     },

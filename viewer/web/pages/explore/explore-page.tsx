@@ -2,6 +2,8 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { chooseUnitScale } from "../../../../core/chart/units.js";
 import { formatValuesCsv } from "../../../chart/csv.js";
 import { overview } from "../../data/live.js";
+import { me } from "../../data/me.js";
+import { fetchWithSession } from "../../data/session-key.js";
 import { useTimeline } from "../../data/timeline.js";
 import { type Lines, useLines } from "../../data/use-lines.js";
 import {
@@ -13,10 +15,12 @@ import {
   setParameters,
   toQueryParameters,
 } from "../../frame/address.js";
+import { showToast } from "../../frame/toast.jsx";
 import { CopyLink } from "../../parts/copyable.jsx";
 import { CsvButton } from "../../parts/csv-button.jsx";
 import { linkToLineHost } from "../../parts/host-link.js";
 import { LinesRow } from "../../parts/lines-row.jsx";
+import { saveFile } from "../../parts/save-file.js";
 import { PinButton } from "../../pins/pin-button.jsx";
 import { formatCount } from "../../text/numbers.js";
 import { TimeFrame } from "../../time/columns.jsx";
@@ -133,6 +137,7 @@ function Actions({ queries, lines }: { queries: readonly string[]; lines: Lines 
         href={createImageLink(queries)}
         target="_blank"
         rel="noreferrer"
+        onClick={saveImageIfSignedIn}
         title="This chart as a PNG, for embedding in other pages"
       >
         Image
@@ -210,6 +215,16 @@ function Examples() {
       </ul>
     </section>
   );
+}
+
+/** A new tab would request the image without the session, so signed-in users get it as a download. */
+async function saveImageIfSignedIn(event: MouseEvent & { readonly currentTarget: HTMLAnchorElement }): Promise<void> {
+  if (me.peek()?.via !== "session") return;
+  event.preventDefault();
+  const response = await fetchWithSession(event.currentTarget.href).catch(() => undefined);
+  if (response?.ok !== true) return showToast("The image could not be created.");
+  const image = await response.blob();
+  saveFile(`grate-explore.${image.type === "image/png" ? "png" : "svg"}`, image);
 }
 
 /** Returns the URL of the same chart as a PNG. */

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { overview } from "../../data/live.js";
+import { fetchWithSession } from "../../data/session-key.js";
 import { BASE } from "../../frame/address.js";
 import { formatCount } from "../../text/numbers.js";
 import type { Editor } from "./editor.js";
@@ -41,6 +42,7 @@ export function QueryField({ text, submitted, label, error, errorOffset, onChang
           label,
           placeholder: "Metric name or PromQL query",
           apiPrefix: `${BASE}prometheus/api/v1`,
+          fetch: fetchWithSession,
           metrics: overview.peek()?.metrics.map(({ name }) => name) ?? [],
           onChange: (changed) => latest.current.onChange(changed),
           onRun: () => latest.current.onRun(),
