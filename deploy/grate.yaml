@@ -128,7 +128,7 @@ serve:
   dump: 127.0.0.1:8661
   # Responds to one-line requests with XML, like gmetad's port 8652. The viewer uses it too.
   query: 127.0.0.1:8662
-  # Health, metrics and control over HTTP, protected by tokens in the state directory. Any
+  # Health and metrics over HTTP. Local commands and viewers use a Unix socket instead. Any
   # address other than loopback requires tls (below).
   control: 127.0.0.1:8663
   # Other machines that may use dump and query. These ports must then listen on

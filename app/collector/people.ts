@@ -17,12 +17,13 @@ import type { Sources } from "./sources/sources.js";
  */
 export function createPeople(context: CollectorContext, jobs: Jobs, sources: Sources): PeoplePorts {
   const { config, live, stateDir, clock, logger } = context;
+  const pages = () => listSignInUrls(config.viewer.listen, live.config.notifications.link);
   return {
     config: () => live.config,
     store: new SqliteCredentialStore<Credential>({ file: join(stateDir, "people.sqlite"), clock, log: logger }),
     groups: new MachineGroups(systemClock),
-    methods: createSignInMethods(() => live.config, systemClock, logger),
+    methods: createSignInMethods(() => live.config, pages, systemClock, logger),
     schedulerJobs: () => jobs.scheduler.getJobScope(sources.listSchedulers().map(({ name }) => name)),
-    pages: () => listSignInUrls(config.viewer.listen, live.config.notifications.link),
+    pages,
   };
 }

@@ -129,13 +129,18 @@ export function printList<T>(
 
 /**
  * Runs a request against the query port.
+ * @param acceptsOtherUsers whether a local port that belongs to another user causes a warning instead of an error. This
+ *   suits commands that only display measurements.
  * @throws GrateError with a one-line message if there is no valid response
  */
 export async function withQueryClient<T>(
   target: TargetOptions,
   request: (client: QueryClient, signal: AbortSignal) => Promise<T>,
+  { acceptsOtherUsers = false } = {},
 ): Promise<T> {
-  const { query: address, tls } = await findCollectorAddresses(target);
+  const { query, tls } = await findCollectorAddresses(target);
+  const warn = (warning: string) => printNote(`grate: warning: ${formatAddress(query)}: ${warning}`);
+  const address = { ...query, onUntrusted: acceptsOtherUsers ? warn : undefined };
   try {
     return await request(new QueryClient(address, systemClock, tls), new AbortController().signal);
   } catch (error) {

@@ -1,5 +1,7 @@
 /** Settings for the URLs, headers and credentials of HTTP requests, shared by all configuration sections. */
+
 import { z } from "zod";
+import { isLoopback } from "../net/access-list.js";
 import { SECRET_EXPECTED, secret } from "./fields.js";
 import { readSecret, type Secret } from "./read-secret.js";
 
@@ -10,6 +12,16 @@ export function isHttpUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const { protocol, username, password } = new URL(text);
   return /^https?:$/.test(protocol) && username === "" && password === "";
+}
+
+/**
+ * Returns whether a secret sent to a URL can reach an impostor or an eavesdropper. Plain HTTP is safe only on a
+ * loopback port below 1024, because any user can listen on a higher port while its service is stopped.
+ */
+export function isExposedUrl(url: string): boolean {
+  if (!URL.canParse(url)) return false;
+  const { protocol, hostname, port } = new URL(url);
+  return protocol === "http:" && !(isLoopback(hostname.replace(/^\[|\]$/g, "")) && Number(port) < 1_024);
 }
 
 /**

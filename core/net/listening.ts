@@ -1,8 +1,10 @@
 /** Binds ports, and reports failures with the name of the setting to change. */
+
 import type { AddressInfo, Server } from "node:net";
 import { GrateError, getErrorCode, getErrorMessage } from "../base/errors.js";
 import type { Address } from "./address.js";
 import { formatAddress } from "./address.js";
+import { describePortHolder } from "./port-owner.js";
 
 /**
  * Starts listening on an address.
@@ -39,6 +41,9 @@ const ADVICE: Readonly<Record<string, string>> = Object.freeze({
  * @param setting the configuration key or option that specifies the address
  */
 export function createListenError(address: Address, setting: string, error: unknown): GrateError {
-  const advice = ADVICE[getErrorCode(error)] ?? getErrorMessage(error);
+  const holder = describePortHolder(address, error);
+  const advice = holder
+    ? `the port is in use by ${holder}; find the process with ss -ltnp and stop it, or choose another port`
+    : (ADVICE[getErrorCode(error)] ?? getErrorMessage(error));
   return new GrateError(`cannot listen on ${formatAddress(address)} (${setting}): ${advice}`, { cause: error });
 }

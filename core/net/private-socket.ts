@@ -3,6 +3,7 @@
  * directory can create a socket in it. Local clients therefore send secrets only to these sockets. Other users cannot
  * connect to them, so they cannot exhaust the connections either. Clients find the sockets without any configuration.
  */
+
 import {
   chmodSync,
   closeSync,
@@ -14,12 +15,12 @@ import {
   readlinkSync,
   rmSync,
   type Stats,
-  statSync,
 } from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type Address, formatAddress } from "./address.js";
+import { findOwnerUid } from "./port-owner.js";
 
 /** Maximum number of connections. The only clients are one viewer and a few commands. */
 export const CLIENTS_MAX = 256;
@@ -28,12 +29,14 @@ export const CLIENTS_MAX = 256;
 const SERVICE_DIRECTORY = "/run/grate-collector";
 
 /** The subdirectory of the state directory that holds sockets. */
-export const SOCKETS_DIRECTORY = "sockets";
+const SOCKETS_DIRECTORY = "sockets";
 
 /** The address of one of a collector's ports. */
 export interface CollectorAddress extends Address {
   /** The path of the client's token in the collector's state directory. Its owner is trusted to be the collector. */
   readonly tokenFile?: string | undefined;
+  /** If set, a query port that belongs to another user is used anyway, and this function receives a warning. */
+  readonly onUntrusted?: ((warning: string) => void) | undefined;
 }
 
 /** Lists the directories in which clients that do not know the state directory look, in order of preference. */
@@ -171,14 +174,6 @@ function getSocketName({ host, port }: Address): string {
 /** Checks that a directory has the given owner, that nobody else can write to it, and that only its group can enter. */
 function isPrivate({ uid, mode }: Stats, ownerUid: number | undefined): boolean {
   return uid === ownerUid && (mode & 0o027) === 0;
-}
-
-function findOwnerUid(file: string): number | undefined {
-  try {
-    return statSync(file).uid;
-  } catch {
-    return undefined;
-  }
 }
 
 function getOwnUid(): number {

@@ -1,7 +1,7 @@
 import { type ConfigProblem, getErrorMessage } from "../../core/base/errors.js";
+import { isExposedUrl } from "../../core/config/http.js";
 import type { LoadedConfig } from "../../core/config/load.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
-import { isLoopback } from "../../core/net/access-list.js";
 import { readCaCertificates } from "./access.js";
 import type { OpenMetricsConfig } from "./config.js";
 import { listTargets } from "./targets.js";
@@ -50,9 +50,8 @@ function findWarnings(source: OpenMetricsConfig): [string, string][] {
   return warnings;
 }
 
-/** Lists the remote hosts that are scraped over plain HTTP. */
+/** Lists the hosts that are scraped over plain HTTP, on ports where an impostor could be listening. */
 function listUnencryptedHosts(source: OpenMetricsConfig): string[] {
-  const urls = listTargets(source).map(({ url }) => new URL(url));
-  const hosts = urls.filter(({ protocol }) => protocol === "http:").map(({ hostname }) => hostname);
-  return [...new Set(hosts)].filter((host) => !isLoopback(host.replace(/^\[|\]$/g, "")));
+  const exposed = listTargets(source).filter(({ url }) => isExposedUrl(url));
+  return [...new Set(exposed.map(({ url }) => new URL(url).hostname))];
 }

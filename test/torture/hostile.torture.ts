@@ -143,7 +143,7 @@ function createEntryPoints(
     const generator = new RequestGenerator(own, ports, token);
     return async (): Promise<Outcome> => {
       const request = next(generator);
-      if (own.chance(0.9)) return sendRequest(port, request);
+      if (own.chance(0.9)) return sendRequest(port, request, port === ports.control && own.chance(0.8));
       return sendAndAbandon(port, own.chance(0.7) ? generator.corrupt(request) : request, own.chance(0.5));
     };
   };

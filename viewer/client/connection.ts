@@ -1,8 +1,13 @@
 /** Opens connections to the collector. */
+
 import { connect, type Socket } from "node:net";
+import { getErrorMessage } from "../../core/base/errors.js";
 import { isLoopback } from "../../core/net/access-list.js";
+import { formatAddress } from "../../core/net/address.js";
+import { checkLoopbackListener, findOwnerUid } from "../../core/net/port-owner.js";
 import { type CollectorAddress, connectToPrivateSocket } from "../../core/net/private-socket.js";
 import { dialTls, TLS_READY, type TlsPeer } from "../../core/net/tls-client.js";
+import { CollectorUnreachable } from "./client.js";
 
 export interface Connection {
   readonly socket: Socket;
@@ -31,10 +36,25 @@ export async function openAuthenticatedConnection(
 
 /**
  * Connects to the query port, whose requests contain no secrets. Uses plain TCP if there is no better way.
- * @throws GrateError if a certificate file is invalid
+ * @throws GrateError if a certificate file is invalid, or CollectorUnreachable if a loopback port is closed or belongs
+ *   to another user, who could send false data
  */
 export async function openQueryConnection(address: CollectorAddress, tls: TlsPeer | undefined): Promise<Connection> {
   const authenticated = await openAuthenticatedConnection(address, tls);
   if (authenticated !== undefined) return authenticated;
-  return { socket: connect({ host: address.host, port: address.port }), tls: undefined, readyEvent: "connect" };
+  const host = isLoopback(address.host) ? findTrustedHost(address) : address.host;
+  return { socket: connect({ host, port: address.port }), tls: undefined, readyEvent: "connect" };
+}
+
+function findTrustedHost(address: CollectorAddress): string {
+  const { tokenFile, onUntrusted } = address;
+  try {
+    const { host, problem } = checkLoopbackListener(address, tokenFile ? findOwnerUid(tokenFile) : undefined);
+    if (problem === "") return host;
+    if (onUntrusted === undefined) throw new Error(problem);
+    onUntrusted(problem);
+    return host;
+  } catch (error) {
+    throw new CollectorUnreachable(`request to ${formatAddress(address)}: ${getErrorMessage(error)}`);
+  }
 }

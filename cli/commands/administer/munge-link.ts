@@ -1,9 +1,12 @@
 import { once } from "node:events";
-import type { IncomingMessage } from "node:http";
+import type { IncomingMessage, RequestOptions } from "node:http";
+import { connect } from "node:net";
 import { systemClock } from "../../../core/base/clock.js";
 import { GrateError, getErrorMessage } from "../../../core/base/errors.js";
 import { meSchema } from "../../../core/control-port/people-response.js";
+import { isLocalOrigin } from "../../../core/net/browser-guard.js";
 import { openRequest, readBody } from "../../../core/net/outgoing.js";
+import { checkLoopbackListener } from "../../../core/net/port-owner.js";
 import { createProcessRunner, DEFAULT_PATH } from "../../../core/process/process-runner.js";
 
 export const TIME_LIMIT_MS = 15_000;
@@ -37,6 +40,21 @@ async function createCredential(uid: number, origin: string): Promise<string> {
 }
 
 /**
+ * Returns the options for connecting to a server that has proved its identity, through its certificate or through the
+ * owner of its loopback port. An impostor could have the credential issued for any user ID, and then replay it.
+ * @throws if there is no such proof
+ */
+function getConnectionOptions(url: string): RequestOptions {
+  const { protocol, hostname, port } = new URL(url);
+  if (protocol === "https:") return { agent: false };
+  if (!isLocalOrigin(url)) throw new Error("signing in requires HTTPS, except on this machine");
+  const address = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 80) };
+  const { host, problem } = checkLoopbackListener(address);
+  if (problem !== "") throw new Error(problem);
+  return { createConnection: () => connect({ host, port: address.port }) };
+}
+
+/**
  * Sends an HTTP request and returns the response body.
  * @param body if given, it is sent in a POST request; otherwise, a GET request is made
  */
@@ -44,7 +62,12 @@ async function fetchText(url: string, body?: string): Promise<string> {
   const method = body === undefined ? "GET" : "POST";
   const headers = body === undefined ? {} : { "content-type": "application/x-www-form-urlencoded" };
   try {
-    const request = openRequest(url, { method, headers, agent: false, signal: AbortSignal.timeout(TIME_LIMIT_MS) });
+    const request = openRequest(url, {
+      method,
+      headers,
+      signal: AbortSignal.timeout(TIME_LIMIT_MS),
+      ...getConnectionOptions(url),
+    });
     request.end(body);
     const [response] = (await once(request, "response")) as [IncomingMessage];
     const text = (await readBody(response, RESPONSE_BYTES_MAX)).bytes.toString("utf8");

@@ -21,10 +21,14 @@ export const command: CommandDefinition = {
  * @param names host patterns; if empty, all hosts are listed
  */
 export async function listHosts(names: readonly string[], options: TerminalOptions): Promise<void> {
-  const store = await withQueryClient(options, async (client, signal) => {
-    const store = new Store();
-    store.apply(await client.changes(undefined, 0, signal));
-    return store;
-  });
+  const store = await withQueryClient(
+    options,
+    async (client, signal) => {
+      const store = new Store();
+      store.apply(await client.changes(undefined, 0, signal));
+      return store;
+    },
+    { acceptsOtherUsers: true },
+  );
   printLines(formatHosts(store, getOutputOptions(options), names), options);
 }

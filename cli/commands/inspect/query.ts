@@ -55,7 +55,9 @@ const DEFAULT_POINT_COUNT = 60;
 /** Evaluates an expression on the collector and prints the result, or explains why it is empty. */
 export async function query(expression: string, options: QueryOptions): Promise<void> {
   const request = buildQuery(expression, options);
-  const pending = withQueryClient(options, (client, signal) => client.query(request, signal));
+  const pending = withQueryClient(options, (client, signal) => client.query(request, signal), {
+    acceptsOtherUsers: true,
+  });
   const result = await pending.catch((error: unknown) => {
     throw error instanceof QueryError ? explainError(error, expression) : error;
   });

@@ -1,4 +1,5 @@
 /** `grate check`: validates a configuration and prints a summary of it. */
+
 import { readdirSync } from "node:fs";
 import { Option } from "commander";
 import {
@@ -9,6 +10,7 @@ import {
 } from "../../../app/config/configuration.js";
 import { findDutyWarnings } from "../../../app/config/duty-warnings.js";
 import { findPoolWarnings, formatHostKeyAdvice } from "../../../app/config/pool-warnings.js";
+import { findSecretWarnings } from "../../../app/config/secret-warnings.js";
 import { checkTlsFiles } from "../../../app/config/tls-check.js";
 import { findRecordNameConflicts, findTriggerWarnings } from "../../../app/config/trigger-warnings.js";
 import { findUnmatchedNames } from "../../../app/config/unmatched-names.js";
@@ -87,6 +89,7 @@ export function check(file: string | undefined, options: CheckOptions): number {
   printWarnings([
     ...warnings,
     ...findExporterWarnings(loaded),
+    ...findSecretWarnings(loaded),
     ...findTriggerWarnings(loaded),
     ...findPoolWarnings(loaded),
   ]);

@@ -10,6 +10,7 @@ import { DEFAULT_PATH, type ProcessResult, type RunProcess } from "../../../core
 import { Checks } from "./checks.js";
 import type { SignInConfig } from "./config.js";
 import type { SignInAttempt, SignInMethod } from "./method.js";
+import { requireProtectedPath } from "./socket-path.js";
 
 /** Maximum age of an accepted credential. This is munged's default TTL; users can request up to an hour. */
 const CREDENTIAL_AGE_MAX_S = 300;
@@ -23,6 +24,8 @@ export interface MungeOptions {
   readonly config: () => SignInConfig["munge"];
   /** The collector's user ID. Only this user can decode the credentials. */
   readonly uid: number;
+  /** Returns the configured URLs of the web UI. */
+  readonly pages: () => readonly string[];
   readonly run: RunProcess;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -65,6 +68,14 @@ export class MungeSignIn implements SignInMethod {
     const { uid, name, ageS, isRestricted, payload } = credential;
     if (ageS > CREDENTIAL_AGE_MAX_S) throw createRejection(EXPIRED_MESSAGE);
     if (!isRestricted) throw createRejection(formatUnrestricted(this.#options.uid));
+    // The client chooses the origin, so a site that was given a credential for its own address could send both.
+    const pages = this.#options.pages();
+    if (!pages.some((page) => isSameSite(page, origin))) {
+      const expected = pages[0] === undefined ? "" : `; use ${new URL(pages[0]).origin}`;
+      throw createRejection(
+        `${printableName(origin)} is not the address in notifications.link or viewer.listen${expected}`,
+      );
+    }
     if (payload !== origin) {
       throw createRejection(
         `the munge credential is for ${printableName(payload) || "no address"}, expected ${origin}`,
@@ -88,6 +99,7 @@ export class MungeSignIn implements SignInMethod {
     const { config, uid, run } = this.#options;
     const settings = config();
     if (settings === false) throw new Error("munge is disabled");
+    requireProtectedPath(settings.socket);
     const result = await run({
       argv: ["unmunge", `--keys=${UNMUNGE_KEYS}`, `--socket=${settings.socket}`],
       env: { PATH: DEFAULT_PATH, LC_ALL: "C" },
@@ -97,6 +109,14 @@ export class MungeSignIn implements SignInMethod {
     }).result;
     return parseOutput(result, uid);
   }
+}
+
+/** These names all lead to a viewer on loopback. */
+const LOOPBACK_NAME_PATTERN = /^http:\/\/(?:(?:grate\.)?localhost|\[::1\])(?=:|$)/;
+
+function isSameSite(page: string, origin: string): boolean {
+  const normalize = (text: string) => text.replace(LOOPBACK_NAME_PATTERN, "http://127.0.0.1");
+  return normalize(new URL(page).origin) === normalize(origin);
 }
 
 const UNMUNGE_KEYS = "ENCODE_TIME,DECODE_TIME,UID,UID_RESTRICTION";

@@ -6,6 +6,7 @@ import { Rejection } from "../../../core/base/rejection.js";
 import { Checks, CheckTimeoutError } from "./checks.js";
 import { isAccountName } from "./groups.js";
 import type { SignInAttempt, SignInMethod } from "./method.js";
+import { requireProtectedPath } from "./socket-path.js";
 
 /** Grate's PAM service name, which is also the name of its file in /etc/pam.d. */
 const PAM_SERVICE = "grate";
@@ -60,6 +61,7 @@ export class PasswordSignIn implements SignInMethod {
     const { socket: getSocketPath, clock } = this.#options;
     const path = getSocketPath();
     if (path === undefined) throw new Error("password sign-in is disabled");
+    requireProtectedPath(path);
     const socket = connect({ path });
     const timer = clock.setTimer(() => socket.destroy(new CheckTimeoutError(`timed out waiting for ${path}`)), limitMs);
     try {

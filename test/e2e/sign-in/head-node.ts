@@ -72,6 +72,7 @@ echo 'hpc-support:x:4712:eva' >> /etc/group
 mkdir -p /run/munge /run/saslauthd /run/credentials/collector /run/credentials/viewer /run/credentials/remote /etc/grate
 install -d -o ${COLLECTOR} -m 700 /run/state
 install -d -o ${COLLECTOR} -g ${COLLECTOR} -m 750 /run/grate-collector
+install -d -o ${VIEWER} -m 700 /run/grate-viewer
 chgrp sasl /run/saslauthd
 chmod 710 /run/saslauthd
 head -c 128 /dev/urandom > /run/munge.key

@@ -118,6 +118,14 @@ describeWithPeers("on a head node", PEERS, () => {
       expect(printed).toMatch(/^grate: sign-in: no control token; .* grate sign-in https:\S+\n$/);
     });
 
+    test("grate sign-in does not send a credential to another user's port, or over the network without TLS", async () => {
+      const listen = 'net.createServer((socket) => socket.destroy()).listen(8690, "127.0.0.1")';
+      node.start("setpriv", ["--reuid=4713", "/opt/node", "-e", listen]);
+      const signIn = (url: string) => asEva(`/opt/node /opt/grate/dist/cli/grate.js sign-in ${url}`);
+      await expect.poll(() => signIn("http://localhost:8690")).toContain("belongs to the user slow");
+      expect(await signIn(`http://${ADDRESS}:8690`)).toContain("requires HTTPS");
+    });
+
     test("a credential works only once", async () => {
       const credential = await munge();
       expect((await send(credential)).status).toBe(200);

@@ -46,7 +46,8 @@ test.each<[string, string[]]>([
   [`targets: "node[01-40]:9100", ${PASSWORD}`, [`1:97: warning: ${PLAIN("node[01-40]")}`]],
   [`targets: ["https://n1:9100", "n2:9100"], bearer-token: { file: /t }`, [`1:111: warning: ${PLAIN("n2")}`]],
   [`url: "http://gw/{{ host }}", hosts: "n[1-9]", ${PASSWORD}`, [`1:114: warning: ${PLAIN("gw")}`]],
-  [`targets: ["localhost:9100", "127.0.0.1:9100", "[::1]:9100"], ${PASSWORD}`, []],
+  [`targets: ["localhost:910", "127.0.0.1:910", "[::1]:910"], ${PASSWORD}`, []],
+  [`targets: "localhost:9100", ${PASSWORD}`, [`1:95: warning: ${PLAIN("localhost")}`]],
   [`targets: "https://node[01-40]:9100", ${PASSWORD}`, []],
   [`targets: "node[01-40]:9100"`, []],
   [

@@ -1,4 +1,5 @@
 /** Clients that send valid requests, send partial requests and stall, or never read the response. */
+import { connectToPrivateSocket } from "../../../core/net/private-socket.js";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 
@@ -22,9 +23,14 @@ export type Outcome = "answered" | "refused" | "busy" | "closed" | "left" | "fau
 
 const heldSockets = new Map<number, Socket[]>();
 
-/** Sends a complete request and reads the entire response. */
-export async function sendRequest(port: number, request: string | Uint8Array): Promise<Outcome> {
-  const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
+/**
+ * Sends a complete request and reads the entire response.
+ * @param prefersUnixSocket whether to use the port's Unix socket, through which most control requests must be sent
+ */
+export async function sendRequest(port: number, request: string | Uint8Array, prefersUnixSocket = false): Promise<Outcome> {
+  const address = { port, host: "127.0.0.1" };
+  const unixSocket = prefersUnixSocket ? await connectToPrivateSocket(address) : undefined;
+  const socket = unixSocket ?? connect({ ...address, allowHalfOpen: true });
   let head = "";
   socket.on("data", (chunk) => {
     if (head.length < HEAD_BYTES) head += chunk.toString("latin1");

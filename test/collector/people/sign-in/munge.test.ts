@@ -35,13 +35,14 @@ function signIn(...outcomes: readonly Outcome[]) {
   const { run, jobs } = createFakeProgram(() => remaining.shift() ?? createUnmungeOutput());
   const method = new MungeSignIn({
     config: () => ({ socket: "/run/m", roles: false }),
+    pages: () => [`${ORIGIN}/grate/`, "http://127.0.0.1:8660/"],
     uid: 64213,
     run,
     clock: new VirtualClock(),
     logger: silentLogger,
   });
-  const verify = (body: unknown = { credential: CREDENTIAL }) =>
-    method.verify({ body, from: "10.0.0.7", origin: ORIGIN });
+  const verify = (body: unknown = { credential: CREDENTIAL }, origin = ORIGIN) =>
+    method.verify({ body, from: "10.0.0.7", origin });
   return { verify, jobs };
 }
 
@@ -75,6 +76,18 @@ test.each<[what: string, outcome: Outcome, message: string]>([
   await expect(rejected).rejects.toThrow(message);
 });
 
+test.each(["http://localhost:8660", "http://[::1]:8660"])("accepts %s as a name of the viewer", async (origin) => {
+  expect(await signIn(createUnmungeOutput({ payload: origin })).verify(undefined, origin)).toBe("eva");
+});
+
+test.each(["https://evil.test", `${ORIGIN}:4443`, "http://localhost:8670", "http://127.0.0.2:8660", ""])(
+  "rejects a credential for %j even if the request claims that origin",
+  async (origin) => {
+    const rejected = signIn(createUnmungeOutput({ payload: origin })).verify(undefined, origin);
+    await expect(rejected).rejects.toThrow(`is not the address in notifications.link or viewer.listen; use ${ORIGIN}`);
+  },
+);
+
 test("rejects a used credential even if munged has restarted and forgotten it", async () => {
   const { verify } = signIn();
   expect(await verify()).toBe("eva");
@@ -87,7 +100,12 @@ test("rejects a used credential even if munged has restarted and forgotten it", 
 
 test("offers munge sign-in only while munged is running, but keeps existing sessions valid", () => {
   const getOffer = (munge: SignInConfig["munge"]) => {
-    const method = createSignInMethods(() => ({ munge }), new VirtualClock(), silentLogger)().munge;
+    const method = createSignInMethods(
+      () => ({ munge }),
+      () => [],
+      new VirtualClock(),
+      silentLogger,
+    )().munge;
     return method && [method.isAvailable, method.highestRole];
   };
   // The socket only has to exist.
