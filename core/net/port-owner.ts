@@ -5,6 +5,7 @@ import { endianness } from "node:os";
 import { getErrorCode } from "../base/errors.js";
 import { printableName } from "../base/printable.js";
 import { type Address, formatAddress } from "./address.js";
+import { isLocalOrigin } from "./browser-guard.js";
 
 /** Maximum amount to read from a socket table, enough for 20,000 listeners. Any further listeners count as absent. */
 const TABLE_BYTES_MAX = 4 * 2 ** 20;
@@ -103,18 +104,36 @@ export function checkLoopbackListener(
   trustedUid?: number,
   listeners: readonly Listener[] = readListenersOnPort(address.port),
 ): CheckedListener {
-  const hosts = isIP(address.host) === 0 ? ["127.0.0.1", "::1"] : [address.host];
-  const trusted = [trustedUid, ...SERVICE_DIRECTORIES.map(findOwnerUid), Number(process.env["GRATE_TRUSTED_UID"])];
-  const checked = hosts.flatMap((host) => {
+  const checked = listLoopbackHosts(address.host).flatMap((host) => {
     const uid = selectListener(listeners, { host, port: address.port })?.uid;
-    if (uid === undefined) return [];
-    if (isOwnOrSystemUid(uid) || trusted.includes(uid)) return [{ host, problem: "" }];
-    const advice = `if that user runs Grate for you, set GRATE_TRUSTED_UID=${uid}`;
-    return [{ host, problem: `the port belongs to ${describeUser(uid)}, who may be posing as Grate; ${advice}` }];
+    return uid === undefined ? [] : [{ host, problem: describeProblem(uid, trustedUid) }];
   });
   const best = checked.find(({ problem }) => problem === "") ?? checked[0];
   if (best !== undefined) return best;
   throw Object.assign(new Error(`connect ECONNREFUSED ${formatAddress(address)}`), { code: "ECONNREFUSED" });
+}
+
+/**
+ * Checks that a browser or script that opens a local URL cannot reach another ordinary user's process.
+ * @returns a description of the problem; undefined if there is none, if nothing is listening, or if the URL is not local
+ */
+export function findImpostorAtUrl(url: string, trustedUid?: number): string | undefined {
+  const { protocol, hostname, port } = new URL(url);
+  if (protocol !== "http:" || !isLocalOrigin(url)) return undefined;
+  const listeners = readListenersOnPort(Number(port || 80));
+  return listLoopbackHosts(hostname.replace(/^\[|\]$/g, ""))
+    .map((host) => selectListener(listeners, { host, port: Number(port || 80) }))
+    .map((listener) => listener && describeProblem(listener.uid, trustedUid))
+    .find(Boolean);
+}
+
+const listLoopbackHosts = (host: string) => (isIP(host) === 0 ? ["127.0.0.1", "::1"] : [host]);
+
+function describeProblem(uid: number, trustedUid: number | undefined): string {
+  const trusted = [trustedUid, ...SERVICE_DIRECTORIES.map(findOwnerUid), Number(process.env["GRATE_TRUSTED_UID"])];
+  if (isOwnOrSystemUid(uid) || trusted.includes(uid)) return "";
+  const advice = `if that user runs Grate for you, set GRATE_TRUSTED_UID=${uid}`;
+  return `the port belongs to ${describeUser(uid)}, who may be posing as Grate; ${advice}`;
 }
 
 /** Names the user who occupies an address that could not be bound. Returns undefined if it is not another user. */

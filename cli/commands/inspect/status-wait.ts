@@ -1,10 +1,12 @@
 /** `grate status --wait`: waits for a service to become ready. Intended for scripts and upgrades. */
+
 import { once } from "node:events";
 import { NO_WORKING_SOURCE } from "../../../collector/serve/control-port/readiness.js";
 import { sleep, systemClock, withDeadline } from "../../../core/base/clock.js";
 import { GrateError, getErrorMessage } from "../../../core/base/errors.js";
 import { formatAddress, toConnectAddress } from "../../../core/net/address.js";
 import { openRequest } from "../../../core/net/outgoing.js";
+import { findImpostorAtUrl } from "../../../core/net/port-owner.js";
 import { readReport } from "../../terminal/collector-report.js";
 import { createControlClient } from "../control-access.js";
 import type { TerminalOptions } from "../terminal.js";
@@ -53,6 +55,8 @@ async function createViewerCheck(file: string | undefined): Promise<() => Promis
   const listen = file === undefined ? { host: "127.0.0.1", port: 8660 } : loadConfiguration(file).config.viewer.listen;
   const url = `http://${formatAddress(toConnectAddress(listen))}/`;
   return async () => {
+    const problem = findImpostorAtUrl(url);
+    if (problem !== undefined) throw new Error(problem);
     const [response] = await once(openRequest(url, { method: "HEAD", agent: false }).end(), "response");
     response.resume();
     // Any status below 500 counts as ready, because the viewer may require sign-in.

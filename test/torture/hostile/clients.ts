@@ -1,7 +1,8 @@
 /** Clients that send valid requests, send partial requests and stall, or never read the response. */
-import { connectToPrivateSocket } from "../../../core/net/private-socket.js";
+
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { connectToPrivateSocket } from "../../../core/net/private-socket.js";
 
 /**
  * The response timeout. It is generous because queries may be queued and take 30 s each, and the machine may be busy.
@@ -27,7 +28,11 @@ const heldSockets = new Map<number, Socket[]>();
  * Sends a complete request and reads the entire response.
  * @param prefersUnixSocket whether to use the port's Unix socket, through which most control requests must be sent
  */
-export async function sendRequest(port: number, request: string | Uint8Array, prefersUnixSocket = false): Promise<Outcome> {
+export async function sendRequest(
+  port: number,
+  request: string | Uint8Array,
+  prefersUnixSocket = false,
+): Promise<Outcome> {
   const address = { port, host: "127.0.0.1" };
   const unixSocket = prefersUnixSocket ? await connectToPrivateSocket(address) : undefined;
   const socket = unixSocket ?? connect({ ...address, allowHalfOpen: true });
