@@ -5,7 +5,9 @@ import { requireControlTls, tlsClient } from "../core/config/tls.js";
 
 export const viewerSchema = z
   .strictObject({
-    listen: address().prefault("127.0.0.1:8660").describe("Listen address of the web interface"),
+    listen: address()
+      .prefault("127.0.0.1:8660")
+      .describe("Listen address of the web interface; its port is also bound on every loopback address"),
     collector: address().prefault("127.0.0.1:8662").describe("The collector's query port"),
     control: address().prefault("127.0.0.1:8663").describe("The collector's control port"),
     tls: tlsClient().optional().describe("Mutual TLS, for a collector on another machine"),

@@ -1,5 +1,5 @@
 import { access } from "node:fs/promises";
-import type { AddressInfo } from "node:net";
+import type { Server } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import type { FastifyInstance } from "fastify";
@@ -10,7 +10,6 @@ import type { Logger } from "../core/base/log.js";
 import { toTlsPeer } from "../core/config/tls.js";
 import type { LinkTemplates } from "../core/model/alerts/links.js";
 import { type Address, formatAddress } from "../core/net/address.js";
-import { createListenError } from "../core/net/listening.js";
 import type { CollectorClient } from "./client/client.js";
 import { ControlClient, type ControlPort } from "./client/control-client.js";
 import { CurrentState } from "./client/current-state.js";
@@ -20,6 +19,7 @@ import type { ViewerConfig } from "./config.js";
 import { buildApp } from "./http/app.js";
 import { Hub } from "./http/hub.js";
 import type { AuthSettings } from "./http/visitors.js";
+import { Listeners } from "./listeners.js";
 
 export interface ViewerParts {
   readonly clock: Clock;
@@ -33,6 +33,8 @@ export interface ViewerParts {
   /** Name patterns for head, login and file servers. */
   readonly infra?: readonly string[] | undefined;
   readonly people?: AuthSettings;
+  /** File descriptors of listening sockets that the parent process holds. */
+  readonly inheritedFds?: readonly number[];
   /** Overrides the client for the query port at `config.collector`. */
   readonly client?: CollectorClient;
   /**
@@ -54,6 +56,7 @@ export class Viewer implements Component {
   readonly #hub: Hub;
   readonly #puller: Puller;
   readonly #stopping = new AbortController();
+  readonly #listeners: Listeners;
   #app: FastifyInstance | undefined;
   #address: Address;
 
@@ -66,11 +69,22 @@ export class Viewer implements Component {
     this.#hub = new Hub(this.current, clock);
     this.#puller = new Puller({ client: this.#client, current: this.current, clock, logger });
     this.#address = config.listen;
+    this.#listeners = new Listeners({
+      listen: config.listen,
+      inheritedFds: parts.inheritedFds ?? [],
+      logger,
+      onConnection: (socket) => this.#app?.server.emit("connection", socket),
+    });
   }
 
   /** The listening address. It differs from the configured address only if the configured port is 0. */
   get address(): Address {
     return this.#address;
+  }
+
+  /** The listening sockets that the viewer has opened itself. */
+  get ownSockets(): readonly Server[] {
+    return this.#listeners.own;
   }
 
   async start(): Promise<void> {
@@ -102,18 +116,23 @@ export class Viewer implements Component {
     this.#app = app;
     await startAll([this.#hub, this.#puller]);
     try {
-      await app.listen({ host: listen.host, port: listen.port });
+      await app.ready();
+      // One HTTP server handles the connections of all sockets. It enforces its timeouts only after this event.
+      app.server.emit("listening");
+      this.#address = { host: listen.host, port: await this.#listeners.open() };
     } catch (error) {
       await this.stop();
-      throw createListenError(listen, "viewer.listen or --listen", error);
+      throw error;
     }
-    this.#address = { host: listen.host, port: (app.server.address() as AddressInfo).port };
     logger.info({ address: formatAddress(this.#address) }, "viewer listening");
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort();
+    this.#listeners.close();
     await stopAll([this.#puller, this.#hub]);
+    // Fastify closes its server only if it has called listen itself.
+    this.#app?.server.close().closeAllConnections();
     await this.#app?.close();
     this.#app = undefined;
   }

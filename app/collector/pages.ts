@@ -1,21 +1,20 @@
 /** Builds web UI URLs for sign-in links. */
 import { hostname } from "node:os";
-import { isLoopback } from "../../core/net/access-list.js";
 import { type Address, formatAddress } from "../../core/net/address.js";
+import { isLocalOrigin } from "../../core/net/browser-guard.js";
+import { getSite } from "../../triggers/notify/facts.js";
 
 const WILDCARD_HOSTS = ["0.0.0.0", "::"];
 
 /**
- * Lists the base URLs for sign-in links in order of preference, each with a trailing slash. Remote sign-in requires
- * HTTPS, so a remote URL can only come from `notifications.link`.
+ * Lists the base URLs for sign-in links in order of preference, each with a trailing slash. A session is valid only at
+ * the address where it began, so the address in notifications comes first, unless it would expose the session to the
+ * network. The last URL is the viewer's own. It contains no name, which a browser could resolve to another address.
  */
-export function listSignInUrls({ host, port }: Address, link: string | undefined): string[] {
-  const remoteUrls = link?.startsWith("https:") ? [link.replace(/\/*$/, "/")] : [];
-  if (!isLoopback(host) && !WILDCARD_HOSTS.includes(host)) return remoteUrls;
-  // Browsers do not isolate cookies by port. Using a dedicated host name prevents the session cookie from being sent to
-  // other services on 127.0.0.1.
-  const loopbackUrl = `http://${formatAddress({ host: WILDCARD_HOSTS.includes(host) ? "127.0.0.1" : host, port })}/`;
-  return [...remoteUrls, `http://grate.localhost:${port}/`, loopbackUrl];
+export function listSignInUrls({ port }: Address, config: Parameters<typeof getSite>[0]): string[] {
+  const { link } = getSite(config);
+  const isSecure = link.startsWith("https:") || isLocalOrigin(link);
+  return [...new Set([...(isSecure ? [`${link}/`] : []), `http://127.0.0.1:${port}/`])];
 }
 
 /**

@@ -17,7 +17,7 @@ import type { Sources } from "./sources/sources.js";
  */
 export function createPeople(context: CollectorContext, jobs: Jobs, sources: Sources): PeoplePorts {
   const { config, live, stateDir, clock, logger } = context;
-  const pages = () => listSignInUrls(config.viewer.listen, live.config.notifications.link);
+  const pages = () => listSignInUrls(config.viewer.listen, live.config);
   return {
     config: () => live.config,
     store: new SqliteCredentialStore<Credential>({ file: join(stateDir, "people.sqlite"), clock, log: logger }),

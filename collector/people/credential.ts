@@ -31,6 +31,8 @@ export interface Credential {
   readonly expiresMs: number;
   /** When the credential was last used, accurate to a few minutes; 0 if it has never been used. */
   readonly usedMs: number;
+  /** Whether a session stays valid while it is not used. */
+  readonly isKept?: boolean;
 }
 
 /** Persistent storage for credentials. If a method throws, the store is left unchanged. */

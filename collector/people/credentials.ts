@@ -3,7 +3,7 @@ import type { Clock } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
-import type { Role } from "../../core/model/people/people.js";
+import { getRolePermissions, type Role } from "../../core/model/people/people.js";
 import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 import type { Credential, CredentialKind, CredentialStore } from "./credential.js";
 
@@ -135,6 +135,17 @@ export class Credentials {
   }
 
   /**
+   * Exempts a session from the idle timeout, in place of any other session of its owner.
+   * @throws Rejection if the change cannot be stored
+   */
+  keep(session: Credential): void {
+    const others = this.list("session").filter(
+      ({ name, hash, isKept }) => isKept && name === session.name && hash !== session.hash,
+    );
+    this.#save([...others.map((entry) => ({ ...entry, isKept: false })), { ...session, isKept: true }]);
+  }
+
+  /**
    * Revokes credentials immediately.
    * @throws Rejection if the change cannot be stored
    */
@@ -172,7 +183,9 @@ export class Credentials {
         `there are already ${full.length} tokens${full === own ? ` for ${name}` : ""}; revoke one first`,
       );
     }
-    const getLastActiveMs = ({ usedMs, createdMs }: Credential) => Math.max(usedMs, createdMs);
+    // A kept device is rarely used, but must work when it is needed.
+    const getLastActiveMs = (entry: Credential) =>
+      isKeptSession(entry) ? entry.expiresMs : Math.max(entry.usedMs, entry.createdMs);
     this.revoke([full.reduce((oldest, entry) => (getLastActiveMs(entry) <= getLastActiveMs(oldest) ? entry : oldest))]);
   }
 
@@ -195,8 +208,15 @@ export function getCredentialId({ hash }: Credential): string {
   return hash.slice(0, 16);
 }
 
-function getExpiryMs({ kind, usedMs, expiresMs }: Credential): number {
-  return kind === "session" ? Math.min(expiresMs, usedMs + SESSION_IDLE_TIMEOUT_MS) : expiresMs;
+/** Whether a session is exempt from the idle timeout. The exemption lapses with the operator's role. */
+export function isKeptSession({ isKept = false, lastRole }: Credential): boolean {
+  return isKept && getRolePermissions(lastRole).includes("acknowledge");
+}
+
+function getExpiryMs(credential: Credential): number {
+  const { kind, usedMs, expiresMs } = credential;
+  const hasIdleTimeout = kind === "session" && !isKeptSession(credential);
+  return hasIdleTimeout ? Math.min(expiresMs, usedMs + SESSION_IDLE_TIMEOUT_MS) : expiresMs;
 }
 
 function hashSecret(secret: string): string {

@@ -8,7 +8,7 @@ import { type Caller, ROLES } from "../../core/model/people/people.js";
 import { DAY_MS } from "../../core/model/util/duration.js";
 import type { Callers } from "./callers.js";
 import type { Credential } from "./credential.js";
-import { type Credentials, getCredentialId } from "./credentials.js";
+import { type Credentials, getCredentialId, isKeptSession } from "./credentials.js";
 import { determineGrant, requireNonTokenCaller } from "./requests.js";
 import { maxRole } from "./roles.js";
 
@@ -52,6 +52,8 @@ export class OwnCredentials {
     this.#options = options;
     this.actions = {
       "/session/end": { permission: "tokens", run: (body, caller) => this.#revoke("session", body, caller) },
+      // A device is kept so that the link in a notification leads straight to acknowledging.
+      "/session/keep": { permission: "acknowledge", run: (_, caller) => this.#keepSession(caller) },
       "/token": { permission: "tokens", run: (...args) => this.#createToken(...args) },
       "/token/end": { permission: "tokens", run: (body, caller) => this.#revoke("token", body, caller) },
     };
@@ -67,9 +69,19 @@ export class OwnCredentials {
       sessions: all.map((credential) => {
         const { name, lastRole: role, method, from, createdMs, usedMs } = credential;
         const id = getCredentialId(credential);
-        return { id, name, role, method, from, createdMs, usedMs, isOwn: id === caller.credential };
+        const kept = isKeptSession(credential) && { keptUntilMs: credential.expiresMs };
+        return { id, name, role, method, from, createdMs, usedMs, isOwn: id === caller.credential, ...kept };
       }),
     };
+  }
+
+  #keepSession(caller: Caller): object {
+    requireNonTokenCaller(caller);
+    const { credentials } = this.#options;
+    const session = credentials.list("session").find((entry) => getCredentialId(entry) === caller.credential);
+    if (session === undefined) throw new Rejection("conflict", "only a browser that has signed in can be kept");
+    credentials.keep(session);
+    return { expiresMs: session.expiresMs };
   }
 
   #listTokens(caller: Caller): z.output<typeof tokensSchema> {

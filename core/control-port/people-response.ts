@@ -57,6 +57,8 @@ export const sessionsSchema = z.object({
       createdMs: timeMs,
       usedMs: timeMs,
       isOwn: z.boolean(),
+      /** When the session expires, if it is kept while it is not used. */
+      keptUntilMs: timeMs.optional(),
     }),
   ),
 });

@@ -30,7 +30,7 @@ export function isAllowedHost(header: string, names: ReadonlySet<string>): boole
 
 /**
  * Whether the browser runs on the same machine as the server, judging by the page's origin.
- * @param origin for example "http://grate.localhost:8660"
+ * @param origin for example "http://127.0.0.1:8660"
  */
 export function isLocalOrigin(origin: string): boolean {
   if (!URL.canParse(origin)) return false;

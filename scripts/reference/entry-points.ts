@@ -302,7 +302,7 @@ export const PORTS: readonly Row[] = [
     time: `${time(app.REQUEST_TIMEOUT_MS)} for the client to send the request`,
     concurrency: `${app.CONNECTIONS_MAX} connections`,
     remaining: EVICTION_NOTE,
-    code: ["viewer/http/app.ts"],
+    code: ["viewer/http/app.ts", "viewer/listeners.ts"],
   },
   {
     entry: "`serve.dump`",

@@ -66,7 +66,7 @@ export function addServiceFiles(root) {
     mkdir -p "$package/systemd"
     cp scripts/release/package/{activate,remove,standalone.yaml,token-file.conf} "$package"
     install -D scripts/release/package/grate "$root/usr/bin/grate"
-    cp deploy/grate-*.{service,timer} "$package/systemd"
+    cp deploy/grate-*.{service,socket,timer} "$package/systemd"
     sed -i 's|/usr/local/bin/grate|/usr/bin/grate|; s|/opt/grate/|/usr/share/doc/grate/|' "$package"/systemd/*`,
     { root },
   );

@@ -71,9 +71,7 @@ describeWithPeers("npm start on a bare machine", ["ip", "chromium-headless-shell
   test("prints a sign-in link when run in a terminal", async () => {
     const args = ["--quiet", "--command", "npm start --silent", "/dev/null"];
     grate = startProcess("script", args, { namespace: machine.namespace, env, cwd: ROOT });
-    await eventually("the link", () =>
-      expect(grate.stdout()).toMatch(/http:\/\/grate\.localhost:8660\/sign-in#\S{43}/),
-    );
+    await eventually("the link", () => expect(grate.stdout()).toMatch(/http:\/\/127\.0\.0\.1:8660\/sign-in#\S{43}/));
     expect(grate.stdout()).toContain("No local gmond is running, so Grate is monitoring only this machine.");
   });
 });

@@ -78,6 +78,7 @@ function getSampleBodies({ host, incident, command, receiver }: SampleNames): Re
     "/run/preview": { command, hosts: [host] },
     "/run/undo": { id: "r0" },
     "/session/end": { id: "0" },
+    "/session/keep": {},
     "/sign-in/create": { name: "sample", role: "user" },
     "/sign-in/link": { code: "sample" },
     "/sign-in/munge": { credential: "MUNGE:sample:" },

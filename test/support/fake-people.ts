@@ -51,7 +51,7 @@ export function createFakePeople({
     groups: { of: async (name) => (Object.hasOwn(groups, name) ? (groups[name] ?? []) : []) },
     methods: () => ({}),
     schedulerJobs: () => "all",
-    pages: () => ["http://grate.localhost:8660/"],
+    pages: () => ["http://127.0.0.1:8660/"],
     ...overrides,
   };
 }

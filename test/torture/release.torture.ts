@@ -99,7 +99,7 @@ test.each(SUITES)("%s: installs, upgrades while an alert is firing, downgrades a
   expect(timesMs[0]).toBeLessThan(beforeUpgradeMs);
   expect(gapsMs.length).toBeLessThanOrEqual(4);
 
-  const units = "/usr/lib/systemd/system/grate-*.{service,timer}";
+  const units = "/usr/lib/systemd/system/grate-*.{service,socket,timer}";
   expect(await debian.run(`${verifyUnits(units)}; cat /etc/grate/grate.yaml`)).toBe(CONFIG.trim());
   const token =
     suite === "bullseye" ? "/run/grate-viewer/viewer.token" : "/run/credentials/grate-viewer.service/viewer.token";
@@ -306,7 +306,7 @@ const UNPACK =
 test("leaves another installation's services untouched, even on purge, until the administrator replaces them", async () => {
   const debian = await Debian.boot("bookworm", files);
   await debian.run(`${UNPACK}; ${CONFIGURE}
-    cp /opt/grate/deploy/grate-*.{service,timer} /etc/systemd/system; systemctl enable grate-collector grate-viewer
+    cp /opt/grate/deploy/grate-*.{service,socket,timer} /etc/systemd/system; systemctl enable grate-collector grate-viewer
     systemctl restart grate-collector; grate status --wait; systemctl restart grate-viewer`);
   const before = await readPids(debian);
   expect(await debian.run(install("next.deb"))).toContain("belong to another installation");

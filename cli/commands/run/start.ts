@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { formatPageUrl } from "../../../app/collector/pages.js";
 import { ALLOCATOR_ENVIRONMENT } from "../../../app/process/allocator.js";
 import { isGmondAt, LOCAL_GMOND, writeEmbeddedConfiguration } from "../../../app/process/embedded.js";
+import { HeldSockets } from "../../../app/process/held-sockets.js";
 import { runService } from "../../../app/process/service.js";
 import { Supervisor } from "../../../app/process/supervisor.js";
 import { findControlTokenFile } from "../../../app/state/control-token.js";
@@ -53,19 +54,17 @@ export async function start(options: ServiceOptions): Promise<number> {
   const logger = createLogger("start", options.logLevel);
   const shutdown = new AbortController();
   let failure: number | undefined;
-  const defineChild = (name: string, ...extraArgs: readonly string[]) => ({
-    name,
-    spawn: () =>
+  const defineChild = (name: string, ...extraArgs: readonly string[]) => {
+    const held = new HeldSockets();
+    const args = [process.argv[1] as string, name, "-c", file, ...extraArgs, "--log-level", options.logLevel];
+    const spawnChild = () =>
       // stdout is reserved for data. The IPC channel lets the child detect when this process exits.
-      spawn(
-        process.execPath,
-        [process.argv[1] as string, name, "-c", file, ...extraArgs, "--log-level", options.logLevel],
-        {
-          stdio: ["ignore", 2, 2, "ipc"],
-          env: { ...ALLOCATOR_ENVIRONMENT, ...process.env },
-        },
-      ),
-  });
+      spawn(process.execPath, args, {
+        stdio: ["ignore", 2, 2, ...held.fds, "ipc"],
+        env: { ...ALLOCATOR_ENVIRONMENT, ...process.env, LISTEN_FDS: String(held.fds.length) },
+      });
+    return { name, spawn: () => held.collectFrom(spawnChild()) };
+  };
   const supervisor = new Supervisor({
     children: [
       defineChild("collector", "--state", stateDir, "--listen", formatAddress(addresses.listen)),

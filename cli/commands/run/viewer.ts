@@ -4,14 +4,17 @@ import { fileURLToPath } from "node:url";
 import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
 import { findChangedKeys } from "../../../app/config/reload-table.js";
 import { rereadConfiguration } from "../../../app/config/reread.js";
+import { formatSocketDropIn, listInheritedFds, sendSocketsToParent } from "../../../app/process/held-sockets.js";
 import { runService } from "../../../app/process/service.js";
 import { readVersion } from "../../../app/process/version.js";
 import { createViewerTokenReader } from "../../../app/state/control-token.js";
 import { ServiceManager } from "../../../app/systemd/service-manager.js";
 import { VIEWER_TOKEN_FILE } from "../../../collector/people/token.js";
 import { systemClock } from "../../../core/base/clock.js";
+import { EXIT } from "../../../core/base/errors.js";
 import { createLogger } from "../../../core/base/log.js";
 import { resolveStateDir } from "../../../core/base/state-dir.js";
+import { listHostsToBind } from "../../../viewer/listeners.js";
 import { Viewer } from "../../../viewer/viewer.js";
 import {
   type CommandDefinition,
@@ -28,7 +31,8 @@ export const command: CommandDefinition = {
       .addOption(createStateOption())
       .addOption(createLogLevelOption())
       .addOption(createConfigOption().makeOptionMandatory())
-      .addOption(createListenOption("address to listen on (overrides viewer.listen)")),
+      .addOption(createListenOption("address to listen on (overrides viewer.listen)"))
+      .option("--print-socket", "print a drop-in that makes grate-viewer.socket hold that address, and exit"),
   examples: ["grate viewer -c /etc/grate/grate.yaml", "grate viewer -c grate.yaml --listen 0.0.0.0:8660"],
   run: runViewer,
 };
@@ -44,8 +48,13 @@ function listAcceptedNames({ viewer: { names }, notifications: { link } }: Confi
   return [...names, ...(link === undefined ? [] : [new URL(link).hostname])];
 }
 
+interface ViewerOptions extends ServiceOptions {
+  readonly config: string;
+  readonly printSocket?: true;
+}
+
 /** Runs the web server until it is stopped, and returns the exit code. */
-export async function runViewer(options: ServiceOptions & { readonly config: string }): Promise<number> {
+export async function runViewer(options: ViewerOptions): Promise<number> {
   const { config } = loadConfiguration(options.config, { skipsUnusableTriggerFiles: true });
   const logger = createLogger("viewer", options.logLevel);
   const viewerConfig = {
@@ -53,6 +62,12 @@ export async function runViewer(options: ServiceOptions & { readonly config: str
     names: listAcceptedNames(config),
     ...(options.listen && { listen: options.listen }),
   };
+  if (options.printSocket) {
+    const { listen } = viewerConfig;
+    const hosts = await listHostsToBind(listen);
+    process.stdout.write(formatSocketDropIn(hosts.map((host) => ({ host, port: listen.port }))));
+    return EXIT.ok;
+  }
   const stateDir = resolveStateDir(options.state, process.env);
   const parts = {
     clock: systemClock,
@@ -64,9 +79,11 @@ export async function runViewer(options: ServiceOptions & { readonly config: str
     links: config.links,
     infra: config.infra,
     people: config,
+    inheritedFds: listInheritedFds(process),
   };
   const server = new Viewer(viewerConfig, parts);
   await server.start();
+  sendSocketsToParent(server.ownSockets, process);
   const service = {
     stop: () => server.stop(),
     async reload() {

@@ -10,7 +10,7 @@ import type { SignInMethods } from "../../../collector/people/sign-in/method.js"
 import { createLogger } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
 import type { Role } from "../../../core/model/people/people.js";
-import { MINUTE_MS } from "../../../core/model/util/duration.js";
+import { DAY_MS, MINUTE_MS } from "../../../core/model/util/duration.js";
 import { createFakePeople, MemoryCredentials } from "../../support/fake-people.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
@@ -116,6 +116,49 @@ describe("without configuration", () => {
     // Behind an HTTPS proxy, every client may appear to be local.
     pages = ["https://grate.example.org/", ...pages];
     expect((await people.callers.authenticate({ headers, method: "GET" }))?.jobs).toBe("none");
+  });
+});
+
+describe("a kept device", () => {
+  const EVA = "eva operator session";
+  const NOBODY = "nobody anonymous anonymous";
+  async function createKeptSession(): Promise<Headers> {
+    const session = await createSession("eva");
+    await post("/session/keep", {}, session);
+    return session;
+  }
+  beforeEach(() => {
+    config = { access: { operators: ["eva"] } };
+  });
+
+  test("stays signed in without being used, even after a restart, but for no more than 30 days", async () => {
+    const [phone, desktop] = [await createKeptSession(), await createSession("eva")];
+    await clock.advance(30 * DAY_MS - 1);
+    start();
+    expect([await identify(phone), await identify(desktop)]).toEqual([EVA, NOBODY]);
+    await clock.advance(1);
+    expect(await identify(phone)).toBe(NOBODY);
+  });
+
+  test("replaces the user's previous one", async () => {
+    const [previous, phone] = [await createKeptSession(), await createKeptSession()];
+    await clock.advance(DAY_MS);
+    expect([await identify(previous), await identify(phone)]).toEqual([NOBODY, EVA]);
+  });
+
+  test("is not evicted by newer sessions", async () => {
+    const phone = await createKeptSession();
+    await clock.advance(MINUTE_MS);
+    for (let i = 0; i < 25; i++) await createSession("eva");
+    expect(await identify(phone)).toBe(EVA);
+  });
+
+  test("gets the idle timeout back when its owner is no longer an operator", async () => {
+    const phone = await createKeptSession();
+    config = {};
+    expect(await identify(phone)).toBe("eva user session");
+    await clock.advance(DAY_MS);
+    expect(await identify(phone)).toBe(NOBODY);
   });
 });
 

@@ -64,7 +64,10 @@ describeWithSystemd("the packages", () => {
     });
 
   async function bootAndInstall(): Promise<SystemdMachine> {
-    const machine = await boot();
+    return installWithLongTimeouts(await boot());
+  }
+
+  async function installWithLongTimeouts(machine: SystemdMachine): Promise<SystemdMachine> {
     // On an overloaded machine, a start can take longer than a trial allows.
     for (const service of ["collector", "viewer"])
       await machine.writeFile(`${UNITS}/grate-${service}.service.d/slow.conf`, "[Service]\nTimeoutStartSec=4min\n");
@@ -115,6 +118,24 @@ describeWithSystemd("the packages", () => {
     expect(await readStates(machine, "grate-collector grate-viewer")).toBe(states);
     expect(await readVersions(machine, restarted)).toEqual(restarted === "" ? ["2"] : ["2", "2"]);
     expect(await machine.run(`ls ${UNITS}/grate-collector.service.d`)).toBe("slow.conf");
+  });
+
+  it("make systemd hold the configured port, and keep the same sockets in an upgrade", async () => {
+    const machine = await boot();
+    const config = 'sources: [{ type: sensor, name: self, cluster: local }]\nviewer: { listen: "0.0.0.0:8760" }\n';
+    await machine.writeFile("/etc/grate/grate.yaml", config);
+    await installWithLongTimeouts(machine);
+    const listSockets = () => machine.run("ss -Hltne 'sport = 8760 or sport = 8660' | awk '{ print $4, $6 }' | sort");
+    const sockets = await listSockets();
+    // ss shows a user ID before the inode, unless the socket belongs to root.
+    expect(sockets).toMatch(/^0\.0\.0\.0:8760 ino:\d+\n\[::1\]:8760 ino:\d+$/);
+    await machine.run(install("grate_2"));
+    expect([await listSockets(), await readStates(machine, "grate-viewer.socket")]).toEqual([
+      sockets,
+      "enabled active",
+    ]);
+    await machine.run("apt-get remove -qy grate");
+    expect(await listSockets()).toBe("");
   });
 
   it("do not start a service that was masked before the first installation", async () => {

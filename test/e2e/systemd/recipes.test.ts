@@ -12,6 +12,7 @@ const NOT_RUN_HERE: Readonly<Record<string, string>> = {
   "docs/admin/grafana.md#grafana": "Debian has no Grafana",
   "docs/admin/install.md#from-a-package": "release.torture.ts",
   "docs/admin/install.md#from-a-source-tree-to-a-package": "release.torture.ts",
+  "docs/admin/install.md#changing-the-address": "viewer-port.test.ts",
   "docs/admin/service.md#the-check": "a drill that follows the journal until it is interrupted",
   "docs/admin/sign-in.md#for-a-user": "sign-in.test.ts",
   "docs/admin/sign-in.md#with-munge": "sign-in.test.ts",
@@ -131,7 +132,9 @@ describeWithSystemd("the recipes in docs/admin", () => {
     await head.run(`cd /etc/grate\n${authorities}${certify}${certify.replace("name=head", "name=web")}`);
     await addDropIn(head, "collector", "docs/admin/sign-in.md#for-a-machine");
     await addSettings(head, section);
-    await head.run("systemctl stop grate-viewer; systemctl restart grate-collector; ip address add 10.0.0.7 dev lo");
+    await head.run(
+      "systemctl stop grate-viewer{.socket,}; systemctl restart grate-collector; ip address add 10.0.0.7 dev lo",
+    );
 
     const web = await boot(head.namespace);
     await web.run(`ln -s /opt/grate/dist/cli/grate.js /usr/local/bin/grate

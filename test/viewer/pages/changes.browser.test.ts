@@ -222,6 +222,18 @@ describeInChromium("making changes through the pages", () => {
     await page.getByRole("rowheader", { name: "backup script" }).waitFor();
   });
 
+  test("a link can keep a device signed in, and its owner sees and revokes that session elsewhere", async () => {
+    const phone = await open("status", { viewport: PHONE });
+    await phone.goto((await createSignInLink("op7", "operator")).replace("#", "?keep=1#"));
+    await phone.getByText("This device stays signed in until").waitFor();
+    const desktop = await openAs("op7", "operator", "people");
+    const kept = desktop.getByRole("row").filter({ has: desktop.getByRole("button", { name: "Revoke: op7" }) });
+    expect(await kept.textContent()).toContain("kept until");
+    await kept.getByRole("button").click();
+    await kept.getByRole("button").click();
+    await kept.waitFor({ state: "detached" });
+  });
+
   test.each([
     ["sign-in", "[data-testid=sign-in]"],
     ["people", "tbody"],

@@ -1,5 +1,6 @@
 import { useComputed } from "@preact/signals";
 import type { Role } from "../../../core/model/people/people.js";
+import { canKeepDevice, keepDevice } from "../data/keep-device.js";
 import { connected, isSignInRequired, overview } from "../data/live.js";
 import { canSignIn, fetchMe, hasPermission, me, signOut } from "../data/me.js";
 import { useRequest } from "../data/use-request.js";
@@ -44,7 +45,14 @@ export function UserMenu() {
           <b>{name}</b> <span class="quiet">{ROLE_LABELS[role]}</span>
         </p>
         {hasPermission("run") && <a href={linkTo("/run")}>Run a command</a>}
-        <a href={linkTo("/people")}>{hasPermission("people") ? "Tokens, sessions, audit log" : "Tokens"}</a>
+        <a href={linkTo("/people")}>
+          {hasPermission("people") ? "Tokens, sessions, audit log" : "Tokens and sessions"}
+        </a>
+        {canKeepDevice() && (
+          <button type="button" class="link" popovertarget="user-menu" onClick={keepDevice}>
+            Keep this device signed in
+          </button>
+        )}
         {(via === "session" || signOutUrl !== undefined) && (
           <button
             type="button"

@@ -38,33 +38,52 @@ async function run(...args: readonly string[]) {
 }
 
 describe("grate sign-in", () => {
-  test.each<[args: string[], note: string]>([
-    [[], "this link signs in eva as admin; single use, expires in 5m"],
-    [["--as", "max"], "this link signs in max as user; single use, expires in 5m"],
-    [["--as", "max", "--role", "operator"], "this link signs in max as operator; single use, expires in 5m"],
-  ])("%j prints only a link to stdout and an explanation to stderr", async (args, explanation) => {
-    pages = ["http://grate.localhost:8660/", "http://127.0.0.1:8660/"];
+  /** A process of the same user holds the control port, so that can stand in for the viewer's. */
+  const getViewerUrl = () => `http://127.0.0.1:${servers.ports.control}/`;
+  const UNUSED_URL = "http://127.0.0.1:1/";
+  const withoutCode = (text: string) => text.replace(/#[\w-]{43}\n/, "#CODE\n");
+
+  test.each<[args: string[], query: string, who: string]>([
+    [[], "", "eva as admin"],
+    [["--as", "max"], "", "max as user"],
+    [["--as", "max", "--role", "operator", "--keep"], "?keep=1", "max as operator"],
+  ])("%j prints only a link to stdout and an explanation to stderr", async (args, query, who) => {
+    pages = [getViewerUrl()];
     const { code, stdout, stderr } = await run("sign-in", ...args);
-    const [, secret] = /^http:\/\/grate\.localhost:8660\/sign-in#([\w-]{43})\n$/.exec(stdout) ?? [];
-    expect([code, secret]).toEqual([0, expect.anything()]);
-    expect(stderr).toBe(
-      `${explanation}\nif the browser cannot reach that address, use: http://127.0.0.1:8660/sign-in#${secret}\n`,
-    );
+    expect([code, withoutCode(stdout)]).toEqual([0, `${pages[0]}sign-in${query}#CODE\n`]);
+    expect(stderr).toBe(`this link signs in ${who}; single use, expires in 5m\n`);
   });
 
-  test("also prints how to reach the web interface when run over ssh", async () => {
-    pages = ["http://grate.localhost:8660/"];
+  test("offers the viewer's own address as an alternative to HTTPS only while the viewer holds it", async () => {
+    pages = ["https://grate.example.org/", getViewerUrl()];
+    expect((await run("sign-in")).stderr).toContain(`cannot reach that address, use: ${pages[1]}sign-in#`);
+    pages = ["https://grate.example.org/", UNUSED_URL];
+    expect(await run("sign-in")).toMatchObject({ code: 0, stderr: expect.not.stringContaining("#") });
+  });
+
+  test.each([
+    ["http://127.0.0.1:2/", "-L 127.0.0.1:2:VIEWER"],
+    ["http://localhost:2/", "-L 127.0.0.1:2:VIEWER -L '[::1]:2:VIEWER'"],
+  ])("over ssh, advises a tunnel for every address of %s", async (link, forwards) => {
+    pages = [link, getViewerUrl()];
     connection = "10.1.2.3 50000 10.0.0.1 22";
     const { stderr } = await run("sign-in");
     connection = "";
-    expect(stderr).toContain(`first run this command there: ssh -L 8660:localhost:8660 ${hostname()}\n`);
+    const options = forwards.replaceAll("VIEWER", new URL(getViewerUrl()).host);
+    expect(stderr).toContain(`there: ssh -o ExitOnForwardFailure=yes ${options} ${hostname()}\n`);
   });
 
-  test("fails with a hint when no usable sign-in URL exists", async () => {
-    pages = [];
-    const { code, stdout, stderr } = await run("sign-in");
-    expect([code, stdout]).toEqual([1, ""]);
-    expect(stderr).toContain('set "notifications.link" to their https address');
+  test.each([
+    [[], "the viewer is not listening on 127.0.0.1:1"],
+    [["--as", "max", "--keep", "--force"], "only operators and admins can keep a device signed in"],
+  ])("%j prints no link, because %s", async (args, message) => {
+    pages = [UNUSED_URL];
+    expect(await run("sign-in", ...args)).toEqual({ code: 1, stdout: "", stderr: expect.stringContaining(message) });
+  });
+
+  test("--force prints a link for a viewer on another machine", async () => {
+    pages = [UNUSED_URL];
+    expect(withoutCode((await run("sign-in", "--force")).stdout)).toBe(`${UNUSED_URL}sign-in#CODE\n`);
   });
 });
 

@@ -18,18 +18,18 @@ import { Select } from "../../parts/select.jsx";
 import { Table } from "../../parts/table.jsx";
 import { formatAge, formatTime } from "../../time/format.js";
 
-/** The page for managing API tokens. Administrators can also see who is signed in and who changed what. */
+/** The page for managing API tokens and sessions. Administrators see those of all users, and who changed what. */
 export function PeoplePage() {
   const user = me.value;
   if (user === undefined) return <Pending />;
   return (
     <article data-testid="people-page">
       <header class="now-band">
-        <h1>{hasPermission("people") ? "People" : "Tokens"}</h1>
+        <h1>{hasPermission("people") ? "People" : "Tokens and sessions"}</h1>
       </header>
       <div class="tables">
         {user.name === "" ? <a href={linkToSignIn()}>Sign in to see your tokens.</a> : <Tokens role={user.role} />}
-        {hasPermission("people") && <Sessions />}
+        {user.name !== "" && <Sessions />}
       </div>
       {hasPermission("people") && (
         <div class="tables">
@@ -136,7 +136,15 @@ function Sessions() {
       columns={[
         ["Name", ({ name }) => name],
         ["Role", ({ role }) => ROLE_LABELS[role]],
-        ["From", ({ from, method }) => `${from} (${method})`],
+        [
+          "From",
+          ({ from, method, keptUntilMs }) => (
+            <>
+              {from} ({method})
+              {keptUntilMs !== undefined && <p class="quiet">kept until {formatTime(keptUntilMs, now.value)}</p>}
+            </>
+          ),
+        ],
         ["Used", ({ usedMs }) => formatAgo(usedMs)],
         [
           "",

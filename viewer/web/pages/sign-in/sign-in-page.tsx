@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { formatFailure } from "../../data/actions.js";
 import { ApiError, post } from "../../data/api.js";
+import { canKeepDevice, keepDevice } from "../../data/keep-device.js";
 import { loadMe, me, reloadForNewUser } from "../../data/me.js";
 import { address, BASE, getParameter, linkTo, navigate } from "../../frame/address.js";
 import { Copyable } from "../../parts/copyable.jsx";
@@ -8,6 +9,9 @@ import { Pending } from "../../parts/pending.jsx";
 import { buildMungeCommand } from "../../text/commands.js";
 import "../../forms/form.css";
 import "./sign-in.css";
+
+/** Whether another site opened this page. Its link may be meant to sign the visitor in as somebody else. */
+const IS_LINKED = document.documentElement.hasAttribute("data-linked");
 
 /** Signs users in using any method that the collector offers, then redirects them to the page they came from. */
 export function SignInPage() {
@@ -33,7 +37,7 @@ export function SignInPage() {
   }, [back]);
   if (!isKnown && code === "") return <Pending />;
   // The link signs the user in automatically.
-  if (code !== "" && name === "") return <p class="empty quiet">Please wait</p>;
+  if (code !== "" && name === "" && !IS_LINKED) return <p class="empty quiet">Please wait</p>;
   const has = (method: (typeof signInMethods)[number]) => signInMethods.includes(method);
   return (
     <article class="sign-in" data-testid="sign-in">
@@ -41,6 +45,12 @@ export function SignInPage() {
       {error !== "" && (
         <p role="alert" data-tone="critical">
           {error}
+        </p>
+      )}
+      {!isSecureContext && (
+        <p data-tone="warning">
+          Signing in is not possible at this address, because others on the network could read everything. Use HTTPS or
+          an SSH tunnel.
         </p>
       )}
       {code !== "" && name !== "" && (
@@ -51,12 +61,24 @@ export function SignInPage() {
           </button>
         </p>
       )}
+      {code !== "" && name === "" && (
+        <section>
+          <p>Another site has opened this sign-in link. Use it only if it was created for you.</p>
+          <p>
+            <button type="button" class="main" disabled={isBusy} onClick={() => signIn("link", { code })}>
+              Sign in with the link
+            </button>
+          </p>
+        </section>
+      )}
       {code === "" && name !== "" && (
         <p>
           You are signed in as {name}. <a href={getReturnUrl()}>Continue</a>
         </p>
       )}
-      {has("password") && <PasswordForm isBusy={isBusy} onSubmit={(fields) => signIn("password", fields)} />}
+      {has("password") && isSecureContext && (
+        <PasswordForm isBusy={isBusy} onSubmit={(fields, keeps) => signIn("password", fields, keeps)} />
+      )}
       {mungeUid !== undefined && (
         <section>
           <h2>From a login node</h2>
@@ -72,7 +94,10 @@ export function SignInPage() {
           <h2>As an administrator</h2>
           <p>Run this on the collector's machine, and open the link that it prints:</p>
           <Copyable text="grate sign-in" label="As an administrator" />
-          <p class="quiet">You will then be redirected automatically.</p>
+          <p class="quiet">
+            You will then be redirected automatically. Add <code>--keep</code> to keep this device signed in for 30
+            days.
+          </p>
         </section>
       )}
       {signInMethods.length > 0 && signInMethods.every((method) => method === "proxy") && name === "" && (
@@ -93,12 +118,13 @@ function useSignIn() {
   const [code, setCode] = useState(() => location.hash.slice(1));
   const [error, setError] = useState("");
   const [isBusy, setBusy] = useState(false);
-  const signIn = async (method: string, fields: object) => {
+  const signIn = async (method: string, fields: object, keeps = getParameter("keep") !== undefined) => {
     setBusy(true);
     setError("");
     try {
       await post(`/sign-in/${method}`, fields);
       await reloadForNewUser();
+      if (keeps && canKeepDevice()) await keepDevice();
     } catch (failure) {
       setError(failure instanceof ApiError ? formatFailure(failure) : String(failure));
     }
@@ -111,9 +137,10 @@ function useSignIn() {
     // The code is a secret, so keep it out of the browser history and off the screen.
     history.replaceState(null, "", location.pathname + location.search);
     setCode(linkCode);
-    // A user who is already signed in must confirm first, because the link may belong to someone else.
+    // A user who is already signed in, or was sent by another site, must confirm first, because the link may belong to
+    // someone else.
     void loadMe().then(() => {
-      if (!me.peek()?.name) void signIn("link", { code: linkCode });
+      if (!me.peek()?.name && !IS_LINKED) void signIn("link", { code: linkCode });
     });
   }, [address.value]);
   return { code, error, isBusy, signIn };
@@ -138,32 +165,32 @@ function getReturnUrl(): string {
 
 interface PasswordProps {
   readonly isBusy: boolean;
-  readonly onSubmit: (fields: { readonly name: string; readonly password: string }) => void;
+  readonly onSubmit: (fields: { readonly name: string; readonly password: string }, keeps: boolean) => void;
 }
 
 function PasswordForm({ isBusy, onSubmit }: PasswordProps) {
-  if (!isSecureContext) {
-    return (
-      <p data-tone="warning">
-        Signing in with a password requires HTTPS; otherwise, others on the network could read it.
-      </p>
-    );
-  }
   return (
     <form
       class="fields"
       onSubmit={(event) => {
         event.preventDefault();
         const fields = new FormData(event.currentTarget);
-        onSubmit({ name: String(fields.get("name")).trim(), password: String(fields.get("password")) });
+        const name = String(fields.get("name")).trim();
+        onSubmit({ name, password: String(fields.get("password")) }, fields.has("keep"));
       }}
     >
       <p>Use your cluster account:</p>
       <label>
-        Name <input name="name" type="text" autocomplete="username" spellcheck={false} required />
+        Name <input name="name" type="text" autocomplete="username" autocapitalize="none" spellcheck={false} required />
       </label>
       <label>
         Password <input name="password" type="password" autocomplete="current-password" required />
+      </label>
+      <label class="keep">
+        <input name="keep" type="checkbox" />
+        <span>
+          Keep this device signed in <span class="quiet">for 30 days (operators and admins)</span>
+        </span>
       </label>
       <button type="submit" class="main" disabled={isBusy}>
         {isBusy ? "Please wait" : "Sign in"}
