@@ -3,7 +3,7 @@ import type { Clock } from "../../core/base/clock.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
-import { getRolePermissions, type Role } from "../../core/model/people/people.js";
+import { getRolePermissions, type Role, toSenderRole } from "../../core/model/people/people.js";
 import { DAY_MS, HOUR_MS } from "../../core/model/util/duration.js";
 import type { Credential, CredentialKind, CredentialStore } from "./credential.js";
 
@@ -18,10 +18,11 @@ const USE_STORE_INTERVAL_MS = 5 * 60_000;
  */
 const EXPIRED_RETENTION_MS = 10 * 60_000;
 
+/** The limits apply separately to operators and to other users, so users can neither evict nor block operators. */
 export const LIMITS: Readonly<Record<CredentialKind, { readonly all: number; readonly each: number }>> = Object.freeze({
   link: { all: 200, each: 20 },
   session: { all: 10_000, each: 20 },
-  token: { all: 200, each: 20 },
+  token: { all: 1_000, each: 20 },
 });
 
 const SECRET_PATTERN = /^(?:grate_)?[A-Za-z0-9_-]{43}$/;
@@ -171,8 +172,8 @@ export class Credentials {
    * are never evicted, because scripts may still need them.
    * @throws Rejection
    */
-  #enforceLimits({ kind, name }: NewCredential): void {
-    const all = this.list(kind);
+  #enforceLimits({ kind, name, lastRole }: NewCredential): void {
+    const all = this.list(kind).filter((entry) => toSenderRole(entry.lastRole) === toSenderRole(lastRole));
     const own = all.filter((entry) => entry.name === name);
     const limit = LIMITS[kind];
     const full = own.length >= limit.each ? own : all.length >= limit.all ? all : [];

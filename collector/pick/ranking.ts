@@ -23,6 +23,14 @@ export const RETENTION_MS = 120_000;
 export const PER_CLIENT_MAX = 1_000;
 export const RECOMMENDATIONS_MAX = 10_000;
 
+/**
+ * Limits on the influence of recommendations. Anyone can request them from any address, so they must never outweigh the
+ * measurements: they count for at most this fraction of a host's free cores or memory, and GPUs count as overbooked at
+ * most this many times.
+ */
+const INFLUENCE_MAX = 0.5;
+const OVERBOOKING_MAX = 2;
+
 const NO_RESOURCES: Requirements = { cores: 0, memoryMb: 0, gpus: 0 };
 
 interface Recommendation extends Requirements {
@@ -98,10 +106,8 @@ export class Ranking {
     // recommendations.
     if (computeWholeScore(host, needs, NO_RESOURCES, by) + tie > this.#rankToBeat) return;
     const reserved = expected?.get(host.facts.name) ?? NO_RESOURCES;
-    const overbooked =
-      countOverbooking(needs.gpus, host.freeGpus - reserved.gpus) +
-      countOverbooking(needs.memoryMb, host.freeMemoryMb - reserved.memoryMb);
-    // An overbooked host always ranks below a host that is not overbooked, regardless of load.
+    const overbooked = countOverbooking(needs.gpus, host.freeGpus - reserved.gpus);
+    // A host whose GPUs are overbooked always ranks below one whose GPUs are not, regardless of load.
     const rank = overbooked * SCORE_STEP_COUNT + computeWholeScore(host, needs, reserved, by) + tie;
     if (this.#topHosts.push({ host: copyCandidate(host), rank }) > 2 * count) this.#trim();
   }
@@ -128,14 +134,21 @@ function computeWholeScore(host: Candidate, needs: Requirements, reserved: Requi
 
 /** Returns the number of requests of this size that exceed the host's capacity, including the current request. */
 const countOverbooking = (needed: number, available: number) =>
-  needed > 0 && available < needed ? Math.ceil(1 - available / needed) : 0;
+  needed > 0 && available < needed ? Math.min(OVERBOOKING_MAX, Math.ceil(1 - available / needed)) : 0;
 
 /** Computes a host's score, measured in steps. Lower is better. */
 function computeScore(host: Candidate, needs: Requirements, reserved: Requirements, by: PickOrder): number {
   if (by === "random") return 0;
-  if (by === "cores") return (host.load + needs.cores + reserved.cores) / host.cores / SCORE_STEP;
+  // A host whose free memory has already been recommended to others counts as fully booked.
+  const isBooked = countOverbooking(needs.memoryMb, host.freeMemoryMb - reserved.memoryMb) > 0;
+  const bookedCores = isBooked ? Number.POSITIVE_INFINITY : reserved.cores;
+  if (by === "cores") {
+    const expectedCores = Math.min(bookedCores, Math.max(0, host.cores - host.load) * INFLUENCE_MAX);
+    return (host.load + needs.cores + expectedCores) / host.cores / SCORE_STEP;
+  }
   // Divide the host's free memory among the clients that were recently directed to it. Hosts with unknown memory rank
   // last.
-  const shareMb = (host.freeMemoryMb || 0) / (1 + reserved.cores / Math.max(1, needs.cores));
+  const shareMb =
+    (host.freeMemoryMb || 0) * Math.max(1 - INFLUENCE_MAX, 1 / (1 + bookedCores / Math.max(1, needs.cores)));
   return SCORE_STEP_COUNT - Math.log1p(Math.max(0, shareMb)) / SCORE_STEP;
 }

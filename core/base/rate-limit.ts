@@ -1,5 +1,4 @@
 import type { Clock } from "./clock.js";
-import { setAndEvictOldest } from "./maps.js";
 
 export interface RateLimitOptions {
   readonly countMax: number;
@@ -7,13 +6,16 @@ export interface RateLimitOptions {
   readonly clock: Clock;
 }
 
-/** Maximum number of tracked keys. The oldest key is evicted first. */
-const KEYS_MAX = 10_000;
+/**
+ * Maximum number of tracked keys. Beyond it, new keys have to wait. Evicting a key instead would let a sender lift its
+ * own limit by making up other keys.
+ */
+export const KEYS_MAX = 50_000;
 
 /** Limits the number of attempts per user or address within a sliding window. */
 export class RateLimit {
   readonly #options: RateLimitOptions;
-  /** Monotonic timestamps of recent attempts, by key. */
+  /** Monotonic timestamps of recent attempts, by key. The key with the latest attempt comes last. */
   readonly #times = new Map<string, readonly number[]>();
 
   constructor(options: RateLimitOptions) {
@@ -24,19 +26,47 @@ export class RateLimit {
   take(key: string): number {
     const { countMax, windowMs, clock } = this.#options;
     const nowMs = clock.monotonicMs();
-    const recent = (this.#times.get(key) ?? []).filter((atMs) => atMs > nowMs - windowMs);
+    const isRecent = (atMs: number) => atMs > nowMs - windowMs;
+    for (const [oldest, times] of this.#times) {
+      if (times.some(isRecent)) break;
+      this.#times.delete(oldest);
+    }
+    if (this.#times.size >= KEYS_MAX && !this.#times.has(key)) return windowMs;
+    const recent = (this.#times.get(key) ?? []).filter(isRecent);
     const [firstMs = nowMs] = recent;
     if (recent.length >= countMax) return firstMs + windowMs - nowMs;
-    setAndEvictOldest(this.#times, key, [...recent, nowMs], KEYS_MAX);
+    this.#times.delete(key);
+    this.#times.set(key, [...recent, nowMs]);
     return 0;
   }
 
   /** Removes the most recent attempt from the count. */
   refund(key: string): void {
-    this.#times.set(key, (this.#times.get(key) ?? []).slice(0, -1));
+    const remaining = this.#times.get(key)?.slice(0, -1) ?? [];
+    if (remaining.length > 0) this.#times.set(key, remaining);
+    else this.#times.delete(key);
   }
 
   clear(key: string): void {
     this.#times.delete(key);
   }
+}
+
+/** A rate limit and the key that an attempt counts against. */
+export type Quota = readonly [limit: RateLimit, key: string];
+
+/** Counts an attempt against all quotas and returns 0, or against none of them and returns how long to wait, in ms. */
+export function takeAll(quotas: readonly Quota[]): number {
+  for (const [index, [limit, key]] of quotas.entries()) {
+    const waitMs = limit.take(key);
+    if (waitMs === 0) continue;
+    refundAll(quotas.slice(0, index));
+    return waitMs;
+  }
+  return 0;
+}
+
+/** Removes the most recent attempt from each quota. */
+export function refundAll(quotas: readonly Quota[]): void {
+  for (const [limit, key] of quotas) limit.refund(key);
 }

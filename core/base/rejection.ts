@@ -33,5 +33,5 @@ export class Rejection extends Error {
 
 /** Creates the rejection that a FairLimit throws when a client's queue is full. */
 export function createQueueFullRejection(waitingMax: number): Rejection {
-  return new Rejection("unavailable", `${waitingMax} of your requests are already waiting; try again later`);
+  return new Rejection("unavailable", `${waitingMax} requests are already waiting; try again later`);
 }

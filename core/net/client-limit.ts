@@ -1,24 +1,31 @@
-/** Connection limits that are shared fairly between clients. */
+/** Connection limits that are shared fairly between roles and clients. */
 import type { Server } from "node:http";
+import type { Sender } from "../base/sender.js";
+import { groupBy } from "../model/util/group-by.js";
 import { isLoopback, normalizeAddress } from "./access-list.js";
 
 export interface ClientSlot {
   /** Whether the client is idle: it has not sent a request yet, or has already received its response. */
   isIdle: boolean;
+  /** Who holds the slot. It changes when a client proves who it is. */
+  sender: Sender;
   /** Frees the slot. Idempotent. */
   leave(): void;
 }
 
 interface OccupiedSlot extends ClientSlot {
-  readonly owner: string;
   readonly drop: () => void;
 }
 
 /**
- * Limits the number of connections to a port, so that no single client can use them all. When the limit is reached, a
- * new connection evicts the oldest idle connection of the client with the most connections. If no connection is idle,
- * it evicts that client's oldest connection, but only if that client has more connections than the new client would
- * have.
+ * Maximum number of requests in progress on one HTTP connection. A client that pipelines more is disconnected, because
+ * it would otherwise get around the limit on connections. Browsers and proxies do not pipeline at all.
+ */
+export const PIPELINED_REQUESTS_MAX = 4;
+
+/**
+ * Limits the number of connections to a port, so that no role or client can use them all. When the limit is reached, a
+ * new connection evicts one from the role that has the most, and within that role from the client that has the most.
  */
 export class ClientLimit {
   readonly #max: number;
@@ -35,42 +42,58 @@ export class ClientLimit {
   }
 
   /**
-   * Acquires a slot for a new client, evicting another client if necessary.
-   * @param remoteAddress as reported by a socket
+   * Acquires a slot on a port whose clients are all equal. An idle connection is evicted first. A busy one is evicted
+   * only if its client has more connections than the new client would have.
    * @param drop disconnects this client if it is evicted
    * @returns a slot, initially idle; undefined if the limit is reached and no connection can be evicted
    */
-  take(remoteAddress: string | undefined, drop: () => void): ClientSlot | undefined {
-    const owner = getClientKey(remoteAddress);
+  take(sender: Sender, drop: () => void): ClientSlot | undefined {
     if (this.#slots.size >= this.#max) {
-      const victim = this.#findEvictionCandidate(owner);
-      if (victim === undefined) return undefined;
-      victim.leave();
-      victim.drop();
+      const all = [...this.#slots];
+      const idle = all.filter(({ isIdle }) => isIdle);
+      const busiest = findBusiestClient(idle.length > 0 ? idle : all);
+      const own = all.filter((slot) => slot.sender.key === sender.key);
+      if (idle.length === 0 && busiest.length <= own.length + 1) return undefined;
+      evictOldest(busiest);
     }
-    const slot: OccupiedSlot = { owner, drop, isIdle: true, leave: () => void this.#slots.delete(slot) };
+    return this.#add(sender, drop);
+  }
+
+  /**
+   * Acquires a slot on a port that cannot turn anyone away, because a new client may turn out to be an operator. Idle
+   * connections are evicted first only while they are the majority. Otherwise, a flood of busy connections would evict
+   * each new one before its request has arrived.
+   * @param drop disconnects this client if it is evicted
+   * @returns a slot, initially idle
+   */
+  admit(sender: Sender, drop: () => void): ClientSlot {
+    if (this.#slots.size >= this.#max) {
+      const role = findLargest(groupBy([...this.#slots], (slot) => slot.sender.role).values());
+      const idle = role.filter(({ isIdle }) => isIdle);
+      evictOldest(findBusiestClient(2 * idle.length > role.length ? idle : role));
+    }
+    return this.#add(sender, drop);
+  }
+
+  #add(sender: Sender, drop: () => void): ClientSlot {
+    const slot: OccupiedSlot = { sender, drop, isIdle: true, leave: () => void this.#slots.delete(slot) };
     this.#slots.add(slot);
     return slot;
   }
+}
 
-  #findEvictionCandidate(newClientKey: string): OccupiedSlot | undefined {
-    const counts = new Map<string, number>();
-    for (const { owner } of this.#slots) counts.set(owner, (counts.get(owner) ?? 0) + 1);
-    const getConnectionCount = ({ owner }: OccupiedSlot) => counts.get(owner) ?? 0;
-    const findOldestOfBusiest = (slots: readonly OccupiedSlot[]) =>
-      slots.reduce<OccupiedSlot | undefined>(
-        (busiest, candidate) =>
-          busiest && getConnectionCount(busiest) >= getConnectionCount(candidate) ? busiest : candidate,
-        undefined,
-      );
-    const occupied = [...this.#slots];
-    const idle = findOldestOfBusiest(occupied.filter(({ isIdle }) => isIdle));
-    if (idle !== undefined) return idle;
-    const busiest = findOldestOfBusiest(occupied);
-    return busiest !== undefined && getConnectionCount(busiest) > (counts.get(newClientKey) ?? 0) + 1
-      ? busiest
-      : undefined;
-  }
+/** Returns the slots of the client that has the most. */
+function findBusiestClient(slots: readonly OccupiedSlot[]): readonly OccupiedSlot[] {
+  return findLargest(groupBy(slots, ({ sender }) => sender.key).values());
+}
+
+function findLargest(groups: Iterable<readonly OccupiedSlot[]>): readonly OccupiedSlot[] {
+  return [...groups].reduce((largest, group) => (group.length > largest.length ? group : largest), []);
+}
+
+function evictOldest([oldest]: readonly OccupiedSlot[]): void {
+  oldest?.leave();
+  oldest?.drop();
 }
 
 /**
@@ -86,28 +109,53 @@ export function getClientKey(remoteAddress = ""): string {
   return [...start.split(":"), "0", "0", "0"].slice(0, 4).join(":");
 }
 
+/** Returns the sender for a client of which only the address is known. */
+export function toAnonymousSender(address: string | undefined): Sender {
+  return { role: "anonymous", key: getClientKey(address) };
+}
+
+/**
+ * Returns the sender for a client of the dump or query port. Nobody signs in there, but only the viewer and
+ * administrators can reach the private socket.
+ * @param key see getClientKey
+ */
+export function toPortSender(key: string): Sender {
+  return { role: key === "" ? "operator" : "anonymous", key };
+}
+
+const slotsBySocket = new WeakMap<object, ClientSlot>();
+
+/** Counts an HTTP connection towards the role of its latest request; see limitHttpClients. */
+export function assignConnection(socket: object, sender: Sender): void {
+  const slot = slotsBySocket.get(socket);
+  if (slot !== undefined) slot.sender = sender;
+}
+
 /**
  * Applies a ClientLimit to an HTTP server. Node's maxConnections is not used, because it would let the first clients
  * occupy all connections indefinitely.
  */
 export function limitHttpClients(server: Server, max: number): void {
   const limit = new ClientLimit(max);
-  const slots = new WeakMap<object, ClientSlot>();
+  const requestCounts = new WeakMap<object, number>();
   server.on("connection", (socket) => {
-    const slot = limit.take(socket.remoteAddress, () => socket.destroy());
-    if (slot === undefined) {
-      socket.destroy();
-      return;
-    }
-    slots.set(socket, slot);
-    socket.once("close", slot.leave);
+    const slot = limit.admit(toAnonymousSender(socket.remoteAddress), () => socket.destroy());
+    slotsBySocket.set(socket, slot);
+    // Each pipelined request adds listeners, which would make Node warn of a leak.
+    socket.setMaxListeners(0).once("close", slot.leave);
   });
-  server.on("request", (request, response) => {
-    const slot = slots.get(request.socket);
+  server.prependListener("request", ({ socket }, response) => {
+    const slot = slotsBySocket.get(socket);
     if (slot === undefined) return;
-    slot.isIdle = false;
-    response.once("close", () => {
-      slot.isIdle = true;
-    });
+    const count = (change: number) => {
+      const requests = (requestCounts.get(socket) ?? 0) + change;
+      requestCounts.set(socket, requests);
+      slot.isIdle = requests === 0;
+      if (requests > PIPELINED_REQUESTS_MAX) socket.destroy();
+    };
+    // A proxy uses one connection for many people, so a role lasts only until the next request.
+    slot.sender = toAnonymousSender(socket.remoteAddress);
+    count(1);
+    response.once("close", () => count(-1));
   });
 }

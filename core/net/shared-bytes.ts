@@ -1,51 +1,53 @@
+import { type Sender, Usage } from "../base/sender.js";
 import { isWithinShare } from "../model/util/fair-share.js";
 
+/** The fraction of the limit that users and operators can each use in addition, when others have used up the limit. */
+export const RESERVED_FRACTION = 0.25;
+
 /**
- * Limits the memory used by responses that clients have not read yet. Each client is limited to a fair share, so a slow
- * client cannot starve the others.
+ * Limits the memory used by responses that clients have not read yet. Each sender is limited to a fair share, so a slow
+ * client cannot starve the others, and each role that has proved who it is has a reserve.
  */
 export class SharedBytes {
   readonly #max: number;
-  readonly #byClient = new Map<string, number>();
-  #used = 0;
+  readonly #usage = new Usage();
 
   constructor(max: number) {
     this.#max = max;
   }
 
   get used(): number {
-    return this.#used;
+    return this.#usage.total;
   }
 
-  get isFull(): boolean {
-    return this.#used >= this.#max;
+  /** Whether the sender would be refused even the smallest response. */
+  isFull(sender: Sender): boolean {
+    return !this.#hasRoom(sender, 1);
   }
 
   /**
    * Reserves memory for a response. A response that exceeds the limit is accepted if no other response is pending.
-   * @param client the client's key (see getClientKey); "" is exempt from the fair-share limit
    * @returns a function that releases the memory, to be called once; undefined if there is not enough memory
    */
-  take(client: string, bytes: number): (() => void) | undefined {
-    if (this.#used > 0 && !this.#hasRoom(client, bytes)) return undefined;
-    this.#add(client, bytes);
+  take(sender: Sender, bytes: number): (() => void) | undefined {
+    if (!this.#hasRoom(sender, bytes)) return undefined;
+    this.#usage.add(sender, bytes);
     let isReserved = true;
     return () => {
-      if (isReserved) this.#add(client, -bytes);
+      if (isReserved) this.#usage.add(sender, -bytes);
       isReserved = false;
     };
   }
 
-  #hasRoom(client: string, bytes: number): boolean {
-    if (this.#used + bytes > this.#max) return false;
-    const clientBytes = this.#byClient.get(client) ?? 0;
-    return client === "" || isWithinShare(this.#max, this.#used - clientBytes, clientBytes + bytes);
-  }
-
-  #add(client: string, bytes: number): void {
-    this.#used += bytes;
-    const clientBytes = (this.#byClient.get(client) ?? 0) + bytes;
-    if (clientBytes > 0) this.#byClient.set(client, clientBytes);
-    else this.#byClient.delete(client);
+  #hasRoom(sender: Sender, bytes: number): boolean {
+    const { used } = this;
+    if (used === 0) return true;
+    if (sender.role !== "anonymous") {
+      const roleBytes = this.#usage.getRoleAmount(sender.role);
+      if (roleBytes === 0 || roleBytes + bytes <= this.#max * RESERVED_FRACTION) return true;
+    }
+    if (used + bytes > this.#max) return false;
+    const senderBytes = this.#usage.getSenderAmount(sender);
+    return sender.role === "operator" || isWithinShare(this.#max, used - senderBytes, senderBytes + bytes);
   }
 }

@@ -5,7 +5,7 @@ import { getErrorMessage } from "../base/errors.js";
 import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../base/log.js";
 import { type NetworkList, normalizeAddress } from "./access-list.js";
 import type { Address } from "./address.js";
-import { ClientLimit, type ClientSlot } from "./client-limit.js";
+import { ClientLimit, type ClientSlot, toAnonymousSender } from "./client-limit.js";
 import { createPortCounters, type Outcome } from "./counters.js";
 import { listen } from "./listening.js";
 import type { TlsAcceptor } from "./tls-acceptor.js";
@@ -87,7 +87,7 @@ export class TcpServer implements Component {
       return;
     }
     const drop = () => this.#reject(socket, "busy");
-    const slot = this.#stopped ? undefined : this.#clientLimit.take(peer, drop);
+    const slot = this.#stopped ? undefined : this.#clientLimit.take(toAnonymousSender(peer), drop);
     if (slot === undefined) {
       const fields = { port: name, peer, clients: this.#clientLimit.taken };
       this.#log.warn("busy", fields, "rejected a connection: too many clients");

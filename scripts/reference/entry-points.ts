@@ -12,6 +12,7 @@ import * as pages from "../../cli/commands/administer/munge-link.js";
 import { CONNECT_TIMEOUT_MS } from "../../cli/commands/free-host/pick.js";
 import { ATTEMPTS_MAX } from "../../cli/commands/free-host/pick-request.js";
 import { PROBE_BATCH_SIZE } from "../../collector/ingest/silent-hosts.js";
+import * as audit from "../../collector/people/audit-log.js";
 import * as checks from "../../collector/people/sign-in/checks.js";
 import * as groups from "../../collector/people/sign-in/groups.js";
 import * as munge from "../../collector/people/sign-in/munge.js";
@@ -29,6 +30,7 @@ import * as config from "../../core/config/load.js";
 import { SECRET_CHARS_MAX } from "../../core/config/read-secret.js";
 import * as renderer from "../../core/image/render-png.js";
 import { formatDuration as time } from "../../core/model/util/duration.js";
+import { PIPELINED_REQUESTS_MAX } from "../../core/net/client-limit.js";
 import { WRITE_LIMITS } from "../../core/net/client-writer.js";
 import * as sockets from "../../core/net/private-socket.js";
 import * as hosts from "../../core/net/probe-host.js";
@@ -145,7 +147,7 @@ export const ROUTES = {
     memory: `${formatSize(UNREAD_BYTES_MAX * 0.9)} of ${formatSize(UNREAD_BYTES_MAX)} for unread responses`,
     time: "a few ms to build the response",
     concurrency: "same as the port (see Ports)",
-    remaining: "10% of the response memory",
+    remaining: "10% of the response memory, plus a reserve of 25% each for users and operators",
   },
   questions: {
     entry: "time series and jobs",
@@ -169,7 +171,7 @@ export const ROUTES = {
     memory: formatSize(REQUEST_BYTES),
     time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} per query (\`limits.queries.time\`), ${time(limiter.SENDING_MS_MAX)} for the client to read the response`,
     concurrency: `${formatClientSlots(limiter.CONCURRENT_REQUESTS_MAX)} slots; ${limiter.WAITING_MAX} more requests can be queued`,
-    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
+    remaining: `one slot, plus one for each other role; ${ROUND_ROBIN_NOTE}`,
   },
   alerts: {
     entry: "alert history and triggers",
@@ -183,7 +185,7 @@ export const ROUTES = {
     memory: "same as for pages, plus a few MiB while the response is being built",
     time: "same as the previous row",
     concurrency: `${formatClientSlots(limiter.CONCURRENT_REQUESTS_MAX)} slots, separate from the time series slots; ${limiter.WAITING_MAX} more requests can be queued`,
-    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
+    remaining: `one slot, plus one for each other role; ${ROUND_ROBIN_NOTE}`,
   },
   changes: {
     entry: "user-initiated changes, the audit log, and process lists",
@@ -200,15 +202,15 @@ export const ROUTES = {
     memory: formatSize(people.CHANGE_BYTES_MAX),
     time: `${time(jobs.RESPONSE_TIMEOUT_MS)}`,
     concurrency: `${formatClientSlots(people.CONCURRENT_CHANGES_MAX)} slots; ${limiter.WAITING_MAX} more requests can be queued`,
-    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
+    remaining: `one slot, plus one for each other role; ${ROUND_ROBIN_NOTE}`,
   },
   "signing in": {
     entry: "signing in and out",
     names: ["/api/v1/sign-in/link", "/api/v1/sign-in/munge", "/api/v1/sign-in/password", "/api/v1/sign-out"],
     memory: formatSize(people.SIGN_IN_BYTES_MAX),
     time: "same as the previous row",
-    concurrency: "same as for changes, but with separate slots",
-    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
+    concurrency: `${formatClientSlots(people.CONCURRENT_CHANGES_MAX)} slots for each method; ${people.SIGN_INS_WAITING_MAX} more requests can be queued`,
+    remaining: `one slot, plus one for each other role; ${ROUND_ROBIN_NOTE}`,
   },
   "questions, drawing": {
     entry: "charts as images",
@@ -225,7 +227,8 @@ export const ROUTES = {
     memory: `${formatSize(hub.PENDING_BYTES_MAX)} per page`,
     time: "no timeout while the page is open",
     concurrency: `${hub.LISTENERS_MAX} open pages`,
-    remaining: "at the limit, a new page evicts a page of the client that has the most open",
+    remaining:
+      "at the limit, a new page evicts a page of the role that has the most open, from the client that has the most",
   },
 } as const satisfies Record<string, RequestRow>;
 
@@ -253,7 +256,7 @@ export const VERBS = {
     memory: formatSize(QUERY_BYTES),
     time: `${time(DEFAULT_QUERY_LIMITS.timeoutMs)} (\`limits.queries.time\`), evaluated in 10 ms time slices`,
     concurrency: `${formatClientSlots(series.DATA_REQUESTS_MAX)} slots; ${series.WAITING_MAX} more requests can be queued`,
-    remaining: `one slot; ${ROUND_ROBIN_NOTE}`,
+    remaining: `one slot, plus one for each other role; ${ROUND_ROBIN_NOTE}`,
   },
 } as const satisfies Record<string, RequestRow>;
 
@@ -285,9 +288,10 @@ export const CONTROL = {
     ],
     memory:
       "each response is buffered until it is read (up to about 10 MiB for a job list). **No limit on the total size of all responses**",
-    time: "a few ms to build the response, during which the collector is blocked",
-    concurrency: "same as the port (see Ports)",
-    remaining: "same as the port. Without the token, only `/livez` and the short form of `/readyz` are available",
+    time: "a few ms to build the response, during which the collector is blocked; job searches run in 10 ms time slices",
+    concurrency: `${formatClientSlots(control.CONCURRENT_READS_MAX)} slots; ${control.WAITING_READS_MAX} more requests can be queued`,
+    remaining:
+      "one slot, plus one for each other role. Without the token, only `/livez` and the short form of `/readyz` are available",
   },
 } as const satisfies Record<string, RequestRow>;
 
@@ -300,8 +304,9 @@ export const PORTS: readonly Row[] = [
     entry: "`viewer.listen`, all requests",
     memory: `${formatSize(app.BODY_BYTES_MAX)} per request body by default; ${formatSize(prometheus.FORM_BYTES_MAX)} for a query sent by POST`,
     time: `${time(app.REQUEST_TIMEOUT_MS)} for the client to send the request`,
-    concurrency: `${app.CONNECTIONS_MAX} connections`,
-    remaining: EVICTION_NOTE,
+    concurrency: `${app.CONNECTIONS_MAX} connections, each with up to ${PIPELINED_REQUESTS_MAX} pipelined requests`,
+    remaining:
+      "at the limit, a new connection evicts one of the role that has the most, from the client that has the most",
     code: ["viewer/http/app.ts", "viewer/listeners.ts"],
   },
   {
@@ -478,6 +483,14 @@ export const FILES: readonly Row[] = [
     remaining: "built-in metrics are unaffected; custom metrics cannot reuse their names",
   },
   {
+    entry: "the audit log",
+    memory: `${audit.FILES_MAX} files of about ${formatSize(audit.FILE_BYTES_MAX)} on disk`,
+    time: "no timeout (depends on disk I/O)",
+    concurrency: `${control.USER_CHANGES_PER_MINUTE} changes a minute and ${control.USER_CHANGES_PER_DAY} a day for each user who is not an operator`,
+    remaining: `${audit.FILES_MAX - 2} files hold only the records of operators and admins`,
+    code: ["collector/people/audit-log.ts", "collector/people/audit-reader.ts"],
+  },
+  {
     entry: "the state directory, and the program's own files",
     memory: "no fixed limit; only Grate writes these files",
     time: "no timeout (depends on disk I/O)",
@@ -485,8 +498,6 @@ export const FILES: readonly Row[] = [
     remaining: "frames are kept in memory while disk writes are failing",
     code: [
       "core/record-log/record-log-files.ts",
-      "collector/people/audit-log.ts",
-      "collector/people/audit-reader.ts",
       "collector/people/token.ts",
       "viewer/http/routes/pages.ts",
       "storage/directory-lock.ts",

@@ -24,8 +24,9 @@ export function generateLimitsPage(): string {
   const sources = Object.entries(SOURCES).map(([type, row]) => ({ ...row, entry: `${code(type)}: ${row.entry}` }));
   return formatPage("Limits", "`scripts/reference/entry-points.ts`", [
     "This page lists every external entry point, its limits for each client or source, and the capacity that is left for\n" +
-      "other clients. A client is an address; all addresses of this machine count as one client, and so does an IPv6 network\n" +
-      "(/64). Limits in `code` are [settings](configuration.md). **No limit** marks resources that are unbounded.",
+      "other clients. A client is a person who is signed in, or else an address; all addresses of this machine count as one\n" +
+      "client, and so does an IPv6 network (/64). Slots are reserved for three roles: anonymous clients, users, and operators\n" +
+      "together with admins. Limits in `code` are [settings](configuration.md). **No limit** marks resources that are unbounded.",
     "## Ports",
     formatRows(PORTS),
     "## Requests",

@@ -1,9 +1,12 @@
 /** The peak memory usage of the two services, depending on what clients request. */
+
 import { readFileSync } from "node:fs";
 import { collectorSchema } from "../../collector/config.js";
 import { LIVE_BYTES_MAX } from "../../collector/serve/ganglia/documents.js";
 import { DATA_REQUESTS_MAX } from "../../collector/serve/query-port/series-handlers.js";
 import { RESPONSE_CHARS_MAX } from "../../collector/serve/query-port/write-incrementally.js";
+import { SENDER_ROLE_COUNT } from "../../core/base/sender.js";
+import { RESERVED_FRACTION } from "../../core/net/shared-bytes.js";
 import { CELL_BYTES } from "../../core/promql/evaluate/budget.js";
 import { DEFAULT_QUERY_LIMITS } from "../../core/promql/run.js";
 import { gangliaXmlSchema } from "../../sensors/config.js";
@@ -29,6 +32,12 @@ export const REQUEST_BYTES = 4 * RESPONSE_CHARS_MAX;
 const SOURCE = gangliaXmlSchema.parse({ name: "a", type: "ganglia-xml", address: "a:1" });
 const { limits, "window-memory": windowBytes } = collectorSchema.parse({});
 
+/** The slots that are reserved in addition to the shared ones. The query port has two roles. */
+const RESERVED_SLOTS = SENDER_ROLE_COUNT - 1;
+const QUERIES = DATA_REQUESTS_MAX + 1;
+const CHANGES = CONCURRENT_CHANGES_MAX + RESERVED_SLOTS;
+const REQUESTS = CONCURRENT_REQUESTS_MAX + RESERVED_SLOTS;
+
 /** The memory budget of each service, in bytes. */
 export const MEMORY = {
   "grate-collector.service": {
@@ -38,19 +47,19 @@ export const MEMORY = {
     "recent frames (`window-memory`)": windowBytes,
     "a source's response while it is being read (`size-limit`)": SOURCE["size-limit"],
     "samples waiting to be stored": BYTES_MAX,
-    "responses being sent to clients": LIVE_BYTES_MAX,
+    "responses being sent to clients": LIVE_BYTES_MAX * (1 + RESERVED_FRACTION),
     "the query process": IDLE_BYTES,
     "the query process's copy of current values and recent frames": limits.cells * 50 + windowBytes,
-    [`${DATA_REQUESTS_MAX} time series queries`]: DATA_REQUESTS_MAX * QUERY_BYTES,
+    [`${QUERIES} time series queries`]: QUERIES * QUERY_BYTES,
   },
   "grate-viewer.service": {
     "the program itself": IDLE_BYTES,
     [`${CONCURRENT_RENDERS_MAX} image being rendered`]: CONCURRENT_RENDERS_MAX * IMAGE_BYTES,
-    "unread responses": UNREAD_BYTES_MAX,
+    "unread responses": UNREAD_BYTES_MAX * (1 + RESERVED_SLOTS * RESERVED_FRACTION),
     // Each change is held in memory three times: as raw bytes, as decoded text, and in the request forwarded to the
     // collector.
-    [`${CONCURRENT_CHANGES_MAX} changes`]: CONCURRENT_CHANGES_MAX * 3 * CHANGE_BYTES_MAX,
-    [`${CONCURRENT_REQUESTS_MAX} time series requests`]: CONCURRENT_REQUESTS_MAX * REQUEST_BYTES,
+    [`${CHANGES} changes`]: CHANGES * 3 * CHANGE_BYTES_MAX,
+    [`${REQUESTS} time series requests`]: REQUESTS * REQUEST_BYTES,
   },
 } as const satisfies Record<string, Record<string, number>>;
 

@@ -153,7 +153,7 @@ export async function listViewerEntryPoints(
   const actions = control.filter(({ method, route }) => method === "POST" && !route.startsWith("/sign-"));
   return [...routes].flatMap(([route, methods]): HttpEntryPoint[] => {
     if (route === `${API}/do/*`) return actions.map((action) => ({ ...action, route, url: `${API}/do${action.url}` }));
-    if (!methods.includes("GET")) return [createAction(route, route.replace(API, ""), names)];
+    if (methods.trim() === "POST") return [createAction(route, route.replace(API, ""), names)];
     const read = createRead(route, names);
     if (!methods.includes("POST")) return [read];
     const [url = "", text = ""] = read.url.split("?");

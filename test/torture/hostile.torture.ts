@@ -37,7 +37,7 @@ const GROWTH_MB_MAX = 50;
 const ALERT_DELAY_MS_MAX = 5_000;
 const BASELINE_ALERTS = 15;
 /** The MemoryMax settings of the systemd units. */
-const MEMORY_MB_MAX = { collector: 1_024, viewer: 512 } as const;
+const MEMORY_MB_MAX = { collector: 1_024, viewer: 1_024 } as const;
 const PROGRESS_MS = 30_000;
 
 const printLine = (line: string) => process.stdout.write(`${line}\n`);

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
+import type { Sender } from "../../core/base/sender.js";
 import { ClientLimit } from "../../core/net/client-limit.js";
 import type { ChangesDocument } from "../../core/wire/query-port/changes.js";
 import type { CurrentState } from "../client/current-state.js";
@@ -20,8 +21,7 @@ export const HEARTBEAT_MS = 15_000;
 
 /** The destination of a page's event stream. */
 export interface EventSink {
-  /** The browser's address, taken from its socket. */
-  readonly address?: string | undefined;
+  readonly sender: Sender;
   /** Bytes written but not yet sent. */
   readonly pendingBytes: number;
   write(text: string): void;
@@ -87,7 +87,7 @@ export class Hub implements Component {
   add(sink: EventSink, subscription: Subscription): (() => void) | undefined {
     if (this.#stopped) return undefined;
     const listener = { sink, interest: subscription };
-    const slot = this.#slots.take(sink.address, () => this.#drop(listener));
+    const slot = this.#slots.admit(sink.sender, () => this.#drop(listener));
     this.#listeners.add(listener);
     this.#send(listener, formatEvent("link", this.#current.link));
     // The data may have changed between the page's initial request and the start of this stream.
@@ -102,7 +102,7 @@ export class Hub implements Component {
     }
     return () => {
       this.#listeners.delete(listener);
-      slot?.leave();
+      slot.leave();
     };
   }
 

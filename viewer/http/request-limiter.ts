@@ -2,9 +2,10 @@ import type { FastifyReply } from "fastify";
 import pLimit, { type LimitFunction } from "p-limit";
 import { type Clock, type Timer, withDeadline } from "../../core/base/clock.js";
 import { FairLimit } from "../../core/base/fair-limit.js";
-import { getClientKey } from "../../core/net/client-limit.js";
 import { QueryError } from "../../core/promql/error.js";
-import { createQueueFullProblem } from "./problem.js";
+import { isAbandoned, whenFinished } from "./finished.js";
+import { createQueueFullProblem, HttpProblem } from "./problem.js";
+import { getSender } from "./senders.js";
 
 /** Maximum number of concurrent requests. Each one may briefly use 150 MB. */
 export const CONCURRENT_REQUESTS_MAX = 2;
@@ -33,16 +34,16 @@ interface Slot {
 /**
  * Limits the concurrency of requests whose responses may be large: queries, series lists and history. A request holds a
  * slot from its first collector call until its response has been sent, because it uses memory throughout that time.
- * Slots are shared fairly among clients.
+ * Slots are reserved by role and shared fairly among senders.
  */
 export class RequestLimiter {
   readonly #options: RequestLimiterOptions;
   readonly #slots: FairLimit;
   readonly #requests = new WeakMap<FastifyReply, Promise<Slot>>();
 
-  constructor(options: RequestLimiterOptions, atOnce = CONCURRENT_REQUESTS_MAX) {
+  constructor(options: RequestLimiterOptions, atOnce = CONCURRENT_REQUESTS_MAX, waitingMax = WAITING_MAX) {
     this.#options = options;
-    this.#slots = new FairLimit({ concurrency: atOnce, waitingMax: WAITING_MAX, tooMany: createQueueFullProblem });
+    this.#slots = new FairLimit({ concurrency: atOnce, waitingMax, tooMany: createQueueFullProblem });
   }
 
   /**
@@ -57,7 +58,8 @@ export class RequestLimiter {
       try {
         return await this.#runWithDeadline(reply, call, timeoutMs);
       } finally {
-        slot.sendTimer = this.#options.clock.setTimer(() => reply.raw.destroy(), SENDING_MS_MAX);
+        // The socket is closed, because destroying a pipelined response has no effect until its turn.
+        slot.sendTimer = this.#options.clock.setTimer(() => reply.request.socket.destroy(), SENDING_MS_MAX);
         if (slot.isReleased) slot.sendTimer.cancel();
       }
     });
@@ -74,17 +76,17 @@ export class RequestLimiter {
     const slot = new Promise<Slot>((resolve, reject) => {
       const holdUntilSent = () =>
         new Promise<void>((release) => {
+          if (isAbandoned(reply)) throw new HttpProblem(503, "the client disconnected while its request was waiting");
           const acquired: Slot = { enqueue: pLimit(1), sendTimer: undefined, isReleased: false };
-          const releaseSlot = () => {
+          whenFinished(reply, () => {
             acquired.isReleased = true;
             acquired.sendTimer?.cancel();
-            release();
-          };
-          if (reply.raw.destroyed) releaseSlot();
-          else reply.raw.once("finish", releaseSlot).once("close", releaseSlot);
+            // A call in progress keeps the slot. Otherwise, a client could exceed the limit by disconnecting.
+            void acquired.enqueue(release);
+          });
           resolve(acquired);
         });
-      this.#slots.run(getClientKey(reply.request.ip), holdUntilSent).catch(reject);
+      this.#slots.run(getSender(reply.request), holdUntilSent).catch(reject);
     });
     this.#requests.set(reply, slot);
     return slot;
@@ -98,7 +100,7 @@ export class RequestLimiter {
     const { clock, stopping } = this.#options;
     const controller = new AbortController();
     const stop = () => controller.abort();
-    if (reply.raw.destroyed || stopping.aborted) stop();
+    if (isAbandoned(reply) || stopping.aborted) stop();
     reply.raw.once("close", stop);
     stopping.addEventListener("abort", stop);
     try {

@@ -1,7 +1,8 @@
 import type { FastifyInstance, FastifyReply } from "fastify";
-import { getClientKey } from "../../core/net/client-limit.js";
 import { SharedBytes } from "../../core/net/shared-bytes.js";
+import { whenFinished } from "./finished.js";
 import { HttpProblem } from "./problem.js";
+import { getSender } from "./senders.js";
 
 /**
  * Maximum total size of unread responses. It allows a hundred compressed responses that each contain all values for
@@ -25,10 +26,10 @@ export function limitUnreadResponses(
   app.addHook("onSend", async (request, reply, payload) => {
     const bytes = typeof payload === "string" || Buffer.isBuffer(payload) ? payload.length : 0;
     if (bytes <= UNCOUNTED_BYTES_MAX || isCounted(reply)) return;
-    const release = unread.take(getClientKey(request.ip), bytes);
+    const release = unread.take(getSender(request), bytes);
     if (release === undefined) {
       throw new HttpProblem(503, "earlier responses have not been read yet, try again later", { "retry-after": "1" });
     }
-    reply.raw.once("close", release);
+    whenFinished(reply, release);
   });
 }

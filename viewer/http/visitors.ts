@@ -4,12 +4,13 @@ import { type Clock, type Timer, withDeadline } from "../../core/base/clock.js";
 import { FairLimit } from "../../core/base/fair-limit.js";
 import { setAndEvictOldest } from "../../core/base/maps.js";
 import { type Me, meSchema } from "../../core/control-port/people-response.js";
+import { toSenderRole } from "../../core/model/people/people.js";
 import { isLoopback } from "../../core/net/access-list.js";
 import { isLocalOrigin } from "../../core/net/browser-guard.js";
-import { getClientKey } from "../../core/net/client-limit.js";
 import { CollectorUnreachable, MalformedResponse } from "../client/client.js";
 import { type ControlPort, RESPONSE_TIMEOUT_MS } from "../client/control-client.js";
 import { createQueueFullProblem, HttpProblem } from "./problem.js";
+import { setSender } from "./senders.js";
 import { readSession } from "./session.js";
 
 /**
@@ -22,12 +23,16 @@ export const OUTAGE_GRACE_MS = 10 * 60_000;
 /** How long to wait for a refresh before falling back to the previous response, if there is one. */
 const REFRESH_TIMEOUT_MS = 2_000;
 /**
- * Maximum number of cache entries for users, tokens and browsers with a stale cookie. The oldest entries are evicted
- * first.
+ * Maximum number of cache entries for users, tokens and browsers with a stale cookie, per role. The oldest entries are
+ * evicted first.
  */
 const CACHE_ENTRIES_MAX = 4_096;
 export const CONCURRENT_LOOKUPS_MAX = 8;
-export const WAITING_LOOKUPS_MAX = 64;
+/**
+ * Maximum number of queued lookups per person. Unknown credentials count as one person, whose queue exceeds what all
+ * connections can hold, because any of them may turn out to be an operator's.
+ */
+export const WAITING_LOOKUPS_MAX = 16_384;
 
 /** The headers that the site's proxy uses to identify the user. */
 export interface ProxyHeaders {
@@ -71,8 +76,12 @@ export class Visitors {
   readonly #control: ControlPort;
   readonly #clock: Clock;
   readonly #authSettings: AuthSettings;
-  /** Cache entries keyed by getCacheKey(), newest last. */
-  readonly #cache = new Map<string, CacheEntry>();
+  /** Cache entries keyed by getCacheKey(), newest last. Made-up credentials can evict only anonymous entries. */
+  readonly #caches = {
+    anonymous: new Map<string, CacheEntry>(),
+    user: new Map<string, CacheEntry>(),
+    operator: new Map<string, CacheEntry>(),
+  };
   readonly #slots = new FairLimit({
     concurrency: CONCURRENT_LOOKUPS_MAX,
     waitingMax: WAITING_LOOKUPS_MAX,
@@ -95,7 +104,9 @@ export class Visitors {
    * @throws CollectorUnreachable, CollectorRejected, MalformedResponse, HttpProblem
    */
   async me(request: FastifyRequest): Promise<Me> {
-    return (await this.#identify(request, this.#getCredentials(request)).identity).me;
+    const { me } = await this.#identify(request, this.#getCredentials(request)).identity;
+    setSender(request, me);
+    return me;
   }
 
   /**
@@ -140,19 +151,34 @@ export class Visitors {
   #identify(request: FastifyRequest, credentials: Headers): CacheEntry {
     const key = getCacheKey(request, credentials);
     const requestedMs = this.#clock.monotonicMs();
-    const previous = this.#cache.get(key);
+    const previous = this.#caches.operator.get(key) ?? this.#caches.user.get(key) ?? this.#caches.anonymous.get(key);
     if (previous !== undefined && requestedMs - previous.requestedMs < CACHE_TTL_MS) return previous;
     const entry = { requestedMs, identity: this.#lookUp(request, credentials, previous) };
-    setAndEvictOldest(this.#cache, key, entry, CACHE_ENTRIES_MAX);
+    const caches = Object.values(this.#caches);
+    const cache = caches.find((candidate) => candidate.has(key)) ?? this.#caches.anonymous;
+    setAndEvictOldest(cache, key, entry, CACHE_ENTRIES_MAX);
+    const remove = () => {
+      for (const candidate of caches) candidate.delete(key);
+    };
+    const fileByRole = ({ me }: Identity) => {
+      remove();
+      setAndEvictOldest(this.#caches[toSenderRole(me.role)], key, entry, CACHE_ENTRIES_MAX);
+    };
     // Failures are not cached, because the collector may have only just started.
-    entry.identity.catch(() => this.#cache.delete(key));
+    entry.identity.then(fileByRole, remove);
     return entry;
   }
 
   async #lookUp(request: FastifyRequest, credentials: Headers, previous: CacheEntry | undefined): Promise<Identity> {
     const last = await previous?.identity.catch(() => undefined);
     const port = this.#control.withHeaders({ ...credentials, ...getClientHeaders(request) });
+    const isAnonymous = Object.keys(credentials).length === 0;
+    const sender = { role: toSenderRole(last?.me.role ?? "anonymous"), key: last?.me.name ?? "" };
+    let hasWaited = false;
     const fetchIdentity = async (): Promise<Identity> => {
+      // Only open connections keep their place in the queue, which limits how long a flood can make it.
+      if (hasWaited && !isAnonymous && sender.role === "anonymous" && request.socket.destroyed)
+        throw new HttpProblem(503, "the viewer is busy, try again later", { "retry-after": "1" });
       const signal = new AbortController().signal;
       const me = (await port.read("/me", {}, meSchema, signal)) ?? this.#createAnonymousUser();
       return { me, respondedMs: this.#clock.monotonicMs() };
@@ -160,11 +186,11 @@ export class Visitors {
     const createTimeoutError = () => new CollectorUnreachable("timed out waiting for the collector to identify you");
     const timeoutMs = last === undefined ? RESPONSE_TIMEOUT_MS : REFRESH_TIMEOUT_MS;
     try {
-      const response = this.#slots.run(getClientKey(request.ip), fetchIdentity);
+      const response = this.#slots.run(sender, fetchIdentity);
+      hasWaited = true;
       return await withDeadline(this.#clock, response, timeoutMs, createTimeoutError);
     } catch (error) {
       if (!(error instanceof CollectorUnreachable || error instanceof MalformedResponse)) throw error;
-      const isAnonymous = Object.keys(credentials).length === 0;
       if (last !== undefined && (isAnonymous || this.#clock.monotonicMs() - last.respondedMs < OUTAGE_GRACE_MS))
         return last;
       if (isAnonymous) throw error;

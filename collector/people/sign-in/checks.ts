@@ -3,7 +3,7 @@ import { getErrorMessage } from "../../../core/base/errors.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
 import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
-import { getClientKey } from "../../../core/net/client-limit.js";
+import { toAnonymousSender } from "../../../core/net/client-limit.js";
 
 export const CONCURRENT_CHECKS_MAX = 4;
 export const WAITING_MAX = 16;
@@ -50,7 +50,7 @@ export class Checks {
   async run<T>(from: string, check: (limitMs: number) => Promise<T>): Promise<T> {
     const deadlineMs = this.#clock.monotonicMs() + TIME_LIMIT_MS;
     try {
-      return await this.#limiter.run(getClientKey(from), () => {
+      return await this.#limiter.run(toAnonymousSender(from), () => {
         const limitMs = deadlineMs - this.#clock.monotonicMs();
         if (limitMs <= 0) throw new Error("earlier checks have not finished");
         return check(limitMs);

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { getErrorMessage } from "../../../core/base/errors.js";
 import { createRateLimitedLog, type RateLimitedLog } from "../../../core/base/log.js";
+import { RateLimit } from "../../../core/base/rate-limit.js";
 import { Rejection } from "../../../core/base/rejection.js";
 import type { Actions } from "../../../core/control-port/handlers.js";
 import { parseBody } from "../../../core/control-port/parse-body.js";
@@ -10,12 +11,14 @@ import {
   SIGN_IN_METHODS,
   type signedInSchema,
 } from "../../../core/control-port/people-response.js";
-import { type Caller, ROLES } from "../../../core/model/people/people.js";
+import { type Caller, ROLES, toSenderRole } from "../../../core/model/people/people.js";
+import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { isLocalOrigin } from "../../../core/net/browser-guard.js";
 import type { AuditLog } from "../audit-log.js";
 import type { Callers, CallersOptions } from "../callers.js";
 import { type Credential, isValidUserName } from "../credential.js";
 import { getCredentialId, LINK_LIFETIME_MS, SESSION_LIFETIME_MS } from "../credentials.js";
+import { RefusalLog } from "../refusal-log.js";
 import { determineGrant, requireNonTokenCaller } from "../requests.js";
 import { maxRole } from "../roles.js";
 import { Attempts, isFailure } from "./attempts.js";
@@ -25,6 +28,9 @@ export interface SignInOptions extends CallersOptions {
   readonly callers: Callers;
   readonly audit: Pick<AuditLog, "write">;
 }
+
+/** Maximum number of sign-ins per non-operator, each of which is written to disk. A sign-in with munge counts twice. */
+export const USER_SIGN_INS_PER_HOUR = 60;
 
 const createSchema = z.strictObject({
   /** The user to sign in. Defaults to the caller. */
@@ -51,12 +57,16 @@ type Link = z.output<typeof linkSchema>;
 export class SignIn {
   readonly #options: SignInOptions;
   readonly #attempts: Attempts;
+  readonly #userSignIns: RateLimit;
+  readonly #refusals: RefusalLog;
   readonly #log: RateLimitedLog;
   readonly actions: Actions;
 
   constructor(options: SignInOptions) {
     this.#options = options;
     this.#attempts = new Attempts(options.clock);
+    this.#userSignIns = new RateLimit({ countMax: USER_SIGN_INS_PER_HOUR, windowMs: HOUR_MS, clock: options.clock });
+    this.#refusals = new RefusalLog(options.audit, options.clock);
     this.#log = createRateLimitedLog(options.logger, options.clock);
     const open = { permission: undefined, isSignIn: true };
     this.actions = {
@@ -132,8 +142,11 @@ export class SignIn {
     const verify = () => configured.verify({ body, from, origin });
     const name = await (claimed === undefined
       ? verify()
-      : this.#attempts.limit(claimed, from, () =>
-          verify().catch((error) => this.#recordFailure(method, claimed, from, error)),
+      : this.#attempts.limit(
+          claimed,
+          from,
+          () => verify().catch((error) => this.#recordFailure(method, claimed, from, error)),
+          toSenderRole(callers.getConfiguredRole(claimed)) === "operator",
         ));
     const groups = await callers.lookUpGroups(name);
     const person = { method, name, role: "admin", grant: "anonymous", hasAccount: groups?.length !== 0, from } as const;
@@ -149,25 +162,24 @@ export class SignIn {
 
   /**
    * Writes a failed attempt to the audit log and rethrows the error. Only attempts that reached verification are
-   * recorded. Verification is slow, so these records cannot fill the disk.
+   * recorded.
    */
   #recordFailure(method: Method, name: string, from: string, error: unknown): never {
     if (!isFailure(error)) throw error;
     const record = { by: "", via: "anonymous", from, action: `/sign-in/${method}`, asked: { name } } as const;
-    try {
-      this.#options.audit.write({ ...record, rejected: error.message });
-    } catch {
-      // The sign-in failed anyway, so a missing audit record is harmless.
-    }
+    this.#refusals.write({ role: "anonymous", ...record }, error.message);
     throw error;
   }
 
   /**
-   * Determines the user's current rights.
-   * @throws Rejection if the user has no role
+   * Determines the user's current rights, and counts the sign-in.
+   * @throws Rejection if the user has no role or signs in too often
    */
   async #resolveOwner(person: Person): Promise<Caller> {
     const owner = await this.#options.callers.resolveOwner({ ...person, kind: "session" });
+    const waitMs = owner?.role === "user" ? this.#userSignIns.take(owner.name) : 0;
+    if (waitMs > 0)
+      throw new Rejection("excessive", `too many sign-ins; try again in ${Math.ceil(waitMs / 60_000)} min`, waitMs);
     if (owner !== undefined) return owner;
     const reason = '"access" in the configuration does not assign a role to this user';
     throw new Rejection("forbidden", `${person.name} may not sign in: ${reason}`);
@@ -181,7 +193,14 @@ export class SignIn {
     const { audit, clock, credentials } = this.#options;
     const { name, method, role, grant, hasAccount, from } = person;
     try {
-      audit.write({ by: name, via: "session", from, action: `/sign-in/${method}`, asked: { role: owner.role } });
+      audit.write({
+        role: owner.role,
+        by: name,
+        via: "session",
+        from,
+        action: `/sign-in/${method}`,
+        asked: { role: owner.role },
+      });
     } catch (error) {
       throw new Rejection(
         "unavailable",

@@ -1,29 +1,34 @@
 import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { TLSSocket } from "node:tls";
 import type { Clock } from "../../../core/base/clock.js";
 import type { Component } from "../../../core/base/component.js";
 import { getErrorMessage } from "../../../core/base/errors.js";
+import { FairLimit } from "../../../core/base/fair-limit.js";
 import { createRateLimitedLog, type Logger, type RateLimitedLog } from "../../../core/base/log.js";
 import { printableName } from "../../../core/base/printable.js";
-import { RateLimit } from "../../../core/base/rate-limit.js";
-import { Rejection, type RejectionKind } from "../../../core/base/rejection.js";
+import { RateLimit, takeAll } from "../../../core/base/rate-limit.js";
+import { createQueueFullRejection, Rejection, type RejectionKind } from "../../../core/base/rejection.js";
 import type { Actions, Reads } from "../../../core/control-port/handlers.js";
-import { type Caller, getRequiredRole, type Permission } from "../../../core/model/people/people.js";
+import { type Caller, getRequiredRole, type Permission, toSenderRole } from "../../../core/model/people/people.js";
+import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { Address } from "../../../core/net/address.js";
 import { isCrossSiteRequest } from "../../../core/net/browser-guard.js";
-import type { ClientSlot } from "../../../core/net/client-limit.js";
+import { type ClientSlot, toAnonymousSender } from "../../../core/net/client-limit.js";
 import type { Outcome } from "../../../core/net/counters.js";
 import { readBody } from "../../../core/net/outgoing.js";
 import { TcpServer } from "../../../core/net/tcp-server.js";
 import type { TlsAcceptor } from "../../../core/net/tls-acceptor.js";
 import type { AuditLog, AuditRecord } from "../../people/audit-log.js";
 import type { Callers } from "../../people/callers.js";
+import { RefusalLog } from "../../people/refusal-log.js";
 import { CONTENT_TYPE as METRICS_TYPE } from "./prometheus.js";
 import type { Readiness } from "./readiness.js";
 
-export const CONNECTIONS_MAX = 64;
+/** Maximum number of TCP connections, more than all request slots of a viewer on another machine. */
+export const CONNECTIONS_MAX = 256;
 /** Time limit for both the request headers and the whole request. */
 export const REQUEST_MS_MAX = 10_000;
 /**
@@ -39,11 +44,15 @@ export const BODY_BYTES_MAX = 256 * 1_024;
  */
 export const USER_BODY_BYTES_MAX = 4 * 1_024;
 export const USER_CHANGES_PER_MINUTE = 30;
+export const USER_CHANGES_PER_DAY = 300;
 /**
  * The only paths that are served over plain TCP. A token that Prometheus sends to the port may reach another user who
  * listens there while the collector is stopped, so it must not be usable for anything else.
  */
 const PLAIN_TCP_PATHS: readonly string[] = ["/livez", "/readyz", "/metrics"];
+/** Limits for reads. A read goes on when its client disconnects, so the viewer's own limits do not bound them. */
+export const CONCURRENT_READS_MAX = 8;
+export const WAITING_READS_MAX = 64;
 const TEXT_CONTENT_TYPE = "text/plain; charset=utf-8";
 
 export interface ControlOptions {
@@ -99,13 +108,23 @@ export class ControlServer implements Component {
   readonly #slots = new WeakMap<Socket, Pick<ClientSlot, "isIdle">>();
   readonly #unixSockets = new WeakSet<Socket>();
   readonly #log: RateLimitedLog;
-  readonly #userRateLimit: RateLimit;
+  readonly #userRateLimits: readonly RateLimit[];
+  readonly #refusals: RefusalLog;
+  readonly #readSlots = new FairLimit({
+    concurrency: CONCURRENT_READS_MAX,
+    waitingMax: WAITING_READS_MAX,
+    tooMany: createQueueFullRejection,
+  });
   #isChecking = false;
 
   constructor(options: ControlOptions) {
     const { address, tls, clock, logger } = options;
     this.#options = options;
-    this.#userRateLimit = new RateLimit({ countMax: USER_CHANGES_PER_MINUTE, windowMs: 60_000, clock });
+    this.#userRateLimits = [
+      new RateLimit({ countMax: USER_CHANGES_PER_MINUTE, windowMs: 60_000, clock }),
+      new RateLimit({ countMax: USER_CHANGES_PER_DAY, windowMs: DAY_MS, clock }),
+    ];
+    this.#refusals = new RefusalLog(options.audit, clock);
     this.#log = createRateLimitedLog(logger, clock);
     this.#port = new TcpServer({
       name: "control",
@@ -156,14 +175,20 @@ export class ControlServer implements Component {
     return new Promise((resolve) => socket.once("close", () => resolve("answered")));
   }
 
+  #setIdle({ socket }: IncomingMessage, isIdle: boolean): void {
+    const slot = this.#slots.get(socket);
+    if (slot !== undefined) slot.isIdle = isIdle;
+  }
+
+  /** Identifies the caller. Only a valid token protects a connection from eviction, so others cannot fill the port. */
+  async #authenticate(request: IncomingMessage): Promise<Caller | undefined> {
+    const caller = await this.#options.callers.authenticate(request);
+    if (caller !== undefined) this.#setIdle(request, false);
+    return caller;
+  }
+
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const slot = this.#slots.get(request.socket);
-    if (slot !== undefined) {
-      slot.isIdle = false;
-      response.once("close", () => {
-        slot.isIdle = true;
-      });
-    }
+    response.once("close", () => this.#setIdle(request, true));
     let reply: Reply;
     try {
       if (isCrossSiteRequest(request.headers["sec-fetch-site"]))
@@ -207,11 +232,11 @@ export class ControlServer implements Component {
     }
     if (path === "/livez") return createTextReply(200, "ok");
     if (path === "/readyz" && request.headers.authorization === undefined) return this.#getBasicReadiness();
-    const caller = await this.#options.callers.authenticate(request);
+    const caller = await this.#authenticate(request);
     if (caller === undefined) return this.#rejectUnauthorized(request, path);
     const { reads = {} } = this.#options;
     const read = Object.hasOwn(reads, path) ? reads[path] : undefined;
-    checkPermission(caller, read === undefined ? "read" : read.permission);
+    this.#checkPermission(createRecord(request, caller, path), caller, read === undefined ? "read" : read.permission);
     switch (path) {
       case "/readyz": {
         const readiness = this.#options.readiness();
@@ -226,9 +251,32 @@ export class ControlServer implements Component {
           const knownPaths = ["/livez", "/readyz", "/metrics", "/status", ...Object.keys(reads)].join(", ");
           return createTextReply(404, `not found, expected one of ${knownPaths}`);
         }
-        return createJsonReply(await read.read(new URLSearchParams(parameters), caller));
+        const respond = async () => createJsonReply(await read.read(new URLSearchParams(parameters), caller));
+        // The viewer needs /me to find out a sender's role, so that read must not wait behind the others.
+        return read.permission === undefined ? respond() : this.#runInSlot(request, caller, respond);
       }
     }
+  }
+
+  /** Runs a read in a slot of the caller's role, and in its own turn of the event loop. */
+  #runInSlot(request: IncomingMessage, { role, name, from }: Caller, respond: () => Promise<Reply>): Promise<Reply> {
+    const sender = role === "anonymous" ? toAnonymousSender(from) : { role: toSenderRole(role), key: name };
+    return this.#readSlots.run(sender, async () => {
+      await nextTurn();
+      return request.socket.destroyed ? createTextReply(503, "the client has disconnected") : respond();
+    });
+  }
+
+  /**
+   * Checks that the caller has a permission, and records a refusal in the audit log.
+   * @throws Rejection that names the missing permission
+   */
+  #checkPermission(record: AuditRecord, { name, role, permissions }: Caller, permission: Permission | undefined): void {
+    if (permission === undefined || permissions.includes(permission)) return;
+    const reason = `this action requires the role ${getRequiredRole(permission)}; ${printableName(name)} has the role ${role}`;
+    const rejection = name === "" ? new Rejection("unknown", "sign in to do this") : new Rejection("forbidden", reason);
+    this.#refusals.write(record, rejection.message);
+    throw rejection;
   }
 
   /**
@@ -236,7 +284,7 @@ export class ControlServer implements Component {
    */
   async #handlePost(request: IncomingMessage): Promise<Reply> {
     const path = request.url ?? "";
-    const caller = await this.#options.callers.authenticate(request);
+    const caller = await this.#authenticate(request);
     if (caller === undefined) return this.#rejectUnauthorized(request, path);
     const { actions = {} } = this.#options;
     const action = Object.hasOwn(actions, path) ? actions[path] : undefined;
@@ -246,7 +294,8 @@ export class ControlServer implements Component {
     if (!/^application\/json\b/i.test(request.headers["content-type"] ?? "")) {
       return createTextReply(415, "expected content-type: application/json");
     }
-    checkPermission(caller, action.permission);
+    const record = createRecord(request, caller, path);
+    this.#checkPermission(record, caller, action.permission);
     const requestId = String(request.headers[REQUEST_ID_HEADER] ?? randomUUID());
     if (!REQUEST_ID_PATTERN.test(requestId))
       return createTextReply(400, `expected 8 to 64 letters and digits in ${REQUEST_ID_HEADER}`);
@@ -259,13 +308,26 @@ export class ControlServer implements Component {
     } catch {
       return createTextReply(400, "the request body is not valid JSON");
     }
+    const run = () => action.run(body, caller, requestId);
     if (action.isPreview === true || action.isSignIn === true)
-      return createJsonReply(await action.run(body, caller, requestId));
-    const waitMs = isOperator(caller) ? 0 : this.#userRateLimit.take(caller.name);
-    if (waitMs > 0) throw new Rejection("excessive", "too many changes; try again in a minute", waitMs);
-    const from = caller.from ?? request.socket.remoteAddress ?? "";
-    const record = { by: caller.name, via: caller.via, from, action: path };
-    return createJsonReply(await this.#runAudited(record, body, () => action.run(body, caller, requestId)));
+      return createJsonReply(await this.#runUnaudited(record, run));
+    const waitMs = isOperator(caller) ? 0 : takeAll(this.#userRateLimits.map((limit) => [limit, caller.name]));
+    if (waitMs > 0)
+      throw new Rejection("excessive", `too many changes; try again in ${Math.ceil(waitMs / 60_000)} min`, waitMs);
+    return createJsonReply(await this.#runAudited(record, body, run));
+  }
+
+  /**
+   * Runs an action that appears in the audit log only if it is refused for lack of permission.
+   * @throws Rejection
+   */
+  async #runUnaudited(record: AuditRecord, run: () => unknown): Promise<unknown> {
+    try {
+      return await run();
+    } catch (error) {
+      if (error instanceof Rejection && error.kind === "forbidden") this.#refusals.write(record, error.message);
+      throw error;
+    }
   }
 
   /**
@@ -320,18 +382,11 @@ export class ControlServer implements Component {
 
 const isOperator = ({ permissions }: Caller) => permissions.includes("acknowledge");
 
-/**
- * Checks that the caller has a permission.
- * @throws Rejection that names the missing permission
- */
-function checkPermission({ name, role, permissions }: Caller, permission: Permission | undefined): void {
-  if (permission === undefined || permissions.includes(permission)) return;
-  if (name === "") throw new Rejection("unknown", "sign in to do this");
-  const requiredRole = getRequiredRole(permission);
-  throw new Rejection(
-    "forbidden",
-    `this action requires the role ${requiredRole}; ${printableName(name)} has the role ${role}`,
-  );
+/** Maximum length of a path in the audit log. Only unknown paths are longer. */
+const PATH_CHARS_MAX = 100;
+
+function createRecord({ socket }: IncomingMessage, { role, name, via, from }: Caller, path: string): AuditRecord {
+  return { role, by: name, via, from: from ?? socket.remoteAddress ?? "", action: path.slice(0, PATH_CHARS_MAX) };
 }
 
 function toRejectionReply({ kind, message, retryAfterMs }: Rejection): Reply {

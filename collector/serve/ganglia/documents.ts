@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Clock, Timer } from "../../../core/base/clock.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
+import { toPortSender } from "../../../core/net/client-limit.js";
 import { SharedBytes } from "../../../core/net/shared-bytes.js";
 
 /**
@@ -62,7 +63,7 @@ export class Documents {
    * @param work opens a document
    */
   enqueue<T>(client: string, work: () => T): Promise<T> {
-    return this.#queue.run(client, async () => {
+    return this.#queue.run(toPortSender(client), async () => {
       await nextTurn();
       return work();
     });
@@ -72,17 +73,18 @@ export class Documents {
    * Builds a document, or shares a recent identical one.
    * @param key identifies the content: the same key within a second yields the same document; undefined disables
    *   sharing
-   * @param client the client's key, normally its address; "" has no per-client limit
+   * @param client the client's key, normally its address; "" is the private socket, which has a reserve
    * @returns undefined if too many bytes are already held, either in total or for this client
    */
-  open(key: string | undefined, build: () => Iterable<string>, client = ""): Document | undefined {
+  open(key: string | undefined, build: () => Iterable<string>, client: string): Document | undefined {
     const shared = key === undefined ? undefined : this.#shared.get(key);
     if (shared !== undefined) return this.#use(shared);
     // Skip building the document if the memory limit has already been reached.
-    if (this.#live.isFull) return undefined;
+    const sender = toPortSender(client);
+    if (this.#live.isFull(sender)) return undefined;
     const chunks = toChunks(build());
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-    const releaseQuota = this.#live.take(client, bytes);
+    const releaseQuota = this.#live.take(sender, bytes);
     if (releaseQuota === undefined) return undefined;
     const entry: Entry = { chunks, releaseQuota, users: 0 };
     if (key !== undefined) this.#share(key, entry);

@@ -1,9 +1,10 @@
 import type { Clock } from "../../../core/base/clock.js";
+import type { Sender } from "../../../core/base/sender.js";
 import type { StatePort } from "../ports.js";
 
 /**
  * Maximum number of long-polling clients: half of the query port's 64 connections, to leave room for other clients.
- * Additional clients get an immediate response.
+ * Additional clients get an immediate response, except on the private socket, which has its own limit.
  */
 export const WAITERS_MAX = 32;
 
@@ -29,9 +30,10 @@ export class FrameWaiters {
    * clients are waiting. Never rejects.
    * @param cluster if set, only this cluster's frames end the wait
    */
-  wait(cluster: string | undefined, waitMs: number, signal: AbortSignal): Promise<void> {
+  wait(cluster: string | undefined, waitMs: number, signal: AbortSignal, { role }: Sender): Promise<void> {
+    const isFull = role === "anonymous" && this.#waiting.size >= WAITERS_MAX;
     return new Promise((resolve) => {
-      if (signal.aborted || waitMs <= 0 || this.#waiting.size >= WAITERS_MAX) return resolve();
+      if (signal.aborted || waitMs <= 0 || isFull) return resolve();
       const done = () => {
         this.#waiting.delete(wake);
         timer.cancel();

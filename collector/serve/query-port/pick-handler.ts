@@ -4,6 +4,7 @@ import { createQueueFullRejection } from "../../../core/base/rejection.js";
 import { TimeSlicer } from "../../../core/base/time-slicer.js";
 import { hostKey } from "../../../core/model/alerts/alert-location.js";
 import { getIpVersion } from "../../../core/net/access-list.js";
+import { toPortSender } from "../../../core/net/client-limit.js";
 import {
   type DocumentFacts,
   type PickedHost,
@@ -67,7 +68,9 @@ export class PickHandler {
       matchingHosts = new Set(JSON.parse([...response.build()].join("")) as string[]);
     }
     const { isSelected, offersServers } =
-      hosts === undefined ? createSelection([]) : await this.#matching.run(client, () => this.#match(hosts));
+      hosts === undefined
+        ? createSelection([])
+        : await this.#matching.run(toPortSender(client), () => this.#match(hosts));
     const skipped = new Set(except?.split(","));
     const exclusion: Selection["exclusion"] = (cluster, host) => {
       if (except !== undefined && skipped.has(host)) return "except";

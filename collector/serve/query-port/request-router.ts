@@ -2,6 +2,7 @@ import type { Clock } from "../../../core/base/clock.js";
 import type { Logger } from "../../../core/base/log.js";
 import { toPublicEvent } from "../../../core/model/alerts/alert.js";
 import { quoteName } from "../../../core/model/hosts/names.js";
+import { toPortSender } from "../../../core/net/client-limit.js";
 import {
   type AlertsRequest,
   alertsResponse,
@@ -84,7 +85,7 @@ export class RequestRouter {
   async #dispatch(request: QueryPortRequest, signal: AbortSignal, client: string): Promise<QueryPortResponse> {
     switch (request.verb) {
       case "changes":
-        return this.#handleChanges(request, signal);
+        return this.#handleChanges(request, signal, client);
       case "history":
       case "query":
       case "series":
@@ -109,13 +110,13 @@ export class RequestRouter {
     }
   }
 
-  async #handleChanges(request: ChangesRequest, signal: AbortSignal): Promise<QueryPortResponse> {
+  async #handleChanges(request: ChangesRequest, signal: AbortSignal, client: string): Promise<QueryPortResponse> {
     const { current, alerts } = this.#options;
     const { since, cluster } = request;
     const knownFrame =
       since?.instance === current.instance && since.frame <= current.frameNumber ? since.frame : undefined;
     if (knownFrame !== undefined && !this.#hasChanges(knownFrame, cluster)) {
-      await this.#waiters.wait(cluster, request.waitMs, signal);
+      await this.#waiters.wait(cluster, request.waitMs, signal, toPortSender(client));
     }
     const build = () => {
       const firing = new Map<string, number>();

@@ -2,6 +2,7 @@ import type { Clock } from "../../../core/base/clock.js";
 import { FairLimit } from "../../../core/base/fair-limit.js";
 import type { Logger } from "../../../core/base/log.js";
 import { createQueueFullRejection } from "../../../core/base/rejection.js";
+import { toPortSender } from "../../../core/net/client-limit.js";
 import { withQueryTimeout } from "../../../core/promql/run.js";
 import type {
   DifferenceRequest,
@@ -80,7 +81,9 @@ export class SeriesHandlers implements DataRequestPort {
         stopSignal,
       );
     try {
-      const chunks = await this.#limit.run(client, () => withQueryTimeout(write, clock, timeoutMs, signal));
+      const chunks = await this.#limit.run(toPortSender(client), () =>
+        withQueryTimeout(write, clock, timeoutMs, signal),
+      );
       return { build: () => chunks };
     } catch (error) {
       return toErrorResponse(error, request.verb, logger);

@@ -3,6 +3,8 @@
  * reject.
  */
 
+import type { SenderRole } from "../../base/sender.js";
+
 /** The roles, from least to most privileged. Each role includes the permissions of the roles before it. */
 export const ROLES = ["anonymous", "user", "operator", "admin"] as const;
 export type Role = (typeof ROLES)[number];
@@ -70,4 +72,9 @@ export function getRolePermissions(role: Role): Permission[] {
 /** Returns the lowest role that has the permission. */
 export function getRequiredRole(permission: Permission): Role {
   return MINIMUM_ROLE_BY_PERMISSION[permission];
+}
+
+/** Returns the role whose reserved capacity a person uses. */
+export function toSenderRole(role: Role): SenderRole {
+  return role === "admin" ? "operator" : role;
 }

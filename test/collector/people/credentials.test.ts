@@ -116,7 +116,17 @@ test("never evicts a token, because a program may depend on it", () => {
   for (let i = 0; i < LIMITS.token.each; i++) create("token");
   expect(() => create("token")).toThrow("there are already 20 tokens for eva; revoke one first");
   for (let i = LIMITS.token.each; i < LIMITS.token.all; i++) create("token", `user${i}`);
-  expect(() => create("token", "bob")).toThrow("there are already 200 tokens; revoke one first");
+  expect(() => create("token", "bob")).toThrow(`there are already ${LIMITS.token.all} tokens; revoke one first`);
+  expect(credentials.create({ ...describeCredential("token", "bob"), lastRole: "operator" }, "op").secret).toMatch(
+    /^grate_/,
+  );
+});
+
+test("users cannot evict an operator's link, even under the operator's name", () => {
+  const { secret } = credentials.create({ ...describeCredential("link"), lastRole: "operator" }, "op");
+  for (let i = 0; i <= LIMITS.link.each; i++) create("link");
+  for (let i = 0; i <= LIMITS.link.all; i++) create("link", `user${i}`);
+  expect(credentials.findLink(secret, "another")).toBeDefined();
 });
 
 test("deletes expired credentials when a new one is created", () => {

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { AuditRecord } from "../../../collector/people/audit-log.js";
 import { People } from "../../../collector/people/people.js";
 import type { SignInMethods } from "../../../collector/people/sign-in/method.js";
+import { USER_SIGN_INS_PER_HOUR } from "../../../collector/people/sign-in/sign-in.js";
 import { createLogger } from "../../../core/base/log.js";
 import { Rejection } from "../../../core/base/rejection.js";
 import type { Role } from "../../../core/model/people/people.js";
@@ -168,7 +169,14 @@ describe("sign-in links", () => {
     const { session = "" } = await post("/sign-in/link", { code }, PAGE);
     expect(await identify({ ...PAGE, "x-grate-session": session })).toBe("root admin session");
     expect(audit).toEqual([
-      { by: "root", via: "session", from: "10.1.2.3", action: "/sign-in/link", asked: { role: "admin" } },
+      {
+        role: "admin",
+        by: "root",
+        via: "session",
+        from: "10.1.2.3",
+        action: "/sign-in/link",
+        asked: { role: "admin" },
+      },
     ]);
   });
 
@@ -451,6 +459,13 @@ describe("password sign-in", () => {
       await expect(signIn(body as object)).rejects.toMatchObject({ kind: "invalid" });
     },
   );
+
+  test("limits how often a user can sign in, because each sign-in is written to disk", async () => {
+    for (let i = 0; i < USER_SIGN_INS_PER_HOUR; i++) await signIn(validCredentials);
+    await expect(signIn(validCredentials)).rejects.toThrow("too many sign-ins; try again in 60 min");
+    config = { access: { operators: ["eva"] } };
+    await expect(signIn(validCredentials)).resolves.toHaveProperty("session");
+  });
 
   test("does not sign in users without a role", async () => {
     config = { access: { users: ["max"] } };

@@ -246,6 +246,22 @@ describe("ranking", () => {
     },
   );
 
+  test.each([
+    ["cores=8", ""],
+    ["cores=8", "by=memory"],
+    ["memory=16000", "memory=100"],
+  ])("requests for %j on all other hosts do not send users who request %j to a busy host", async (flood, keys) => {
+    const { series } = createLab({ ...createHosts(5), trap: { load_one: 5, mem_available: 6 * GB_IN_KB } });
+    await series(20, `count=1000&except=trap&${flood}`);
+    expect(await series(10, keys)).not.toContain("trap");
+  });
+
+  test("requests for the GPUs of all other hosts fill a busy host only as far as the others", async () => {
+    const { series } = createLab({ ...createHosts(5, { gpu_free: 1 }), trap: { load_one: 5, gpu_free: 1 } });
+    await series(20, "count=1000&except=trap&gpus=1");
+    expect((await series(10, "gpus=1")).filter((name) => name === "trap")).toHaveLength(2);
+  });
+
   test("avoids recommending the same GPU again for two minutes, unless no other GPU is free", async () => {
     const { series: pickRepeatedly, clock } = createLab({
       a: { gpu_free: 2, cpu_num: 64 },

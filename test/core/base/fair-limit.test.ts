@@ -1,8 +1,14 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { FairLimit } from "../../../core/base/fair-limit.js";
+import type { Sender } from "../../../core/base/sender.js";
 
 const createLimitError = (max: number) => new Error(`${max} wait`);
+
+/** Returns the sender of a task, named by its first letter. O is an operator, and U and V are users. */
+function toSender([key = ""]: string): Sender {
+  return { role: key === "O" ? "operator" : "UV".includes(key) ? "user" : "anonymous", key };
+}
 
 /** Creates tasks that finish on demand, and records the order in which they start. */
 function setUp(concurrency: number, waitingMax = 100) {
@@ -12,7 +18,7 @@ function setUp(concurrency: number, waitingMax = 100) {
   return {
     started,
     ask: (name: string) =>
-      limit.run(name.slice(0, 1), () => {
+      limit.run(toSender(name), () => {
         started.push(name);
         return new Promise<string>((resolve) => finishers.set(name, () => resolve(name)));
       }),
@@ -54,6 +60,23 @@ test("rejects only the client with too many queued requests", async () => {
 
 test("a failed task releases its slot", async () => {
   const { limit } = setUp(1);
-  await expect(limit.run("a", () => Promise.reject(new Error("failed")))).rejects.toThrow("failed");
-  expect(await limit.run("b", () => Promise.resolve("again"))).toBe("again");
+  await expect(limit.run(toSender("a"), () => Promise.reject(new Error("failed")))).rejects.toThrow("failed");
+  expect(await limit.run(toSender("b"), () => Promise.resolve("again"))).toBe("again");
+});
+
+test("every role can run a request while other roles hold all slots", async () => {
+  const { ask, started, finish } = setUp(2);
+  for (const name of ["a", "b", "c", "U0", "V0", "O0", "O1"]) void ask(name);
+  expect(started).toEqual(["a", "b", "U0", "O0"]);
+  await finish("O0");
+  await finish("U0");
+  expect(started.slice(4)).toEqual(["O1", "V0"]);
+});
+
+test("any number of addresses fill only the queue of their own role", async () => {
+  const { ask } = setUp(1, 1);
+  for (const name of "abcdefghi") void ask(name);
+  await expect(ask("j")).rejects.toThrow("8 wait");
+  void ask("O0");
+  expect(await Promise.race([ask("O1"), turn("waiting")])).toBe("waiting");
 });

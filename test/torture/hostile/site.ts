@@ -23,7 +23,7 @@ const ALERT_MS_MAX = 300_000;
 const MALLOC_ENV = { MALLOC_ARENA_MAX: "2", MALLOC_MMAP_THRESHOLD_: "131072" };
 const PRELOAD = `--import=${join(import.meta.dirname, "collect-on-signal.mjs")}`;
 const COLLECTOR_ENV = { ...MALLOC_ENV, NODE_OPTIONS: `--max-old-space-size=512 ${PRELOAD}` };
-const VIEWER_ENV = { NODE_OPTIONS: `--max-old-space-size=256 ${PRELOAD}` };
+const VIEWER_ENV = { NODE_OPTIONS: `--max-old-space-size=512 ${PRELOAD}` };
 
 export interface SitePorts {
   readonly dump: number;

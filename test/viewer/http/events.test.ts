@@ -12,6 +12,7 @@ beforeEach(async () => {
 afterEach(() => viewer.close());
 
 class FakeSink implements EventSink {
+  sender: EventSink["sender"] = { role: "anonymous", key: "loopback" };
   pendingBytes = 0;
   dropped = false;
   readonly texts: string[] = [];

@@ -2,7 +2,6 @@
  * Tests sign-in, changes and read access with a fake control port. The viewer only forwards requests and does not make
  * access decisions.
  */
-import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Me } from "../../../core/control-port/people-response.js";
@@ -160,21 +159,37 @@ describe("a change", () => {
     expect(forwarded).toEqual([]);
   });
 
-  test("slow anonymous senders do not block other users' changes", async () => {
+  test("slow uploads from many addresses hold no slots", async () => {
     await viewer.app.listen({ port: 0, host: "127.0.0.1" });
     const { port } = viewer.app.server.address() as { port: number };
     const head = Object.entries({ ...POST, "content-length": "100" }).map(([name, value]) => `${name}: ${value}\r\n`);
-    const open = (path: string) =>
+    let requests = 0;
+    viewer.app.server.on("request", () => requests++);
+    const open = (path: string, i: number) =>
       connect(port, "127.0.0.1", function (this: Socket) {
-        this.write(`POST /api/v1${path} HTTP/1.1\r\n${head.join("")}\r\n{`);
+        this.write(`POST /api/v1${path} HTTP/1.1\r\n${head.join("")}x-forwarded-for: 10.0.0.${i}\r\n\r\n{`);
       }).on("error", () => {});
-    const slow = Array.from({ length: CONCURRENT_CHANGES_MAX }, () =>
-      ["/do/note", "/sign-in/password"].map(open),
+    const slow = Array.from({ length: 2 * CONCURRENT_CHANGES_MAX }, (_, i) =>
+      ["/do/note", "/sign-in/password"].map((path) => open(path, i)),
     ).flat();
     onTestFinished(() => slow.forEach((socket) => void socket.destroy()));
-    await Promise.all(slow.map((socket) => once(socket, "connect")));
+    await expect.poll(() => requests).toBe(slow.length);
     expect((await post("/do/acknowledge", COOKIE)).statusCode).toBe(200);
+    viewer.control.respond = () => ({ status: 401, text: "sign in to do this" });
     expect((await post("/do/acknowledge")).json().detail).toBe("sign in to do this");
+  });
+
+  test.each([
+    [403, 403],
+    [400, 413],
+  ])("a large body from a non-operator is not read: the collector's %i becomes %i", async (status, expected) => {
+    const bodies: unknown[] = [];
+    viewer.control.respond = ({ body }) => {
+      bodies.push(body);
+      return { status };
+    };
+    const request = { method: "POST", url: "/api/v1/do/silence", headers: POST, payload: "1".repeat(5_000) } as const;
+    expect([(await viewer.app.inject(request)).statusCode, bodies]).toEqual([expected, [""]]);
   });
 
   test.each(["GET", "HEAD", "PUT", "DELETE"] as const)("a %s request cannot make changes", async (method) => {

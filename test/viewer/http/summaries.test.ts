@@ -33,7 +33,12 @@ function reportSummaries(): void {
 
 function listen(version = viewer.current.store.version): { readonly texts: string[] } {
   const texts: string[] = [];
-  const sink = { pendingBytes: 0, write: (text: string) => void texts.push(text), drop: () => {} };
+  const sink = {
+    sender: { role: "anonymous", key: "loopback" } as const,
+    pendingBytes: 0,
+    write: (text: string) => void texts.push(text),
+    drop: () => {},
+  };
   viewer.hub.add(sink, { metric: "load_one", version });
   return { texts };
 }

@@ -5,7 +5,7 @@ import { FairLimit } from "../../../core/base/fair-limit.js";
 import { createRateLimitedLog } from "../../../core/base/log.js";
 import { chooseStep } from "../../../core/chart/choose-step.js";
 import { renderPng } from "../../../core/image/render-png.js";
-import { getClientKey } from "../../../core/net/client-limit.js";
+import { toAnonymousSender } from "../../../core/net/client-limit.js";
 import { createLines, limitLayers } from "../../chart/lines.js";
 import { buildStripQuery, indexByMetric } from "../../chart/strip-query.js";
 import { createStrip, type Layer } from "../../chart/strips.js";
@@ -70,7 +70,10 @@ export function registerImageRoutes(app: FastifyInstance, context: RouteContext,
     reply.code(status);
     if (isPng) {
       try {
-        return reply.type("image/png").send(await rendering.run(getClientKey(request.ip), () => renderPng(svg, zoom)));
+        // No role needs a slot of its own, because only the few requests that hold a time series slot get here.
+        return reply
+          .type("image/png")
+          .send(await rendering.run(toAnonymousSender(request.ip), () => renderPng(svg, zoom)));
       } catch (error) {
         log.warn("png", { error: getErrorMessage(error) }, "could not render a chart as PNG, sent SVG instead");
       }

@@ -1,7 +1,9 @@
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
 import type { RouteContext } from "../context.js";
+import { whenFinished } from "../finished.js";
 import { parseQuery } from "../problem.js";
+import { getSender } from "../senders.js";
 import { chooseMetric, listMetricChoices } from "../views/overview.js";
 import { nameField } from "./current-state.js";
 
@@ -23,7 +25,7 @@ export function registerEventRoutes(app: FastifyInstance, { hub, current, visito
     const { since = "", metric, values } = parseQuery(eventsQuery, request.query);
     const { raw } = reply;
     const sink = {
-      address: request.socket.remoteAddress,
+      sender: getSender(request),
       get pendingBytes() {
         return raw.writableLength;
       },
@@ -44,7 +46,7 @@ export function registerEventRoutes(app: FastifyInstance, { hub, current, visito
     }
     // If the stream is dropped, the page reconnects with the browser's current credentials.
     const stopWatching = visitors.watch(request, sink.drop);
-    reply.sse.onClose(() => {
+    whenFinished(reply, () => {
       stopWatching();
       unsubscribe();
     });

@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { getOrInsert } from "../../../core/base/maps.js";
 import { linkSchema, signedInSchema } from "../../../core/control-port/people-response.js";
 import { CollectorNotConnected, CollectorUnreachable } from "../../client/client.js";
 import type { ControlResponse, ForwardedRequest } from "../../client/control-client.js";
@@ -6,12 +7,19 @@ import type { RouteContext } from "../context.js";
 import { sendJson, sendText } from "../json.js";
 import { HttpProblem } from "../problem.js";
 import { RequestLimiter } from "../request-limiter.js";
+import { getSender } from "../senders.js";
 import { createSessionHeaders, createSignOutHeaders } from "../session.js";
 
 export const CONCURRENT_CHANGES_MAX = 16;
 /** Maximum body size of a change request. It matches the collector's limit and allows several thousand host names. */
 export const CHANGE_BYTES_MAX = 256 * 1_024;
+/** Maximum body size of a sign-in, and of a change by anyone but an operator. */
 export const SIGN_IN_BYTES_MAX = 4 * 1_024;
+/**
+ * Maximum number of queued sign-ins per address. It exceeds what all connections can hold, because an attacker can claim
+ * an operator's address.
+ */
+export const SIGN_INS_WAITING_MAX = 16_384;
 
 /** Read-only paths under /api/v1 that are forwarded unchanged to the control port. */
 const READ_PATHS = ["/people/sessions", "/people/tokens", "/people/audit", "/runs", "/commands", "/notes"];
@@ -29,8 +37,12 @@ const ACTION_PATTERN = /^(?!sign-)[a-z-]{1,40}(?:\/[a-z-]{1,40})?$/;
 export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext): void {
   const { visitors, hidesProcesses = false, onChange } = context;
   const limiter = new RequestLimiter(context, CONCURRENT_CHANGES_MAX);
-  /** Anyone can attempt to sign in, so those attempts get a separate limiter and cannot block changes. */
-  const signInLimiter = new RequestLimiter(context, CONCURRENT_CHANGES_MAX);
+  /**
+   * Anyone can attempt to sign in, so each method has its own limiter, and slow password checks delay neither links nor
+   * changes.
+   */
+  const signInLimiters = new Map<string, RequestLimiter>();
+  const createSignInLimiter = () => new RequestLimiter(context, CONCURRENT_CHANGES_MAX, SIGN_INS_WAITING_MAX);
 
   /**
    * Forwards a request to the collector, and returns the response if its status is 200.
@@ -65,13 +77,16 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
     path: string,
     body = String(request.body || "{}"),
   ) =>
-    (isSignIn(path) ? signInLimiter : limiter).run(reply, async () => {
+    (isSignIn(path) ? getOrInsert(signInLimiters, path, createSignInLimiter) : limiter).run(reply, async () => {
       try {
         return await forward(request, { path, body });
       } catch (error) {
         throw error instanceof CollectorUnreachable ? toChangeProblem(error) : error;
       }
     });
+
+  /** Determines the sender's role. If the collector does not respond, the request itself will report the reason. */
+  const identify = (request: FastifyRequest) => visitors.me(request).catch(() => undefined);
 
   const parser = { parseAs: "string" } as const;
   const types = ["application/json", "application/x-www-form-urlencoded"];
@@ -83,6 +98,7 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
     app.get(path, async (request, reply) => {
       const [, query] = request.url.split("?", 2);
       const forwarded = { path: query === undefined ? path : `${path}?${query}` };
+      await identify(request);
       const { text } = await limiter.run(reply, (signal) => forward(request, forwarded, signal));
       return sendText(request, reply, "application/json", text);
     });
@@ -113,26 +129,38 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
   });
 
   /**
-   * Acquires a slot before a large body is read. Anonymous clients are rejected first, because their slow uploads could
-   * take all slots.
+   * Acquires a slot before an operator's body is read, because it may be large. Everyone else gets a slot only once
+   * their small body has arrived, so their slow uploads hold none.
    */
   const acquireSlot = async (request: FastifyRequest, reply: FastifyReply) => {
-    // If the collector does not respond, the change itself will fail and report the reason.
-    const { name, signInMethods } = await visitors.me(request).catch(() => UNKNOWN_VISITOR);
-    if (name === "" && signInMethods.length > 0) throw new HttpProblem(401, "sign in to do this");
-    await limiter.run(reply, async () => {});
+    await identify(request);
+    if (getSender(request).role === "operator") return limiter.run(reply, async () => {});
+    const { "content-length": length = 0, "transfer-encoding": encoding } = request.headers;
+    if (encoding === undefined && Number(length) <= SIGN_IN_BYTES_MAX) return;
+    // The collector checks the permission before the body, so it can refuse and record the request without one.
+    await forwardChange(request, reply, getActionPath(request), "").catch((error: unknown) => {
+      if (!(error instanceof HttpProblem && error.status === 400)) throw error;
+    });
+    throw new HttpProblem(413, `expected a content-length of at most ${SIGN_IN_BYTES_MAX} bytes`);
   };
   const changeOptions = { config, bodyLimit: CHANGE_BYTES_MAX, preParsing: acquireSlot };
-  app.post<{ Params: { "*": string } }>("/do/*", changeOptions, async (request, reply) => {
-    const action = request.params["*"];
-    if (!ACTION_PATTERN.test(action)) throw new HttpProblem(404, "there is no such action");
-    const { text } = await forwardChange(request, reply, `/${action}`);
-    if (!action.endsWith("/preview")) onChange?.();
+  app.post("/do/*", changeOptions, async (request, reply) => {
+    const path = getActionPath(request);
+    const { text } = await forwardChange(request, reply, path);
+    if (!path.endsWith("/preview")) onChange?.();
     return sendText(request, reply, "application/json", text);
   });
 }
 
-const UNKNOWN_VISITOR = { name: "", signInMethods: [] };
+/**
+ * Returns the control port's path for the requested action.
+ * @throws HttpProblem if the name is invalid
+ */
+function getActionPath({ params }: FastifyRequest): string {
+  const { "*": action } = params as { readonly "*": string };
+  if (!ACTION_PATTERN.test(action)) throw new HttpProblem(404, "there is no such action");
+  return `/${action}`;
+}
 
 const isSignIn = (path: string) => path.startsWith("/sign-");
 

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
-import { AuditLog } from "../../../../collector/people/audit-log.js";
+import { AuditLog, type AuditRecord } from "../../../../collector/people/audit-log.js";
 import { createActions } from "../../../../collector/serve/control-port/actions.js";
 import {
   type ControlOptions,
@@ -254,7 +254,7 @@ describe("POST", () => {
     await post(server, "/silence/preview", "{}");
     await post(server, "/silence", '{"why":"x\\ny"}');
     await post(server, "/acknowledge", "{}");
-    const common = '{"time":"1970-01-01T00:00:00.000Z","by":"eva","via":"shell","from":"",';
+    const common = '{"time":"1970-01-01T00:00:00.000Z","role":"admin","by":"eva","via":"shell","from":"",';
     const requestLine = `${common}"action":"/silence","asked":{"why":"x\\ny"}}`;
     expect(before).toEqual([[requestLine]]);
     expect(readLines()).toEqual([
@@ -284,12 +284,37 @@ describe("POST", () => {
     expect(statuses).toEqual([...Array(USER_CHANGES_PER_MINUTE).fill(200), 429]);
   });
 
+  test("records reads, actions and previews that are refused for lack of permission", async () => {
+    const records: AuditRecord[] = [];
+    const refuse = () => {
+      throw new Rejection("forbidden", "only for admins");
+    };
+    const user = { name: "max", role: "user", via: "session", permissions: ["tokens"], jobs: "own" } as const;
+    const server = await startServer({
+      callers: { authenticate: async () => user },
+      actions: { ...actions, "/preview": { permission: "tokens", isPreview: true, run: refuse } },
+      reads: { "/runs": { permission: "run", read: () => [] } },
+      audit: { write: (record) => void records.push(record) },
+    });
+    const responses = [
+      await post(server, "/silence", ""),
+      await post(server, "/preview", "{}"),
+      await get(server, "/runs"),
+    ];
+    expect(responses.map(({ status }) => status)).toEqual([403, 403, 403]);
+    expect(records.map(({ by, action, rejected }) => `${by} ${action}: ${rejected}`)).toEqual([
+      "max /silence: this action requires the role operator; max has the role user",
+      "max /preview: only for admins",
+      "max /runs: this action requires the role operator; max has the role user",
+    ]);
+  });
+
   test("an audit log line truncated by a full disk does not corrupt the next one", async () => {
     const folder = mkdtempSync(join(tmpdir(), "grate-audit-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const path = join(folder, "audit.log");
     writeFileSync(path, '{"time":"19');
-    const record = { by: "eva", via: "shell", from: "", action: "/note" } as const;
+    const record = { role: "admin", by: "eva", via: "shell", from: "", action: "/note" } as const;
     for (let i = 0; i < 2; i++) new AuditLog(path, new VirtualClock(0)).write(record);
     const line = JSON.stringify({ time: "1970-01-01T00:00:00.000Z", ...record });
     expect(readFileSync(path, "utf8")).toBe(`{"time":"19\n${line}\n${line}\n`);

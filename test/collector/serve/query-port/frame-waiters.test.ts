@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { StatePort } from "../../../../collector/serve/ports.js";
 import { FrameWaiters, WAITERS_MAX } from "../../../../collector/serve/query-port/frame-waiters.js";
 import type { ClusterView } from "../../../../core/model/hosts/columns.js";
+import { toPortSender } from "../../../../core/net/client-limit.js";
 import { VirtualClock } from "../../../support/virtual-clock.js";
 
 function setUp() {
@@ -13,8 +14,8 @@ function setUp() {
     for (const notify of listeners) notify({ index: { name } } as ClusterView);
   };
   const woken: string[] = [];
-  const wait = (name: string, cluster?: string, signal = new AbortController().signal) =>
-    void waiters.wait(cluster, 10_000, signal).then(() => woken.push(name));
+  const wait = (name: string, cluster?: string, signal = new AbortController().signal, client = "loopback") =>
+    void waiters.wait(cluster, 10_000, signal, toPortSender(client)).then(() => woken.push(name));
   return { clock, waiters, frame: emitFrame, wait, answered: woken };
 }
 
@@ -59,4 +60,11 @@ test("responds immediately to a client that exceeds its long-poll limit, leaving
   emitFrame("a");
   wait("later");
   expect(waiters.count).toBe(1);
+});
+
+test("the viewer can wait on the private socket while other clients use all long polls", () => {
+  const { waiters, wait } = setUp();
+  for (let i = 0; i < WAITERS_MAX; i++) wait(`${i}`);
+  wait("viewer", undefined, undefined, "");
+  expect(waiters.count).toBe(WAITERS_MAX + 1);
 });

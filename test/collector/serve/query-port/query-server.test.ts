@@ -375,7 +375,7 @@ describe("gmetad-style requests over HTTP", () => {
 
   test("tells the client to retry when too much output is pending", async () => {
     const documents = new Documents(new VirtualClock(), 10);
-    documents.open(undefined, () => ["x".repeat(10)]);
+    documents.open(undefined, () => ["x".repeat(10)], "loopback");
     const { server, port } = await startServer({ documents });
     expect(await sendRequest(port, "GET / HTTP/1.0\r\n\r\n")).toMatch(/^HTTP\/1\.0 503 Service Unavailable\r\n/);
     await waitUntil(() => server.counters.clients === 0);
@@ -520,7 +520,7 @@ describe("Grate requests", () => {
 
   test("still sends short responses when too much output is pending", async () => {
     const documents = new Documents(new VirtualClock(), 10);
-    documents.open(undefined, () => ["x".repeat(10)]);
+    documents.open(undefined, () => ["x".repeat(10)], "loopback");
     const { port } = await startServer({ documents });
     const text = await sendRequest(port, "grate:2/status\n");
     expect(getErrorCode(() => statusResponse.read(text))).toBe("unavailable");
