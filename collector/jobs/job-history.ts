@@ -132,13 +132,35 @@ export class JobHistory implements Component {
     this.#storeDueJobs(STORE_BATCH_MAX);
   }
 
-  /** Returns the matching jobs from memory and from the store, in the requested order. */
+  /**
+   * Returns the matching jobs from memory and from the store, in the requested order. Use it only for one job ID or one
+   * user, which the store can look up at once.
+   */
   find(filter: JobFilter): JobRecord[] {
     const { store } = this.#options;
     const inMemory = this.#findInMemory(filter);
     const read = () => (filter.state === "running" ? [] : store.ended(filter));
     const stored = this.#tryStoreOperation("read stored jobs", read) ?? [];
-    const isInMemory = (job: StoredJob) => this.#getRuns(job).some((run) => run.job.startMs === job.startMs);
+    return this.#merge(inMemory, stored, filter);
+  }
+
+  /** Like `find`, but for any filter. The store is searched in time slices. */
+  async search(filter: JobFilter): Promise<JobRecord[]> {
+    if (filter.state === "running") return this.find(filter);
+    const inMemory = this.#findInMemory(filter);
+    const stored = await this.#options.store.search(filter).catch((error: unknown) => {
+      this.#log.warn("read stored jobs", { error: getErrorMessage(error) }, "cannot read stored jobs");
+      return [];
+    });
+    return this.#merge(inMemory, stored, filter);
+  }
+
+  #merge(inMemory: readonly StoredJob[], stored: readonly StoredJob[], filter: JobFilter): JobRecord[] {
+    // A job may have moved from memory to the store during a search.
+    const toRunKey = (job: StoredJob) => `${toKey(job)}\0${job.startMs}`;
+    const found = new Set(inMemory.map(toRunKey));
+    const isInMemory = (job: StoredJob) =>
+      found.has(toRunKey(job)) || this.#getRuns(job).some((run) => run.job.startMs === job.startMs);
     const getDuration = ({ startMs, endMs }: StoredJob) => (filter.order === "longest" ? endMs - startMs : 0);
     return [...inMemory, ...stored.filter((job) => !isInMemory(job))]
       .sort((a, b) => getDuration(b) - getDuration(a) || b.startMs - a.startMs || (a.id < b.id ? 1 : -1))
@@ -156,16 +178,16 @@ export class JobHistory implements Component {
    * usual.
    * @throws Rejection if the store cannot be written
    */
-  eraseUser(user: string): ErasedJobs {
+  async eraseUser(user: string): Promise<ErasedJobs> {
     const { store } = this.#options;
     const tracked = this.#listTracked().filter(({ job }) => job.user === user);
     const erased = tracked.map(({ job }) => ({ ...job, user: ERASED, account: ERASED, name: ERASED }));
     try {
       if (this.#options.keepMs > 0) store.save(erased);
-      const stored = store.eraseUser(user);
       tracked.forEach((run, i) => {
         run.job = erased[i] ?? run.job;
       });
+      const stored = await store.eraseUser(user);
       return { ...stored, jobs: stored.jobs + tracked.length };
     } catch (error) {
       throw new Rejection(

@@ -19,6 +19,8 @@ export interface JobStore {
    * many.
    */
   ended(filter: JobFilter): StoredJob[];
+  /** Like `ended`, but in time slices, for filters that may have to examine the whole history. */
+  search(filter: JobFilter): Promise<StoredJob[]>;
   /** Saves the jobs, replacing any stored versions. */
   save(jobs: readonly StoredJob[]): void;
   /**
@@ -26,8 +28,8 @@ export interface JobStore {
    * @returns whether more such jobs remain
    */
   forget(beforeMs: number): boolean;
-  /** Replaces the user's name, account and job names with ERASED. */
-  eraseUser(user: string): { readonly jobs: number; readonly damagedFiles: readonly string[] };
+  /** Replaces the user's name, account and job names with ERASED, in time slices. A failure may leave some. */
+  eraseUser(user: string): Promise<{ readonly jobs: number; readonly damagedFiles: readonly string[] }>;
   /** Deletes all jobs. */
   clear(): void;
   /** Closes the store. Idempotent. */

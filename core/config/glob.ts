@@ -5,6 +5,8 @@
  */
 export type NameMatcher = (name: string) => boolean;
 
+const SURROGATE = /[\ud800-\udfff]/;
+
 /** Returns whether a pattern contains * or ?. */
 export const hasWildcard = (pattern: string): boolean => /[*?]/.test(pattern);
 
@@ -27,10 +29,11 @@ function compileGlob(pattern: string): NameMatcher {
   const start = pattern.slice(0, -1);
   if (pattern.endsWith("*") && !hasWildcard(start)) return (name) => name.startsWith(start);
   const patternChars = [...pattern];
-  return (name) => matches(patternChars, [...name]);
+  // Splitting a name costs more than matching it, and is needed only for characters that take two code units.
+  return (name) => matches(patternChars, SURROGATE.test(name) ? [...name] : name);
 }
 
-function matches(patternChars: readonly string[], nameChars: readonly string[]): boolean {
+function matches(patternChars: readonly string[], nameChars: ArrayLike<string>): boolean {
   let w = 0;
   let g = 0;
   /** The position to backtrack to if the text after the last star does not match. */

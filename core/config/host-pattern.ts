@@ -49,14 +49,53 @@ export function compileHostPatterns(patterns: readonly string[]): NameMatcher {
  * pattern.
  */
 export function compileNamePatterns(patterns: readonly string[]): NameMatcher {
-  const single = patterns.flatMap(splitList);
-  const lists = single.filter((pattern) => pattern.search(LIST_PATTERN) >= 0);
-  const plain = compileGlobs(single.filter((pattern) => !lists.includes(pattern)));
+  const { plain, lists } = planMatching(patterns);
+  const matchesPlain = compileGlobs(plain);
   // Also match each pattern literally, because a cluster name may contain a comma, as in "Physics, old".
-  const exact = [...lists, ...patterns.filter((pattern) => pattern.includes(","))];
-  if (exact.length === 0) return plain;
+  const exact = new Set([
+    ...patterns.flatMap(splitList).filter(isList),
+    ...patterns.filter((pattern) => pattern.includes(",")),
+  ]);
+  if (exact.size === 0) return matchesPlain;
   const parsed = lists.map(parsePattern);
-  return (name) => plain(name) || exact.includes(name) || parsed.some((parts) => matches(parts, name));
+  return (name) => matchesPlain(name) || exact.has(name) || parsed.some((parts) => matches(parts, name));
+}
+
+/** Maximum number of names to which the host lists of one set of patterns are expanded. */
+export const EXPANDED_NAMES_MAX = 20_000;
+/** Host lists up to this total length are not expanded, because matching them is about as fast as a lookup. */
+const SHORT_LISTS_CHARS_MAX = 64;
+
+const isList = (pattern: string) => pattern.search(LIST_PATTERN) >= 0;
+
+/** Expands host lists where possible, so that the time to match a name does not grow with their number. */
+function planMatching(patterns: readonly string[]): { readonly plain: string[]; readonly lists: string[] } {
+  const single = patterns.flatMap(splitList);
+  const plain = single.filter((pattern) => !isList(pattern));
+  const candidates = single.filter(isList);
+  if (candidates.join("").length <= SHORT_LISTS_CHARS_MAX) return { plain, lists: candidates };
+  const lists: string[] = [];
+  let remaining = EXPANDED_NAMES_MAX;
+  for (const list of candidates) {
+    const names = expandHosts(list, remaining);
+    if (names === undefined) lists.push(list);
+    for (const name of names ?? []) plain.push(name);
+    remaining -= names?.length ?? 0;
+  }
+  return { plain, lists };
+}
+
+/**
+ * Estimates the time to match one name against the patterns, as a multiple of the time for a short pattern such as
+ * *gpu?. Plain names and expanded host lists cost nothing, because they are looked up.
+ */
+export function estimateMatchCost(patterns: readonly string[]): number {
+  const { plain, lists } = planMatching(patterns);
+  const getLengthCost = ({ length }: string) => Math.ceil(length / 64);
+  // Each wildcard next to a list multiplies the positions that have to be tried.
+  const getListCost = (list: string) => getLengthCost(list) * (1 + 2 * (list.match(/[*?]/g)?.length ?? 0));
+  const costs = [...plain.filter(hasWildcard).map(getLengthCost), ...lists.map(getListCost)];
+  return costs.reduce((sum, cost) => sum + cost, 0);
 }
 
 /**
@@ -154,7 +193,9 @@ function matchNumber(ranges: readonly NumberRange[], name: string, starts: reado
   const ends = new Set<number>();
   for (const at of starts) {
     for (let end = at + 1; end <= at + DIGITS_MAX && isDigit(name[end - 1]); end++) {
-      if (ranges.some((range) => isInRange(range, name.slice(at, end)))) ends.add(end);
+      const digits = name.slice(at, end);
+      const number = Number(digits);
+      if (ranges.some((range) => isInRange(range, digits, number))) ends.add(end);
     }
   }
   return ends.size < 2 ? [...ends] : [...ends].sort((a, b) => a - b);
@@ -162,8 +203,7 @@ function matchNumber(ranges: readonly NumberRange[], name: string, starts: reado
 
 const isDigit = (char = "") => char >= "0" && char <= "9";
 
-function isInRange({ first, last, width }: NumberRange, digits: string): boolean {
-  const number = Number(digits);
+function isInRange({ first, last, width }: NumberRange, digits: string, number: number): boolean {
   if (number < first || number > last) return false;
   return width === undefined ? digits === String(number) : digits.length === Math.max(width, String(number).length);
 }
@@ -184,7 +224,9 @@ export function expandLists(list: string, max: number): string[] | undefined {
   const patterns = splitList(list).map(parsePattern);
   // Check the count before creating any names, because a few bytes can expand to a billion names.
   if (patterns.reduce((sum, parts) => sum + countNames(parts), 0) > max) return undefined;
-  return patterns.flatMap((parts) =>
+  // An empty range such as [2-1] makes the count 0, however large the other lists are.
+  const nonEmpty = patterns.filter((parts) => countNames(parts) > 0);
+  return nonEmpty.flatMap((parts) =>
     parts.reduce<string[]>(
       (starts, part) => {
         const texts = typeof part === "string" ? [part] : part.flatMap(expandRange);

@@ -3,7 +3,7 @@ import { printable } from "../base/printable.js";
 import type { AlertLabels } from "../model/alerts/alert.js";
 import { foldHostGroups } from "../model/hosts/host-list.js";
 import { hasWildcard } from "./glob.js";
-import { compileNamePatterns, expandLists, getDomain, splitList } from "./host-pattern.js";
+import { compileNamePatterns, EXPANDED_NAMES_MAX, expandLists, getDomain, splitList } from "./host-pattern.js";
 import { findClosest } from "./suggest.js";
 
 export interface NamePatterns {
@@ -17,13 +17,23 @@ export interface NamePatterns {
 }
 
 /**
- * Maximum number of names to which host lists are expanded in one check. Longer lists are matched without expansion.
- * The limit for wildcards is lower, because each wildcard pattern is compared with every name.
+ * Maximum number of wildcard patterns to which host lists are expanded in one check. Longer lists are matched without
+ * expansion. It is lower than the limit for names, because each wildcard pattern is compared with every name.
  */
-const EXPANDED_NAMES_MAX = 10_000;
 const WILDCARDS_MAX = 100;
+
+/** How many more names and wildcard patterns the host lists of one check may be expanded to. */
+interface ExpansionBudget {
+  names: number;
+  wildcards: number;
+}
+
+const createBudget = (): ExpansionBudget => ({ names: EXPANDED_NAMES_MAX, wildcards: WILDCARDS_MAX });
+
 /** Maximum number of unmatched patterns listed in a message. The message gives only a count for the rest. */
 const PARTS_SHOWN_MAX = 5;
+/** A longer list without any match is reported as written, instead of being merged with other unmatched names. */
+const REFOLDED_NAMES_MAX = 100;
 const PART_LENGTH_MAX = 100;
 
 /**
@@ -64,9 +74,9 @@ export class KnownNames {
   findProblem({ of, patterns, clusters }: NamePatterns, allowPartial = false): string | undefined {
     const isClusterScoped = of === "host" && clusters !== undefined && !clusters.includes("*");
     const names = isClusterScoped ? this.#getClusterNames(clusters) : this.#names.get(of);
-    const fraction = 1 / patterns.flatMap(splitList).length;
+    const budget = createBudget();
     const unmatched = foldHostGroups(
-      patterns.flatMap((candidate) => names?.findUnmatched(candidate, allowPartial, fraction) ?? []),
+      patterns.flatMap((candidate) => names?.findUnmatched(candidate, allowPartial, budget) ?? []),
     );
     const suggestions = unmatched.slice(0, PARTS_SHOWN_MAX).flatMap((part) => names?.suggest(part) ?? []);
     // An unknown label may be a metric label rather than a host label, so report it only if it looks like a typo.
@@ -115,16 +125,14 @@ class Names {
     this.#names = new Set(names);
   }
 
-  /**
-   * Returns the names in the pattern that have no match.
-   * @param fraction the fraction of the list expansion limits that this pattern may use
-   */
-  findUnmatched(pattern: string, allowPartial: boolean, fraction: number): string[] {
+  /** Returns the names in the pattern that have no match. */
+  findUnmatched(pattern: string, allowPartial: boolean, budget: ExpansionBudget): string[] {
     if (pattern === "*" || this.#names.has(pattern)) return [];
     return splitList(pattern).flatMap((part) => {
-      const all = expandPart(part, fraction);
-      const missing = all.filter((candidate) => !this.#has(candidate));
-      return allowPartial && missing.length < all.length ? [] : missing;
+      const all = expandPart(part, budget);
+      if (!allowPartial) return all.filter((candidate) => !this.#has(candidate));
+      if (all.some((candidate) => this.#has(candidate))) return [];
+      return all.length > REFOLDED_NAMES_MAX ? [part] : all;
     });
   }
 
@@ -139,7 +147,7 @@ class Names {
         width === undefined ? text : text.replace(/\d+/g, (digits) => String(Number(digits)).padStart(width, "0")),
       );
       const candidate = shape?.replaceAll("#", () => remaining.shift() ?? "*") ?? "";
-      const count = expandPart(candidate).filter((name) => this.#has(name)).length;
+      const count = expandPart(candidate, createBudget()).filter((name) => this.#has(name)).length;
       return count === 0 ? [] : [{ one: candidate, count }];
     });
     return variants.sort((a, b) => b.count - a.count)[0]?.one;
@@ -155,7 +163,12 @@ class Names {
   }
 }
 
-const expandPart = (part: string, fraction = 1) =>
-  expandLists(part, fraction * (hasWildcard(part) ? WILDCARDS_MAX : EXPANDED_NAMES_MAX)) ?? [part];
+function expandPart(part: string, budget: ExpansionBudget): string[] {
+  if (!part.includes("[")) return [part];
+  const kind = hasWildcard(part) ? "wildcards" : "names";
+  const expanded = expandLists(part, budget[kind]);
+  budget[kind] -= expanded?.length ?? 0;
+  return expanded ?? [part];
+}
 
 const toShape = (name: string) => name.replace(VARIABLE_PART, "#");

@@ -9,6 +9,16 @@ const JOBS_MAX = 1_000_000;
 /** Number of rows to delete at a time, so that other calls are not blocked for long. */
 const DELETE_ROWS_MAX = 1_000;
 
+/** Number of rows that one step of a search examines, and that one step of an erasure rewrites. Each takes a few ms. */
+export const SEARCH_STEP_ROWS = 2_000;
+export const ERASE_STEP_ROWS = 200;
+
+/** A job that matches a search, before its record has been read. */
+export interface JobMatch {
+  readonly number: number;
+  readonly lengthMs: number;
+}
+
 type RunKey = Pick<JobRecord, "source" | "id" | "startMs">;
 
 /** Reads and writes jobs in an open database. */
@@ -41,17 +51,46 @@ export class JobTables {
 
   /** Returns the finished jobs that match a filter, by the same rules as the collector's matchesFilter. */
   listFinished(filter: JobFilter): StoredJob[] {
+    return this.load(this.#findMatches(filter, this.#getEarliestStartMs(filter)));
+  }
+
+  /**
+   * Searches only the newest of the jobs that started before `filter.toMs`.
+   * @returns the matches in the filter's order, and `toMs` for the next step, or undefined after the last one
+   */
+  searchStep(filter: JobFilter): { readonly matches: JobMatch[]; readonly nextToMs: number | undefined } {
+    const earliestMs = this.#getEarliestStartMs(filter);
+    const nextToMs = this.#db
+      .prepare<[number, number, number], number>(
+        "SELECT start_ms FROM job WHERE start_ms < ? AND start_ms > ? ORDER BY start_ms DESC LIMIT 1 OFFSET ?",
+      )
+      .pluck()
+      .get(filter.toMs, earliestMs, SEARCH_STEP_ROWS);
+    return { matches: this.#findMatches(filter, nextToMs ?? earliestMs), nextToMs };
+  }
+
+  /** Reads the records of jobs, except those that have been deleted since they were found. */
+  load(matches: readonly JobMatch[]): StoredJob[] {
+    const select = this.#db.prepare<[number], string>("SELECT json FROM job WHERE number = ?").pluck();
+    return matches.flatMap(({ number }) => select.get(number) ?? []).map(parseJob);
+  }
+
+  #getEarliestStartMs({ fromMs }: JobFilter): number {
     const longestMs = this.#db
       .prepare<[], number>("SELECT end_ms - start_ms FROM job ORDER BY end_ms - start_ms DESC LIMIT 1")
       .pluck()
       .get();
+    return fromMs - Math.max(0, longestMs ?? 0);
+  }
+
+  #findMatches(filter: JobFilter, sinceMs: number): JobMatch[] {
     const { owners, ...fields } = filter;
     const params = {
       ...fields,
-      sinceMs: filter.fromMs - Math.max(0, longestMs ?? 0),
+      sinceMs,
       ...(owners && { owner: owners.user, accounts: JSON.stringify(owners.accounts) }),
     };
-    return this.#db.prepare<[typeof params], string>(buildSelect(filter)).pluck().all(params).map(parseJob);
+    return this.#db.prepare<[typeof params], JobMatch>(buildSelect(filter)).all(params);
   }
 
   /**
@@ -73,11 +112,12 @@ export class JobTables {
     );
   }
 
-  /** Erases the personal fields of a user's jobs, and returns the number of jobs affected. */
+  /** Erases the personal fields of up to ERASE_STEP_ROWS of a user's jobs, and returns the number of jobs affected. */
   eraseUser(user: string): number {
     const fields = PERSONAL_FIELDS.map((field) => `'$.${field}', @erased`).join(", ");
     const erase = this.#db.prepare(
-      `UPDATE job SET user = @erased, json = json_set(json, ${fields}) WHERE user = @user`,
+      `UPDATE job SET user = @erased, json = json_set(json, ${fields})
+       WHERE number IN (SELECT number FROM job WHERE user = @user AND @user != @erased LIMIT ${ERASE_STEP_ROWS})`,
     );
     return erase.run({ user, erased: ERASED }).changes;
   }
@@ -132,10 +172,10 @@ function buildSelect({ id, source, user, cluster, host, owners, order }: JobFilt
     host !== undefined &&
       "number IN (SELECT number FROM job_host WHERE host = @host AND start_ms < @toMs AND start_ms >= @sinceMs)",
   ].filter((condition) => condition !== false);
-  const matching = `FROM job WHERE ${conditions.join(" AND ")}`;
-  if (order === undefined) return `SELECT json ${matching} ORDER BY ${start} DESC LIMIT @limit`;
-  // Sort first and read the JSON afterwards, because the sort has to process every matching job.
-  return `SELECT json FROM job WHERE number IN (SELECT number ${matching} ORDER BY start_ms - end_ms LIMIT @limit)`;
+  const orderBy = order === undefined ? `${start} DESC` : "start_ms - end_ms";
+  // The JSON is read afterwards, because a sort has to process every matching job.
+  return `SELECT number, end_ms - start_ms AS lengthMs FROM job WHERE ${conditions.join(" AND ")}
+    ORDER BY ${orderBy} LIMIT @limit`;
 }
 
 function listHostNames({ hosts, nodes }: StoredJob): Set<string> {

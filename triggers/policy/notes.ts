@@ -3,7 +3,7 @@ import { printableName } from "../../core/base/printable.js";
 import { Rejection } from "../../core/base/rejection.js";
 import { formatLocalTime } from "../../core/chart/time-zone.js";
 import { KnownNames } from "../../core/config/known-names.js";
-import { singleLine } from "../../core/control-port/fields.js";
+import { COSTLY_PATTERNS_MESSAGE, isCheapToMatch, singleLine } from "../../core/control-port/fields.js";
 import { parseBody } from "../../core/control-port/parse-body.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { hostKey, withCluster } from "../../core/model/alerts/alert-location.js";
@@ -158,6 +158,7 @@ export class Notes {
 
   #resolveLocation(cluster: string, host: string): Pick<Note, "cluster" | "host"> {
     if (cluster === "" && host === "") return { cluster, host };
+    if (!isCheapToMatch([cluster, host])) throw new Rejection("invalid", COSTLY_PATTERNS_MESSAGE);
     const filter = { ...(host !== "" && { hosts: [host] }), ...(cluster !== "" && { clusters: [cluster] }) };
     const known = [...this.#options.hosts()];
     const names = new KnownNames({}, known);

@@ -3,7 +3,7 @@ import { printable, printableName } from "../../core/base/printable.js";
 import { Rejection } from "../../core/base/rejection.js";
 import { formatLocalTime } from "../../core/chart/time-zone.js";
 import { compileNamePatterns } from "../../core/config/host-pattern.js";
-import { namePatterns, singleLine } from "../../core/control-port/fields.js";
+import { COSTLY_PATTERNS_MESSAGE, isCheapToMatch, namePatterns, singleLine } from "../../core/control-port/fields.js";
 import { parseBody } from "../../core/control-port/parse-body.js";
 import { COLLECTOR_LABEL, isAboutCollector, UNSILENCEABLE_MESSAGE } from "../../core/model/alerts/collector-alert.js";
 import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
@@ -19,7 +19,7 @@ import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { DAY_MS, formatDuration, MINUTE_MS } from "../../core/model/util/duration.js";
 import type { CommandsConfig } from "../actions/config.js";
 import { type Incident, toIncidentSubject } from "../state/incident.js";
-import { type AlertFilter, formatFilter, getCoveredHosts, type Silence } from "../state/silence.js";
+import { type AlertFilter, estimateFilterCost, formatFilter, getCoveredHosts, type Silence } from "../state/silence.js";
 import { type Changes, NO_SUBJECT } from "./changes.js";
 import type { Notes } from "./notes.js";
 import type { Policy } from "./policy.js";
@@ -31,12 +31,21 @@ const TEXT_LENGTH_MAX = 500;
 /** Maximum length of a response. The journal retains responses for a while in case a request is retried. */
 const RESPONSE_LENGTH_MAX = 10_000;
 
+const LABELS_MAX = 20;
+/** Limits on all current and future silences together, each of which is matched against every alert. */
+const SILENCES_MAX = 5_000;
+const TOTAL_COST_MAX = 1_000;
+
 const silenceSchema = z.strictObject({
   kind: z.enum(["silence", "maintenance"]).default("silence"),
   hosts: namePatterns().optional(),
   clusters: namePatterns().optional(),
   triggers: namePatterns().optional(),
-  labels: z.record(z.string().min(1).max(PATTERN_LENGTH_MAX), z.string().max(PATTERN_LENGTH_MAX)).optional(),
+  labels: z
+    .record(z.string().min(1).max(PATTERN_LENGTH_MAX), z.string().max(PATTERN_LENGTH_MAX, { abort: true }))
+    .refine((labels) => Object.keys(labels).length <= LABELS_MAX, `expected at most ${LABELS_MAX} labels`)
+    .refine((labels) => isCheapToMatch(Object.entries(labels).flat()), COSTLY_PATTERNS_MESSAGE)
+    .optional(),
   /** Start time in epoch ms; defaults to now. */
   fromMs: z.number().int().nonnegative().optional(),
   forMs: z.number().int().min(MINUTE_MS).max(YEAR_MS),
@@ -117,6 +126,7 @@ export class Operations {
     const { states, changes, policy, nowMs } = this.#options;
     const id = changes.apply("silence", requestId, (transaction) => {
       const { silence, isConfirmed } = this.#parseSilence(body, by);
+      this.#checkCapacity(silence.filter);
       const { doubt } = previewSilence(silence, this.#options);
       if (doubt !== "" && !isConfirmed) throw new Rejection("unconfirmed", doubt);
       const { id, kind, why, filter } = silence;
@@ -292,6 +302,20 @@ export class Operations {
     if (fromMs - atMs > YEAR_MS) throw new Rejection("invalid", "the start time must be within one year");
     const id = changes.generateId("s");
     return { silence: { id, kind, filter, fromMs: Math.max(fromMs, atMs), untilMs, by, why }, isConfirmed };
+  }
+
+  /**
+   * Checks that one more silence would not slow down alerting.
+   * @throws Rejection
+   */
+  #checkCapacity(filter: AlertFilter): void {
+    const silences = [...this.#options.states.silences.values()];
+    if (silences.length >= SILENCES_MAX)
+      throw new Rejection("conflict", `there are ${SILENCES_MAX} silences, which is the limit; cancel some first`);
+    const cost = estimateFilterCost(filter);
+    if (cost === 0 || silences.reduce((sum, other) => sum + estimateFilterCost(other.filter), cost) <= TOTAL_COST_MAX)
+      return;
+    throw new Rejection("conflict", "too many silences have wildcards or host lists; cancel some, or name each host");
   }
 
   /**

@@ -1,6 +1,7 @@
 /** Silences suppress notifications about matching alerts for a period of time. */
+import { getOrInsert } from "../../core/base/maps.js";
 import type { NameMatcher } from "../../core/config/glob.js";
-import { compileHostPatterns, compileNamePatterns } from "../../core/config/host-pattern.js";
+import { compileHostPatterns, compileNamePatterns, estimateMatchCost } from "../../core/config/host-pattern.js";
 import type { NamePatterns } from "../../core/config/known-names.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { mergeAlertLabels } from "../../core/model/alerts/alert-location.js";
@@ -66,10 +67,37 @@ export interface FilterableAlert {
 
 export type AlertMatcher = (alert: FilterableAlert) => boolean;
 
+/** Host patterns that cost at least this much remember their result for each host; see estimateMatchCost. */
+const REMEMBERED_COST_MIN = 10;
+/** Maximum number of remembered results per filter. Further hosts are matched each time. */
+const REMEMBERED_HOSTS_MAX = 20_000;
+
+const hostMatchers = new WeakMap<readonly string[], NameMatcher>();
+const costs = new WeakMap<AlertFilter, number>();
+
+/** Compiles host patterns only once, because a filter is matched against the same hosts again and again. */
+function getHostMatcher(patterns: readonly string[]): NameMatcher {
+  return getOrInsert(hostMatchers, patterns, () => {
+    const matches = compileHostPatterns(patterns);
+    if (estimateMatchCost(patterns) < REMEMBERED_COST_MIN) return matches;
+    const results = new Map<string, boolean>();
+    return (host) =>
+      results.get(host) ??
+      (results.size < REMEMBERED_HOSTS_MAX ? getOrInsert(results, host, () => matches(host)) : matches(host));
+  });
+}
+
+/** Estimates the time to match one alert against a filter; see estimateMatchCost. */
+export function estimateFilterCost(filter: AlertFilter): number {
+  const { hosts = [], clusters = [], triggers = [], labels = {} } = filter;
+  const fields = [hosts, clusters, triggers, ...Object.values(labels).map((pattern) => [pattern])];
+  return getOrInsert(costs, filter, () => fields.reduce((sum, patterns) => sum + estimateMatchCost(patterns), 0));
+}
+
 /** Compiles a filter into a predicate that tests whether an alert matches all of its patterns. */
 export function compileAlertFilter({ hosts, clusters, triggers, labels = {} }: AlertFilter): AlertMatcher {
   const predicates: (readonly [getValue: (alert: FilterableAlert) => string | undefined, test: NameMatcher])[] = [];
-  if (hosts !== undefined) predicates.push([(alert) => alert.labels["host"], compileHostPatterns(hosts)]);
+  if (hosts !== undefined) predicates.push([(alert) => alert.labels["host"], getHostMatcher(hosts)]);
   if (clusters !== undefined) predicates.push([(alert) => alert.labels["cluster"], compileNamePatterns(clusters)]);
   if (triggers !== undefined) predicates.push([(alert) => alert.trigger, compileNamePatterns(triggers)]);
   for (const [name, pattern] of Object.entries(labels)) {

@@ -17,7 +17,7 @@ export interface ActionParts {
   readonly operations?: (() => OperationsPort) | undefined;
   readonly manualRuns?: (() => ManualRunPort) | undefined;
   /** Removes a user's name from all job records. */
-  readonly eraseUser?: (user: string) => ErasedJobs;
+  readonly eraseUser?: (user: string) => Promise<ErasedJobs>;
   /** Starts sending a test notification. */
   readonly testReceiver?: (body: unknown, by: string, requestId: string) => NotifyTest;
 }

@@ -42,16 +42,17 @@ const parametersSchema = z
 /** Creates the `/jobs` and `/scheduler` endpoints, to be spread into the control server's reads. */
 export function createSchedulerReads(
   state: Pick<SchedulerState, "views">,
-  jobs: Pick<JobHistory, "find" | "countRunning">,
+  jobs: Pick<JobHistory, "find" | "search" | "countRunning">,
   visibility: Pick<JobVisibility, "getVisibleOwners" | "redact">,
 ): Readonly<Record<"/jobs" | "/scheduler", Reads[string]>> {
   return {
     "/jobs": {
       permission: "read",
-      read: (parameters, caller): JobsResponse => {
+      read: async (parameters, caller): Promise<JobsResponse> => {
         const owners = visibility.getVisibleOwners(caller);
         const filter = { ...parseJobFilter(parameters), owners };
-        const matches = findJobs(jobs, { ...filter, limit: filter.limit + 1 });
+        const oneMore = { ...filter, limit: filter.limit + 1 };
+        const matches = filter.id === undefined ? await jobs.search(oneMore) : findJobs(jobs, oneMore);
         const shown = limitByHostCount(matches.slice(0, filter.limit));
         const schedulers = state.views().map(({ source, kind, timeMs, nodes, waiting }) => {
           const clusters = [...new Set(nodes.map(({ cluster }) => cluster))];
@@ -81,7 +82,8 @@ export function findVisibleJob(
   parameters: URLSearchParams,
   owners: JobOwners | undefined,
 ): JobRecord | undefined {
-  const { id = "", ...filter } = parseJobFilter(parameters);
+  const { id, ...filter } = parseJobFilter(parameters);
+  if (id === undefined) return undefined;
   // A lookup by ID returns only visible jobs, but also returns the tasks of a job array, so select the exact match.
   return findJobs(jobs, { ...filter, id, owners }).find((job) => hasJobName(job, id));
 }

@@ -145,6 +145,16 @@ describe("a requeued job", () => {
   });
 });
 
+test("a search lists a job once if it is stored during the search", async () => {
+  await deliverReport([createFakeJob()]);
+  const search = store.search.bind(store);
+  store.search = async (filter) => {
+    await deliverReport([createEndedJob(clock.nowMs())]);
+    return search(filter);
+  };
+  expect(await jobs.search(ANY)).toMatchObject([{ id: "7" }]);
+});
+
 describe("a restart", () => {
   test("preserves a running job's usage", async () => {
     await deliverReport([createFakeJob()], 0);
@@ -203,7 +213,7 @@ describe("erasing a user", () => {
   test("permanently removes the name from running and ended jobs", async () => {
     const other = createFakeJob({ id: "9", user: "tom" });
     await deliverReport([createFakeJob(), createEndedJob(START_MS + 1, "completed", { id: "8" }), other]);
-    expect(jobs.eraseUser("eva")).toEqual({ jobs: 2, damagedFiles: [] });
+    expect(await jobs.eraseUser("eva")).toEqual({ jobs: 2, damagedFiles: [] });
     await deliverReport([createFakeJob(), createEndedJob(START_MS + 2, "failed", { id: "8" }), other]);
     await jobs.stop();
     await restart();
@@ -213,7 +223,7 @@ describe("erasing a user", () => {
       ["8", ERASED, ERASED, ERASED],
       ["9", "tom", "physics", "relax.py"],
     ]);
-    expect(jobs.eraseUser("eva").jobs).toBe(0);
+    expect((await jobs.eraseUser("eva")).jobs).toBe(0);
   });
 
   test("fails with an explanation when the store is not writable", async () => {
@@ -221,7 +231,7 @@ describe("erasing a user", () => {
     store.eraseUser = () => {
       throw new Error("no space");
     };
-    expect(() => jobs.eraseUser("eva")).toThrow(
+    await expect(jobs.eraseUser("eva")).rejects.toThrow(
       "some records could not be erased; fix the problem and try again: no space",
     );
   });

@@ -5,12 +5,13 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { matchesFilter } from "../../../collector/jobs/job-filter.js";
+import { type Clock, systemClock } from "../../../core/base/clock.js";
 import type { JobFilter } from "../../../core/model/jobs/scheduler.js";
 import { ERASED, type StoredJob } from "../../../core/model/jobs/stored-job.js";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
-import { JobTables } from "../../../storage/jobs/job-tables.js";
+import { JobTables, SEARCH_STEP_ROWS } from "../../../storage/jobs/job-tables.js";
 import { ensureTables } from "../../../storage/jobs/schema.js";
-import type { SqliteJobStore } from "../../../storage/jobs/sqlite-job-store.js";
+import { SqliteJobStore } from "../../../storage/jobs/sqlite-job-store.js";
 import { createStoredJob, START_MS } from "../../support/fake-job.js";
 import { RecordingLog } from "../support/sqlite.js";
 import { createTemporaryDirectory, type TemporaryDirectory } from "../support/temporary.js";
@@ -32,14 +33,14 @@ afterEach(() => {
 const getDatabasePath = () => join(directory.path, "jobs.sqlite");
 const open = () => openJobStore(getDatabasePath(), log);
 
-test("creates the database and its companion files lazily, with owner-only permissions", () => {
+test("creates the database and its companion files lazily, with owner-only permissions", async () => {
   expect([store.running(), store.get(createStoredJob(), 9e15), store.ended(ANY), store.forget(9e15)]).toEqual([
     [],
     undefined,
     [],
     false,
   ]);
-  expect(store.eraseUser("eva")).toEqual({ jobs: 0, damagedFiles: [] });
+  expect(await store.eraseUser("eva")).toEqual({ jobs: 0, damagedFiles: [] });
   expect(readdirSync(directory.path)).toEqual([]);
   const umask = process.umask(0);
   store.save([createStoredJob()]);
@@ -82,6 +83,49 @@ test("stores a separate record for each run of a job", () => {
   expect(store.get(first, 9e15)).toEqual(first);
   expect(store.get({ ...first, startMs: 1 }, START_MS + 2 * HOUR_MS)).toEqual(second);
   expect(store.ended({ ...ANY, host: "cn0" })).toEqual([first]);
+});
+
+describe("a search through a long history", () => {
+  // Groups of seven jobs start at the same time, so some groups lie at the end of a step.
+  const all = Array.from({ length: 2.5 * SEARCH_STEP_ROWS }, (_, i) => {
+    const startMs = START_MS + Math.floor(i / 7) * 1_000;
+    const endMs = startMs + 1 + ((i * 7_919) % 100_003);
+    return createEndedJob(`${i}`, { startMs, endMs, cluster: `c${i % 50}`, user: `u${i % 3}`, nodes: [`cn${i % 9}`] });
+  });
+  const listIds = (jobs: readonly StoredJob[]) => jobs.map(({ id }) => id).sort();
+  const FILTERS: readonly Partial<JobFilter>[] = [
+    { limit: 10_000 },
+    { limit: 2 },
+    { limit: 30, order: "longest" },
+    { limit: 10_000, cluster: "c7", fromMs: START_MS + 200_000 },
+    { limit: 10_000, user: "u1", host: "cn4" },
+  ];
+
+  test("finds the same jobs as a single query", async () => {
+    store.save(all);
+    for (const filter of FILTERS.map((criteria) => ({ ...ANY, ...criteria }))) {
+      const expected = listIds(store.ended(filter));
+      expect(expected).not.toEqual([]);
+      expect(listIds(await store.search(filter))).toEqual(expected);
+    }
+  });
+
+  test("lets other work run between its steps, as does an erasure", async () => {
+    store.save(all);
+    store.close();
+    let [nowMs, pauses] = [0, 0];
+    const clock: Clock = {
+      ...systemClock,
+      monotonicMs: () => (nowMs += 1_000),
+      setTimer(callback, delayMs) {
+        pauses++;
+        return systemClock.setTimer(callback, delayMs);
+      },
+    };
+    store = new SqliteJobStore({ file: getDatabasePath(), clock, log });
+    expect([await store.search({ ...ANY, cluster: "none" }), pauses]).toEqual([[], 3]);
+    expect([(await store.eraseUser("u0")).jobs, pauses]).toEqual([1_667, 3 + 8]);
+  });
 });
 
 describe("queries", () => {
@@ -147,7 +191,7 @@ describe("queries", () => {
       tables.listFinished({ ...ANY, ...criteria });
     db.close();
     expect(plans).toEqual([
-      expect.stringMatching(/^SEARCH job USING INDEX job_by_start/),
+      expect.stringMatching(/^SEARCH job USING COVERING INDEX job_by_start/),
       expect.stringMatching(/^SEARCH job USING INDEX job_by_user/),
       expect.stringMatching(/^SEARCH job USING INDEX job_by_id/),
       expect.stringMatching(/^SEARCH job USING INTEGER PRIMARY KEY.*SEARCH job_host USING PRIMARY KEY/),
@@ -184,7 +228,7 @@ test("deletes the oldest jobs in batches of 1,000 when there are too many", () =
   db.close();
 });
 
-test("removes an erased name from all database files", () => {
+test("removes an erased name from all database files", async () => {
   const jobs = Array.from({ length: 500 }, (_, i) =>
     createEndedJob(String(i), { user: i % 2 === 0 ? "zaphod" : "tom", name: i % 2 === 0 ? "heartofgold" : "vasp" }),
   );
@@ -193,7 +237,7 @@ test("removes an erased name from all database files", () => {
   const readDatabaseFiles = () =>
     readdirSync(directory.path).map((name) => readFileSync(join(directory.path, name), "latin1"));
   expect(readDatabaseFiles().join("")).toContain("zaphod");
-  expect(store.eraseUser("zaphod")).toEqual({ jobs: 250, damagedFiles: [] });
+  expect(await store.eraseUser("zaphod")).toEqual({ jobs: 250, damagedFiles: [] });
   expect(readDatabaseFiles().join("")).not.toMatch(/zaphod|heartofgold/);
   expect(store.ended({ ...ANY, user: ERASED })).toHaveLength(250);
   expect(store.ended({ ...ANY, user: "tom" })).toHaveLength(250);
@@ -213,7 +257,7 @@ describe("unusable database files", () => {
         writeFileSync(getDatabasePath(), bytes.fill(0xa5, 4_096));
       },
     ],
-  ])("quarantines a file that is %s and saves jobs to a new file", (_, damage) => {
+  ])("quarantines a file that is %s and saves jobs to a new file", async (_, damage) => {
     damage();
     store = open();
     expect(store.ended(ANY)).toEqual([]);
@@ -221,7 +265,7 @@ describe("unusable database files", () => {
     expect(store.ended(ANY)).toHaveLength(1);
     const [moved = ""] = readdirSync(directory.path).filter((name) => name.includes(".damaged-"));
     expect(log.lines).toEqual([expect.stringContaining(`It was moved to ${join(directory.path, moved)}`)]);
-    expect(store.eraseUser("tom").damagedFiles).toEqual([join(directory.path, moved)]);
+    expect((await store.eraseUser("tom")).damagedFiles).toEqual([join(directory.path, moved)]);
     store.clear();
     expect(readdirSync(directory.path)).toEqual([]);
   });

@@ -121,8 +121,14 @@ describe("a silence", () => {
     ["invalid: why: a reason is required", { why: " " }],
     ["invalid: why: expected one line without control characters", { why: "a\u001b[2Jb" }],
     ["invalid: Unrecognized key", { host: "node1" }],
-    ["invalid: hosts: expected at most 500 lists", { hosts: Array.from({ length: 501 }, () => "node[1-2]") }],
-    ["invalid: hosts: expected at most 500 lists such as node[01-04], and 50 patterns", { hosts: ["n*,".repeat(51)] }],
+    ["done", { hosts: Array.from({ length: 501 }, () => "node[1-2]") }],
+    ["invalid: hosts: the patterns would take too long", { hosts: ["n*,".repeat(51)] }],
+    ["invalid: hosts: the patterns would take too long", { hosts: [`${"*".repeat(500)}[5000]`] }],
+    ["invalid: hosts: the patterns would take too long", { hosts: Array(51).fill("node[1-99999]") }],
+    ["invalid: hosts: the patterns would take too long", { hosts: Array(50).fill("a,".repeat(250)) }],
+    ["invalid: labels: the patterns would take too long", { labels: { host: "*?,".repeat(51) } }],
+    ["invalid: labels: expected at most 20", { labels: { ...Array(21).fill("x") } }],
+    ["unconfirmed: gpu1 matches no host", { hosts: ["gpu1", `${"[1-99999]".repeat(9)}[2-1]`] }],
     ["unconfirmed: gpu1 matches no host", { hosts: ["gpu1"] }],
     ["unconfirmed: no known host matches node1 on host node2", { hosts: ["node1"], labels: { host: "node2" } }],
     ["unconfirmed: gpu1 matches no host", { hosts: ["node1,gpu1"] }],
@@ -144,6 +150,18 @@ describe("a silence", () => {
     expect(captureRejection(() => harness.alerting.reporting.operations.silence(body, "eva"))).toContain(expectedError);
     expect(harness.alerting.reporting.silences()).toHaveLength(expectedError === "done" ? 1 : 0);
   });
+});
+
+test("limits the total cost of all silences, but still accepts plain names", async () => {
+  const harness = await setUp();
+  await harness.frame(0, setAllHosts(20));
+  const silence = (hosts: string[]) =>
+    captureRejection(() =>
+      harness.alerting.reporting.operations.silence({ hosts, forMs: 60_000, why: "x", isConfirmed: true }, "eva"),
+    );
+  for (let i = 0; i < 20; i++) expect(silence(["*1,".repeat(50)])).toBe("done");
+  expect(silence(["node*"])).toContain("conflict: too many silences have wildcards or host lists");
+  expect(silence(["node1"])).toBe("done");
 });
 
 test("accepts host names without their domain", async () => {

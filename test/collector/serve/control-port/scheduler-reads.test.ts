@@ -67,18 +67,18 @@ describe("responses", () => {
     const nodes = Array.from({ length: hosts }, (_, i) => `cn${i}`);
     return { ...createFakeJob({ id: String(id), nodes }), usedShares: nodes.map((_, i) => (i === 0 ? 0.5 : null)) };
   };
-  const respond = (path: "/jobs" | "/scheduler", records: readonly JobRecord[], text = "") => {
+  const respond = async (path: "/jobs" | "/scheduler", records: readonly JobRecord[], text = "") => {
     const find = ({ limit }: JobFilter) => records.slice(0, limit);
     const reads = createSchedulerReads(
       { views: () => [view] },
-      { find, countRunning: () => records.length },
+      { find, search: async (filter) => find(filter), countRunning: () => records.length },
       UNRESTRICTED_VISIBILITY,
     );
-    return JSON.parse(JSON.stringify(reads[path].read(new URLSearchParams(text), createCaller("eva"))));
+    return JSON.parse(JSON.stringify(await reads[path].read(new URLSearchParams(text), createCaller("eva"))));
   };
 
-  test("/jobs returns the job records and each scheduler's last response time", () => {
-    const response = respond("/jobs", [createRecord(1), createRecord(2)]);
+  test("/jobs returns the job records and each scheduler's last response time", async () => {
+    const response = await respond("/jobs", [createRecord(1), createRecord(2)]);
     const { source, timeMs, waiting } = view;
     const schedulers = [{ source, timeMs, clusters: ["khab"], waiting }];
     expect(response).toEqual({ jobs: [createRecord(1), createRecord(2)], schedulers, more: false, running: 2 });
@@ -89,8 +89,8 @@ describe("responses", () => {
     ["a limit", [createRecord(1), createRecord(2), createRecord(3)], "limit=2", 2, true],
     ["a very large number of hosts", [createRecord(1, 60_000), createRecord(2, 60_000)], "", 1, true],
     ["a single very large job", [createRecord(1, 150_000)], "", 1, false],
-  ])("/jobs reports truncation and the running job count given %s", (_, records, text, count, more) => {
-    const response = respond("/jobs", records, text);
+  ])("/jobs reports truncation and the running job count given %s", async (_, records, text, count, more) => {
+    const response = await respond("/jobs", records, text);
     expect([response.jobs.length, response.more, response.running]).toEqual([count, more, records.length]);
   });
 
@@ -98,7 +98,7 @@ describe("responses", () => {
     ["7", [{ id: "7" }]],
     ["pbs/7", [{ id: "pbs/7" }, { id: "7", source: "pbs" }]],
     ["2026/7", [{ id: "2026/7" }]],
-  ])("/jobs looks up %s first as a plain job ID, then as a scheduler-qualified ID", (id, expected) => {
+  ])("/jobs looks up %s first as a plain job ID, then as a scheduler-qualified ID", async (id, expected) => {
     const filters: JobFilter[] = [];
     const find = (filter: JobFilter) => {
       filters.push(filter);
@@ -106,17 +106,17 @@ describe("responses", () => {
     };
     const reads = createSchedulerReads(
       { views: () => [view] },
-      { find, countRunning: () => 0 },
+      { find, search: async (filter) => find(filter), countRunning: () => 0 },
       UNRESTRICTED_VISIBILITY,
     );
-    expect(reads["/jobs"].read(new URLSearchParams({ id }), createCaller("eva"))).toMatchObject({
+    expect(await reads["/jobs"].read(new URLSearchParams({ id }), createCaller("eva"))).toMatchObject({
       jobs: id === "7" ? [] : [{ id: "7" }],
     });
     expect(filters).toMatchObject(expected);
   });
 
-  test("/scheduler returns nodes without their jobs and users", () => {
-    const response = respond("/scheduler", []);
+  test("/scheduler returns nodes without their jobs and users", async () => {
+    const response = await respond("/scheduler", []);
     const { running: _, waiting: __, ...rest } = view;
     expect(response).toEqual({ schedulers: [rest] });
     expect(schedulerResponseSchema.parse(response)).toEqual(response);
@@ -125,15 +125,15 @@ describe("responses", () => {
 
 describe("POST /jobs/erase-user", () => {
   const erased: string[] = [];
-  const eraseUser = (user: string) => {
+  const eraseUser = async (user: string) => {
     erased.push(user);
     return { jobs: 3, damagedFiles: [] };
   };
   const action = createActions({ eraseUser })["/jobs/erase-user"];
 
-  test("records the erasure", () => {
+  test("records the erasure", async () => {
     expect(action?.isPreview).toBeUndefined();
-    expect(action?.run({ user: "eva" }, createCaller("tom"), "r1")).toEqual({ jobs: 3, damagedFiles: [] });
+    expect(await action?.run({ user: "eva" }, createCaller("tom"), "r1")).toEqual({ jobs: 3, damagedFiles: [] });
     expect(erased).toEqual(["eva"]);
   });
 
