@@ -340,7 +340,7 @@ export const PORTS: readonly Row[] = [
     time: "same as the TCP ports",
     concurrency: `${sockets.CLIENTS_MAX} connections each`,
     remaining: "the TCP ports are unaffected",
-    code: ["core/net/private-socket.ts"],
+    code: ["core/net/private-socket.ts", "core/net/port-owner.ts"],
   },
   {
     entry: "`grate-sensor`, requests from its collectors",
