@@ -26,17 +26,19 @@ const FLAGS = [
   "-Wextra",
   // Strings have fixed-size buffers, and truncation is intentional.
   "-Wno-format-truncation",
-  "-static",
+  "-fPIE",
+  "-static-pie",
+  "-fstack-protector-strong",
   "-s",
   "-ffunction-sections",
   "-Wl,--gc-sections",
-  // Disable RELRO: a static binary has none of the tables that it protects, and it adds 50 kB on aarch64.
-  "-Wl,-z,norelro",
+  // musl does not apply RELRO to a static program, so protect_relocations in sandbox.c does.
+  "-Wl,-z,relro,-z,now,-z,noexecstack",
   // This saves 6 kB, because code and constants can share pages.
   "-Wl,-z,noseparate-code",
 ];
 
-/** With musl, the program is about 150 kB; with glibc, about 1 MB. */
+/** With musl, the program is below 200 kB; with glibc, about 1 MB. */
 const COMPILERS = ["musl-gcc", "cc"];
 
 const CACHE_DIR = resolve(import.meta.dirname, "../../node_modules/.cache");
@@ -44,6 +46,15 @@ const GENERATED_DIR = join(CACHE_DIR, "sensor");
 
 /** Discards musl's debugger and C++ exception tables, which saves 8 kB. glibc needs these tables. */
 const LINKER_SCRIPT = "SECTIONS { /DISCARD/ : { *(.eh_frame) *(.comment) } } INSERT AFTER .text;\n";
+
+/** musl-gcc ignores -static-pie. These specs select the startup code that relocates the program, and no interpreter. */
+const STATIC_PIE_SPECS = `*startfile:
+-l:rcrt1.o -l:crti.o crtbeginS.o%s
+
+*link:
+-nostdlib -static -pie --no-dynamic-linker -z text
+
+`;
 
 /**
  * Matches glibc's linker warning about getaddrinfo in static binaries, plus the preceding line that names the caller.
@@ -64,6 +75,7 @@ async function generate() {
   writeFileSync(join(GENERATED_DIR, "specs.c"), generateSpecsTable());
   writeFileSync(join(GENERATED_DIR, "services.h"), generateServicesHeader());
   writeFileSync(join(GENERATED_DIR, "small.ld"), LINKER_SCRIPT);
+  writeFileSync(join(GENERATED_DIR, "static-pie.specs"), STATIC_PIE_SPECS);
 }
 
 /**
@@ -84,10 +96,10 @@ function listFiles(folder, extension) {
  */
 function compile([compiler = "", ...options], output) {
   const sources = [".", "probes"].flatMap((folder) => listFiles(folder, ".c"));
-  const sizeFlags =
-    compiler === "cc" ? [] : ["-flto", "-flto-partition=one", "-fno-pie", "-T", join(GENERATED_DIR, "small.ld")];
+  const sizeFlags = ["-flto", "-flto-partition=one", "-T", join(GENERATED_DIR, "small.ld")];
+  const muslFlags = compiler === "cc" ? [] : [...sizeFlags, `-specs=${join(GENERATED_DIR, "static-pie.specs")}`];
   const files = [...sources, join(GENERATED_DIR, "specs.c"), "-lm", "-o", output];
-  const args = [...options, ...FLAGS, ...sizeFlags, "-I", GENERATED_DIR, ...files];
+  const args = [...options, ...FLAGS, ...muslFlags, "-I", GENERATED_DIR, ...files];
   const { status, stderr, error } = spawnSync(compiler, args, {
     stdio: ["ignore", "inherit", "pipe"],
     encoding: "utf8",
@@ -165,7 +177,7 @@ function buildNative(output) {
   if (compiler === "musl-gcc") return;
   const sizeMb = (statSync(program).size / 1e6).toFixed(1);
   process.stdout.write(
-    `grate-sensor was built without musl, so it is ${sizeMb} MB instead of 150 kB and may need this machine's glibc to resolve host names (Debian: apt install musl-tools).\n`,
+    `grate-sensor was built without musl, so it is ${sizeMb} MB instead of 200 kB and may need this machine's glibc to resolve host names (Debian: apt install musl-tools).\n`,
   );
 }
 

@@ -70,13 +70,14 @@ static bool read_options(struct settings *settings, bool *is_once, int count, ch
 }
 
 int main(int count, char **arguments) {
+  if (!protect_relocations()) log_line("cannot make the relocations read-only");
   if (count > 1 && strcmp(arguments[1], "install") == 0) return install(count - 2, arguments + 2);
   if (count > 1 && strcmp(arguments[1], "uninstall") == 0) return uninstall(count - 2, arguments + 2);
   // This is run by the service that "install --gpu" sets up.
   if (count == 2 && strcmp(arguments[1], "gpu") == 0) return run_gpu();
   // This is run by the service that "install --page" sets up.
   if (count == 2 && strcmp(arguments[1], "page") == 0) return serve_page();
-  if (count == 2 && strcmp(arguments[1], "nodes") == 0) return list_nodes();
+  if (count == 2 && strcmp(arguments[1], "nodes") == 0) return enter_sandbox() ? list_nodes() : 1;
   if (count > 1 && strcmp(arguments[1], "pick") == 0) return pick(count - 2, arguments + 2);
   static struct settings settings;
   if (has_help_option(count, arguments)) {

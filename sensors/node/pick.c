@@ -4,13 +4,16 @@
 #include <math.h>
 #include <netdb.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "files.h"
 #include "log.h"
 #include "rounds.h"
+#include "sandbox.h"
 #include "sender.h"
 
 static const char HELP[] =
@@ -33,6 +36,8 @@ static const char HELP[] =
     "  mpirun --host $(grate-sensor pick 'lab*' -n 4 --cores 8 --format mpi) ./model\n";
 
 enum { EXIT_TOO_FEW = 1, EXIT_NO_RESPONSE = 3 };
+/** The exit code of a child process whose destination is a multicast channel. */
+enum { EXIT_NO_COLLECTOR = 4 };
 enum { QUERY_PORT = 8662, CONNECT_MS = 1000, RESPONSE_MS = 5000, TEXT_CHARS_MAX = 1024 };
 
 /** The command-line options. Those from COUNT to WHERE are also sent to the collector as request parameters. */
@@ -147,7 +152,7 @@ static const char *write_request(void) {
 
 /**
  * Sends the request and returns what the collector sent within the time limits, which may be empty or incomplete.
- * Returns NULL if the destination is a multicast channel.
+ * Returns NULL if the destination is a multicast channel. Enters the sandbox before it reads anything.
  */
 static char *query_collector(const char *collector, unsigned port, const char *request, struct node_list *list) {
   char *response = list->text;
@@ -159,6 +164,7 @@ static char *query_collector(const char *collector, unsigned port, const char *r
   if (port != 0) ((struct sockaddr_in *)found->ai_addr)->sin_port = htons((uint16_t)port);
   struct pollfd connection = {socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK, 0), POLLOUT, 0};
   connect(connection.fd, found->ai_addr, found->ai_addrlen);
+  if (!enter_sandbox()) return response;
   if (poll(&connection, 1, CONNECT_MS) == 1 && send(connection.fd, request, strlen(request), MSG_NOSIGNAL) > 0) {
     connection.events = POLLIN;
     int64_t end_ms = now_ms(CLOCK_MONOTONIC) + RESPONSE_MS, left_ms;
@@ -324,6 +330,32 @@ static int print_picked(const struct node *nodes, int count, const char *summary
   return count < wanted ? EXIT_TOO_FEW : 0;
 }
 
+/** Queries one collector, prints its choice, and returns the exit code. */
+static int pick_from_collector(const char *collector, unsigned port, struct node_list *list) {
+  char *response = query_collector(collector, port, write_request(), list);
+  if (response == NULL) return EXIT_NO_COLLECTOR;
+  const char *summary, *error = next_string(&response, "\"code\":\"bad-request\",\"message\":\"");
+  if (error != NULL) {
+    log_line("%s", error);
+    return EXIT_USAGE;
+  }
+  int picked = parse_picked(response, list->nodes, &summary);
+  return picked < 0 ? EXIT_NO_RESPONSE : print_picked(list->nodes, picked, summary);
+}
+
+/** Runs pick_from_collector in a child process, because the sandbox forbids connecting to the next collector. */
+static int pick_in_child(const char *collector, unsigned port, struct node_list *list) {
+  // If the caller has left SIGCHLD ignored, the kernel would discard the exit code.
+  signal(SIGCHLD, SIG_DFL);
+  pid_t child = fork();
+  if (child == 0) _exit(pick_from_collector(collector, port, list));
+  int status;
+  if (child < 0 || waitpid(child, &status, 0) != child) return EXIT_NO_RESPONSE;
+  if (WIFEXITED(status)) return WEXITSTATUS(status);
+  // A reader that has closed the pipe needs no second list.
+  return WTERMSIG(status) == SIGPIPE ? 0 : EXIT_NO_RESPONSE;
+}
+
 int pick(int count, char **arguments) {
   static struct settings settings;
   struct node_list list;
@@ -333,22 +365,16 @@ int pick(int count, char **arguments) {
     return 0;
   }
   if (!parse_arguments(count, arguments)) return EXIT_USAGE;
-  const char *collector = criteria.texts[COLLECTOR], *request = write_request(), *summary;
+  const char *collector = criteria.texts[COLLECTOR], *summary;
   if (collector == NULL && access(SETTINGS_FILE, F_OK) == 0 && !read_settings(&settings, SETTINGS_FILE)) return EXIT_USAGE;
   bool has_collector = false;
   for (unsigned i = 0; i < (collector != NULL ? 1 : settings.send_count); i++) {
     // Ignore the ports in the "send" setting, which are UDP ports rather than query ports.
-    char *response = collector != NULL ? query_collector(collector, 0, request, &list) : query_collector(settings.send[i], QUERY_PORT, request, &list);
-    if (response == NULL) continue;
-    has_collector = true;
-    const char *error = next_string(&response, "\"code\":\"bad-request\",\"message\":\"");
-    if (error != NULL) {
-      log_line("%s", error);
-      return EXIT_USAGE;
-    }
-    int picked = parse_picked(response, nodes, &summary);
-    if (picked >= 0) return print_picked(nodes, picked, summary);
+    int code = collector != NULL ? pick_in_child(collector, 0, &list) : pick_in_child(settings.send[i], QUERY_PORT, &list);
+    if (code < EXIT_NO_RESPONSE) return code;
+    has_collector |= code != EXIT_NO_COLLECTOR;
   }
+  if (!enter_sandbox()) return EXIT_NO_RESPONSE;
   int suitable = criteria.texts[WHERE] == NULL ? choose_peers(&list, &summary) : -1;
   if (suitable < 0) {
     log_line("no collector responded, and %s", criteria.texts[WHERE] != NULL ? "--where requires a collector" : "no node has been heard from recently");

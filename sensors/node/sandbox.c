@@ -2,12 +2,15 @@
 #define _GNU_SOURCE
 #include "sandbox.h"
 
+#include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <link.h>
 #include <sched.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -103,6 +106,20 @@ static bool restrict_calls(void) {
 }
 
 #endif
+
+bool protect_relocations(void) {
+  // The linker defines this symbol. In a position-independent program, all addresses are relative to it.
+  extern const ElfW(Ehdr) __ehdr_start __attribute__((visibility("hidden")));
+  uintptr_t base = (uintptr_t)&__ehdr_start, page_mask = ~(uintptr_t)(getauxval(AT_PAGESZ) - 1);
+  const ElfW(Phdr) *segments = (const ElfW(Phdr) *)(base + __ehdr_start.e_phoff);
+  for (unsigned i = 0; i < __ehdr_start.e_phnum && __ehdr_start.e_type == ET_DYN; i++) {
+    if (segments[i].p_type != PT_GNU_RELRO) continue;
+    uintptr_t start = base + segments[i].p_vaddr, end = (start + segments[i].p_memsz) & page_mask;
+    start &= page_mask;
+    if (end > start && mprotect((void *)start, end - start, PROT_READ) != 0) return false;
+  }
+  return true;
+}
 
 bool become_nobody(void) {
   // The kernel's overflow ID ("nobody"), regardless of its name in /etc/passwd.

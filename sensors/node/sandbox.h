@@ -10,6 +10,8 @@
  * @returns false, after printing an error, if the process is still root
  */
 bool enter_sandbox(void);
+/** Makes the relocated pointers read-only (RELRO), which musl does only for dynamically linked programs. */
+bool protect_relocations(void);
 /** Drops root privileges without entering the sandbox. On failure, returns false and sets errno. */
 bool become_nobody(void);
 

@@ -1,6 +1,8 @@
 /** Tests the release builds of the node sensor for both architectures. The non-native build runs under emulation. */
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -11,7 +13,7 @@ import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import { runProcess, startProcess } from "../support/rig/process.js";
 
 const BUILD = resolve(import.meta.dirname, "../../sensors/node/build.mjs");
-const FILE_BYTES_MAX = 150_000;
+const FILE_BYTES_MAX = 200_000;
 
 describeWithPeers("builds of the node sensor", ["musl-gcc", "aarch64-linux-gnu-gcc", "qemu-aarch64-static"], () => {
   let folder: string;
@@ -47,6 +49,39 @@ describeWithPeers("builds of the node sensor", ["musl-gcc", "aarch64-linux-gnu-g
       code: 0,
       stdout: expect.stringMatching(/^usage: grate-sensor/),
     });
+  });
+
+  test.each([
+    // These instructions load the stack protector's canary.
+    ["x86_64", "objdump", /%fs:0x28/g],
+    ["aarch64", "aarch64-linux-gnu-objdump", /subs\s+(x\d+), \1, x\d+\n.*mov\s+x\d+, #0x0\b/g],
+  ])("the %s build is a static PIE with RELRO and a stack protector", (architecture, objdump, canary) => {
+    const file = join(folder, `grate-sensor-${architecture}`);
+    const headers = execFileSync("readelf", ["--wide", "--file-header", "--segments", "--dynamic", file]).toString();
+    for (const expected of [/Type:\s+DYN/, /GNU_RELRO/, /GNU_STACK.* RW /, /NOW/]) expect(headers).toMatch(expected);
+    expect(headers).not.toMatch(/INTERP|NEEDED|TEXTREL/);
+    const code = execFileSync(objdump, ["--disassemble", file], { maxBuffer: 2 ** 26 }).toString();
+    expect(code.match(canary)?.length).toBeGreaterThan(0);
+  });
+
+  test("pick waits for the response inside the sandbox, and with read-only relocations", async () => {
+    const server = createServer();
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void server.close());
+    const [program = ""] = commands["x86-64"]();
+    const collector = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const parent = spawn(program, ["pick", "--collector", collector], { stdio: "ignore" });
+    const [socket] = await once(server, "connection");
+    onTestFinished(() => socket.destroy());
+    await once(socket, "data");
+    const child = readFileSync(`/proc/${parent.pid}/task/${parent.pid}/children`, "utf8").trim();
+    // The test itself may run under a filter, as in a container.
+    const countFilters = (pid: string) =>
+      Number(/Seccomp_filters:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+    expect(countFilters(child)).toBe(countFilters("self") + 1);
+    const mappings = readFileSync(`/proc/${child}/maps`, "utf8").split("\n");
+    const modes = mappings.filter((line) => line.endsWith(program)).map((line) => line.split(" ")[1]);
+    expect(modes).toEqual(["r-xp", "r--p", "rw-p"]);
   });
 
   test("both builds send the same metrics", async () => {
