@@ -1,4 +1,5 @@
 import { getOrInsert } from "../../core/base/maps.js";
+import { isAboutCollector } from "../../core/model/alerts/collector-alert.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { CommandProblem, FiredAlert, Incident, ReceiverState } from "../state/incident.js";
 import { Deliveries } from "./deliveries.js";
@@ -95,6 +96,8 @@ export class Outlook {
   getReasonFor(alert: FiredAlert, receiver: string): string {
     // Acknowledgements and root causes only spare people, whereas a silence states that the alert is expected.
     if (this.#options.unpaced.has(receiver)) return this.getSilenceReason(alert);
+    // Acknowledging an alert about the collector stops its reminders, but cannot prevent the first notification.
+    if (isAboutCollector(alert.labels) && !this.#isKnown(alert, receiver)) return "";
     return this.#getReasonForPeople(alert, receiver);
   }
 
@@ -200,9 +203,12 @@ export class Outlook {
 
   /** Whether the receiver has been notified of the root-cause alert, or will be within a few minutes. */
   #isNotified(cause: FiredAlert, receiver: string): boolean {
-    const known = this.#states.incidents.get(cause.incident)?.notified.get(receiver)?.known;
     const dueMs = this.#upcoming.get(receiver)?.get(cause.joined) ?? Number.POSITIVE_INFINITY;
-    return known?.has(cause.joined) === true || dueMs <= this.#nowMs + URGENT_INTERVAL_MS;
+    return this.#isKnown(cause, receiver) || dueMs <= this.#nowMs + URGENT_INTERVAL_MS;
+  }
+
+  #isKnown({ incident, joined }: FiredAlert, receiver: string): boolean {
+    return this.#states.incidents.get(incident)?.notified.get(receiver)?.known.has(joined) === true;
   }
 }
 

@@ -239,7 +239,7 @@ export class SuppressionSnapshot {
   /** Returns why the alert is currently suppressed for the receiver, or "" if it is not. */
   getReasonFor(alert: FiredAlert, isNotified: IsNotified): string {
     const decision = this.getDecision(alert);
-    if (decision !== "") return decision;
+    if (decision !== "" || isAboutCollector(alert.labels)) return decision;
     const cause = this.#findCauses(alert).find(
       (candidate) => isNotified(candidate) || this.#isDeliberatelySuppressed(candidate),
     );

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { HOUR_MS } from "../../../core/model/util/duration.js";
 import { triggersSchema } from "../../../triggers/config.js";
 import { Calendar } from "../../../triggers/policy/calendar.js";
-import { maintenanceSchema } from "../../../triggers/policy/config.js";
+import { inhibitSchema, maintenanceSchema } from "../../../triggers/policy/config.js";
 import { Harness, type HarnessOptions, START_MS } from "../support/harness.js";
 
 const HOT = { name: "hot", when: "x > 70", severity: "critical", notify: ["ops"] };
@@ -247,6 +247,25 @@ describe("S24: alerts about a failing collector", () => {
     const h = await failCollector({}, ({ alerting }) => alerting.reporting.operations.silence(request, "eva"));
     expect(h.ops.notified).toEqual(FIRING);
     expect(h.alerting.reporting.operations.preview(request, "eva").alerts).toEqual([]);
+  });
+
+  test("are not inhibited by another alert", async () => {
+    const inhibit = inhibitSchema.parse([{ by: ["warm"], suppresses: ["*"], equal: ["site"] }]);
+    const triggers = [{ ...HOT, name: "warm", when: "x > 10" }];
+    expect((await failCollector({ triggers, config: { inhibit } })).ops.notified).toEqual(
+      expect.arrayContaining([...FIRING, expect.stringContaining("firing warm")]),
+    );
+  });
+
+  test("are reported even if they are acknowledged before the first notification", async () => {
+    const h = await playScenario("0:20", { triggers: [], builtIn: {} });
+    h.own.others = () => [{ labels: { collector: "head1" }, metric: "alert_journal_failing", value: 1 }];
+    await h.frame(30, { node1: 20 });
+    const [incident] = h.alerting.reporting.incidents();
+    h.alerting.reporting.operations.acknowledge({ incident: incident?.id, version: incident?.version }, "eva");
+    expect(h.ops.notified).toEqual([]);
+    for (const atS of [45, 90]) await h.frame(atS, { node1: 20 });
+    expect(h.ops.notified).toEqual(FIRING);
   });
 
   test("do not prevent silences for other triggers", async () => {
