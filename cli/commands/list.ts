@@ -132,6 +132,11 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
       summary: "Create, list and revoke access tokens for scripts.",
       load: () => import("./administer/token.js"),
     },
+    {
+      name: "revoke",
+      summary: "Revoke all sessions and tokens of a user or everybody.",
+      load: () => import("./administer/revoke.js"),
+    },
     { name: "audit", summary: "Show who changed what.", load: () => import("./administer/audit.js") },
     {
       name: "backup",

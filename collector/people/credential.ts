@@ -5,9 +5,23 @@ import type { Role } from "../../core/model/people/people.js";
 /** The kind of a credential. A link can be used to sign in only once. */
 export type CredentialKind = "link" | "session" | "token";
 
+/** A user who created a credential, and the ID of the session that they used; empty for a proxy's user. */
+export interface Issuer {
+  readonly name: string;
+  readonly id: string;
+}
+
 export interface Credential {
   /** SHA-256 hash of the secret. Only the owner has the secret itself. */
   readonly hash: string;
+  /** Hash of the request that created the credential, so that a retry finds it. */
+  readonly request: string;
+  /** A random value. The secret is derived from it and from the control token. */
+  readonly nonce: string;
+  /** The chain of users and sessions from which the credential is derived, oldest first. */
+  readonly issuers: readonly Issuer[];
+  /** Set once the credential has been revoked, used up or found to have expired. No change of the clock undoes this. */
+  readonly isVoid?: true;
   readonly kind: CredentialKind;
   /** The owner's name. */
   readonly name: string;

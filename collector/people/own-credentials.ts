@@ -3,11 +3,16 @@ import type { Clock } from "../../core/base/clock.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { Actions, Reads } from "../../core/control-port/handlers.js";
 import { parseBody } from "../../core/control-port/parse-body.js";
-import type { newTokenSchema, sessionsSchema, tokensSchema } from "../../core/control-port/people-response.js";
+import type {
+  newTokenSchema,
+  revokedSchema,
+  sessionsSchema,
+  tokensSchema,
+} from "../../core/control-port/people-response.js";
 import { type Caller, ROLES } from "../../core/model/people/people.js";
 import { DAY_MS } from "../../core/model/util/duration.js";
 import type { Callers } from "./callers.js";
-import type { Credential } from "./credential.js";
+import { type Credential, isValidUserName } from "./credential.js";
 import { type Credentials, getCredentialId, isKeptSession } from "./credentials.js";
 import { determineGrant, requireNonTokenCaller } from "./requests.js";
 import { maxRole } from "./roles.js";
@@ -33,6 +38,17 @@ const tokenSchema = z.strictObject({
 
 const revokeSchema = z.strictObject({ id: z.string().max(100) });
 
+const revokeAllSchema = z
+  .strictObject({
+    name: z.string().refine(isValidUserName, "expected a user name").optional(),
+    isEverybody: z.literal(true).optional(),
+  })
+  .refine(({ name, isEverybody }) => (name === undefined) !== (isEverybody === undefined), {
+    error: "expected either name or isEverybody",
+  });
+
+type Revoked = z.output<typeof revokedSchema>;
+
 export interface OwnCredentialsOptions {
   readonly credentials: Credentials;
   readonly callers: Callers;
@@ -51,6 +67,7 @@ export class OwnCredentials {
   constructor(options: OwnCredentialsOptions) {
     this.#options = options;
     this.actions = {
+      "/people/revoke": { permission: "people", run: (body, caller) => this.#revokeAll(body, caller) },
       "/session/end": { permission: "tokens", run: (body, caller) => this.#revoke("session", body, caller) },
       // A device is kept so that the link in a notification leads straight to acknowledging.
       "/session/keep": { permission: "acknowledge", run: (_, caller) => this.#keepSession(caller) },
@@ -98,10 +115,12 @@ export class OwnCredentials {
       throw new Rejection("forbidden", `a token cannot have the role ${role}: ${name} has the role ${caller.role}`);
     }
     const groups = await callers.lookUpGroups(name);
+    // If the trust in munge is withdrawn, the tokens that it led to must lose their rights too.
+    const isMunge = credentials.findById("session", caller.credential ?? "")?.method === "munge";
     const { secret, credential } = credentials.create(
       {
         kind: "token",
-        method: "link",
+        method: isMunge ? "munge" : "link",
         title,
         name,
         role,
@@ -112,19 +131,33 @@ export class OwnCredentials {
         expiresMs: clock.nowMs() + forMs,
       },
       requestId,
+      { caller },
     );
     return { ...toTokenSummary(credential), secret };
   }
 
-  #revoke(kind: "session" | "token", body: unknown, caller: Caller): object {
+  async #revoke(kind: "session" | "token", body: unknown, caller: Caller): Promise<object> {
     requireNonTokenCaller(caller);
     const { id } = parseBody(revokeSchema, body);
     const credential = this.#options.credentials.findById(kind, id);
     if (credential === undefined || !isVisible(credential, caller)) {
       throw new Rejection("conflict", `there is no ${kind} ${id.slice(0, 20)}; it may have expired`);
     }
-    this.#options.credentials.revoke([credential]);
+    const { role = "anonymous" } = (await this.#options.callers.resolveOwner(credential)) ?? {};
+    if (maxRole(caller.role, role) !== caller.role) {
+      throw new Rejection("forbidden", `this ${kind} has the role ${role}, but you are signed in as ${caller.role}`);
+    }
+    this.#options.credentials.revokeWithDerived((issuer) => issuer.id === id);
     return { id };
+  }
+
+  #revokeAll(body: unknown, caller: Caller): Revoked {
+    requireNonTokenCaller(caller);
+    const { name, isEverybody = false } = parseBody(revokeAllSchema, body);
+    const revoked = this.#options.credentials.revokeWithDerived((issuer) => isEverybody || issuer.name === name);
+    const count = (kind: Credential["kind"]) => revoked.filter((entry) => entry.kind === kind).length;
+    const owners = [...new Set(revoked.map((entry) => entry.name))].sort();
+    return { sessions: count("session"), tokens: count("token"), links: count("link"), owners };
   }
 }
 

@@ -131,7 +131,10 @@ export class CollectorServers implements Component {
         },
         stop: () => this.#close("control", this.#control),
       }),
-      optional.add("people.sqlite", { start: async () => this.#people?.credentials.load() }),
+      optional.add("people.sqlite", {
+        start: async () => this.#people?.credentials.start(),
+        stop: async () => this.#people?.credentials.stop(),
+      }),
       optional.add("serve.dump", this.#dump),
       optional.add("serve.query", {
         start: () => this.#open("query", this.#query),

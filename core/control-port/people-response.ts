@@ -84,6 +84,14 @@ export const newTokenSchema = token.extend({
   secret: z.string(),
 });
 
+/** Response of `POST /people/revoke`: how many credentials were revoked, and whose they were. */
+export const revokedSchema = z.object({
+  sessions: z.number(),
+  tokens: z.number(),
+  links: z.number(),
+  owners: z.array(z.string()),
+});
+
 /** Response of `GET /people/audit?before=&by=`: audit records, newest first. */
 export const auditSchema = z.object({
   records: z.array(

@@ -51,6 +51,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[] | string>> = {
   pick: ["--query QUERY --count 5 --verbose", "--query QUERY --count 1000 --gpus 64"],
   "sign-in": ["TARGET"],
   token: ["create REASON TARGET", "TARGET"],
+  revoke: ["TARGET nobody"],
   audit: ["TARGET"],
   backup: ["-c FILE --state STATE --to BACKUP --force"],
   restore: ["--from BACKUP --dry-run"],

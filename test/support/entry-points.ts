@@ -77,6 +77,7 @@ function getSampleBodies({ host, incident, command, receiver }: SampleNames): Re
     "/run": { command, hosts: [host], confirmedHosts: 1 },
     "/run/preview": { command, hosts: [host] },
     "/run/undo": { id: "r0" },
+    "/people/revoke": { name: "no-such-user" },
     "/session/end": { id: "0" },
     "/session/keep": {},
     "/sign-in/create": { name: "sample", role: "user" },

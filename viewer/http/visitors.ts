@@ -148,6 +148,22 @@ export class Visitors {
     };
   }
 
+  /**
+   * Discards the cached identities of signed-in users, after a change that may have revoked their credentials.
+   * @param includesOperators false if the change was made by a user, who cannot revoke an operator's credentials
+   */
+  forgetIdentities(includesOperators: boolean): void {
+    this.#caches.user.clear();
+    if (includesOperators) this.#caches.operator.clear();
+  }
+
+  /** Discards the cached identity of the sender, who has signed out. */
+  forgetSender(request: FastifyRequest): void {
+    const key = getCacheKey(request, this.#getCredentials(request));
+    this.#caches.user.delete(key);
+    this.#caches.operator.delete(key);
+  }
+
   #identify(request: FastifyRequest, credentials: Headers): CacheEntry {
     const key = getCacheKey(request, credentials);
     const requestedMs = this.#clock.monotonicMs();

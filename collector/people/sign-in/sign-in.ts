@@ -116,6 +116,7 @@ export class SignIn {
         expiresMs: this.#options.clock.nowMs() + LINK_LIFETIME_MS,
       },
       requestId,
+      { caller },
     );
     return { secret, name, role, expiresMs: credential.expiresMs, pages: this.#options.pages() };
   }
@@ -209,7 +210,7 @@ export class SignIn {
     }
     const details = { title: "", lastRole: owner.role, expiresMs: clock.nowMs() + SESSION_LIFETIME_MS };
     const requested = { kind: "session", name, method, role, grant, hasAccount, from, ...details } as const;
-    const { secret } = credentials.create(requested, requestId, link);
+    const { secret } = credentials.create(requested, requestId, { link });
     return { session: secret, me: this.describeCaller(owner) };
   }
 

@@ -147,3 +147,67 @@ test("sign-in and sign-out fail while the disk is full, but existing sessions st
   clock.skip(11 * HOUR_MS);
   expect(credentials.find("session", secret)).toBeDefined();
 });
+
+describe("when the clock is set back", () => {
+  const countValid = () => (["link", "session", "token"] as const).flatMap((kind) => credentials.list(kind)).length;
+
+  test.each<[what: string, invalidate: () => void]>([
+    ["a revoked token", () => credentials.revoke([create("token").credential])],
+    ["a revoked session", () => credentials.revoke([create("session").credential])],
+    [
+      "a used link",
+      () => {
+        const link = create("link").credential;
+        credentials.revoke([credentials.create(describeCredential("session"), "use", { link }).credential]);
+      },
+    ],
+    [
+      "an expired token that nobody has tried",
+      () => {
+        create("token", "eva", MINUTE_MS);
+        clock.jumpWall(2 * MINUTE_MS);
+      },
+    ],
+    [
+      "an idle session",
+      () => {
+        create("session");
+        clock.jumpWall(13 * HOUR_MS);
+      },
+    ],
+  ])("%s stays invalid, even after a restart", async (_, invalidate) => {
+    credentials.start();
+    invalidate();
+    await clock.advance(1_000);
+    credentials.stop();
+    clock.jumpWall(-DAY_MS);
+    expect(countValid()).toBe(0);
+    credentials = open();
+    expect(countValid()).toBe(0);
+  });
+
+  test("a link does not last longer", () => {
+    create("link", "eva", 5 * MINUTE_MS);
+    clock.jumpWall(-HOUR_MS);
+    expect(countValid()).toBe(1);
+    clock.skip(5 * MINUTE_MS);
+    expect(countValid()).toBe(0);
+  });
+});
+
+test("replacing the control token revokes everything, even if the previous token is put back", () => {
+  const { secret } = create("token");
+  const replaced = new Credentials({ store, key: "n".repeat(43), clock, logger: silentLogger });
+  replaced.start();
+  replaced.stop();
+  expect([replaced.find("token", secret), open().find("token", secret)]).toEqual([undefined, undefined]);
+});
+
+test("a request that is repeated after the record was deleted does not revive a revoked secret", () => {
+  const first = credentials.create(describeCredential("token"), "the-request");
+  credentials.revoke([first.credential]);
+  clock.skip(HOUR_MS);
+  create("link");
+  credentials.create(describeCredential("token"), "the-request");
+  expect(credentials.find("token", first.secret)).toBeUndefined();
+});

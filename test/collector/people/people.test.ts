@@ -474,3 +474,90 @@ describe("password sign-in", () => {
     );
   });
 });
+
+describe("revocation", () => {
+  const getId = async (headers: Headers) => (await people.callers.authenticate({ headers }))?.credential;
+  const listOwners = () =>
+    (["link", "session", "token"] as const).flatMap((kind) =>
+      people.credentials.list(kind).map(({ name }) => `${kind} ${name}`),
+    );
+
+  /** Lets eva's session create a token, an unused link, and a session for max that has a token of its own. */
+  async function deriveFromEva(): Promise<Headers> {
+    const eva = await createSession("eva", "admin");
+    await createSession("bob");
+    await post("/token", { title: "hers" }, eva);
+    await post("/sign-in/create", { name: "kim" }, eva);
+    const { secret: code } = await post("/sign-in/create", { name: "max" }, eva);
+    const { session = "" } = await post("/sign-in/link", { code }, PAGE);
+    await post("/token", { title: "his" }, { ...PAGE, "x-grate-session": session });
+    return eva;
+  }
+
+  test("of a session reaches everything derived from it", async () => {
+    await post("/session/end", { id: await getId(await deriveFromEva()) }, SHELL);
+    expect(listOwners()).toEqual(["session bob"]);
+  });
+
+  test("of a user reaches what a session has created before it was signed out and deleted", async () => {
+    await post("/sign-out", {}, await deriveFromEva());
+    clock.skip(20 * MINUTE_MS);
+    await createSession("ann");
+    start();
+    const response = await post("/people/revoke", { name: "eva" }, SHELL);
+    expect(response).toEqual({ sessions: 1, tokens: 2, links: 0, owners: ["eva", "max"] });
+    expect(listOwners()).toEqual(["session ann", "session bob"]);
+  });
+
+  test("of everybody leaves nothing, and must be requested explicitly", async () => {
+    await deriveFromEva();
+    await expect(post("/people/revoke", {}, SHELL)).rejects.toThrow("expected either name or isEverybody");
+    await post("/people/revoke", { isEverybody: true }, SHELL);
+    expect(listOwners()).toEqual([]);
+  });
+
+  test("stops a request for a token that is already under way", async () => {
+    const caller = await people.callers.authenticate({ headers: await createSession("eva"), method: "POST" });
+    await post("/people/revoke", { name: "eva" }, SHELL);
+    await expect(caller && people.actions["/token"]?.run({ title: "late" }, caller, "late")).rejects.toThrow("sign in");
+  });
+
+  describe("by a munge session", () => {
+    const trustMunge = (highestRole: Role) => {
+      methods = { munge: { highestRole, isInTerminal: true, verify: async () => "eva" } };
+    };
+    async function signInWithMunge(): Promise<Headers> {
+      const { secret: code } = await post("/sign-in/munge", {}, PAGE);
+      return { ...PAGE, "x-grate-session": (await post("/sign-in/link", { code }, PAGE))["session"] ?? "" };
+    }
+    let admin: Headers;
+    beforeEach(async () => {
+      config = { access: { admins: ["eva"] } };
+      trustMunge("user");
+      admin = await createSession("eva");
+    });
+
+    test("is refused for a session or token with a higher role, but not for an equal one", async () => {
+      const { id } = await post("/token", { title: "bot", role: "operator" }, admin);
+      const munge = await signInWithMunge();
+      await expect(post("/session/end", { id: await getId(admin) }, munge)).rejects.toThrow("has the role admin");
+      await expect(post("/token/end", { id }, munge)).rejects.toThrow("has the role operator");
+      await post("/session/end", { id: await getId(await signInWithMunge()) }, munge);
+      expect(listOwners()).toEqual(["session eva", "session eva", "token eva"]);
+    });
+
+    test("cannot be forced by signing in many times", async () => {
+      for (let i = 0; i < 30; i++) await signInWithMunge();
+      expect(await identify(admin)).toBe("eva admin session");
+    });
+
+    test("is no way to a stronger token, by its request ID or after munge has lost its roles", async () => {
+      const { secret } = await post("/token", { title: "bot", role: "admin" }, admin, "guessed");
+      expect((await post("/token", { title: "bot" }, await signInWithMunge(), "guessed"))["secret"]).not.toBe(secret);
+      trustMunge("admin");
+      const created = await post("/token", { title: "bot", role: "admin" }, await signInWithMunge());
+      trustMunge("user");
+      expect(await identify({ ...PAGE, "x-grate-token": created["secret"] ?? "" })).toBe("eva user token");
+    });
+  });
+});

@@ -61,6 +61,7 @@ const PERMISSION_TABLE: Readonly<Record<string, string>> = {
   "POST /token/end        ": "401 ok  ok  ok | 403 403 403 | ok",
   "POST /session/end      ": "401 ok  ok  ok | 403 403 403 | ok",
   "POST /session/keep     ": "401 403 ok  ok | 403 403 403 | ok",
+  "POST /people/revoke    ": "401 403 403 ok | 403 403 403 | ok",
   "POST /sign-in/create   ": "401 403 403 ok | 403 403 403 | ok",
   "POST /sign-in/link     ": "ok  ok  ok  ok | ok  ok  ok | ok",
   "POST /sign-in/munge    ": "ok  ok  ok  ok | ok  ok  ok | ok",

@@ -208,6 +208,8 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
       "chat-bot",
       "grafana",
     ]);
+    await follow(machine, "docs/admin/sign-in.md#revoking-access");
+    expect(await machine.run("grate token")).toContain("no tokens");
   });
 
   it("let a reverse proxy name the user", async () => {

@@ -304,6 +304,16 @@ describe("the sender of a request", () => {
     expect(countLookups()).toBe(3);
   });
 
+  test.each(["/sign-out", "/do/session/end", "/do/token/end", "/do/people/revoke"])(
+    "is looked up again immediately after %s",
+    async (path) => {
+      expect((await get("/me", COOKIE)).json()).toEqual(OPERATOR);
+      viewer.control.identify = () => READER;
+      await post(path, COOKIE);
+      expect((await get("/me", COOKIE)).json()).toEqual(READER);
+    },
+  );
+
   test("stays cached for ten minutes while the collector is not responding", async () => {
     expect((await get("/me", COOKIE)).json()).toEqual(OPERATOR);
     viewer.control.identify = () => {

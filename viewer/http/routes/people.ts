@@ -23,6 +23,7 @@ export const SIGN_INS_WAITING_MAX = 16_384;
 
 /** Read-only paths under /api/v1 that are forwarded unchanged to the control port. */
 const READ_PATHS = ["/people/sessions", "/people/tokens", "/people/audit", "/runs", "/commands", "/notes"];
+const REVOKING_PATHS = ["/session/end", "/token/end", "/people/revoke"];
 const PROCESSES_PATH = "/processes";
 /**
  * Matches action paths. Sign-in and sign-out are excluded because they have their own routes, which hide the session
@@ -125,7 +126,9 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
   app.post("/sign-out", signInOptions, async (request, reply) => {
     // Sign the browser out even if the collector does not respond.
     reply.headers(createSignOutHeaders(request.socket.localPort));
-    return sendText(request, reply, "application/json", (await forwardChange(request, reply, "/sign-out")).text);
+    const { text } = await forwardChange(request, reply, "/sign-out");
+    visitors.forgetSender(request);
+    return sendText(request, reply, "application/json", text);
   });
 
   /**
@@ -147,6 +150,7 @@ export function registerPeopleRoutes(app: FastifyInstance, context: RouteContext
   app.post("/do/*", changeOptions, async (request, reply) => {
     const path = getActionPath(request);
     const { text } = await forwardChange(request, reply, path);
+    if (REVOKING_PATHS.includes(path)) visitors.forgetIdentities(getSender(request).role === "operator");
     if (!path.endsWith("/preview")) onChange?.();
     return sendText(request, reply, "application/json", text);
   });

@@ -106,6 +106,17 @@ test("grate token creates, lists and revokes tokens", async () => {
   });
 });
 
+test("grate revoke revokes a user's credentials or everybody's, and is audited", async () => {
+  await run("revoke", "--all");
+  await run("token", "create", "bot");
+  await run("sign-in", "--as", "max");
+  expect((await run("revoke", "bob")).stdout).toBe("nothing to revoke for bob\n");
+  expect((await run("revoke", "eva")).stdout).toBe("revoked 0 sessions, 1 token and 0 links of eva\n");
+  expect((await run("revoke", "--all")).stdout).toBe("revoked 0 sessions, 0 tokens and 1 link of max\n");
+  expect((await run("audit", "--last", "2")).stdout).toMatch(/people\/revoke +\{"name":"eva"\}/);
+  for (const args of [[], ["eva", "--all"]]) expect((await run("revoke", ...args)).code).toBe(2);
+});
+
 test("grate audit shows user actions without revealing secrets", async () => {
   const { secret } = JSON.parse((await run("token", "create", "logged", "--json")).stdout);
   await run("token", "end", "nosuch");
