@@ -1,7 +1,7 @@
 /** Records the collector's listen addresses in its state directory, so that commands run with --state can find it. */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Component } from "../../core/base/component.js";
+import { readOwnedFile } from "../../core/base/directory-owner.js";
 import { getErrorMessage } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import { type Address, formatAddress, parseAddress, toConnectAddress } from "../../core/net/address.js";
@@ -45,10 +45,7 @@ export function createAddressFile(stateDir: string, addresses: () => ListenAddre
  */
 export function readListenAddresses(stateDir: string): ListenAddresses | undefined {
   try {
-    const [query, control] = readFileSync(join(stateDir, ADDRESS_FILE_NAME), "utf8")
-      .trim()
-      .split(" ")
-      .map(parseAddress);
+    const [query, control] = readOwnedFile(join(stateDir, ADDRESS_FILE_NAME)).text.trim().split(" ").map(parseAddress);
     return query && control && { query, control };
   } catch {
     return undefined;

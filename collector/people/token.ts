@@ -1,7 +1,8 @@
 /** The control port tokens, which are created on first startup: one for CLI commands and one for the viewer. */
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
-import { open, readFile, rename, stat } from "node:fs/promises";
+import { open, rename } from "node:fs/promises";
 import { join } from "node:path";
+import { readOwnedFile } from "../../core/base/directory-owner.js";
 import { GrateError, getErrorCode, getErrorMessage } from "../../core/base/errors.js";
 
 /** The control token file, relative to the state directory. Anyone who can read it has full access. */
@@ -40,21 +41,26 @@ export async function readOrCreateToken(stateDir: string, name = TOKEN_FILE): Pr
  * @throws an error with code ENOENT if the file is missing, otherwise GrateError
  */
 export async function readToken(file: string): Promise<string> {
-  const text = await readFile(file, "utf8").catch((error: unknown) => {
-    if (getErrorCode(error) === "ENOENT") throw error;
-    throw new GrateError(`cannot read ${file}: ${getErrorMessage(error)}`, { cause: error });
-  });
+  const { text, mode } = readTokenFile(file);
   const token = text.trim();
   if (!TOKEN_PATTERN.test(token)) {
     throw new GrateError(
       `${file} does not contain a valid token, expected 32 or more letters and digits; delete it to generate a new token`,
     );
   }
-  const { mode } = await stat(file);
   if ((mode & READABLE_BY_ALL) !== 0) {
     throw new GrateError(`${file} is world-readable, expected mode 0600; delete it to generate a new token`);
   }
   return token;
+}
+
+function readTokenFile(file: string): ReturnType<typeof readOwnedFile> {
+  try {
+    return readOwnedFile(file);
+  } catch (error) {
+    if (getErrorCode(error) === "ENOENT") throw error;
+    throw new GrateError(`cannot read ${file}: ${getErrorMessage(error)}`, { cause: error });
+  }
 }
 
 /** Replaces the file atomically, so that a crash cannot leave an empty token behind. */

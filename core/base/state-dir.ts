@@ -2,6 +2,7 @@
 import { accessSync, chmodSync, constants, mkdirSync, readdirSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { becomeOwner } from "./directory-owner.js";
 import { GrateError, getErrorCode, getErrorMessage } from "./errors.js";
 
 /**
@@ -48,11 +49,13 @@ function createStateError(path: string, action: string, error: unknown): GrateEr
 const WRITABLE_BY_OTHERS = 0o022;
 
 /**
- * Prepares the directory for the process that owns the state, creating it if it is missing. Afterwards, all files that
- * the process creates are accessible only to their owner; files that other users may read need an explicit chmod.
+ * Prepares the directory for the process that owns the state, creating it if it is missing. Root becomes its owner.
+ * Afterwards, all files that the process creates are accessible only to their owner; files that other users may read
+ * need an explicit chmod.
  * @throws GrateError if other users could have planted files in the directory
  */
 export function claimStateDir(path: string): void {
+  becomeOwner(path);
   makeStateDir(path);
   const { uid, mode } = statSync(path);
   const ownUid = process.getuid?.() ?? uid;

@@ -5,6 +5,7 @@
  */
 
 import { RESPONSE_GRACE_MS } from "../../app/query-process/parent.js";
+import { MOUNT_TIMEOUT_MS } from "../../app/state/owned-directories.js";
 import { TIME_LIMIT_MS } from "../../app/state/scheduled-backup.js";
 import * as serviceCheck from "../../app/systemd/check-services.js";
 import { NOTIFY_TIMEOUT_MS } from "../../app/systemd/service-manager.js";
@@ -507,7 +508,7 @@ export const FILES: readonly Row[] = [
       "storage/sqlite/database.ts",
       "storage/sqlite/file-system.ts",
       "storage/xml/document-recorder.ts",
-      "app/state/listening.ts",
+      "core/base/directory-owner.ts",
       "app/state/state-file.ts",
       "app/state/unreadable-state.ts",
       "app/state/upgrade-failure.ts",
@@ -613,6 +614,14 @@ export const PROCESSES: readonly Row[] = [
     concurrency: "1 check a minute, in its own unit",
     remaining: "nothing else is affected; the next check retries the deliveries",
     code: ["app/systemd/check-services.ts", "app/systemd/as-collector.ts", "app/systemd/saved-receivers.ts"],
+  },
+  {
+    entry: "`unshare` and `mount`, when root uses a directory that its owner cannot reach",
+    memory: "that of the command, which is started again",
+    time: `${time(MOUNT_TIMEOUT_MS)} for each mount`,
+    concurrency: "1 for each `grate backup`, `grate restore` or `grate check --state`",
+    remaining: "the command fails, and nothing is changed",
+    code: ["app/state/owned-directories.ts"],
   },
   {
     entry: "collector and viewer, when run by `grate start`",

@@ -47,14 +47,8 @@ const GENERATED_DIR = join(CACHE_DIR, "sensor");
 /** Discards musl's debugger and C++ exception tables, which saves 8 kB. glibc needs these tables. */
 const LINKER_SCRIPT = "SECTIONS { /DISCARD/ : { *(.eh_frame) *(.comment) } } INSERT AFTER .text;\n";
 
-/** musl-gcc ignores -static-pie. These specs select the startup code that relocates the program, and no interpreter. */
-const STATIC_PIE_SPECS = `*startfile:
--l:rcrt1.o -l:crti.o crtbeginS.o%s
-
-*link:
--nostdlib -static -pie --no-dynamic-linker -z text
-
-`;
+/** musl-gcc ignores -static-pie. These options select the startup code that relocates the program, and no interpreter. */
+const MUSL_PIE_FLAGS = ["-nostartfiles", "-l:rcrt1.o", "-Wl,-static,-pie,--no-dynamic-linker,-z,text"];
 
 /**
  * Matches glibc's linker warning about getaddrinfo in static binaries, plus the preceding line that names the caller.
@@ -75,7 +69,6 @@ async function generate() {
   writeFileSync(join(GENERATED_DIR, "specs.c"), generateSpecsTable());
   writeFileSync(join(GENERATED_DIR, "services.h"), generateServicesHeader());
   writeFileSync(join(GENERATED_DIR, "small.ld"), LINKER_SCRIPT);
-  writeFileSync(join(GENERATED_DIR, "static-pie.specs"), STATIC_PIE_SPECS);
 }
 
 /**
@@ -97,7 +90,7 @@ function listFiles(folder, extension) {
 function compile([compiler = "", ...options], output) {
   const sources = [".", "probes"].flatMap((folder) => listFiles(folder, ".c"));
   const sizeFlags = ["-flto", "-flto-partition=one", "-T", join(GENERATED_DIR, "small.ld")];
-  const muslFlags = compiler === "cc" ? [] : [...sizeFlags, `-specs=${join(GENERATED_DIR, "static-pie.specs")}`];
+  const muslFlags = compiler === "cc" ? [] : [...sizeFlags, ...MUSL_PIE_FLAGS];
   const files = [...sources, join(GENERATED_DIR, "specs.c"), "-lm", "-o", output];
   const args = [...options, ...FLAGS, ...muslFlags, "-I", GENERATED_DIR, ...files];
   const { status, stderr, error } = spawnSync(compiler, args, {

@@ -1,11 +1,13 @@
 /** Copies and syncs files for backup and restore, so that the result survives a power failure. */
-import { constants, existsSync, readdirSync, statSync } from "node:fs";
-import { copyFile, mkdir, open, rm, statfs } from "node:fs/promises";
+import { closeSync, createReadStream, existsSync, readdirSync, statSync } from "node:fs";
+import { mkdir, open, rm, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { openRegularFile, type RunAs } from "../../core/base/directory-owner.js";
 import { GrateError, getErrorCode } from "../../core/base/errors.js";
 
 /** Disk space to leave free for other programs. */
 const SPARE_BYTES = 64 * 2 ** 20;
+const COPY_CHUNK_BYTES = 2 ** 20;
 
 /**
  * Maximum number of attempts to copy a log. The oldest segment is deleted every ten minutes, and a deletion during the
@@ -36,10 +38,22 @@ export async function syncPath(path: string): Promise<void> {
   }
 }
 
-/** Copies and syncs a file, using copy-on-write if the file system supports it. */
-export async function copyAndSync(from: string, to: string): Promise<void> {
-  await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
-  await syncPath(to);
+/**
+ * Copies and syncs a file. Only its owner can read the copy.
+ * @param asReader opens the original, which may belong to another user than the copy
+ */
+export async function copyAndSync(from: string, to: string, asReader: RunAs): Promise<void> {
+  const fd = asReader(() => openRegularFile(from));
+  const file = await open(to, "wx", 0o600).catch((error: unknown) => {
+    closeSync(fd);
+    throw error;
+  });
+  try {
+    await writeFile(file, createReadStream("", { fd, highWaterMark: COPY_CHUNK_BYTES }));
+    await file.sync();
+  } finally {
+    await file.close();
+  }
 }
 
 /** Returns the size of a file in bytes, or 0 if it does not exist. */
@@ -60,18 +74,18 @@ export function listSegments(directory: string): string[] {
  * record.
  * @returns the size of each copied segment, by name
  */
-export async function copyLog(from: string, to: string): Promise<Map<string, number>> {
+export async function copyLog(from: string, to: string, asReader: RunAs): Promise<Map<string, number>> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     await rm(to, { recursive: true, force: true });
     await mkdir(to, { mode: 0o700 });
-    const names = listSegments(from);
+    const names = asReader(() => listSegments(from));
     try {
-      for (const name of names) await copyAndSync(join(from, name), join(to, name));
+      for (const name of names) await copyAndSync(join(from, name), join(to, name), asReader);
     } catch (error) {
       if (getErrorCode(error) === "ENOENT") continue;
       throw error;
     }
-    const remaining = new Set(listSegments(from));
+    const remaining = new Set(asReader(() => listSegments(from)));
     if (!names.every((name) => remaining.has(name))) continue;
     await syncPath(to);
     return new Map(names.map((name) => [name, getFileSize(join(to, name))]));

@@ -6,18 +6,12 @@ import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import Database from "better-sqlite3";
+import type { RunAs } from "../../core/base/directory-owner.js";
 import { GrateError, getErrorMessage } from "../../core/base/errors.js";
 import { formatCompactTimestamp } from "../sqlite/damaged-file.js";
 import { APPLICATION_ID, readSchemaVersion, SCHEMA_VERSION } from "../sqlite/schema.js";
 import { copyAndSync, getFileSize, requireSpace, syncPath } from "./files.js";
-import {
-  CREDENTIALS_FILE,
-  HISTORY_FILE,
-  LOG_DIRECTORIES,
-  type Manifest,
-  readManifest,
-  VIEWER_TOKEN,
-} from "./manifest.js";
+import { HISTORY_FILE, LOG_DIRECTORIES, type Manifest, readManifest, VIEWER_TOKEN } from "./manifest.js";
 
 export interface CheckedBackup {
   readonly from: string;
@@ -69,6 +63,8 @@ function checkHistory(file: string): void {
 export interface RestoreOptions {
   /** The state directory, which the caller must have locked. */
   readonly stateDir: string;
+  /** Reads the backup. The state directory is written as the current user. */
+  readonly asBackupOwner: RunAs;
   /** Absolute path of the history file. */
   readonly historyFile: string;
   readonly nowMs: number;
@@ -85,21 +81,21 @@ export interface RestoreReport {
  */
 export async function restoreBackup(
   { from, manifest, bytes }: CheckedBackup,
-  { stateDir, historyFile, nowMs }: RestoreOptions,
+  { stateDir, asBackupOwner, historyFile, nowMs }: RestoreOptions,
 ): Promise<RestoreReport> {
   await mkdir(dirname(historyFile), { recursive: true });
   await requireSpace(stateDir, bytes, "restore the backup");
+  // An existing token may have replaced one that had leaked.
+  const needsToken = manifest.files[VIEWER_TOKEN] !== undefined && !existsSync(join(stateDir, VIEWER_TOKEN));
   const targets: readonly (readonly [name: string, target: string])[] = [
     [HISTORY_FILE, historyFile],
-    ...[
-      ...LOG_DIRECTORIES,
-      ...[CREDENTIALS_FILE, VIEWER_TOKEN].filter((name) => manifest.files[name] !== undefined),
-    ].map((name) => [name, join(stateDir, name)] as const),
+    ...[...LOG_DIRECTORIES, ...(needsToken ? [VIEWER_TOKEN] : [])].map((name) => [name, join(stateDir, name)] as const),
   ];
   const tempPaths = targets.map(([, target]) => `${target}.restoring`);
   const undo: (() => Promise<void>)[] = [];
   try {
-    for (const [i, [name]] of targets.entries()) await copyItem(from, name, manifest, tempPaths[i] as string);
+    for (const [i, [name]] of targets.entries())
+      await copyItem(from, name, manifest, tempPaths[i] as string, asBackupOwner);
     const replacedPaths: string[] = [];
     for (const [i, [, target]] of targets.entries()) {
       // Also move the database's write-ahead log and its index, using the names that SQLite expects.
@@ -107,6 +103,7 @@ export async function restoreBackup(
         const path = target + suffix;
         if (!existsSync(path)) continue;
         const asidePath = `${target}.replaced-${formatCompactTimestamp(nowMs)}${suffix}`;
+        if (existsSync(asidePath)) throw new GrateError(`${asidePath} already exists`);
         await rename(path, asidePath);
         undo.push(() => rename(asidePath, path));
         replacedPaths.push(asidePath);
@@ -124,12 +121,13 @@ export async function restoreBackup(
   }
 }
 
-async function copyItem(from: string, item: string, manifest: Manifest, to: string): Promise<void> {
+async function copyItem(from: string, item: string, manifest: Manifest, to: string, asReader: RunAs): Promise<void> {
   await rm(to, { recursive: true, force: true });
-  if (manifest.files[item] !== undefined) return copyAndSync(join(from, item), to);
+  if (manifest.files[item] !== undefined) return copyAndSync(join(from, item), to, asReader);
   await mkdir(to, { mode: 0o700 });
   for (const name of Object.keys(manifest.files)) {
-    if (name.startsWith(`${item}/`)) await copyAndSync(join(from, name), join(to, name.slice(item.length + 1)));
+    if (name.startsWith(`${item}/`))
+      await copyAndSync(join(from, name), join(to, name.slice(item.length + 1)), asReader);
   }
   await syncPath(to);
 }

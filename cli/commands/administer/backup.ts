@@ -1,9 +1,11 @@
 /** `grate backup`: copies a collector's state to a separate directory, even while the collector is running. */
 import { statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { Option } from "commander";
 import { loadConfiguration } from "../../../app/config/configuration.js";
+import { type AccessibleDirectory, withOwnedDirectories } from "../../../app/state/owned-directories.js";
 import { systemClock } from "../../../core/base/clock.js";
+import { runAs } from "../../../core/base/directory-owner.js";
 import { UsageError } from "../../../core/base/errors.js";
 import { resolveStateDir } from "../../../core/base/state-dir.js";
 import { getBackupPath, removeOldest } from "../../../storage/backup/by-time.js";
@@ -18,7 +20,7 @@ export const command: CommandDefinition = {
       .addOption(createConfigOption().makeOptionMandatory())
       .addOption(createStateOption())
       .requiredOption("--to <path>", "the directory to create")
-      .option("--force", "delete the --to directory even if it is not a backup")
+      .option("--force", "replace an existing backup; a directory with other files is never deleted")
       .addOption(
         new Option(
           "--keep <count>",
@@ -53,14 +55,35 @@ const PROGRESS_INTERVAL_MS = 1_000;
 
 /**
  * Creates and verifies a backup, then removes the oldest backups if --keep is given.
+ * @returns the exit code
  * @throws GrateError
  */
-export async function runBackup(options: BackupCommandOptions): Promise<void> {
-  const { config, files: configuration } = loadConfiguration(options.config);
-  const stateDir = resolveStateDir(options.state, process.env);
+export async function runBackup(options: BackupCommandOptions): Promise<number> {
+  const { config, files } = loadConfiguration(options.config);
   const { keep } = options;
   if (keep === 0) throw new UsageError("backup: --keep must be at least 1");
   const to = keep === undefined ? resolve(options.to) : getBackupPath(resolve(options.to), systemClock.nowMs());
+  const configuration = files.map((file) => resolve(file)).filter((file) => statSync(file).isFile());
+  return withOwnedDirectories([resolveStateDir(options.state, process.env), dirname(to)], async ([state, parent]) => {
+    // A backup contains secrets, so root gives it to no other user than the collector's.
+    const writer = parent.owner?.uid === state.owner?.uid ? parent.owner : undefined;
+    const historyFile = state.resolve(config.storage.sqlite.file);
+    await runAs(writer, () => writeBackup({ state, parent, to, historyFile, configuration }, options));
+  });
+}
+
+interface BackupPaths {
+  readonly state: AccessibleDirectory;
+  /** The directory that contains `to`. */
+  readonly parent: AccessibleDirectory;
+  readonly to: string;
+  readonly historyFile: string;
+  readonly configuration: readonly string[];
+}
+
+async function writeBackup(paths: BackupPaths, { force, keep }: BackupCommandOptions): Promise<void> {
+  const { state, parent, to, historyFile, configuration } = paths;
+  const target = join(parent.path, basename(to));
   const interrupt = new AbortController();
   const stop = () => interrupt.abort();
   process.once("SIGINT", stop).once("SIGTERM", stop);
@@ -68,11 +91,12 @@ export async function runBackup(options: BackupCommandOptions): Promise<void> {
   let progressMs = startedMs;
   try {
     const { bytes, files } = await makeBackup({
-      stateDir,
-      historyFile: resolve(stateDir, config.storage.sqlite.file),
-      configuration: configuration.map((file) => resolve(file)).filter((file) => statSync(file).isFile()),
-      to,
-      force: options.force === true,
+      stateDir: state.path,
+      asStateOwner: state.asOwner,
+      historyFile,
+      configuration,
+      to: target,
+      force: force === true,
       nowMs: systemClock.nowMs(),
       pid: process.pid,
       signal: interrupt.signal,
@@ -85,7 +109,7 @@ export async function runBackup(options: BackupCommandOptions): Promise<void> {
     });
     const seconds = ((systemClock.monotonicMs() - startedMs) / 1_000).toFixed(1);
     printNote(`${to}: ${formatSize(bytes)} in ${files} files, created and verified in ${seconds} s`);
-    const removed = keep === undefined ? [] : await removeOldest(dirname(to), keep);
+    const removed = keep === undefined ? [] : await removeOldest(target, keep);
     if (removed.length > 0) printNote(`removed: ${removed.join(", ")}`);
   } finally {
     process.off("SIGINT", stop).off("SIGTERM", stop);

@@ -1,6 +1,6 @@
 /** `grate collector`: collects metrics, stores history and evaluates triggers. */
 
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { startCollector } from "../../../app/collector/collector.js";
 import { ConfigFileTracker } from "../../../app/config/config-file-tracker.js";
 import { loadCollectorConfiguration } from "../../../app/config/configuration.js";
@@ -12,6 +12,8 @@ import { saveReceivers } from "../../../app/systemd/saved-receivers.js";
 import { ServiceManager } from "../../../app/systemd/service-manager.js";
 import { RECEIVERS_FILE_NAME } from "../../../app/systemd/unit-settings.js";
 import { systemClock } from "../../../core/base/clock.js";
+import { findOwner } from "../../../core/base/directory-owner.js";
+import { GrateError } from "../../../core/base/errors.js";
 import { createLogger } from "../../../core/base/log.js";
 import { claimStateDir, resolveStateDir } from "../../../core/base/state-dir.js";
 import { openStorage } from "../../../storage/open.js";
@@ -52,6 +54,13 @@ export async function runCollector(options: ServiceOptions & { readonly config: 
   const manager = new ServiceManager({ env: process.env, clock, logger });
   const stateDir = resolveStateDir(options.state, process.env);
   claimStateDir(stateDir);
+  const { rrd } = config.storage;
+  const rrdOwner = rrd?.mode === "write" ? findOwner(resolve(stateDir, rrd.dir)).owner : undefined;
+  if (rrdOwner !== undefined) {
+    throw new GrateError(
+      `refusing to write RRD files as root, because ${rrd?.dir} belongs to user ${rrdOwner.uid}; run the collector as that user, or give that user the state directory: chown -R ${rrdOwner.uid} ${stateDir}`,
+    );
+  }
   const lock = lockStateDir(stateDir, `grate collector -c ${options.config}`, clock.nowMs());
   try {
     await rejectSecondCollector(config.serve);

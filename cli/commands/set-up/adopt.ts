@@ -1,6 +1,8 @@
 /** `grate adopt`: generates a configuration from this machine's Ganglia installation. */
-import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { constants, copyFileSync, existsSync, lstatSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { systemClock } from "../../../core/base/clock.js";
 import { GrateError, getErrorMessage } from "../../../core/base/errors.js";
+import { formatCompactTimestamp } from "../../../storage/sqlite/damaged-file.js";
 import { generateConfiguration } from "../../adopt/configuration-text.js";
 import { findGanglia } from "../../adopt/find-ganglia.js";
 import { formatSetup } from "../../adopt/format-setup.js";
@@ -16,7 +18,7 @@ export const command: CommandDefinition = {
       .option("--gmetad <file>", "path to gmetad.conf, if it is not in a standard location")
       .option("--rrds <dir>", "directory of gmetad's RRD files, if it is not in gmetad.conf")
       .option("-o, --output <file>", "the file to write", "grate.yaml")
-      .option("--force", "replace an existing file"),
+      .option("--force", "replace an existing file, and keep it as FILE.replaced-TIME"),
   examples: [
     "grate adopt && grate start -c grate.yaml",
     "grate adopt --gmetad /opt/ganglia/gmetad.conf -o /etc/grate/grate.yaml",
@@ -43,11 +45,24 @@ export async function adopt({ gmetad, rrds, output, force }: AdoptOptions): Prom
     throw new GrateError(`adopt: ${output} already exists; choose another file with -o, or replace it with --force`);
   }
   const setup = await findGanglia({ gmetad, rrds });
+  if (existsSync(output)) printNote(`the previous file was kept as ${keepCopy(output)}`);
   writeAtomically(output, generateConfiguration(setup, output));
   for (const { why, ...location } of setup.skipped) {
     printNote(`${printable(`${formatLocation(location)}: skipped: ${why}`)}`);
   }
   printLines([...formatSetup(setup), "", `Wrote ${output}. Check it, then run:`, `  grate start -c ${output}`]);
+}
+
+/** Copies a file that is about to be replaced, because it may have been written by hand. Returns the copy's path. */
+function keepCopy(file: string): string {
+  if (!lstatSync(file).isFile()) throw new GrateError(`adopt: cannot replace ${file}: it is not a regular file`);
+  const copy = `${file}.replaced-${formatCompactTimestamp(systemClock.nowMs())}`;
+  try {
+    copyFileSync(file, copy, constants.COPYFILE_EXCL);
+  } catch (error) {
+    throw new GrateError(`adopt: cannot keep a copy of ${file}: ${getErrorMessage(error)}`);
+  }
+  return copy;
 }
 
 /** Writes a file via a temporary file, so that it is never left incomplete. */

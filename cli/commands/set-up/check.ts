@@ -14,6 +14,7 @@ import { findSecretWarnings } from "../../../app/config/secret-warnings.js";
 import { checkTlsFiles } from "../../../app/config/tls-check.js";
 import { findRecordNameConflicts, findTriggerWarnings } from "../../../app/config/trigger-warnings.js";
 import { findUnmatchedNames } from "../../../app/config/unmatched-names.js";
+import type { AccessibleDirectory } from "../../../app/state/owned-directories.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { ConfigError, EXIT, GrateError, getErrorMessage, UsageError } from "../../../core/base/errors.js";
 import { formatEffectiveYaml } from "../../../core/config/effective.js";
@@ -50,20 +51,26 @@ export const command: CommandDefinition = {
     "grate check --json-schema > grate.schema.json",
   ],
   async run(file: string | undefined, options: CheckOptions) {
-    const exitCode = check(file, options);
-    if (file !== undefined && !options.jsonSchema) printWarnings(await findDutyWarnings(loadConfiguration(file)));
-    if (file !== undefined && options.state !== undefined) await checkState(file, options.state);
-    if (file === undefined || options.live === undefined) return exitCode;
-    // Import these modules lazily, because they take as long to load as everything else combined.
-    const { checkNames } = await import("./check-names.js");
-    await checkNames(file);
-    const { checkSchedulers } = await import("./check-schedulers.js");
-    await checkSchedulers(file);
-    const { showTriggers } = await import("./triggers.js");
-    await showTriggers({ config: file, header: true });
-    return exitCode;
+    if (file === undefined || options.state === undefined) return runChecks(file, options);
+    const { withOwnedDirectories } = await import("../../../app/state/owned-directories.js");
+    return withOwnedDirectories([options.state], async ([state]) => void (await runChecks(file, options, state)));
   },
 };
+
+async function runChecks(file: string | undefined, options: CheckOptions, state?: AccessibleDirectory) {
+  const exitCode = check(file, options);
+  if (file !== undefined && !options.jsonSchema) printWarnings(await findDutyWarnings(loadConfiguration(file)));
+  if (file !== undefined && state !== undefined) await checkState(file, state);
+  if (file === undefined || options.live === undefined) return exitCode;
+  // Import these modules lazily, because they take as long to load as everything else combined.
+  const { checkNames } = await import("./check-names.js");
+  await checkNames(file);
+  const { checkSchedulers } = await import("./check-schedulers.js");
+  await checkSchedulers(file);
+  const { showTriggers } = await import("./triggers.js");
+  await showTriggers({ config: file, header: true });
+  return exitCode;
+}
 
 export interface CheckOptions {
   readonly print?: true;
@@ -108,18 +115,22 @@ export function check(file: string | undefined, options: CheckOptions): number {
  * Checks that this version can read the state directory.
  * @throws GrateError listing the files that this version of the collector would be unable to load
  */
-async function checkState(file: string, stateDir: string): Promise<void> {
+async function checkState(
+  file: string,
+  { path: stateDir, asOwner, resolve, show }: AccessibleDirectory,
+): Promise<void> {
   try {
-    readdirSync(stateDir);
+    asOwner(() => readdirSync(stateDir));
   } catch (error) {
     throw new GrateError(`cannot read the state directory ${stateDir}: ${getErrorMessage(error)}`);
   }
   const { findUnreadableState: unreadableState } = await import("../../../app/state/unreadable-state.js");
-  const unreadable = await unreadableState(stateDir, loadConfiguration(file).config.storage.sqlite.file);
+  const historyFile = resolve(loadConfiguration(file).config.storage.sqlite.file);
+  const unreadable = await asOwner(() => unreadableState(stateDir, historyFile));
   const lines = unreadable.map(({ path, reason }) => `${path}: ${reason}`);
   if (lines.length > 0)
     throw new GrateError(`this version cannot read these files and would start without them:\n${lines.join("\n")}`);
-  printNote(`${stateDir}: readable by this version`);
+  printNote(`${show(stateDir)}: readable by this version`);
 }
 
 /** Loads the file as a collector configuration, which requires sources, unless it is a viewer-only configuration. */

@@ -6,6 +6,7 @@
 import { realpathSync } from "node:fs";
 import { RrdError } from "rrd-ts";
 import { type Clock, sleep } from "../../../core/base/clock.js";
+import { findOwner, isReachable, type RunAs, runAs } from "../../../core/base/directory-owner.js";
 import { getErrorMessage } from "../../../core/base/errors.js";
 import { writeCoverage } from "../archive/coverage-file.js";
 import { surveyCoverage } from "../archive/survey.js";
@@ -39,9 +40,14 @@ export async function takeOver(options: TakeoverOptions): Promise<string> {
   const { isDryRun, clock, rrdcached, writers = findRunningWriters } = options;
   let directory = options.directory;
   let report: DirectoryReport;
+  let asOwner: RunAs;
   try {
-    directory = realpathSync(directory);
-    report = examineDirectory(directory);
+    const owned = findOwner(directory);
+    // An owner who cannot reach the directory, as with a copy below /root, cannot tamper with it during the check either.
+    const owner = isReachable(owned) ? owned.owner : undefined;
+    asOwner = (work) => runAs(owner, work);
+    directory = realpathSync(owned.path);
+    report = asOwner(() => examineDirectory(directory));
   } catch (error) {
     throw new RrdError(`cannot examine '${directory}': ${getErrorMessage(error)}`, { cause: error });
   }
@@ -55,9 +61,9 @@ export async function takeOver(options: TakeoverOptions): Promise<string> {
   if (report.problemCount > 0) obstacles.push(...report.problems, ...formatOmittedCount(report));
   if (obstacles.length === 0) {
     const stepS = report.stepsS[0] ?? DEFAULT_STEP_S;
-    const before = readFingerprints(report.watched);
+    const before = asOwner(() => readFingerprints(report.watched));
     if (report.files > 0) await sleep(clock, options.waitMs ?? STEPS_WATCHED * stepS * 1_000);
-    const after = readFingerprints(report.watched);
+    const after = asOwner(() => readFingerprints(report.watched));
     const modifiedFiles = report.watched.filter((path) => before.get(path) !== after.get(path));
     if (modifiedFiles.length > 0)
       obstacles.push(
@@ -67,8 +73,8 @@ export async function takeOver(options: TakeoverOptions): Promise<string> {
   if (obstacles.length > 0) {
     throw new RrdError([`'${directory}' cannot be taken over:`, ...obstacles].join("\n  "));
   }
-  const coverage = surveyCoverage(directory);
-  if (!isDryRun && coverage !== undefined) writeCoverage(directory, coverage);
+  const coverage = asOwner(() => surveyCoverage(directory));
+  if (!isDryRun && coverage !== undefined) asOwner(() => writeCoverage(directory, coverage));
   return formatReport(directory, report, options);
 }
 

@@ -244,7 +244,8 @@ describe("the adopt command", () => {
       stderr: expect.stringMatching(/already exists.*--force\n$/),
     });
     expect(readFileSync(file, "utf8")).toBe("mine");
-    expect((await grate([...args, "--force"])).code).toBe(0);
+    const { code, stderr } = await grate([...args, "--force"]);
+    expect([code, readFileSync(/kept as (\S+)/.exec(stderr)?.[1] ?? "", "utf8")]).toEqual([0, "mine"]);
     expect(readFileSync(file, "utf8")).toContain("sources:");
   });
 

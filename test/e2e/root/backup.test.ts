@@ -20,6 +20,7 @@ test.skipIf(tmpfs === undefined)("reports insufficient space before anything is 
   await new SqliteArchive(openTestDatabase(historyFile, new RecordingLog()), historyFile).close();
   const backup = makeBackup({
     stateDir: directory.path,
+    asStateOwner: (work) => work(),
     historyFile,
     configuration: [],
     to: join(tmpfs?.path ?? "", "backup"),

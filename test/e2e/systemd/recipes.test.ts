@@ -163,9 +163,11 @@ describeWithSystemd("the recipes in docs/admin", () => {
     await machine.run("grate token create before-backup");
     await follow(machine, "docs/admin/backup.md#a-backup-by-hand");
     await machine.run("grate token create after-backup; mv /backup/grate-monday /backup/grate/20261122T020000Z");
+    await machine.run("grate token end $(grate token | awk '/before-backup/ { print $1 }')");
     await follow(machine, "docs/admin/backup.md#restoring-a-backup");
     await expectWorking(machine);
-    expect((await machine.run("grate token")).match(/\w+-backup/g)).toEqual(["before-backup"]);
+    expect((await machine.run("grate token")).match(/\w+-backup/g)).toEqual(["after-backup"]);
+    expect(await machine.run("find /var/lib/grate/ -uid 0")).toBe("");
     expect(await machine.run("ls /var/lib/grate/")).not.toContain("unreadable");
   });
 

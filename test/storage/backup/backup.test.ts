@@ -17,6 +17,7 @@ import { runBackup as backupCommand } from "../../../cli/commands/administer/bac
 import { restore } from "../../../cli/commands/administer/restore.js";
 import { VIEWER_TOKEN_FILE } from "../../../collector/people/token.js";
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import { removeOldest } from "../../../storage/backup/by-time.js";
 import { makeBackup } from "../../../storage/backup/make-backup.js";
 import { checkBackup, restoreBackup } from "../../../storage/backup/restore-backup.js";
 import { SqliteArchive } from "../../../storage/sqlite/sqlite-archive.js";
@@ -79,9 +80,11 @@ async function populateHistory(rounds: number): Promise<void> {
 }
 
 type Options = Parameters<typeof makeBackup>[0];
+const asSelf = <T>(work: () => T) => work();
 const backup = (options: Partial<Options> = {}) =>
   makeBackup({
     stateDir,
+    asStateOwner: asSelf,
     historyFile: historyFile(),
     configuration: [],
     to,
@@ -95,6 +98,7 @@ const backup = (options: Partial<Options> = {}) =>
 const listSiblings = () => readdirSync(join(to, ".."));
 const createRestoreOptions = (targetDir: string) => ({
   stateDir: targetDir,
+  asBackupOwner: asSelf,
   historyFile: join(targetDir, "history.db"),
   nowMs: NOW_MS,
 });
@@ -153,6 +157,35 @@ describe("backup", () => {
     const copy = open(join(to, "history.db"));
     expect((await copy.read({ key: createKey(3), fromMs: 0, toMs: 9e12 }))?.timesMs.length).toBe(80);
     await copy.close();
+  });
+
+  test.each<[what: string, prepare: () => unknown, file: string]>([
+    ["a directory that is not a backup", () => mkdirSync(join(to, "home"), { recursive: true }), "home/thesis"],
+    ["another program's backup.json", () => mkdirSync(to, { recursive: true }), "backup.json"],
+    ["a backup with an added file", backup, "frames/thesis"],
+    ["a file", () => mkdirSync(dirname(to)), ""],
+  ])("does not replace %s, even with --force", async (_, prepare, file) => {
+    await populateHistory(1);
+    await prepare();
+    writeFileSync(join(to, file), "precious");
+    await expect(backup({ force: true })).rejects.toThrow("cannot be replaced");
+    expect(readFileSync(join(to, file), "utf8")).toBe("precious");
+  });
+
+  test.each([PID, PID + 1])("does not delete a directory that only has the name of leftover %i", async (pid) => {
+    await populateHistory(1);
+    mkdirSync(`${to}.part-${pid}`, { recursive: true });
+    writeFileSync(`${to}.part-${pid}/thesis`, "precious");
+    await backup().catch(() => {});
+    expect(readdirSync(`${to}.part-${pid}`)).toEqual(["thesis"]);
+  });
+
+  test("keeps the new backup during rotation even if the clock was set back, and all other files", async () => {
+    await populateHistory(1);
+    const getPath = (year: number) => join(to, `${year}0101T000000Z`);
+    for (const year of [2020, 2030, 2031, 2032]) await backup({ to: getPath(year) });
+    writeFileSync(join(getPath(2030), "thesis"), "precious");
+    expect(await removeOldest(getPath(2020), 2)).toEqual(["20310101T000000Z"]);
   });
 
   test("cleans up and keeps the previous backup when interrupted", async () => {
@@ -271,24 +304,19 @@ describe("restore", () => {
     await restored.close();
   });
 
-  test("restores user sessions, user tokens and the viewer token, but not the control token", async () => {
+  test("does not bring back revoked credentials, and restores the viewer's token only if it is missing", async () => {
     await populateHistory(1);
-    const peopleDb = new Database(join(stateDir, "people.sqlite"));
-    peopleDb.pragma("journal_mode = WAL");
-    peopleDb.exec("CREATE TABLE credential (hash TEXT); INSERT INTO credential VALUES ('eva')");
-    writeFileSync(join(stateDir, VIEWER_TOKEN_FILE), "of the viewer");
-    writeFileSync(join(stateDir, "control.token"), "of root");
+    const names = ["people.sqlite", "control.token", VIEWER_TOKEN_FILE];
+    const read = (name: string) => readFileSync(join(stateDir, name), "utf8");
+    for (const name of names) writeFileSync(join(stateDir, name), "leaked");
     await backup();
-    peopleDb.exec("UPDATE credential SET hash = 'op1'");
-    peopleDb.close();
-    rmSync(join(stateDir, VIEWER_TOKEN_FILE));
+    for (const name of names) writeFileSync(join(stateDir, name), "current");
     await restoreBackup(await checkBackup(to), createRestoreOptions(stateDir));
-    const restored = new Database(join(stateDir, "people.sqlite"), { readonly: true });
-    expect(restored.prepare("SELECT hash FROM credential").pluck().all()).toEqual(["eva"]);
-    restored.close();
-    expect(readFileSync(join(stateDir, VIEWER_TOKEN_FILE), "utf8")).toBe("of the viewer");
-    expect(statSync(join(stateDir, "people.sqlite")).mode & 0o777).toBe(0o600);
-    expect(existsSync(join(to, "control.token"))).toBe(false);
+    expect(names.map(read)).toEqual(["current", "current", "current"]);
+    for (const name of names) rmSync(join(stateDir, name));
+    await restoreBackup(await checkBackup(to), { ...createRestoreOptions(stateDir), nowMs: NOW_MS + 1_000 });
+    expect(names.filter((name) => existsSync(join(stateDir, name)))).toEqual([VIEWER_TOKEN_FILE]);
+    expect(statSync(join(stateDir, VIEWER_TOKEN_FILE)).mode & 0o777).toBe(0o600);
   });
 
   test("renames replaced files instead of deleting them", async () => {
@@ -350,7 +378,7 @@ describe("restore", () => {
     expect(readdirSync(stateDir)).toEqual(before);
   });
 
-  test("refuses to restore while a collector is running", async () => {
+  test("refuses to restore while a collector is running, but allows a dry run", async () => {
     await populateHistory(1);
     await backup();
     const lock = lockStateDir(stateDir, "grate collector -c x.yaml", NOW_MS);
@@ -358,7 +386,7 @@ describe("restore", () => {
     await expect(restore({ from: to, state: stateDir })).rejects.toThrow(
       `in use by process ${process.pid} (grate collector -c x.yaml)`,
     );
-    await expect(restore({ from: to, state: stateDir, dryRun: true })).rejects.toThrow("in use by process");
+    expect(await restore({ from: to, state: stateDir, dryRun: true })).toBe(0);
     lock.release();
     expect(readFileSync(historyFile()).equals(before)).toBe(true);
   });
