@@ -52,16 +52,16 @@ describeWithPeers("builds of the node sensor", ["musl-gcc", "aarch64-linux-gnu-g
   });
 
   test.each([
-    // These instructions load the stack protector's canary.
-    ["x86_64", "objdump", /%fs:0x28/g],
-    ["aarch64", "aarch64-linux-gnu-objdump", /subs\s+(x\d+), \1, x\d+\n.*mov\s+x\d+, #0x0\b/g],
-  ])("the %s build is a static PIE with RELRO and a stack protector", (architecture, objdump, canary) => {
+    // These instructions load the stack protector's canary. The C library alone accounts for about half of the minimum.
+    ["x86_64", "objdump", /%fs:0x28/g, 200],
+    ["aarch64", "aarch64-linux-gnu-objdump", /subs\s+(x\d+), \1, x\d+\n.*mov\s+x\d+, #0x0\b/g, 100],
+  ])("the %s build is a static PIE with RELRO and a stack protector", (architecture, objdump, canary, min) => {
     const file = join(folder, `grate-sensor-${architecture}`);
     const headers = execFileSync("readelf", ["--wide", "--file-header", "--segments", "--dynamic", file]).toString();
     for (const expected of [/Type:\s+DYN/, /GNU_RELRO/, /GNU_STACK.* RW /, /NOW/]) expect(headers).toMatch(expected);
     expect(headers).not.toMatch(/INTERP|NEEDED|TEXTREL/);
     const code = execFileSync(objdump, ["--disassemble", file], { maxBuffer: 2 ** 26 }).toString();
-    expect(code.match(canary)?.length).toBeGreaterThan(0);
+    expect(code.match(canary)?.length).toBeGreaterThan(min);
   });
 
   test("pick waits for the response inside the sandbox, and with read-only relocations", async () => {
