@@ -1,4 +1,5 @@
 /** The part of the collector that serves clients: the dump, query and control ports. */
+
 import type { PeoplePorts } from "../../collector/people/people.js";
 import { UserNames } from "../../collector/people/user-names.js";
 import type { PickSite } from "../../collector/pick/survey.js";
@@ -10,6 +11,9 @@ import { systemClock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { Reads } from "../../core/control-port/handlers.js";
+import { canSeePrivateData } from "../../core/model/people/people.js";
+import { toPublicAlert, toPublicNote } from "../../core/public/alerts.js";
+import { toPublicDuty } from "../../core/public/status.js";
 import { listEnabledTriggers } from "../../triggers/config.js";
 import { IdleHandlers } from "../../triggers/jobs/idle-handlers.js";
 import type { ReloadReport } from "../config/reload-report.js";
@@ -105,7 +109,10 @@ function createReadHandlers(context: CollectorContext, dependencies: ServersDepe
       visibility,
     }),
     ...createIdleHandlers(context, dependencies).reads,
-    "/notes": { permission: "read", read: () => ({ notes: alerting.current.reporting.operations.notes.all() }) },
+    "/notes": {
+      permission: "read",
+      read: () => ({ notes: alerting.current.reporting.operations.notes.all().map(toPublicNote) }),
+    },
     "/forgery": {
       permission: "output",
       read: () => assessForgeryRisk(sources.running.configs, listEnabledTriggers(context.live.config)),
@@ -114,7 +121,13 @@ function createReadHandlers(context: CollectorContext, dependencies: ServersDepe
       permission: "notify-test",
       read: (parameters) => alerting.current.reporting.receiverTests.get(parameters.get("id") ?? ""),
     },
-    "/duty": { permission: "read", read: () => alerting.current.duty.getStatus() },
+    "/duty": {
+      permission: "read",
+      read(_, caller) {
+        const status = alerting.current.duty.getStatus();
+        return canSeePrivateData(caller) ? status : toPublicDuty(status);
+      },
+    },
   };
 }
 
@@ -133,9 +146,9 @@ function createIdleHandlers({ config, clock }: CollectorContext, { samples, jobs
     },
     findJob: (parameters, caller) => findVisibleJob(history, parameters, visibility.getVisibleOwners(caller)),
     hosts: samples.listHosts,
-    alerts: () => alerting.current.alerts(),
+    alerts: () => alerting.current.alerts().map(toPublicAlert),
     triggers: () => alerting.current.triggers(false).triggers.map(({ name }) => name),
-    notes: () => alerting.current.store.states.openNotes.values(),
+    notes: () => Array.from(alerting.current.store.states.openNotes.values(), toPublicNote),
     getReachability: (cluster) => {
       const view = collector.views().find(({ index }) => index.name === cluster);
       return view === undefined ? {} : collector.getReachability(view);

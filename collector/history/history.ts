@@ -1,3 +1,4 @@
+import { isPrivateMetric } from "../../core/public/metrics.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Archive, SeriesSelection } from "../../core/model/history/archive.js";
 import {
@@ -113,6 +114,8 @@ export class History {
       for await (const chunk of readOlder(archive, query, { samplesMax: count.remaining, heldAt: range.heldAt })) {
         if (!("series" in chunk)) continue;
         for (const { name, series } of chunk.series) {
+          // Earlier versions stored some private metrics.
+          if (isPrivateMetric({ name: names.metric ?? name, kind: series.kind })) continue;
           count.add(series.timesMs.length);
           getOrInsert(builders, name, () => new RawResponse()).addOlder(series);
         }

@@ -2,13 +2,14 @@
  * Reads samples from the window: one metric for all hosts, or one or all metrics for a single host. Also finds the time
  * of each series' first sample in the window, since older samples must come from the archive.
  */
+
 import { getOrInsert } from "../../core/base/maps.js";
 import type { SeriesSelection } from "../../core/model/history/archive.js";
 import { FloatArena } from "../../core/model/history/float-arena.js";
 import type { Series } from "../../core/model/history/series.js";
 import { type ClusterIndex, type ColumnFacts, NONE } from "../../core/model/hosts/cluster-index.js";
 import type { ValueKind } from "../../core/model/hosts/metric.js";
-import { isJobUsage } from "../../core/model/jobs/job-usage.js";
+import { isPrivateMetric } from "../../core/public/metrics.js";
 import type { ColumnVisitor, RecentWindow } from "../samples/window/recent-window.js";
 import { sortByTime } from "../samples/window/sort-by-time.js";
 import type { HistoryRange } from "./limits.js";
@@ -71,7 +72,7 @@ function readMetric(
   const downsampler = heldAt && new RowDownsampler(index.rowCount, heldAt, emitNumber);
   for (const kind of KINDS) {
     const column = index.findColumn(metric, kind);
-    if (column === NONE || isJobUsage({ name: metric, kind })) continue;
+    if (column === NONE || isPrivateMetric({ name: metric, kind })) continue;
     const visit: ColumnVisitor = (row, timeMs, value, text) => {
       if (names[row] === undefined) return;
       if (timeMs < (firstMs[row] as number)) firstMs[row] = timeMs;
@@ -109,7 +110,7 @@ function readHostMetrics(
     const { name, kind } = columns[column] as ColumnFacts;
     if (timeMs < (firstMs[column] as number)) firstMs[column] = timeMs;
     if (timeMs < fromMs) return;
-    if (isJobUsage({ name, kind })) return;
+    if (isPrivateMetric({ name, kind })) return;
     sinks[column] ??= provider.getSink(name);
     if (kind === "number") sinks[column].number(timeMs, value);
     else sinks[column].text(timeMs, text);

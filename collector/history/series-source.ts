@@ -14,7 +14,6 @@ import { type LabelPair, parseColumnName } from "../../core/model/hosts/column-n
 import { type ClusterView, findSlot, listColumnRows } from "../../core/model/hosts/columns.js";
 import { createHostFacts, type HostFacts } from "../../core/model/hosts/host.js";
 import { TMAX_FACTOR } from "../../core/model/hosts/liveness.js";
-import { isJobUsage } from "../../core/model/jobs/job-usage.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import { parseAddress } from "../../core/net/address.js";
 import type { Matcher } from "../../core/promql/ast.js";
@@ -27,6 +26,7 @@ import { matches } from "../../core/promql/parse/matcher.js";
 import type { SeriesName } from "../../core/promql/port.js";
 import { withTarget } from "../../core/promql/target-labels.js";
 import { TEXT_LABEL } from "../../core/promql/text-label.js";
+import { isPrivateMetric } from "../../core/public/metrics.js";
 import { ALERTS, toAlertSeries } from "./alert-series.js";
 import { HistoryError, type HistoryPort } from "./history.js";
 
@@ -237,10 +237,8 @@ export class SeriesSource implements QueryData {
           yield undefined;
           continue;
         }
-        // Skip job usage columns. Their value changes with every report, and each distinct value would create a new
-        // series.
         const facts = index.getMetricColumns(metric).map((column) => index.columnFacts(column));
-        const columns = new Set(facts.filter((entry) => !isJobUsage(entry)).map(({ name }) => name));
+        const columns = new Set(facts.filter((entry) => !isPrivateMetric(entry)).map(({ name }) => name));
         const found = Array.from(columns, (column) => ({ column, own: parseColumnName(column).labels })).filter(
           ({ own }) => mayMatch(own, matchers) && (index.name === SELF_CLUSTER || this.#canHaveLabels(own, matchers)),
         );

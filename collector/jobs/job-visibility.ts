@@ -1,6 +1,7 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { isOwnedBy, type JobOwners, type JobRecord } from "../../core/model/jobs/scheduler.js";
 import type { Caller } from "../../core/model/people/people.js";
+import { toPublicJob } from "../../core/public/jobs.js";
 import type { JobHistory } from "./job-history.js";
 import type { SchedulerState } from "./scheduler-state.js";
 
@@ -42,8 +43,9 @@ export class JobVisibility {
     if (owners === undefined || isOwnedBy(job, owners)) return job;
     const { source, id } = job;
     const digest = createHmac("sha256", this.#secret).update(`${source}/${id}`).digest("base64url");
-    const hidden = { id: digest.slice(0, ANONYMOUS_ID_LENGTH), name: "", user: "", account: "", isHidden: true };
-    return { ...job, ...hidden };
+    // A running job has only some of the fields of a record, and the missing ones stay missing.
+    const hidden: JobIdentity = toPublicJob(job as JobIdentity as JobRecord);
+    return { ...(hidden as J), id: digest.slice(0, ANONYMOUS_ID_LENGTH), isHidden: true };
   }
 
   /**

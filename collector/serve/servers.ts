@@ -1,19 +1,22 @@
 import type { Server } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { z } from "zod";
 import type { Clock } from "../../core/base/clock.js";
 import { type Component, startAll, stopAll } from "../../core/base/component.js";
 import { GrateError } from "../../core/base/errors.js";
 import type { Logger } from "../../core/base/log.js";
 import type { OptionalParts } from "../../core/base/optional-parts.js";
-import { Rejection } from "../../core/base/rejection.js";
 import type { Reads } from "../../core/control-port/handlers.js";
+import { parseBody } from "../../core/control-port/parse-body.js";
+import { canSeePrivateData } from "../../core/model/people/people.js";
 import { isLoopback, LOOPBACK, NetworkList } from "../../core/net/access-list.js";
 import type { PortCounters } from "../../core/net/counters.js";
 import { listenOnPrivateSockets, removeStaleSockets } from "../../core/net/private-socket.js";
 import type { TcpServer } from "../../core/net/tcp-server.js";
 import { TlsAcceptor } from "../../core/net/tls-acceptor.js";
 import { readTlsFiles } from "../../core/net/tls-files.js";
+import { toPublicStatus } from "../../core/public/status.js";
 import { EVENTS_MAX } from "../../core/wire/query-port/request.js";
 import type { ServeConfig } from "../config.js";
 import { AuditLog } from "../people/audit-log.js";
@@ -33,6 +36,7 @@ import type { AlertsPort, SelfPort, StatePort } from "./ports.js";
 import { createQueryServer } from "./query-port/query-server.js";
 import { RequestRouter } from "./query-port/request-router.js";
 import type { DataRequestPort } from "./query-port/series-handlers.js";
+import { readAlerts } from "./read-alerts.js";
 
 export interface ServersOptions extends ActionParts {
   readonly config: ServeConfig;
@@ -65,6 +69,11 @@ export interface ServedPorts {
   readonly query: number;
   readonly control: number;
 }
+
+const alertsParameters = z.strictObject({
+  events: z.coerce.number().int().min(0).max(EVENTS_MAX).default(0),
+  before: z.coerce.number().int().positive().optional(),
+});
 
 /** The ports that also have a private socket. */
 type PrivatePort = "query" | "control";
@@ -108,6 +117,7 @@ export class CollectorServers implements Component {
     });
     const common = {
       access: new NetworkList([...LOOPBACK, ...config.allow], "serve.allow"),
+      isOpenToAnonymous: () => options.people.config().access.anonymous === "read",
       ganglia,
       documents: this.#documents,
       clock,
@@ -187,11 +197,19 @@ export class CollectorServers implements Component {
           "/commands": { permission: "run", read: (_, caller) => manualRuns().list(caller) },
           "/runs": { permission: "run", read: () => manualRuns().runs() },
         }),
-        "/events": { permission: "output", read: (parameters) => this.#listEvents(parameters) },
+        "/alerts": {
+          permission: "output",
+          read: (parameters) =>
+            readAlerts(this.#options.alerts, parseBody(alertsParameters, Object.fromEntries(parameters))),
+        },
       },
       actions: { ...createActions(this.#options), ...people.actions },
       audit,
-      status: () => ({ instance: current.instance, nowMs: clock.nowMs(), ...this.#reporter.status() }),
+      status: (caller) => {
+        const status = this.#reporter.status();
+        const visible = canSeePrivateData(caller) ? status : toPublicStatus(status);
+        return { instance: current.instance, nowMs: clock.nowMs(), ...visible };
+      },
       clock,
       logger,
     });
@@ -227,14 +245,6 @@ export class CollectorServers implements Component {
     await stopAll(this.#parts);
     this.#options.people.store.close();
     this.#documents.close();
-  }
-
-  /** Lists recent events, including the confidential details that the query port omits. */
-  async #listEvents(parameters: URLSearchParams) {
-    const limit = Number(parameters.get("limit") ?? 50);
-    if (!(limit >= 1 && limit <= EVENTS_MAX))
-      throw new Rejection("invalid", `limit must be between 1 and ${EVENTS_MAX}`);
-    return { events: await this.#options.alerts.events(limit) };
   }
 
   #createTlsAcceptors() {

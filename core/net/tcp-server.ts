@@ -15,6 +15,13 @@ import type { TlsAcceptor } from "./tls-acceptor.js";
  */
 export const CLIENTS_MAX = 64;
 
+const authenticatedSockets = new WeakSet<Socket>();
+
+/** Whether a client came through the private Unix socket or has presented a valid certificate. */
+export function isAuthenticated(socket: Socket): boolean {
+  return authenticatedSockets.has(socket);
+}
+
 export interface TcpServerOptions {
   /** The port's key under `serve` in the configuration: dump or query. */
   readonly name: string;
@@ -100,6 +107,7 @@ export class TcpServer implements Component {
 
   /** Serves a client of the private Unix socket. These clients bypass both the access list and the connection limit. */
   serve(socket: Socket): void {
+    authenticatedSockets.add(socket);
     socket.on("error", () => {});
     this.#track(socket);
     this.#handle(socket, { isIdle: false });
@@ -129,7 +137,10 @@ export class TcpServer implements Component {
     const peer = normalizeAddress(socket.remoteAddress ?? "");
     acceptor.accept(socket, {
       accepted: (accepted) => {
-        if (accepted !== socket) accepted.on("error", () => {});
+        if (accepted !== socket) {
+          accepted.on("error", () => {});
+          authenticatedSockets.add(accepted);
+        }
         this.#handle(accepted, slot);
       },
       rejected: (reason) => {

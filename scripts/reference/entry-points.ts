@@ -285,7 +285,7 @@ export const CONTROL = {
       "/people/audit",
       "/commands",
       "/runs",
-      "/events",
+      "/alerts",
     ],
     memory:
       "each response is buffered until it is read (up to about 10 MiB for a job list). **No limit on the total size of all responses**",

@@ -228,7 +228,7 @@ export const METRIC_TOPICS: readonly MetricTopic[] = [
     },
     notes: [
       "Slurm must use control groups: `ProctrackType=proctrack/cgroup`, and with cgroup v1 also `JobAcctGatherType=jobacct_gather/cgroup`. The memory figure covers the job's processes and `/dev/shm` but not the page cache; it is `-` unless Slurm limits memory (`ConstrainRAMSpace`). Running multiple slurmd instances on one machine is not supported.",
-      "All jobs share one metric, because gmetad would otherwise keep a file for each job forever. The value is limited to 800 bytes, which is enough for the newest 40 to 60 jobs. Clients of the XML ports see these job IDs, even if the scheduler hides them.",
+      "All jobs share one metric, because gmetad would otherwise keep a file for each job forever. The value is limited to 800 bytes, which is enough for the newest 40 to 60 jobs. Grate neither stores nor serves this metric, because the scheduler may hide job IDs. A gmond that receives it does serve it.",
     ],
   },
   {

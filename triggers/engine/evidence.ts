@@ -1,10 +1,12 @@
 /** Explains why a condition holds for one series: "cpu_temp = 85 Celsius". */
+
 import { getErrorMessage } from "../../core/base/errors.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable } from "../../core/base/printable.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { formatLimitSuffix } from "../../core/model/alerts/comparison.js";
 import { computeDiskFullRange, DISK_FULL } from "../../core/model/alerts/disk-full.js";
+import { REASON_METRICS } from "../../core/model/alerts/reason-metrics.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import { COMPARISON, type Expression } from "../../core/promql/ast.js";
@@ -28,16 +30,6 @@ const DESCRIPTION_LENGTH_MAX = 2_000;
  * errors.
  */
 const QUERIES_MAX = 100;
-
-/** Maps numeric metrics to the string metrics that explain their value. */
-const REASON_METRICS: Readonly<Record<string, string>> = {
-  source_up: "source_error",
-  receiver_up: "receiver_error",
-  collector_part_up: "collector_part_error",
-  fs_mounted: "fs_missing",
-  fs_responding: "fs_silent",
-  gpu_ok: "gpu_faults",
-};
 
 const SILENCE_SECONDS = "host_silence_seconds";
 const SILENCE = parseQuery(SILENCE_SECONDS);

@@ -1,9 +1,10 @@
 /** `grate alerts`: lists active alerts and recent events. */
+
 import { Option } from "commander";
 import { systemClock } from "../../../core/base/clock.js";
 import { compileHostPatterns } from "../../../core/config/host-pattern.js";
-import { eventsResponseSchema } from "../../../core/control-port/events-response.js";
-import type { AlertEvent, AlertLabels } from "../../../core/model/alerts/alert.js";
+import type { AlertLabels } from "../../../core/model/alerts/alert.js";
+import { alertsResponse } from "../../../core/wire/query-port/json-responses.js";
 import type { AlertsResult } from "../../../viewer/client/client.js";
 import { createControlClient, isRequestFailure } from "../control-access.js";
 import { addTerminalOptions, type CommandDefinition, parseCount } from "../options.js";
@@ -27,24 +28,23 @@ type AlertsOptions = TerminalOptions & { readonly events: number };
  */
 export async function listAlerts(hosts: readonly string[], options: AlertsOptions): Promise<void> {
   const response = await withQueryClient(options, (client, signal) => client.alerts(options.events, undefined, signal));
-  const result = { ...response, events: await withAllDetails(response.events, options) };
+  const result = { ...response, ...(await readAllDetails(options)) };
   const filteredResult = hosts.length === 0 ? result : filterByHost(result, compileHostPatterns(hosts));
   printLines(formatAlerts(filteredResult, systemClock.nowMs(), getOutputOptions(options)), options);
 }
 
 /**
- * Adds command arguments and output to the events. These details are available only to users who can read the control
- * token.
+ * Reads the alerts with what the query port withholds, such as recipients and the output of commands. Returns undefined
+ * if the user cannot read the control token.
  */
-async function withAllDetails(events: readonly AlertEvent[], options: AlertsOptions): Promise<readonly AlertEvent[]> {
-  if (events.length === 0) return events;
+async function readAllDetails(options: AlertsOptions): Promise<AlertsResult | undefined> {
+  // With --query alone, the control port may belong to a different collector.
+  if (options.query !== undefined && options.control === undefined && options.state === undefined) return undefined;
   try {
     const client = await createControlClient(options);
-    const response = await client.read("/events", { limit: options.events }, eventsResponseSchema);
-    const details = new Map(response?.events.map((event) => [event.sequence, event.details]));
-    return events.map((event) => ({ ...event, details: details.get(event.sequence) ?? event.details }));
+    return await client.read("/alerts", { events: options.events }, alertsResponse.schema);
   } catch (error) {
-    if (isRequestFailure(error)) return events;
+    if (isRequestFailure(error)) return undefined;
     throw error;
   }
 }

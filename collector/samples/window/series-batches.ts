@@ -1,8 +1,8 @@
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import type { Series } from "../../../core/model/history/series.js";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
-import { isJobUsage } from "../../../core/model/jobs/job-usage.js";
 import { getTarget } from "../../../core/promql/target-labels.js";
+import { isPrivateMetric } from "../../../core/public/metrics.js";
 import type { CellVisitor, ClusterFrames, PackedFrame } from "./packed-frame.js";
 import type { SampleMemory } from "./sample-memory.js";
 import { sortByTime } from "./sort-by-time.js";
@@ -41,7 +41,7 @@ export function* collectBatches(
       for (const column of frame.columns(firstRow, firstRow + SERIES_MAX)) columns.add(column);
     }
     // The job usage string differs in every sample, and is stored with the job records instead.
-    const storedColumns = [...columns].filter((column) => !isJobUsage(cluster.index.columnFacts(column)));
+    const storedColumns = [...columns].filter((column) => !isPrivateMetric(cluster.index.columnFacts(column)));
     const ascending = storedColumns.sort((a, b) => a - b);
     let part: SeriesBatch[] = [];
     let samples = 0;

@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { TLSSocket } from "node:tls";
 import type { Clock } from "../../../core/base/clock.js";
 import type { Component } from "../../../core/base/component.js";
 import { getErrorMessage } from "../../../core/base/errors.js";
@@ -12,20 +11,20 @@ import { printableName } from "../../../core/base/printable.js";
 import { RateLimit, takeAll } from "../../../core/base/rate-limit.js";
 import { createQueueFullRejection, Rejection, type RejectionKind } from "../../../core/base/rejection.js";
 import type { Actions, Reads } from "../../../core/control-port/handlers.js";
-import { type Caller, getRequiredRole, type Permission, toSenderRole } from "../../../core/model/people/people.js";
+import { type Caller, canSeePrivateData, getRequiredRole, type Permission, toSenderRole } from "../../../core/model/people/people.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { Address } from "../../../core/net/address.js";
 import { isCrossSiteRequest } from "../../../core/net/browser-guard.js";
 import { type ClientSlot, toAnonymousSender } from "../../../core/net/client-limit.js";
 import type { Outcome } from "../../../core/net/counters.js";
 import { readBody } from "../../../core/net/outgoing.js";
-import { TcpServer } from "../../../core/net/tcp-server.js";
+import { isAuthenticated, TcpServer } from "../../../core/net/tcp-server.js";
 import type { TlsAcceptor } from "../../../core/net/tls-acceptor.js";
 import type { AuditLog, AuditRecord } from "../../people/audit-log.js";
 import type { Callers } from "../../people/callers.js";
 import { RefusalLog } from "../../people/refusal-log.js";
 import { CONTENT_TYPE as METRICS_TYPE } from "./prometheus.js";
-import type { Readiness } from "./readiness.js";
+import { type Readiness, toPublicReadiness } from "./readiness.js";
 
 /** Maximum number of TCP connections, more than all request slots of a viewer on another machine. */
 export const CONNECTIONS_MAX = 256;
@@ -63,8 +62,8 @@ export interface ControlOptions {
   readonly readiness: () => Readiness;
   /** Returns the metrics in Prometheus's text format. */
   readonly metrics: () => string;
-  /** Returns the status as a JSON-serialisable value. */
-  readonly status: () => unknown;
+  /** Returns what the caller may see of the status, as a JSON-serialisable value. */
+  readonly status: (caller: Caller) => unknown;
   /** Additional GET endpoints, keyed by path. */
   readonly reads?: Reads | undefined;
   /** Handlers for POST requests with a JSON body, keyed by path. */
@@ -106,7 +105,6 @@ export class ControlServer implements Component {
   /** The HTTP server, which receives its connections from the TCP server. */
   readonly #http: Server;
   readonly #slots = new WeakMap<Socket, Pick<ClientSlot, "isIdle">>();
-  readonly #unixSockets = new WeakSet<Socket>();
   readonly #log: RateLimitedLog;
   readonly #userRateLimits: readonly RateLimit[];
   readonly #refusals: RefusalLog;
@@ -152,7 +150,6 @@ export class ControlServer implements Component {
 
   /** Serves a client of a private socket. */
   serve(socket: Socket): void {
-    this.#unixSockets.add(socket);
     this.#port.serve(socket);
   }
 
@@ -221,7 +218,7 @@ export class ControlServer implements Component {
   }
 
   #isAllowedOnTransport({ socket, url = "" }: IncomingMessage): boolean {
-    if (this.#unixSockets.has(socket) || socket instanceof TLSSocket) return true;
+    if (isAuthenticated(socket)) return true;
     return PLAIN_TCP_PATHS.includes(url.split("?", 1)[0] ?? "");
   }
 
@@ -240,12 +237,15 @@ export class ControlServer implements Component {
     switch (path) {
       case "/readyz": {
         const readiness = this.#options.readiness();
-        return createJsonReply(readiness, readiness.ready ? 200 : 503);
+        return createJsonReply(
+          canSeePrivateData(caller) ? readiness : toPublicReadiness(readiness),
+          readiness.ready ? 200 : 503,
+        );
       }
       case "/metrics":
         return { status: 200, type: METRICS_TYPE, body: this.#options.metrics() };
       case "/status":
-        return createJsonReply(this.#options.status());
+        return createJsonReply(this.#options.status(caller));
       default: {
         if (read === undefined) {
           const knownPaths = ["/livez", "/readyz", "/metrics", "/status", ...Object.keys(reads)].join(", ");

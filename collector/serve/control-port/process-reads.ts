@@ -7,6 +7,7 @@ import type { Reads } from "../../../core/control-port/handlers.js";
 import { parseBody } from "../../../core/control-port/parse-body.js";
 import type { ProcessesResponse } from "../../../core/control-port/processes-response.js";
 import type { HostProcesses } from "../../../core/model/jobs/host-processes.js";
+import { toPublicProcess } from "../../../core/public/jobs.js";
 import type { JobVisibility } from "../../jobs/job-visibility.js";
 import type { SchedulerState } from "../../jobs/scheduler-state.js";
 
@@ -42,7 +43,7 @@ export function createProcessReads(options: ProcessReadsOptions): Readonly<Recor
           isKnown: true,
           processes: listing.processes.map(({ uid, ...process }) => {
             const user = getUserName(uid);
-            return canSee(user) ? { ...process, user } : { ...process, user: "", pid: 0, name: "" };
+            return canSee(user) ? { ...process, user } : toPublicProcess({ ...process, user });
           }),
           logins: listing.logins.filter(({ user }) => canSee(user)),
         };

@@ -1,4 +1,6 @@
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
+import { definePublicFields } from "../../../core/public/fields.js";
+import { toPublicProblems, toPublicSourceError } from "../../../core/public/status.js";
 import type { SelfPort } from "../ports.js";
 
 /**
@@ -44,3 +46,19 @@ function toSourceAge(source: SourceHealth, nowMs: number): SourceAge {
   const { name, type, state, message, lastFrameMs } = source;
   return { name, type, state, message, ageSeconds: lastFrameMs === 0 ? null : (nowMs - lastFrameMs) / 1_000 };
 }
+
+const toPublicSourceAge = definePublicFields<SourceAge>({
+  name: "public",
+  type: "public",
+  state: "public",
+  ageSeconds: "public",
+  message: toPublicSourceError,
+});
+
+/** Returns the public version of a readiness report. */
+export const toPublicReadiness = definePublicFields<Readiness>({
+  ready: "public",
+  reasons: toPublicProblems,
+  notes: toPublicProblems,
+  sources: (sources) => sources.map(toPublicSourceAge),
+});

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { Reads } from "../../../core/control-port/handlers.js";
 import type { JobsResponse } from "../../../core/control-port/jobs-response.js";
 import { parseBody } from "../../../core/control-port/parse-body.js";
+import { schedulerResponseSchema } from "../../../core/control-port/scheduler-response.js";
 import { hasJobName, type JobFilter, type JobOwners, type JobRecord } from "../../../core/model/jobs/scheduler.js";
 import { JOBS_READ_MAX } from "../../../core/model/jobs/stored-job.js";
 import type { JobHistory } from "../../jobs/job-history.js";
@@ -68,7 +69,8 @@ export function createSchedulerReads(
     },
     "/scheduler": {
       permission: "read",
-      read: () => ({ schedulers: state.views().map(({ running: _, waiting: __, kind: ___, ...view }) => view) }),
+      // The schema drops every field that it does not list, such as the running jobs.
+      read: () => schedulerResponseSchema.parse({ schedulers: state.views() }),
     },
   };
 }

@@ -2,13 +2,23 @@ import type { Socket } from "node:net";
 import { getClientKey } from "../../../core/net/client-limit.js";
 import { writeToClient } from "../../../core/net/client-writer.js";
 import type { Outcome } from "../../../core/net/counters.js";
-import { TcpServer, type TcpServerOptions } from "../../../core/net/tcp-server.js";
+import { isAuthenticated, TcpServer, type TcpServerOptions } from "../../../core/net/tcp-server.js";
 import type { GangliaPort } from "../ports.js";
 import type { Documents } from "./documents.js";
 
 export interface DumpOptions extends Omit<TcpServerOptions, "name" | "serveClient"> {
   readonly ganglia: GangliaPort;
   readonly documents: Documents;
+  /** Whether `access.anonymous` currently permits reading; true if absent. */
+  readonly isOpenToAnonymous?: () => boolean;
+}
+
+/**
+ * Whether a client may read from the dump or query port. A client is anonymous unless it has a certificate or has
+ * access to the collector's Unix socket. An address proves nothing, because a machine has many users.
+ */
+export function canRead({ isOpenToAnonymous }: DumpOptions, socket: Socket): boolean {
+  return isOpenToAnonymous?.() !== false || isAuthenticated(socket);
 }
 
 /**
@@ -18,6 +28,10 @@ export interface DumpOptions extends Omit<TcpServerOptions, "name" | "serveClien
 export function createDumpServer(options: DumpOptions): TcpServer {
   const { ganglia, documents, clock } = options;
   const serveClient = async (socket: Socket): Promise<Outcome> => {
+    if (!canRead(options, socket)) {
+      socket.destroy();
+      return "refused";
+    }
     const client = getClientKey(socket.remoteAddress);
     const document = await documents.enqueue(client, () => {
       if (socket.destroyed) return undefined;

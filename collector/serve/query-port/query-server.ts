@@ -10,7 +10,7 @@ import { type LineLimits, readHeaders, readLine } from "../../../core/net/line-r
 import { TcpServer } from "../../../core/net/tcp-server.js";
 import { REQUEST_PREFIX, writeError } from "../../../core/wire/query-port/index.js";
 import type { Document } from "../ganglia/documents.js";
-import type { DumpOptions } from "../ganglia/dump-server.js";
+import { canRead, type DumpOptions } from "../ganglia/dump-server.js";
 import {
   checkCrossSite,
   formatHttpHead,
@@ -55,6 +55,9 @@ export const LINE_LIMITS: LineLimits = Object.freeze({
     return startsWith(HTTP_GET) ? ENCODED_LINE_MAX : GANGLIA_LINE_MAX;
   },
 });
+
+const CLOSED =
+  "access.anonymous is none, so reading requires a certificate (serve.tls) or access to the Unix socket of the collector";
 
 const NO_NAMES: ReadonlySet<string> = new Set();
 
@@ -102,6 +105,7 @@ class QueryClients {
         const http = parseHttpRequest(line);
         const headers = http && (await readHeaders(socket, result.rest, clock, HEADER_LIMITS));
         slot.isIdle = false;
+        if (!canRead(this.#options, socket)) return this.#refuse(socket, line, http);
         return http === undefined ? this.#handleLine(socket, line) : this.#handleHttp(socket, http, headers);
       }
     }
@@ -120,6 +124,15 @@ class QueryClients {
     if (!start.startsWith(REQUEST_PREFIX)) return disconnect(socket, "rejected");
     const message = `the line is too long, expected at most ${NATIVE_LINE_MAX} bytes`;
     return this.#reject(socket, writeError("bad-request", message));
+  }
+
+  /** Refuses an anonymous client. gmetad's grammar has no errors, so its clients are simply disconnected. */
+  async #refuse(socket: Socket, line: string, http: HttpRequest | undefined): Promise<Outcome> {
+    if (http !== undefined)
+      await this.#sendText(socket, formatHttpRejection(403, http.method === "HEAD" ? "" : CLOSED));
+    else if (line.startsWith(REQUEST_PREFIX)) await this.#sendText(socket, writeError("forbidden", CLOSED));
+    else socket.destroy();
+    return "refused";
   }
 
   #handleLine(socket: Socket, line: string): Promise<Outcome> {

@@ -1,8 +1,9 @@
 import type { Clock } from "../../../core/base/clock.js";
 import type { Logger } from "../../../core/base/log.js";
-import { toPublicEvent } from "../../../core/model/alerts/alert.js";
 import { quoteName } from "../../../core/model/hosts/names.js";
 import { toPortSender } from "../../../core/net/client-limit.js";
+import { toPublicAlerts } from "../../../core/public/alerts.js";
+import { toPublicStatus } from "../../../core/public/status.js";
 import {
   type AlertsRequest,
   alertsResponse,
@@ -23,6 +24,7 @@ import type { PickSite } from "../../pick/survey.js";
 import type { StatusReporter } from "../control-port/status-reporter.js";
 import { type Selection, selectPath, selectServedSummaries } from "../ganglia/selection.js";
 import type { AlertsPort, GangliaPort, StatePort } from "../ports.js";
+import { readAlerts } from "../read-alerts.js";
 import { ChangeTracker } from "./change-tracker.js";
 import { FrameWaiters } from "./frame-waiters.js";
 import { getClusterMetadata } from "./metadata.js";
@@ -100,7 +102,7 @@ export class RequestRouter {
       case "triggers":
         return { build: () => triggersResponse.write(this.#facts(), this.#options.alerts.triggers(request.nearest)) };
       case "status":
-        return { build: () => statusResponse.write(this.#facts(), this.#options.reporter.status()) };
+        return { build: () => statusResponse.write(this.#facts(), toPublicStatus(this.#options.reporter.status())) };
       case "ganglia":
         return this.#handleGanglia(request);
       case "dtd":
@@ -172,14 +174,8 @@ export class RequestRouter {
   }
 
   async #handleAlerts(request: AlertsRequest): Promise<QueryPortResponse> {
-    const { alerts } = this.#options;
-    const events = request.events > 0 ? (await alerts.events(request.events, request.before)).map(toPublicEvent) : [];
-    return {
-      build: () => {
-        const [incidents, silences, notes] = [alerts.incidents(), alerts.silences(), alerts.notes()];
-        return alertsResponse.write(this.#facts(), { alerts: alerts.alerts(), incidents, silences, notes, events });
-      },
-    };
+    const alerts = await readAlerts(this.#options.alerts, request);
+    return { build: () => alertsResponse.write(this.#facts(), toPublicAlerts(alerts)) };
   }
 
   #facts(): DocumentFacts {

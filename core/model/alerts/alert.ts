@@ -135,20 +135,6 @@ export interface AlertEvent {
   readonly incident: string;
   /** One line of human-readable text. */
   readonly message: string;
-  /** Kind-specific details, such as evidence, receiver, exitCode and error. Some are confidential. */
+  /** Kind-specific details, such as evidence, receiver, exitCode and error. core/public lists the public ones. */
   readonly details: Readonly<Record<string, string>>;
-}
-
-/**
- * Event details that may contain secrets: a command's arguments (argv, as JSON) and its output. They are never copied
- * into other event fields, such as the message or reason. They are only available through the control port, which
- * requires a token.
- */
-export const CONFIDENTIAL_DETAILS = ["argv", "stdout", "stderr"] as const;
-
-/** Returns a copy of the event without its confidential details. */
-export function toPublicEvent(event: AlertEvent): AlertEvent {
-  const details = { ...event.details };
-  for (const name of CONFIDENTIAL_DETAILS) delete details[name];
-  return { ...event, details };
 }

@@ -1,16 +1,7 @@
 /** The resources that jobs use on a host, as measured by its sensor. */
-import type { ValueKind } from "../hosts/metric.js";
 
 /** Name of the text metric that reports job usage. Example value: "4711 83.7 16384;4712 0.3 -;". */
 export const JOB_USAGE_METRIC = "jobs";
-
-/**
- * Whether this is the job usage metric. That metric is neither stored nor sent to viewers, because not all users are
- * allowed to see job IDs.
- */
-export function isJobUsage({ name, kind }: { readonly name: string; readonly kind: ValueKind }): boolean {
-  return kind === "text" && name === JOB_USAGE_METRIC;
-}
 
 export interface JobUsage {
   /** CPU time since the job began. */

@@ -21,7 +21,7 @@ const MINIMUM_ROLE_BY_PERMISSION = Object.freeze({
   silence: "operator",
   /** Running and undoing commands with `by-hand: operators`. */
   run: "operator",
-  /** Viewing the arguments and output of commands. */
+  /** Viewing the arguments and output of commands, the recipients of notifications, and error messages. */
   output: "operator",
   /** Running commands with `by-hand: admins`, and resuming stopped ones. */
   commands: "admin",
@@ -77,4 +77,9 @@ export function getRequiredRole(permission: Permission): Role {
 /** Returns the role whose reserved capacity a person uses. */
 export function toSenderRole(role: Role): SenderRole {
   return role === "admin" ? "operator" : role;
+}
+
+/** Whether the caller may see what core/public withholds, such as addresses and the output of programs. */
+export function canSeePrivateData({ permissions }: Pick<Caller, "permissions">): boolean {
+  return permissions.includes("output");
 }

@@ -5,6 +5,7 @@
  *
  * The output is produced in chunks of at most one host, so a cluster never exists in memory as a single string.
  */
+
 import { NONE } from "../../model/hosts/cluster-index.js";
 import { isGangliaMetric } from "../../model/hosts/column-name.js";
 import { type ClusterView, type Column, hasSample } from "../../model/hosts/columns.js";
@@ -13,6 +14,7 @@ import { isExpired } from "../../model/hosts/liveness.js";
 import type { ExtraPair, MetricMeta } from "../../model/hosts/metric.js";
 import { formatNumber } from "../../model/hosts/number-text.js";
 import { type ClusterSummary, getSummaryAt, type MetricSum, type ReportedSummary } from "../../model/hosts/summary.js";
+import { isPrivateMetric } from "../../public/metrics.js";
 import { escapeXml } from "../xml/escape.js";
 
 const TYPES = "(string | int8 | uint8 | int16 | uint16 | int32 | uint32 | float | double | timestamp)";
@@ -87,7 +89,10 @@ export function formatGridOpen(name: string, authority: string, nowMs: number): 
 export function* writeCluster(view: ClusterView, nowMs: number, select: Selection = {}): Generator<string> {
   yield formatClusterOpen(view.index.name, view.index.facts, nowMs);
   const columns = [...view.columns()].filter(
-    ({ name }) => (select.metric === undefined || name === select.metric) && isGangliaMetric(name),
+    (column) =>
+      (select.metric === undefined || column.name === select.metric) &&
+      isGangliaMetric(column.name) &&
+      !isPrivateMetric(column),
   );
   const writer = new HostWriter(view, columns, nowMs);
   const first = select.row ?? 0;

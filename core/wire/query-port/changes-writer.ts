@@ -8,8 +8,8 @@ import {
   type TextColumn,
 } from "../../model/hosts/columns.js";
 import { isSameMeta, type MetricMeta } from "../../model/hosts/metric.js";
-import { isJobUsage } from "../../model/jobs/job-usage.js";
 import { groupBy } from "../../model/util/group-by.js";
+import { isPrivateMetric } from "../../public/metrics.js";
 import type { Changes, ClusterChanges } from "./changes.js";
 import { toSourceStateAttributes } from "./cluster-response.js";
 import {
@@ -70,7 +70,7 @@ function* writeCluster(changes: ClusterChanges): Generator<string> {
   }
   for (const column of view.columns()) {
     if (!needsFullColumn(changes, column.column) && column.newestFrame <= changes.sinceFrame) continue;
-    if (isJobUsage(column)) continue;
+    if (isPrivateMetric(column)) continue;
     yield column.kind === "number" ? writeNumbers(changes, column, baseMs) : writeTexts(changes, column, baseMs);
   }
   yield "</CLUSTER>\n";

@@ -3,11 +3,12 @@
 /**
  * Error codes:
  * - bad-request: the request is invalid
+ * - forbidden: the client may not read
  * - not-found: a name in the request is unknown
  * - unavailable: the client should retry later
  * - internal: the collector failed
  */
-export const ERROR_CODES = ["bad-request", "not-found", "unavailable", "internal"] as const;
+export const ERROR_CODES = ["bad-request", "forbidden", "not-found", "unavailable", "internal"] as const;
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
 /** Details of an error in a PromQL expression. */

@@ -36,7 +36,7 @@ const PERMISSION_TABLE: Readonly<Record<string, string>> = {
   "GET /duty              ": "ok  ok  ok  ok | ok  ok  ok | ok",
   "GET /commands          ": "401 403 ok  ok | 403 ok  ok | ok",
   "GET /runs              ": "401 403 ok  ok | 403 ok  ok | ok",
-  "GET /events            ": "401 403 ok  ok | 403 ok  ok | ok",
+  "GET /alerts            ": "401 403 ok  ok | 403 ok  ok | ok",
   "GET /forgery           ": "401 403 ok  ok | 403 ok  ok | ok",
   "GET /people/sessions   ": "401 ok  ok  ok | ok  ok  ok | ok",
   "GET /people/tokens     ": "401 ok  ok  ok | ok  ok  ok | ok",

@@ -76,7 +76,7 @@ test("command arguments and output can be read only with the control token", asy
   const response = await sendRequest(servers.ports.query, "grate:2/alerts?events=9\n");
   expect(response).toContain('"exitCode":"0"');
   expect(response).not.toContain("hunter2");
-  const url = `http://127.0.0.1:${servers.ports.control}/events?limit=9`;
+  const url = `http://127.0.0.1:${servers.ports.control}/alerts?events=9`;
   expect((await fetchControl(url)).status).toBe(401);
   const authorization = `Bearer ${await readToken(join(stateDir, "control.token"))}`;
   const fullDetails = await (await fetchControl(url, { headers: { authorization } })).json();

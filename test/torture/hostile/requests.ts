@@ -216,7 +216,7 @@ export class RequestGenerator {
         "/scheduler",
         "/idle",
         "/explain",
-        "/events",
+        "/alerts",
       ];
       return this.#formatHttpRequest(
         this.#ports.control,

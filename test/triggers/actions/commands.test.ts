@@ -2,9 +2,10 @@
  * Tests how commands affect hosts, when they are undone and what users are notified of, in a cluster whose scheduler
  * drains nodes.
  */
+
 import { describe, expect, test } from "vitest";
-import { toPublicEvent } from "../../../core/model/alerts/alert.js";
 import type { ProcessResult } from "../../../core/process/process-runner.js";
+import { toPublicEvent } from "../../../core/public/alerts.js";
 import { formatNotification } from "../../../triggers/notify/text.js";
 import { Harness, type HarnessOptions, TestPrograms } from "../support/harness.js";
 import { TestTable } from "../support/table.js";

@@ -64,7 +64,7 @@ export function registerImageRoutes(app: FastifyInstance, context: RouteContext,
     const { status, svg, maxAgeS } = await draw(request, reply, parser);
     // Allow other sites to embed the image. They still cannot read its contents.
     reply.header("cross-origin-resource-policy", "cross-origin");
-    reply.header("cache-control", status === 200 ? `max-age=${maxAgeS}` : "no-store");
+    reply.header("cache-control", status === 200 ? `private, max-age=${maxAgeS}` : "no-store");
     const zoom = Number(request.query["scale"]) === 2 ? 2 : 1;
     if (checkEtag(request, reply, `${isPng ? zoom : "svg"} ${svg}`)) return reply.code(304).send();
     reply.code(status);

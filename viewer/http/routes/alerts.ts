@@ -5,6 +5,7 @@ import type { AlertsResponse, RunbooksResponse } from "../../api/responses.js";
 import { EVENTS_CACHED } from "../../client/puller.js";
 import type { RouteContext } from "../context.js";
 import { sendJson } from "../json.js";
+import { withPrivateDetails } from "../private-details.js";
 import { parseQuery } from "../problem.js";
 
 const alertsQuery = z.strictObject({
@@ -15,21 +16,19 @@ const alertsQuery = z.strictObject({
 const runbooksQuery = z.strictObject({ name: z.string().optional() });
 
 /** Registers the routes for current alerts, past events and runbooks. */
-export function registerAlertRoutes(app: FastifyInstance, { current, client, alertLimiter }: RouteContext): void {
+export function registerAlertRoutes(app: FastifyInstance, context: RouteContext): void {
+  const { current, client, alertLimiter } = context;
+
   app.get("/alerts", async (request, reply) => {
     const { before } = parseQuery(alertsQuery, request.query);
-    const { alerts, incidents, silences, notes, counts } = current.alerts;
+    const board = current.alerts;
     // The newest events are cached in memory. Older events are fetched when a user pages back.
     const fetchOlder = (signal: AbortSignal) => client.alerts(EVENTS_CACHED, before, signal);
-    const { events } = before === undefined ? current.alerts : await alertLimiter.run(reply, fetchOlder);
+    const { events } = before === undefined ? board : await alertLimiter.run(reply, fetchOlder);
     const response: AlertsResponse = {
       collector: current.link,
-      counts,
-      alerts,
-      incidents,
-      silences,
-      notes,
-      events,
+      counts: board.counts,
+      ...(await withPrivateDetails(context, request, { ...board, events })),
       more: events.length >= EVENTS_CACHED,
     };
     return sendJson(request, reply, response);

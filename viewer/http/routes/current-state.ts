@@ -1,4 +1,5 @@
 /** Routes for the current state: overview, hosts and their racks, triggers, and status. */
+
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
 import { NAME_LENGTH_MAX, quoteName } from "../../../core/model/hosts/names.js";
@@ -10,6 +11,7 @@ import { getCellNumber, type StoredCluster } from "../../client/stored-cluster.j
 import { TIMEOUT_MS } from "../charts/results.js";
 import type { RouteContext } from "../context.js";
 import { sendJson } from "../json.js";
+import { readPrivateStatus, withPrivateDetails } from "../private-details.js";
 import { HttpProblem, parseQuery } from "../problem.js";
 import { parseRange, rangeFields } from "../time-range.js";
 import { buildFormerHostResponse, buildHostResponse } from "../views/host.js";
@@ -64,7 +66,13 @@ export function registerCurrentStateRoutes(app: FastifyInstance, context: RouteC
     parseQuery(noQuery, request.query);
     const { hub, clock, startedAtMs, version = "" } = context;
     const uptimeMs = Math.round(clock.monotonicMs() - startedAtMs);
-    return sendJson(request, reply, buildStatusResponse(current, { version, uptimeMs, listeners: hub.size }));
+    const failures = current.alerts.events.filter(({ kind }) => kind === "notification-failed");
+    const [status, { events }] = await Promise.all([
+      readPrivateStatus(context, request),
+      failures.length === 0 ? current.alerts : withPrivateDetails(context, request, current.alerts, failures),
+    ]);
+    const viewer = { version, uptimeMs, listeners: hub.size };
+    return sendJson(request, reply, buildStatusResponse(current, viewer, status, events));
   });
 }
 

@@ -5,6 +5,7 @@ import type { TimelineResponse } from "../../api/timeline.js";
 import { EventHistory } from "../../client/event-history.js";
 import type { RouteContext } from "../context.js";
 import { sendJson } from "../json.js";
+import { withPrivateDetails } from "../private-details.js";
 import { parseQuery } from "../problem.js";
 import { parseRange, rangeFields } from "../time-range.js";
 import { buildIncidentHistory } from "../views/incident-history.js";
@@ -38,10 +39,12 @@ export function registerTimelineRoutes(app: FastifyInstance, context: RouteConte
     const { cluster, host, ...raw } = parseQuery(timelineQuery, request.query);
     const range = { ...parseRange(raw, current.nowMs()), cluster, host };
     const { events, isCut } = await fetchEventsSince(reply, range.fromMs);
+    const failures = events.filter(({ kind }) => kind === "notification-failed");
+    const visible = await withPrivateDetails(context, request, { ...current.alerts, events }, failures);
     return sendJson(
       request,
       reply,
-      buildIncidentsResponse({ ...current.alerts, events, activeTriggers: current.triggers }, range, isCut),
+      buildIncidentsResponse({ ...visible, activeTriggers: current.triggers }, range, isCut),
     );
   });
 
@@ -50,8 +53,10 @@ export function registerTimelineRoutes(app: FastifyInstance, context: RouteConte
     const { from } = parseQuery(historyQuery, request.query);
     const { fromMs } = parseRange({ from, to: "-0s" }, current.nowMs());
     const { events, isCut } = await fetchEventsSince(reply, fromMs);
+    const own = events.filter(({ incident }) => incident === id);
+    const visible = await withPrivateDetails(context, request, { ...current.alerts, events: own });
     return sendJson(request, reply, {
-      entries: buildIncidentHistory(events, id),
+      entries: buildIncidentHistory(visible.events, id),
       isCut,
     } satisfies IncidentHistoryResponse);
   });

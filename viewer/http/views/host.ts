@@ -3,7 +3,6 @@ import type { Alert } from "../../../core/model/alerts/alert.js";
 import { createHostFacts } from "../../../core/model/hosts/host.js";
 import { getHostState, isStale } from "../../../core/model/hosts/liveness.js";
 import { getExtraValues, type MetricMeta } from "../../../core/model/hosts/metric.js";
-import { isJobUsage } from "../../../core/model/jobs/job-usage.js";
 import { findChartSubject } from "../../../core/promql/chart-subject.js";
 import type { HostAlert, HostMetric, HostResponse } from "../../api/responses.js";
 import type { CurrentState } from "../../client/current-state.js";
@@ -32,7 +31,7 @@ export function buildHostResponse(
     state: getHostState({ row, reportedMs, tmaxS: facts.tmaxS }, cluster.sourceState, current.evaluatedAtMs()),
     reportedMs,
     metrics: cluster.columns.flatMap((column) =>
-      column === undefined || isJobUsage(column) ? [] : (buildHostMetric(current, cluster, column, row) ?? []),
+      column === undefined ? [] : (buildHostMetric(current, cluster, column, row) ?? []),
     ),
     alerts: alerts.map((alert) => withSubject(alert, cluster, current)),
     hasReceivers: current.triggers?.receivers !== 0,

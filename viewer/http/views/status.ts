@@ -1,5 +1,7 @@
 /** Pure functions that build the view of Grate's own health from the current state. */
+
 import type { StatusResponse } from "../../api/responses.js";
+import type { CollectorStatus } from "../../client/client.js";
 import type { CurrentState } from "../../client/current-state.js";
 import { buildOverview } from "./overview.js";
 import { listSummaries } from "./summaries.js";
@@ -10,17 +12,21 @@ const FAILURES_SHOWN_MAX = 5;
 /**
  * Builds the response for the status page.
  * @param viewer the viewer's own status
+ * @param status the collector's status, as far as the reader may see it
+ * @param events the latest events, likewise
  */
 export function buildStatusResponse(
   current: CurrentState,
   viewer: Omit<StatusResponse["viewer"], "answers" | "failures" | "malformed">,
+  status: Omit<CollectorStatus, "instance"> | undefined = current.status,
+  events = current.alerts.events,
 ): StatusResponse {
-  const { status, link, counters, store, alerts, triggers } = current;
+  const { link, counters, store, triggers } = current;
   return {
     collector: {
       ...link,
       version: status?.version ?? "",
-      instance: status?.instance ?? "",
+      instance: current.status?.instance ?? "",
       frame: store.since?.frame ?? 0,
       uptimeMs: status?.uptimeMs ?? 0,
       faultCount: status?.faultCount ?? 0,
@@ -41,7 +47,7 @@ export function buildStatusResponse(
     }),
     stores: status?.stores ?? [],
     receivers: status?.receivers ?? [],
-    undelivered: alerts.events
+    undelivered: events
       .filter(({ kind }) => kind === "notification-failed")
       .slice(0, FAILURES_SHOWN_MAX)
       .map(({ timeMs, incident, details }) => {
