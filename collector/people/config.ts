@@ -34,14 +34,14 @@ const accessSchema = z
     users: createUserListSchema()
       .default([EVERYONE])
       .describe('Who may sign in besides admins and operators; "*" means everybody with an account'),
-    anonymous: z.enum(["read", "none"]).default("read").describe("Access level for users who are not signed in"),
+    anonymous: z.enum(["read", "none"]).default("read").describe("Access level for users who are not signed in, and for plain TCP clients of the dump and query ports"),
     jobs: z
       .enum(["own", "account", "all"])
       .optional()
       .describe("Which jobs a user can see in full, including job and user names; defaults to the scheduler's setting"),
   })
   .prefault({})
-  .describe("Access control for the web pages; by default, everybody has read access");
+  .describe("Access control for the web pages and all ports; by default, everybody has read access");
 
 const createHeaderSchema = () => z.string().regex(/^[A-Za-z0-9-]{1,100}$/, "expected an HTTP header name");
 

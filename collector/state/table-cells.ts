@@ -2,7 +2,7 @@ import type { Logger } from "../../core/base/log.js";
 import { SELF_CLUSTER } from "../../core/model/alerts/alert.js";
 import type { CellBudget } from "../../core/model/hosts/cluster-index.js";
 import { quoteName } from "../../core/model/hosts/names.js";
-import { isWithinShare } from "../../core/model/util/fair-share.js";
+import { getRoom, isWithinShare, type Room } from "../../core/model/util/fair-share.js";
 
 interface CellRequest {
   readonly sender: string;
@@ -54,6 +54,11 @@ export class TableCells implements CellBudget {
   move(cells: number, from: string, to: string): void {
     this.#bySender.set(from, (this.#bySender.get(from) ?? 0) - cells);
     this.#bySender.set(to, (this.#bySender.get(to) ?? 0) + cells);
+  }
+
+  getRoom(sender: string): Room {
+    const used = this.#bySender.get(sender) ?? 0;
+    return getRoom(this.#cellsMax, this.#used - used, used);
   }
 
   /** Returns one message for each cluster that is currently out of room. */

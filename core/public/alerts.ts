@@ -1,6 +1,7 @@
 /** What everybody with read access may see of alerts, incidents, silences, notes and events. */
+import { printableName } from "../base/printable.js";
 import type { Alert, AlertEvent, AlertEventKind, Audience, Notice } from "../model/alerts/alert.js";
-import { formatPrintableLocation } from "../model/alerts/alert-location.js";
+import { formatAlertLocation } from "../model/alerts/alert-location.js";
 import type { IncidentStatus, SilenceStatus } from "../model/alerts/incident.js";
 import type { Note } from "../model/alerts/note.js";
 import { REASON_METRICS } from "../model/alerts/reason-metrics.js";
@@ -156,7 +157,7 @@ const EVENT_RULES: Readonly<Record<AlertEventKind, EventRule>> = {
     formatMessage: ({ message, labels, details: { command, step, error } }) =>
       error === undefined
         ? message
-        : `${step === "undo" ? "undo of " : ""}${command} for ${formatPrintableLocation(labels)} failed: ${toPublicError(error)}`,
+        : `${step === "undo" ? "undo of " : ""}${command} for ${printableName(formatAlertLocation(labels))} failed: ${toPublicError(error)}`,
   },
   "command-rejected": { details: [...COMMAND_DETAILS, "reason"] },
   "command-unknown": { details: [...COMMAND_DETAILS, "reason"] },

@@ -84,6 +84,8 @@ const UNITS: ReadonlyMap<string, string> = new Map([
  * metadata.
  */
 export class SeriesColumns implements SeriesRegistry {
+  /** The host whose response is being read. New columns count towards its share. */
+  host = "";
   readonly #index: ClusterIndex;
   readonly #options: SeriesColumnsOptions;
   readonly #isIncluded: NameMatcher;
@@ -118,7 +120,7 @@ export class SeriesColumns implements SeriesRegistry {
     );
     const labels = [...own, ...exporterLabels, ...this.#targetLabels];
     const name = formatColumnName(series.metric, labels);
-    const column = this.#index.column(name, "number", this.#options.source);
+    const column = this.#index.column(name, "number", this.#options.source, this.host);
     if (column === NONE) return NONE;
     const meta = this.#createMeta(this.#index.columnFacts(column).name, series);
     this.#index.setDefaultMeta(column, meta);

@@ -62,6 +62,7 @@ export class TargetValues {
     { bytes, isOpenMetrics, receivedMs }: Exposition,
   ): ExpositionReport & { readonly merged: number } {
     if (this.#releases !== this.#index.releases) this.#forgetColumns();
+    this.#columns.host = this.#index.host(row)?.name ?? "";
     const everyMs = this.#options.everyS * 1_000;
     const sequences = this.#sequences;
     const sequence = ++this.#sequence;

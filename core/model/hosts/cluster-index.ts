@@ -1,5 +1,6 @@
+import { NodeShares } from "./node-shares.js";
 import { SELF_CLUSTER } from "../alerts/alert.js";
-import { isWithinShare } from "../util/fair-share.js";
+import { getRoom, isWithinShare, type Room } from "../util/fair-share.js";
 import { isGangliaMetric, parseColumnName } from "./column-name.js";
 import { type ClusterFacts, createHostFacts, type HostFacts, isSameHostFacts, NO_CLUSTER_FACTS } from "./host.js";
 import { getValueKind, isSameMeta, type MetricMeta, type ValueKind } from "./metric.js";
@@ -26,6 +27,8 @@ export interface CellBudget {
   take(cluster: string, cells: number, sender: string): boolean;
   /** Transfers the charge for the cells to another sender. */
   move(cells: number, from: string, to: string): void;
+  /** Returns the sender's share of the budget; absent if nodes have no shares. */
+  getRoom?(sender: string): Room;
 }
 
 export interface IndexLimits {
@@ -53,6 +56,13 @@ const ROWS_STEP = 64;
 
 /** Number of cells that a labelled metric starts with, until more hosts report it. See Column.rows. */
 export const NARROW_COLUMN_ROWS = 32;
+
+/**
+ * The limit on the Ganglia metrics that one node may introduce. Each takes a cell on every host, including later ones,
+ * so together they may use only a fraction of the source's cells, assuming a cluster of at least `rowsMin` hosts. With
+ * the default limits, that is about 2,600 metrics. `columnsMin` is enough for an ordinary node under any limit.
+ */
+const NODE_COLUMNS = { fraction: 0.25, rowsMin: 256, columnsMin: 128 } as const;
 
 const NO_COLUMNS: readonly number[] = Object.freeze([]);
 
@@ -114,6 +124,9 @@ export class ClusterIndex {
   readonly #capacityIncreases: { readonly sender: string; readonly from: number; readonly rows: number }[] = [];
   /** Senders whose last new metric was rejected for lack of space. */
   readonly #rejectedSenders = new Set<string>();
+  readonly #rowShares = new NodeShares();
+  readonly #wideShares = new NodeShares();
+  readonly #narrowShares = new NodeShares();
   /** Free columns, by key. Each keeps its last name until it is reused. */
   readonly #freeColumns = new Map<string, number>();
   /** Columns with space for only NARROW_COLUMN_ROWS hosts. */
@@ -156,14 +169,22 @@ export class ClusterIndex {
   /**
    * Returns the host's row, creating it if needed, or NONE if the name is invalid or the cluster is full.
    * @param sender the source; "" for the configuration and during log replay, since neither can introduce bogus hosts
+   * @param node the address that reported the host; "" if unknown
    */
-  row(hostName: string, sender = ""): number {
+  row(hostName: string, sender = "", node = ""): number {
     const existing = this.#rowByName.get(hostName);
     if (existing !== undefined) {
-      if (this.#hostSenders[existing] === "") this.#setHostSender(existing, sender);
+      if (this.#hostSenders[existing] === "" && sender !== "") {
+        this.#setHostSender(existing, sender);
+        this.#rowShares.add(existing, node);
+      }
       return existing;
     }
     const isValidName = findNameProblem(hostName) === undefined;
+    if (isValidName && !this.#mayNodeAddRow(sender, node)) {
+      this.discarded++;
+      return NONE;
+    }
     if (!isValidName || !this.#hasRoomFor(sender)) {
       this.discarded++;
       this.isOutOfRows ||= isValidName;
@@ -174,6 +195,7 @@ export class ClusterIndex {
     this.#hosts[row] = createHostFacts(hostName);
     this.#rowByName.set(hostName, row);
     this.#setHostSender(row, sender);
+    this.#rowShares.add(row, node);
     this.version++;
     return row;
   }
@@ -206,6 +228,7 @@ export class ClusterIndex {
     this.#hosts[row] = undefined;
     this.#freeRows.push(row);
     this.#setHostSender(row, undefined);
+    this.#rowShares.remove(row);
     for (const metas of this.#metas) metas?.delete(row);
     this.version++;
   }
@@ -233,17 +256,23 @@ export class ClusterIndex {
    * Returns the metric's column, creating it if needed; NONE if the name is invalid or there are too many columns.
    * @param sentName the sender's name for the metric; see resolveName
    * @param sender the source; "" if unknown, as when replaying the log
+   * @param node the host or address that reported the metric; "" if unknown
    */
-  column(sentName: string, kind: ValueKind, sender = this.#owner): number {
+  column(sentName: string, kind: ValueKind, sender = this.#owner, node = ""): number {
     const expected = this.#columnByKey.get(buildColumnKey(sentName, kind));
-    if (expected !== undefined) return this.#assignColumnSender(expected, sender);
+    if (expected !== undefined) return this.#assignColumnSender(expected, sender, node);
     const metricName = this.resolveName(sentName);
     const key = buildColumnKey(metricName, kind);
     const existing = this.#columnByKey.get(key);
-    if (existing !== undefined) return this.#assignColumnSender(existing, sender);
+    if (existing !== undefined) return this.#assignColumnSender(existing, sender, node);
     const isValidName = findNameProblem(metricName) === undefined;
     const isNarrow = kind === "number" && !isGangliaMetric(metricName);
     const cells = isNarrow ? NARROW_COLUMN_ROWS : this.rowCapacity;
+    // Only this node is short of room, so the other nodes keep the metrics that they send rarely. See isSpaceNeeded.
+    if (isValidName && !this.#mayNodeAddColumn(sender, node, isNarrow)) {
+      this.discarded++;
+      return NONE;
+    }
     if (!isValidName || !this.#hasColumnFor(sender) || !this.#takeCells(cells, sender)) {
       this.discarded++;
       if (isValidName) this.#rejectedSenders.add(sender);
@@ -253,6 +282,7 @@ export class ClusterIndex {
     const column = this.#takeFreeColumn(key) ?? this.#columns.length;
     this.#columns[column] = { name: metricName, kind };
     if (isNarrow) this.#narrow.add(column);
+    this.#getShares(isNarrow).add(column, node);
     this.#columnByKey.set(key, column);
     this.#columnCharges[column] = { sender, cells };
     addTo(this.#columnCounts, sender, 1);
@@ -284,6 +314,7 @@ export class ClusterIndex {
     addTo(this.#columnCounts, sender, 1);
     this.#columnCharges[column] = { sender, cells: this.rowCapacity };
     this.#narrow.delete(column);
+    this.#narrowShares.remove(column);
     return true;
   }
 
@@ -302,6 +333,7 @@ export class ClusterIndex {
     this.#columnMeta[column] = undefined;
     addTo(this.#columnCounts, sender, -1);
     this.#takeCells(-cells, sender);
+    this.#getShares(this.isNarrow(column)).remove(column);
     if (!this.#narrow.delete(column)) {
       for (const increase of this.#capacityIncreases)
         if (increase.from >= cells) this.#takeCells(-increase.rows, increase.sender);
@@ -311,10 +343,11 @@ export class ClusterIndex {
   }
 
   /**
-   * Whether freeing this column would make room for a rejected metric. True if the column's sender or the whole cluster
+   * Whether freeing this column would make room for a rejected metric. True if the column's node, its sender or the whole cluster
    * has reached its limit.
    */
   isSpaceNeeded(column: number): boolean {
+    if (this.#getShares(this.isNarrow(column)).isFromExhaustedNode(column)) return true;
     if (this.#rejectedSenders.size === 0) return false;
     const { sender } = this.#columnCharges[column] as ColumnCharge;
     return this.#rejectedSenders.has(sender) || this.#columnByKey.size >= this.#limits.columnsMax;
@@ -408,6 +441,38 @@ export class ClusterIndex {
     existing.splice(position, 0, column);
   }
 
+  #getShares(isNarrow: boolean): NodeShares {
+    return isNarrow ? this.#narrowShares : this.#wideShares;
+  }
+
+  #mayNodeAddRow(sender: string, node: string): boolean {
+    if (node === "") return true;
+    const { size } = this.#rowByName;
+    const owned = this.#hostCounts.get(sender) ?? 0;
+    const rooms = [getRoom(this.#limits.hostsMax, size - owned, owned)];
+    const cells = this.#getCellRoom(sender, Math.max(1, this.#columnByKey.size - this.#narrow.size));
+    if (cells !== undefined) rooms.push({ total: cells.total, left: cells.left + this.rowCapacity - size });
+    return this.#rowShares.mayAdd(node, rooms);
+  }
+
+  #mayNodeAddColumn(sender: string, node: string, isNarrow: boolean): boolean {
+    if (node === "") return true;
+    const owned = this.#columnCounts.get(sender) ?? 0;
+    const rooms = [getRoom(this.#limits.columnsMax, this.#columnByKey.size - owned, owned)];
+    const cells = this.#getCellRoom(sender, isNarrow ? NARROW_COLUMN_ROWS : this.rowCapacity);
+    if (cells !== undefined) rooms.push(cells);
+    if (isNarrow || cells === undefined) return this.#getShares(isNarrow).mayAdd(node, rooms);
+    const { fraction, rowsMin, columnsMin } = NODE_COLUMNS;
+    const countMax = cells.total * fraction * Math.min(1, this.rowCapacity / rowsMin);
+    return this.#wideShares.mayAdd(node, rooms, Math.max(columnsMin, countMax));
+  }
+
+  /** Returns the sender's share of the cells, in rows or columns of the given number of cells. */
+  #getCellRoom(sender: string, cellsEach: number): Room | undefined {
+    const room = this.#limits.cells?.getRoom?.(sender || this.#owner);
+    return room && { total: Math.floor(room.total / cellsEach), left: Math.floor(room.left / cellsEach) };
+  }
+
   /** Whether there is space for one more row. */
   #hasRoomFor(sender: string): boolean {
     const { length } = this.#hosts;
@@ -446,13 +511,14 @@ export class ClusterIndex {
   }
 
   /** Charges a column to the first sender that reports it after a restart, and returns the column. */
-  #assignColumnSender(column: number, sender: string): number {
+  #assignColumnSender(column: number, sender: string, node: string): number {
     const charge = this.#columnCharges[column] as ColumnCharge;
     if (charge.sender !== "" || sender === "") return column;
     this.#limits.cells?.move(charge.cells, this.#owner, sender);
     addTo(this.#columnCounts, "", -1);
     addTo(this.#columnCounts, sender, 1);
     charge.sender = sender;
+    this.#getShares(this.isNarrow(column)).add(column, node);
     return column;
   }
 

@@ -10,6 +10,8 @@ export interface HeldPacket {
 export interface ListenerHost {
   /** Identifies the host: the source address of its packets, or the address given in spoofed ones. */
   readonly key: string;
+  /** The source address of the first packet. The host and its new metrics count towards the share of that address. */
+  readonly origin: string;
   /** Whether the key comes from a spoofed packet. */
   readonly spoofed: boolean;
   /** The name in the first spoofed packet with this key; "" if there was none. */

@@ -102,17 +102,18 @@ export class ListenerHosts {
   /**
    * Adds a host whose packet specifies its name. A name from an XML document takes precedence, just as gmond keeps the
    * existing name of a known address.
+   * @param origin the packet's source address
    * @returns undefined if the host limit is reached or the name is rejected
    */
-  addNamed(key: string, name: string): ListenerHost | undefined {
-    const host = this.#add(key, true);
+  addNamed(key: string, name: string, origin: string): ListenerHost | undefined {
+    const host = this.#add(key, origin, true);
     if (host === undefined) return undefined;
     return this.#assignRow(host, this.#findKnownName(key) ?? name) ? host : undefined;
   }
 
   /** Adds a host by its address. Its row is NONE while its name is being looked up. */
   addByAddress(ip: string): ListenerHost | undefined {
-    const host = this.#add(ip, false);
+    const host = this.#add(ip, ip, false);
     if (host === undefined) return undefined;
     const known = this.#findKnownName(ip);
     if (known !== undefined) return this.#assignRow(host, known) ? host : undefined;
@@ -137,13 +138,13 @@ export class ListenerHosts {
     if (++this.#ticks % REVIEW_TICKS === 0) this.#reviewNames();
   }
 
-  #add(key: string, spoofed: boolean): ListenerHost | undefined {
+  #add(key: string, origin: string, spoofed: boolean): ListenerHost | undefined {
     if (this.#hosts.size >= this.#limits.hostsMax) this.#sweep();
     if (this.#hosts.size >= this.#limits.hostsMax || findNameProblem(key) !== undefined) {
       this.dropped++;
       return undefined;
     }
-    const host = createHost(key, spoofed);
+    const host = createHost(key, origin, spoofed);
     this.#hosts.set(key, host);
     return host;
   }
@@ -165,7 +166,7 @@ export class ListenerHosts {
   }
 
   #assignRow(host: ListenerHost, name: string, wasRenamed = false): boolean {
-    const row = this.#index.row(name, this.#source);
+    const row = this.#index.row(name, this.#source, host.origin);
     if (row === NONE) {
       this.dropped += 1 + host.held.length;
       this.#forget(host);
@@ -259,9 +260,10 @@ export class ListenerHosts {
   }
 }
 
-function createHost(key: string, spoofed: boolean): ListenerHost {
+function createHost(key: string, origin: string, spoofed: boolean): ListenerHost {
   return {
     key,
+    origin,
     spoofed,
     claimedName: "",
     name: "",

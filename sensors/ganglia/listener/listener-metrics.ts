@@ -1,3 +1,4 @@
+import { isWithinNodeShare } from "../../../core/model/util/fair-share.js";
 import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
 import type { Frame } from "../../../core/model/hosts/frame.js";
 import { getValueKind, type MetricMeta } from "../../../core/model/hosts/metric.js";
@@ -133,7 +134,7 @@ export class ListenerMetrics {
   }
 
   #createSlot(host: ListenerHost, name: string): MetricSlot | undefined {
-    if (this.#slots >= this.#limits.slotsMax) return undefined;
+    if (!hasRoom(host, this.#slots, this.#limits.slotsMax)) return undefined;
     const slot: MetricSlot = {
       host,
       name,
@@ -171,7 +172,7 @@ export class ListenerMetrics {
 
   #applyMetadata(slot: MetricSlot, meta: MetricMeta): void {
     const kind = getValueKind(meta.type);
-    slot.column = this.#index.column(meta.name, kind, this.#frame.source);
+    slot.column = this.#index.column(meta.name, kind, this.#frame.source, slot.host.origin);
     slot.releases = this.#index.releases;
     slot.isNumber = kind === "number";
     slot.text = undefined;
@@ -187,7 +188,7 @@ export class ListenerMetrics {
   }
 
   #holdValue(slot: MetricSlot, value: PacketValue, timeMs: number): void {
-    if (slot.waiting === undefined && this.#waiting.size >= this.#limits.waitingMax) {
+    if (slot.waiting === undefined && !hasRoom(slot.host, this.#waiting.size, this.#limits.waitingMax)) {
       this.dropped++;
       return;
     }
@@ -211,6 +212,11 @@ export class ListenerMetrics {
       this.#frame.pushText(row, slot.column, text, timeMs);
     }
   }
+}
+
+/** Whether a host may take one more entry under a limit, whose last part is reserved for hosts with few metrics. */
+function hasRoom({ metrics }: ListenerHost, used: number, max: number): boolean {
+  return used < max && isWithinNodeShare({ total: max, left: max - used }, metrics.size);
 }
 
 function parseText(text: string): ParsedText {

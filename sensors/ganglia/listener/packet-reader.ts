@@ -184,7 +184,7 @@ export class PacketReader {
   #handlePacket(packet: GangliaPacket, datagram: Uint8Array, { sender, port, timeMs }: Arrival): void {
     const key = packet.spoof ? toAddressKey(packet.spoofIp) : sender;
     if (this.#options.mayReport?.(sender, key) === false) return;
-    const host = this.#hosts.find(key) ?? this.#addHost(key, packet);
+    const host = this.#hosts.find(key) ?? this.#addHost(key, sender, packet);
     if (host === undefined) return;
     if (packet.spoof) this.#detectSharedAddress(host, packet.spoofName);
     // A sensor with a configured host name uses the spoofed packet format, but gives its own address.
@@ -224,8 +224,8 @@ export class PacketReader {
     host.byShape[shape.index] = slot;
   }
 
-  #addHost(key: string, packet: GangliaPacket): ListenerHost | undefined {
-    return packet.spoof ? this.#hosts.addNamed(key, packet.spoofName) : this.#hosts.addByAddress(key);
+  #addHost(key: string, sender: string, packet: GangliaPacket): ListenerHost | undefined {
+    return packet.spoof ? this.#hosts.addNamed(key, packet.spoofName, sender) : this.#hosts.addByAddress(key);
   }
 
   /**

@@ -210,7 +210,7 @@ export class MetricReader {
   #addScanned(memory: ClusterCache, host: HostCache): MetricTemplate | undefined {
     const { meta, isText: asText, text, value, decimals, tnS } = this.#scanner;
     if (meta === undefined) return this.#reject(host, this.#scanner.rejection);
-    const column = memory.index.column(meta.name, getValueKind(meta.type), memory.frame.source);
+    const column = memory.index.column(meta.name, getValueKind(meta.type), memory.frame.source, host.name);
     if (column === NONE) return this.#reject(host, `metric ${quoteName(meta.name)}: the cluster has too many metrics`);
     const timeMs = this.#referenceMs - tnS * 1_000;
     if (asText) this.#texts[this.#textsRead++] = text;
