@@ -5,6 +5,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -30,8 +31,7 @@ const SECRETS = {
   user: "secretowner",
   account: "secretaccount",
   address: "secretaddress@example.org",
-  rejectedAddress: "secretrejected@example.org",
-  serverResponse: "secretresponse",
+  deliveryError: "secreterror",
   schedulerOutput: "secretscheduler",
   calendar: "secretcalendar",
   commandArgument: "secretargument",
@@ -96,7 +96,7 @@ const HOST = "127.0.40.5";
 
 /** Writes a configuration in which every secret is either in use or part of an error. */
 function writeSite(directory: string, ports: readonly number[], access: object): string {
-  const [udp, dump, query, control, viewer] = ports.map((port) => `${HOST}:${port}`);
+  const [udp, dump, query, control, viewer, webhook] = ports.map((port) => `${HOST}:${port}`);
   const writeScript = (name: string, text: string) => {
     writeFileSync(join(directory, name), `#!/bin/sh\n${text}\n`, { mode: 0o700 });
     return join(directory, name);
@@ -123,12 +123,11 @@ function writeSite(directory: string, ports: readonly number[], access: object):
     viewer: { listen: viewer, collector: query, control },
     access,
     munge: false,
+    notifications: { "group-wait": "1s" },
     receivers: {
       pager: createMailer(SECRETS.address, writeScript("accept", "cat > /dev/null")),
-      broken: createMailer(
-        SECRETS.rejectedAddress,
-        writeScript("reject", `cat > /dev/null; echo ${SECRETS.serverResponse} ${SECRETS.rejectedAddress} >&2; exit 75`),
-      ),
+      broken: createMailer(SECRETS.address, writeScript(SECRETS.deliveryError, "cat > /dev/null; exit 75")),
+      refusing: { type: "webhook", url: `http://${webhook}/` },
       roster: { type: "duty", calendar: join(directory, `${SECRETS.calendar}.ics`) },
     },
     commands: {
@@ -184,8 +183,11 @@ async function readResponse(response: Response, route: string): Promise<string> 
 async function startSite(access: object, stops: (() => unknown)[]) {
   const directory = mkdtempSync(join(tmpdir(), "grate-secrets-"));
   stops.push(() => rmSync(directory, { recursive: true }));
-  const ports = await findFreePorts(HOST, 5);
-  const [udp = 0, dump = 0, query = 0, control = 0, viewer = 0] = ports;
+  const ports = await findFreePorts(HOST, 6);
+  const [udp = 0, dump = 0, query = 0, control = 0, viewer = 0, webhook = 0] = ports;
+  const refusing = createHttpServer((_, response) => response.writeHead(400).end(SECRETS.deliveryError));
+  refusing.listen(webhook, HOST);
+  stops.push(() => refusing.close());
   const state = join(directory, "state");
   const file = writeSite(directory, ports, access);
   const start = (service: string) => {
@@ -220,7 +222,7 @@ async function startSite(access: object, stops: (() => unknown)[]) {
     const text = await sendAsRoot("GET", "/alerts?events=1000");
     const { alerts } = JSON.parse(text) as { alerts: { trigger: string; incident: string }[] };
     expect(alerts.map(({ trigger }) => trigger)).toEqual(expect.arrayContaining(["no-source", "no-receiver"]));
-    const expected: Secret[] = ["address", "serverResponse", "schedulerOutput", "commandOutput"];
+    const expected: Secret[] = ["address", "deliveryError", "schedulerOutput", "commandOutput"];
     expect(findSecrets(text)).toEqual(expect.arrayContaining(expected));
     return alerts.find(({ trigger }) => trigger === "loaded")?.incident ?? "";
   });
@@ -244,7 +246,7 @@ async function startSite(access: object, stops: (() => unknown)[]) {
   };
   await eventually("the viewer has the alerts", async () => {
     const text = await (await sendToViewer("admin", toRead("/api/v1/alerts"))).text();
-    for (const word of ["no-receiver", "command-finished", "notification-sent"]) expect(text).toContain(word);
+    for (const word of ["no-receiver", "part-failing", "command-finished", "notification-sent", "notification-failed"]) expect(text).toContain(word);
   });
 
   /** Sends every sample request. Operators only read, because their changes would alter what the others see. */
