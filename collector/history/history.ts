@@ -1,4 +1,3 @@
-import { isPrivateMetric } from "../../core/public/metrics.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Archive, SeriesSelection } from "../../core/model/history/archive.js";
 import {
@@ -13,6 +12,7 @@ import type { Buckets, Series, SeriesKey } from "../../core/model/history/series
 import { SPACING_SAMPLES_MIN } from "../../core/model/history/time-grid.js";
 import { type ClusterIndex, NONE } from "../../core/model/hosts/cluster-index.js";
 import type { ValueKind } from "../../core/model/hosts/metric.js";
+import { isPrivateMetric } from "../../core/public/metrics.js";
 import type { RecentWindow } from "../samples/window/recent-window.js";
 import {
   alignToBuckets,

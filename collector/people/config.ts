@@ -34,7 +34,10 @@ const accessSchema = z
     users: createUserListSchema()
       .default([EVERYONE])
       .describe('Who may sign in besides admins and operators; "*" means everybody with an account'),
-    anonymous: z.enum(["read", "none"]).default("read").describe("Access level for users who are not signed in, and for plain TCP clients of the dump and query ports"),
+    anonymous: z
+      .enum(["read", "none"])
+      .default("read")
+      .describe("Access level for users who are not signed in, and for plain TCP clients of the dump and query ports"),
     jobs: z
       .enum(["own", "account", "all"])
       .optional()

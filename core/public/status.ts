@@ -9,7 +9,13 @@ import { definePublicFields } from "./fields.js";
  * The types of sources whose errors are public. They involve neither programs nor credentials, and whatever they quote
  * from their peers is public too.
  */
-const OPEN_SOURCE_TYPES: ReadonlySet<string> = new Set(["ganglia-xml", "ganglia-udp", "ganglia-files", "sensor", "emulated"]);
+const OPEN_SOURCE_TYPES: ReadonlySet<string> = new Set([
+  "ganglia-xml",
+  "ganglia-udp",
+  "ganglia-files",
+  "sensor",
+  "emulated",
+]);
 
 /** Returns the public version of a source's error. */
 export function toPublicSourceError(message: string, { type }: Pick<SourceHealth, "type">): string {

@@ -96,13 +96,23 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
   },
 
   source_up: { topic: "collector", labels: "source", meaning: "0 for a failing source; 1 otherwise." },
-  source_error: { topic: "collector", labels: "source", unit: "text", meaning: "Why the source is failing. Only triggers can read it." },
+  source_error: {
+    topic: "collector",
+    labels: "source",
+    unit: "text",
+    meaning: "Why the source is failing. Only triggers can read it.",
+  },
   receiver_up: {
     topic: "collector",
     labels: "receiver",
     meaning: "0 if the latest attempt to notify any of the receiver's recipients failed; 1 otherwise.",
   },
-  receiver_error: { topic: "collector", labels: "receiver", unit: "text", meaning: "Why the receiver is failing. Only triggers can read it." },
+  receiver_error: {
+    topic: "collector",
+    labels: "receiver",
+    unit: "text",
+    meaning: "Why the receiver is failing. Only triggers can read it.",
+  },
   series_discarded: {
     topic: "collector",
     labels: "cluster or rule",
@@ -150,6 +160,11 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
     labels: "part",
     meaning: "0 while the collector is running without an optional part, such as a port or a store; 1 otherwise.",
   },
-  collector_part_error: { topic: "collector", labels: "part", unit: "text", meaning: "Why the part is failing. Only triggers can read it." },
+  collector_part_error: {
+    topic: "collector",
+    labels: "part",
+    unit: "text",
+    meaning: "Why the part is failing. Only triggers can read it.",
+  },
   pool_failing: { topic: "collector", labels: "pool", meaning: "1 while DNS updates for a pool are failing." },
 };

@@ -131,7 +131,10 @@ function writeSite(directory: string, ports: readonly number[], access: object):
       roster: { type: "duty", calendar: join(directory, `${SECRETS.calendar}.ics`) },
     },
     commands: {
-      fix: { "by-hand": "operators", run: [writeScript("fix", `echo ${SECRETS.commandOutput}`), SECRETS.commandArgument] },
+      fix: {
+        "by-hand": "operators",
+        run: [writeScript("fix", `echo ${SECRETS.commandOutput}`), SECRETS.commandArgument],
+      },
     },
     triggers: [
       { name: "loaded", when: "load_one > 0 and on (host) node_cores", run: ["fix"], ...atOnce },
@@ -150,7 +153,11 @@ function startNode(port: number): () => void {
     for (const [metric, value] of Object.entries(values)) {
       const identity = { host: "10.0.0.7:node07", metric, spoof: true };
       const type = metric === "load_one" ? "float" : "string";
-      socket.send(metadataPacket(identity, { type, units: "", slope: "both", tmaxS: 600, dmaxS: 0, extra: [] }), port, HOST);
+      socket.send(
+        metadataPacket(identity, { type, units: "", slope: "both", tmaxS: 600, dmaxS: 0, extra: [] }),
+        port,
+        HOST,
+      );
       socket.send(stringPacket(identity, value), port, HOST);
     }
   }, 1_000);
@@ -246,7 +253,8 @@ async function startSite(access: object, stops: (() => unknown)[]) {
   };
   await eventually("the viewer has the alerts", async () => {
     const text = await (await sendToViewer("admin", toRead("/api/v1/alerts"))).text();
-    for (const word of ["no-receiver", "part-failing", "command-finished", "notification-sent", "notification-failed"]) expect(text).toContain(word);
+    for (const word of ["no-receiver", "part-failing", "command-finished", "notification-sent", "notification-failed"])
+      expect(text).toContain(word);
   });
 
   /** Sends every sample request. Operators only read, because their changes would alter what the others see. */
@@ -309,7 +317,10 @@ describe.each<[string, object, Secret[], Secret[]]>([
     ["admin", ALL],
   ])("the viewer and the control port reveal exactly what %s may see", async (reader, allowed) => {
     const [viewer, control] = [await site.readViewer(reader), await site.readControl(reader)];
-    expect({ viewer: listLeaks(viewer, allowed), control: listLeaks(control, allowed) }).toEqual({ viewer: [], control: [] });
+    expect({ viewer: listLeaks(viewer, allowed), control: listLeaks(control, allowed) }).toEqual({
+      viewer: [],
+      control: [],
+    });
     expect(listSeen(viewer)).toEqual(allowed);
     // The control port serves no metrics of hosts.
     expect(listSeen(control)).toEqual(allowed.filter((secret) => secret !== "metricValue"));

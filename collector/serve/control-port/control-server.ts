@@ -11,7 +11,13 @@ import { printableName } from "../../../core/base/printable.js";
 import { RateLimit, takeAll } from "../../../core/base/rate-limit.js";
 import { createQueueFullRejection, Rejection, type RejectionKind } from "../../../core/base/rejection.js";
 import type { Actions, Reads } from "../../../core/control-port/handlers.js";
-import { type Caller, canSeePrivateData, getRequiredRole, type Permission, toSenderRole } from "../../../core/model/people/people.js";
+import {
+  type Caller,
+  canSeePrivateData,
+  getRequiredRole,
+  type Permission,
+  toSenderRole,
+} from "../../../core/model/people/people.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import type { Address } from "../../../core/net/address.js";
 import { isCrossSiteRequest } from "../../../core/net/browser-guard.js";

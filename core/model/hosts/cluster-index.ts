@@ -1,10 +1,10 @@
-import { NodeShares } from "./node-shares.js";
 import { SELF_CLUSTER } from "../alerts/alert.js";
 import { getRoom, isWithinShare, type Room } from "../util/fair-share.js";
 import { isGangliaMetric, parseColumnName } from "./column-name.js";
 import { type ClusterFacts, createHostFacts, type HostFacts, isSameHostFacts, NO_CLUSTER_FACTS } from "./host.js";
 import { getValueKind, isSameMeta, type MetricMeta, type ValueKind } from "./metric.js";
 import { findNameProblem } from "./names.js";
+import { NodeShares } from "./node-shares.js";
 import { isOwnMetric, toExportedName } from "./own-metrics.js";
 
 /** Row or column number for rejected names. */

@@ -1,8 +1,8 @@
-import { isWithinNodeShare } from "../../../core/model/util/fair-share.js";
 import { type ClusterIndex, NONE } from "../../../core/model/hosts/cluster-index.js";
 import type { Frame } from "../../../core/model/hosts/frame.js";
 import { getValueKind, type MetricMeta } from "../../../core/model/hosts/metric.js";
 import { countDecimals, formatNumber, parseNumber } from "../../../core/model/hosts/number-text.js";
+import { isWithinNodeShare } from "../../../core/model/util/fair-share.js";
 import { BUILTIN_METRICS, getBuiltinMeta } from "../../../core/wire/ganglia/builtin-metrics.js";
 import type { ValueShape, ValueShapes } from "../../../core/wire/ganglia/packets/shapes.js";
 import type { ListenerHost, MetricSlot, PacketValue, ParsedText } from "./listener-host.js";

@@ -38,12 +38,32 @@ test.each(ALERT_EVENT_KINDS)("a new detail of %s is private", (kind) => {
 });
 
 test.each<[string, Partial<AlertEvent>, string]>([
-  ["a mail to a job's owner", { kind: "notification-sent", trigger: "", message: "secret", details: { receiver: "ops" } }, "notified ops"],
-  ["a failed delivery", { kind: "notification-failed", message: "secret", details: { receiver: "ops" } }, "could not notify ops of t"],
-  ["a command that did not start", { kind: "command-finished", message: "secret", details: { command: "c", error: "secret" } }, `c for n1 failed: ${WITHHELD}`],
+  [
+    "a mail to a job's owner",
+    { kind: "notification-sent", trigger: "", message: "secret", details: { receiver: "ops" } },
+    "notified ops",
+  ],
+  [
+    "a failed delivery",
+    { kind: "notification-failed", message: "secret", details: { receiver: "ops" } },
+    "could not notify ops of t",
+  ],
+  [
+    "a command that did not start",
+    { kind: "command-finished", message: "secret", details: { command: "c", error: "secret" } },
+    `c for n1 failed: ${WITHHELD}`,
+  ],
   ["a source's error", { message: "t fired on a: source_up = 0: secret" }, `t fired on a: source_up = 0: ${WITHHELD}`],
-  ["an error behind a function", { message: 'min(receiver_up{a="b: c"}) = 0: secret' }, `min(receiver_up{a="b: c"}) = 0: ${WITHHELD}`],
-  ["a part's error", { kind: "resolved", message: "collector_part_up = 0: secret" }, `collector_part_up = 0: ${WITHHELD}`],
+  [
+    "an error behind a function",
+    { message: 'min(receiver_up{a="b: c"}) = 0: secret' },
+    `min(receiver_up{a="b: c"}) = 0: ${WITHHELD}`,
+  ],
+  [
+    "a part's error",
+    { kind: "resolved", message: "collector_part_up = 0: secret" },
+    `collector_part_up = 0: ${WITHHELD}`,
+  ],
   ["a host's own explanation", { message: "fs_mounted = 0: /scratch" }, "fs_mounted = 0: /scratch"],
   ["an event from a newer version", { kind: "novel" as never, message: "secret" }, ""],
 ])("the public message about %s has no secrets", (_, fields, expected) => {
@@ -62,4 +82,6 @@ test.each([
   ["source_error", "text", true],
   ["source_up", "number", false],
   ["os_name", "text", false],
-] as const)("%s as %s is private: %s", (name, kind, expected) => expect(isPrivateMetric({ name, kind })).toBe(expected));
+] as const)("%s as %s is private: %s", (name, kind, expected) =>
+  expect(isPrivateMetric({ name, kind })).toBe(expected),
+);

@@ -67,7 +67,9 @@ describe("chart.svg", () => {
     expect(headers["cache-control"]).toBe("private, max-age=15");
     const again = await get("/api/v1/chart.svg", query, { "if-none-match": String(headers.etag) });
     expect(again.statusCode).toBe(304);
-    expect((await requestChart({ ...query, from: "-3h", to: "-1h" })).headers["cache-control"]).toBe("private, max-age=3600");
+    expect((await requestChart({ ...query, from: "-3h", to: "-1h" })).headers["cache-control"]).toBe(
+      "private, max-age=3600",
+    );
     expect((await requestChart({ strip: "none" })).headers["cache-control"]).toBe("no-store");
   });
 });
