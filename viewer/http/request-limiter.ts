@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import type { FastifyReply } from "fastify";
 import pLimit, { type LimitFunction } from "p-limit";
 import { type Clock, type Timer, withDeadline } from "../../core/base/clock.js";
@@ -43,6 +44,8 @@ export class RequestLimiter {
 
   constructor(options: RequestLimiterOptions, atOnce = CONCURRENT_REQUESTS_MAX, waitingMax = WAITING_MAX) {
     this.#options = options;
+    // Each running request listens to this signal, and Node would report more than ten listeners as a leak.
+    setMaxListeners(0, options.stopping);
     this.#slots = new FairLimit({ concurrency: atOnce, waitingMax, tooMany: createQueueFullProblem });
   }
 
