@@ -1,9 +1,8 @@
 import type { Archive, ArchiveTraits } from "../core/model/history/archive.js";
 import { callMethod, createForwardingProxy } from "./forward.js";
 import { HistoryArchive } from "./history/history-archive.js";
-import { SECONDARY_STORES, STORES } from "./list.js";
+import { getTraits, SECONDARY_STORES, STORES } from "./list.js";
 import type { Store, StoreContext } from "./store.js";
-import { getTraits } from "./traits.js";
 
 /**
  * Opens the configured stores read-only in this thread. The collector may be writing to them at the same time.

@@ -9,8 +9,7 @@ import type { StoreHealth } from "./health.js";
 import { HistoryArchive } from "./history/history-archive.js";
 import type { HistoryFeed } from "./history/history-feed.js";
 import { Output } from "./history/output.js";
-import { SECONDARY_STORES, type StoreName } from "./list.js";
-import { getTraits } from "./traits.js";
+import { getTraits, SECONDARY_STORES, type StoreName } from "./list.js";
 import {
   createWorkerArchive,
   createWorkerEventStore,

@@ -2,10 +2,7 @@
  * The traits of each store. Traits are available without opening the store, so that a store with an unresponsive disk
  * does not delay the others.
  */
-
 import type { ArchiveTraits } from "../core/model/history/archive.js";
-import type { StorageConfig } from "./config.js";
-import type { StoreName } from "./list.js";
 
 export const SQLITE_TRAITS: ArchiveTraits = Object.freeze({
   name: "sqlite",
@@ -37,12 +34,4 @@ export function createRrdTraits(stepMs: number, mode: "read" | "write"): Archive
     visibilityDelayMs: 0,
     summariesEveryMs: mode === "write" ? stepMs : undefined,
   });
-}
-
-/** Returns the traits of a configured store without opening it. */
-export function getTraits(name: StoreName, { rrd }: StorageConfig): ArchiveTraits {
-  if (name === "sqlite") return SQLITE_TRAITS;
-  if (name === "remote") return REMOTE_TRAITS;
-  if (rrd === undefined) throw new Error("BUG: the configuration has no storage.rrd");
-  return createRrdTraits(rrd.step, rrd.mode);
 }
