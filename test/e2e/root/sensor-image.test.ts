@@ -62,6 +62,7 @@ describeWithPeers("the sensor in an image", [], () => {
   });
 
   test("reinstalling replaces the program and the service, but not the settings", () => {
+    runSensor("install", "head0");
     for (const file of [PROGRAM, UNIT]) write(file, "old");
     write(SETTINGS, "send head1\nevery 10s\n");
     expect(runSensor("install", "head1").output).toMatch(/^Installed/);
