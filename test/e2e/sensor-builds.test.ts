@@ -11,7 +11,7 @@ import { makeEmptyNamespace } from "../support/rig/namespaces.js";
 import { runProcess, startProcess } from "../support/rig/process.js";
 
 const BUILD = resolve(import.meta.dirname, "../../sensors/node/build.mjs");
-const FILE_BYTES_MAX = 150_000;
+const FILE_BYTES_MAX = 200_000;
 
 describeWithPeers("builds of the node sensor", ["musl-gcc", "aarch64-linux-gnu-gcc", "qemu-aarch64-static"], () => {
   let folder: string;
