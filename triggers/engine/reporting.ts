@@ -77,7 +77,10 @@ export class Reporting {
       chats: [...receivers].flatMap(([name, { isChat }]) => (isChat ? [name] : [])),
       unpaced: [...receivers].flatMap(([name, { isUnpaced }]) => (isUnpaced ? [name] : [])),
       openNotes: () => notes.open(),
-      isPartlyFailing: (receiver) => states.receiverFailures.get(receiver)?.isPartial === true,
+      isPartlyFailing: (receiver) => {
+        const { isPartial = false, isSelective = false } = states.receiverFailures.get(receiver) ?? {};
+        return isPartial || isSelective;
+      },
     });
     this.#policy = new Policy(settings);
     this.#suppression = settings.suppression;
@@ -85,6 +88,7 @@ export class Reporting {
       store,
       receivers,
       refresh: (report, queuedMs) => this.#policy.refreshReport(report, queuedMs, states, nowMs()),
+      findSuccessors: (report) => this.#policy.listUninformed(report, states, nowMs()),
       clock,
       logger,
     });

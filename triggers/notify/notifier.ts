@@ -26,6 +26,8 @@ export interface NotifierOptions {
   readonly store: AlertStore;
   readonly receivers: ReadonlyMap<string, Receiver>;
   readonly refresh: RefreshReport;
+  /** Lists the receivers that should get a report whose own receiver has been removed. */
+  readonly findSuccessors: (report: IncidentReport) => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -35,14 +37,18 @@ export class Notifier {
   readonly #store: AlertStore;
   readonly #receivers: ReadonlyMap<string, Receiver>;
   readonly #logger: Logger;
+  readonly #merge: (queued: readonly Notification[]) => Notification;
+  readonly #findSuccessors: NotifierOptions["findSuccessors"];
   readonly #queues = new Map<string, ReceiverQueue>();
   readonly #repeaters: Repeater[] = [];
   readonly #abortTests = new AbortController();
 
-  constructor({ store, receivers, refresh, clock, logger }: NotifierOptions) {
+  constructor({ store, receivers, refresh, findSuccessors, clock, logger }: NotifierOptions) {
     this.#store = store;
     this.#receivers = receivers;
     this.#logger = logger;
+    this.#merge = (queued) => mergeNotifications(queued, clock.nowMs(), refresh);
+    this.#findSuccessors = findSuccessors;
     const limitedLog = createRateLimitedLog(logger, clock);
     for (const [name, receiver] of receivers) {
       const onAttempt = (delivery: Delivery) => this.#updateFailure(name, delivery);
@@ -51,7 +57,7 @@ export class Notifier {
         receiver,
         clock,
         lookUp: (id) => store.states.notifications.get(id),
-        merge: receiver.isUnpaced ? undefined : (queued) => mergeNotifications(queued, clock.nowMs(), refresh),
+        merge: receiver.isUnpaced ? undefined : this.#merge,
         onAttempt,
         onSettled: (notification, outcome) => this.#settle(notification, outcome),
         deferred: (reason) =>
@@ -128,10 +134,30 @@ export class Notifier {
   #enqueue(receiver: string, notifications: readonly Notification[]): void {
     const queue = this.#queues.get(receiver);
     if (queue === undefined) {
+      this.#handOver(notifications);
       for (const { id } of notifications) this.#giveUp(id, "the receiver is no longer in the configuration");
     } else {
       for (const id of queue.push(...notifications))
         this.#giveUp(id, "too many notifications queued for this receiver");
+    }
+  }
+
+  /**
+   * Passes on the incidents that began and ended while a removed receiver was failing. The policy reports only those
+   * that are still firing to its successors.
+   */
+  #handOver(notifications: readonly Notification[]): void {
+    const queued = notifications.filter(({ reports, isUnpaced }) => reports.length > 0 && !isUnpaced);
+    if (queued.length === 0) return;
+    const { id: oldId, createdMs, reports } = this.#merge(queued);
+    const missed = reports.filter(({ isMissed }) => isMissed);
+    const pairs = missed.flatMap((report) => this.#findSuccessors(report).map((receiver) => ({ receiver, report })));
+    for (const [receiver, group] of groupBy(pairs, (pair) => pair.receiver)) {
+      const id = `${oldId}-${receiver}`;
+      const handed = group.map(({ report }) => report);
+      const notification = { id, thread: id, receiver, createdMs, reports: handed, unrecorded: false };
+      this.#store.transact((transaction) => transaction.add({ k: "notification", notification }));
+      this.add(id);
     }
   }
 
@@ -144,15 +170,18 @@ export class Notifier {
   }
 
   /** Records which recipients are failing. The journal keeps them, because a restart is no evidence that they work. */
-  #updateFailure(receiver: string, { delivered, rejected, deferred }: Delivery): void {
+  #updateFailure(receiver: string, { delivered, rejected, deferred, isNotificationRejected }: Delivery): void {
     const previous = this.#store.states.receiverFailures.get(receiver);
+    // Accepting other notifications does not make up for one that is still being refused.
+    if (delivered.length > 0 && this.#queues.get(receiver)?.hasRefused === true) return;
     const failed = [...(previous?.recipients ?? []), ...rejected, ...deferred];
     const all = this.#receivers.get(receiver)?.recipients ?? [];
     const recipients = all.flatMap((recipient) => {
       const { reason } = failed.findLast((entry) => entry.recipient === recipient) ?? {};
       return reason === undefined || delivered.includes(recipient) ? [] : [{ recipient, reason }];
     });
-    const failure = { recipients, isPartial: recipients.length < all.length };
+    const isSelective = deferred.length > 0 ? isNotificationRejected : previous?.isSelective;
+    const failure = { recipients, isPartial: recipients.length < all.length, ...(isSelective && { isSelective }) };
     if (previous === undefined ? recipients.length === 0 : isDeepStrictEqual(previous, failure)) return;
     this.#store.transact((transaction) => transaction.add({ k: "receiver", receiver, failure }));
   }

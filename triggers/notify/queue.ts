@@ -126,6 +126,11 @@ export class ReceiverQueue {
     return dropped.map(({ id }) => id);
   }
 
+  /** Whether a notification that the receiver has refused is waiting for its next attempt. */
+  get hasRefused(): boolean {
+    return this.#waiting.some((entry) => !this.#sending.has(entry) && this.#pauses.has(entry.id));
+  }
+
   /** Retries at once, because there is evidence that the receiver works again. */
   resume(): void {
     this.#pauses.clear();

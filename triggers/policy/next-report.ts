@@ -42,6 +42,9 @@ const SLOW_INTERVAL_MS = 30 * 60_000;
 const SLOWER_INTERVAL_MS = 2 * HOUR_MS;
 const SLOW_UPDATES = 3;
 
+/** Minimum time between a notification that did not reach all recipients and its replacement. */
+const RESEND_AFTER_MS = 60_000;
+
 /** Grace period in which a user can undo an accidental click. */
 const UNDO_MS = 10_000;
 
@@ -62,6 +65,8 @@ export interface ReceiverView {
   /** Firing alerts that concern the receiver and are not suppressed. */
   readonly shown: readonly FiredAlert[];
   readonly isCritical: boolean;
+  /** Whether the latest attempt to reach one of the receiver's recipients failed. */
+  readonly isFailing?: boolean;
 }
 
 export interface NextReport {
@@ -75,7 +80,7 @@ export interface NextReport {
 /** Lists the reports that will become due if nothing changes. The first one to become due is sent. */
 export function planReports(
   incident: Incident,
-  { notified, shown, isCritical }: ReceiverView,
+  { notified, shown, isCritical, isFailing }: ReceiverView,
   timing: Timing,
 ): NextReport[] {
   const { groupWaitMs, repeatMs } = timing;
@@ -105,6 +110,10 @@ export function planReports(
   }
   if (GROUP_LOSS_TRIGGERS.has(incident.trigger))
     reports.push(...planPartialRecovery(incident, notified, shown, timing));
+  const { failure } = notified;
+  // A recipient who missed the last notification can be reached again.
+  if (failure !== undefined && failure.atMs >= lastMs && isFailing === false && knownAlerts.length > 0)
+    reports.push({ kind: "reminder", atMs: failure.atMs + RESEND_AFTER_MS });
   if (isCritical && knownAlerts.length > 0) {
     // A notification that arrives late must not be followed by its reminder at once.
     const notifiedMs = Math.max(lastMs, getDeliveredMs(notified));

@@ -138,7 +138,13 @@ export class Outlook {
         incident.severity,
         ...view.shown.map((alert) => this.#suppression.getSeverity(alert)),
       ]);
-      const receiverView = { ...view, notified: notified.get(receiver), isCritical: severity === "critical" };
+      const isFailing = this.#states.receiverFailures.has(receiver);
+      const receiverView = {
+        ...view,
+        notified: notified.get(receiver),
+        isCritical: severity === "critical",
+        isFailing,
+      };
       const plan = { ...receiverView, receiver, severity, problems: receiverProblems, escalated };
       if (unpaced.has(receiver)) return { ...plan, reports: planUnpacedReports(plan) };
       const baseReports = planReports(incident, receiverView, timing).filter(

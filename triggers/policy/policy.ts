@@ -393,6 +393,14 @@ export class Policy {
     return { ...current, notes: [...notes, ...(current.notes ?? [])] };
   }
 
+  /** Lists the people's receivers that the routes name for a report, and that were never notified of its incident. */
+  listUninformed({ trigger, severity, items, incident }: IncidentReport, states: AlertStates, nowMs: number): string[] {
+    const routed = items.flatMap((item) => [...this.#getRoutes({ ...item, trigger }, severity, nowMs).sending]);
+    const names = new Set(routed.flatMap(([name, sending]) => (sending === "at-once" ? [name] : [])));
+    const notified = states.incidents.get(incident)?.notified;
+    return [...names].filter((name) => !this.#options.unpaced.has(name) && notified?.has(name) !== true);
+  }
+
   /** Adds notes, the outcome of commands and the runbook. */
   #enrichReport(report: IncidentReport, { events, incidents }: AlertStates, nowMs: number): IncidentReport {
     const { triggers, openNotes, findNode, timezone } = this.#options;

@@ -109,7 +109,7 @@ export const RECEIVER_FAILING = "receiver-failing";
 
 /**
  * Routes the alert about a failing receiver to all other receivers. People who are off duty are notified only if there
- * is nobody else, and after them the failing receiver's remaining recipients.
+ * is nobody else, and after them the failing receiver itself, if it still delivers something.
  */
 export function routeAroundReceiver(
   failing: string,

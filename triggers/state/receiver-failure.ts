@@ -11,6 +11,8 @@ export interface ReceiverFailure {
   readonly recipients: readonly FailedRecipient[];
   /** Whether the receiver also has other recipients. */
   readonly isPartial: boolean;
+  /** Set if the receiver refused one particular notification, and may accept others. */
+  readonly isSelective?: true;
 }
 
 const RECIPIENTS_SHOWN_MAX = 3;

@@ -12,9 +12,14 @@ import { SITE } from "./notifications.js";
 /** A receiver whose recipients can be unreachable or unknown. */
 class Mailboxes extends TestReceiver {
   readonly failures = new Map<string, "deferred" | "rejected">();
+  refusedTrigger = "";
   readonly #inboxes = new Map(this.recipients.map((recipient) => [recipient, [] as Notification[]]));
 
   override respond = (notification: Notification, recipients: readonly string[]): Delivery => {
+    if (notification.reports.some(({ trigger }) => trigger === this.refusedTrigger)) {
+      const deferred = recipients.map((recipient) => ({ recipient, reason: "554 spam" }));
+      return { delivered: [], rejected: [], deferred, isNotificationRejected: true };
+    }
     const list = (failure: string | undefined) => recipients.filter((name) => this.failures.get(name) === failure);
     for (const recipient of list(undefined)) this.#inboxes.get(recipient)?.push(notification);
     return {
@@ -36,7 +41,7 @@ class Mailboxes extends TestReceiver {
 /**
  * Plays a scenario with the receivers "ops" (eva and tom), to which the trigger sends, and "chat", to which it does
  * not. A number advances to that minute. "+n1" and "-n1" heat and cool a host. "down", "full" and "gone" make ops defer
- * for everyone, defer for tom and reject tom; "up" repairs it.
+ * for everyone, defer for tom and reject tom; "spam" makes it refuse the trigger's notifications; "up" repairs it.
  */
 async function play(script: string, { hasChat = true, isUnpaced = false } = {}) {
   const [ops, chat] = [Object.assign(new Mailboxes(["eva", "tom"]), { isUnpaced }), new Mailboxes(["room"])];
@@ -51,7 +56,8 @@ async function play(script: string, { hasChat = true, isUnpaced = false } = {}) 
     if (/^\d+$/.test(step)) for (; minute <= Number(step); minute++) await h.frame(minute * 60, values);
     else if (/^[+-]/.test(step)) values[step.slice(1)] = step.startsWith("+") ? 90 : 20;
     else if (step === "crash") h = await h.crashAndRestart({ run: `run${minute}` });
-    else if (step === "up") ops.failures.clear();
+    else if (step === "spam") ops.refusedTrigger = "hot";
+    else if (step === "up") Object.assign(ops, { refusedTrigger: "" }).failures.clear();
     else if (step === "down") ops.failures.set("eva", "deferred").set("tom", "deferred");
     else ops.failures.set("tom", step === "full" ? "deferred" : "rejected");
   }
@@ -91,6 +97,27 @@ describe("after an outage, a receiver gets", () => {
       "RESOLVED",
     ]);
     expect(ops.listSubjects("tom")).toEqual(["FIRED AND RESOLVED critical: hot on n1"]);
+  });
+
+  test("what is still firing, as soon as a rejected recipient has accepted something else", async () => {
+    const { ops } = await play("gone +n1 3 up 8", { hasChat: false });
+    expect(ops.listSubjects("tom").filter((subject) => subject.includes("hot"))).toEqual([
+      "STILL FIRING critical: hot on n1",
+    ]);
+  });
+
+  test("the incidents that were queued for the receiver that it replaces", async () => {
+    const [old, successor] = [new Mailboxes(["eva"]), new Mailboxes(["tom"])];
+    old.failures.set("eva", "deferred");
+    const triggers = ["x", "y"].map((name) => ({ name, when: `x > ${name === "x" ? 70 : 10}`, severity: "critical" }));
+    const before = await Harness.started({ triggers, receivers: new Map([["ops", old]]) });
+    for (let minute = 0; minute < 6; minute++) await before.frame(minute * 60, { n1: minute < 3 ? 90 : 20 });
+    const after = await before.crashAndRestart({ receivers: new Map([["default", successor]]) });
+    for (let minute = 0; minute < 20; minute++) await after.frame(minute * 60, { n1: 20 });
+    expect(successor.listSubjects().sort()).toEqual([
+      "FIRED AND RESOLVED critical: x on n1",
+      "FIRING critical: y on n1",
+    ]);
   });
 
   test("the start and the end if it is a machine", async () => {
@@ -144,6 +171,12 @@ describe("receiver-failing", () => {
 
   test("notifies the remaining recipients if there is no other receiver", async () => {
     expect((await play("gone +n1 8", { hasChat: false })).ops.listSubjects("eva")).toContain(FIRING);
+  });
+
+  test("reaches the only receiver if it refuses just one notification, and lasts until that one arrives", async () => {
+    expect((await play("spam +n1 14", { hasChat: false })).ops.listSubjects()).toEqual([FIRING]);
+    const { ops } = await play("spam +n1 8 up 15", { hasChat: false });
+    expect(ops.listSubjects()).toEqual([FIRING, "FIRING critical: hot on n1", RESOLVED]);
   });
 
   test.each([
