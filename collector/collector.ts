@@ -12,7 +12,7 @@ import type { ClusterSummary, ReportedSummary } from "../core/model/hosts/summar
 import { HostLabels } from "../core/promql/host-labels.js";
 import type { LogFiles } from "../core/record-log/record-log.js";
 import type { CollectorConfig } from "./config.js";
-import { type CollectorHealth, describeHealth } from "./health.js";
+import { type CollectorHealth, describeCauses, describeHealth, type ProblemCauses } from "./health.js";
 import { createSeriesSource } from "./history/history-sources.js";
 import type { SeriesSource } from "./history/series-source.js";
 import { Housekeeping } from "./housekeeping.js";
@@ -349,10 +349,9 @@ export class Collector implements FrameSink, Component {
   }
 
   /** The subset of the health status that alerting needs. It is kept small because it is read every few seconds. */
-  get problems(): { readonly logFailing: boolean; readonly archiveFailing: boolean; readonly framesLost: number } {
+  get problems(): { readonly causes: ProblemCauses; readonly framesLost: number } {
     return {
-      logFailing: this.#log?.failure !== undefined || this.#log?.stalledMs !== undefined,
-      archiveFailing: this.#spill?.failure !== undefined,
+      causes: describeCauses({ log: this.#log, window: this.#window, spill: this.#spill }),
       framesLost: this.#window.loss?.frames ?? 0,
     };
   }

@@ -32,36 +32,49 @@ export interface HealthParts {
  */
 const PROBLEMS_SHOWN_MAX = 10;
 
-/** Builds the collector's readiness, problem messages and counters from the state of its parts. */
-export function describeHealth(parts: HealthParts): CollectorHealth {
-  const { started, log, report, window, spill, clusterProblems, counts } = parts;
-  const messages: string[] = [];
-  const pending = window.getUnarchivedStats();
-  if (!started) messages.push("collector: not running");
+/** Messages about the problems that raise alerts. A list is empty if there is no such problem. */
+export type ProblemCauses = Record<"log" | "loss" | "archive", string[]>;
+
+/** Describes why samples are not being logged, were lost, or are not being archived. */
+export function describeCauses({ log, window, spill }: Pick<HealthParts, "log" | "window" | "spill">): ProblemCauses {
+  const causes: ProblemCauses = { log: [], loss: [], archive: [] };
   if (log?.failure !== undefined) {
-    messages.push(
+    causes.log.push(
       `log: ${log.failure.message}; frames since ${formatClockTime(log.failure.sinceMs)} exist only in memory`,
     );
   }
   const stalledMs = log?.stalledMs;
   if (stalledMs !== undefined) {
     const seconds = Math.floor(stalledMs / 1_000);
-    messages.push(
+    causes.log.push(
       `log: the disk has not responded for ${seconds} s; a power failure would lose the data received since then`,
     );
   }
   if (window.loss !== undefined) {
     const { frames, samples, fromMs, toMs } = window.loss;
-    messages.push(
+    causes.loss.push(
       `window: memory is full, ${frames} frames (${samples} samples) from ${formatClockTime(fromMs)} to ${formatClockTime(toMs)} were dropped before they were archived`,
     );
   }
-  // Data loss, or the risk of it, makes the collector not ready; a backlog does not.
-  const ready = messages.length === 0;
   if (spill?.failure !== undefined) {
     const { message, sinceMs } = spill.failure;
-    messages.push(`${message}; ${pending.frames} frames are waiting, retrying since ${formatClockTime(sinceMs)}`);
+    const { frames } = window.getUnarchivedStats();
+    causes.archive.push(`${message}; ${frames} frames are waiting, retrying since ${formatClockTime(sinceMs)}`);
   }
+  return causes;
+}
+
+/** Builds the collector's readiness, problem messages and counters from the state of its parts. */
+export function describeHealth(parts: HealthParts): CollectorHealth {
+  const { started, log, report, window, spill, clusterProblems, counts } = parts;
+  const messages: string[] = [];
+  const pending = window.getUnarchivedStats();
+  if (!started) messages.push("collector: not running");
+  const causes = describeCauses(parts);
+  messages.push(...causes.log, ...causes.loss);
+  // Data loss, or the risk of it, makes the collector not ready; a backlog does not.
+  const ready = messages.length === 0;
+  messages.push(...causes.archive);
   // Ignore a single early spill, which only means that the archive is catching up.
   if ((spill?.earlySpills ?? 0) > 1) {
     messages.push(
@@ -87,7 +100,7 @@ export function describeHealth(parts: HealthParts): CollectorHealth {
       lostSamples: window.lostSamples,
       windowSamples: window.samples,
       logBytes: log?.bytes ?? 0,
-      logFailing: log?.failure === undefined && stalledMs === undefined ? 0 : 1,
+      logFailing: causes.log.length === 0 ? 0 : 1,
       archiveFailing: spill?.failure === undefined ? 0 : 1,
       losingFrames: window.loss?.frames ?? 0,
       logTornBytes: report?.tornBytes ?? 0,

@@ -17,7 +17,7 @@ export interface StoreHealth {
  */
 const LAG_MS_MAX = 600_000;
 
-/** Counts the outputs that are more than ten minutes behind. */
-export function countLaggingStores(stores: readonly StoreHealth[]): number {
-  return stores.filter(({ counters }) => (counters["behindMs"] ?? 0) > LAG_MS_MAX).length;
+/** Lists the outputs that are more than ten minutes behind. */
+export function listLaggingStores(stores: readonly StoreHealth[]): StoreHealth[] {
+  return stores.filter(({ counters }) => (counters["behindMs"] ?? 0) > LAG_MS_MAX);
 }

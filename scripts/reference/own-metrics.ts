@@ -1,5 +1,5 @@
 /** Explains the series that the collector itself writes, for docs/reference/metrics.md. */
-import type { OwnMetric } from "../../core/model/hosts/own-metrics.js";
+import { COLLECTOR_PROBLEMS, type OwnMetric, toReasonMetric } from "../../core/model/hosts/own-metrics.js";
 
 export interface OwnMetricExplanation {
   readonly topic: "hosts" | "scheduler" | "collector";
@@ -9,6 +9,13 @@ export interface OwnMetricExplanation {
 }
 
 const HOST_LABELS = "cluster, host";
+
+const REASON_EXPLANATIONS = Object.fromEntries(
+  COLLECTOR_PROBLEMS.map((metric): [string, OwnMetricExplanation] => [
+    toReasonMetric(metric),
+    { topic: "collector", labels: "collector", unit: "text", meaning: `Why \`${metric}\` is above 0.` },
+  ]),
+) as Record<ReturnType<typeof toReasonMetric>, OwnMetricExplanation>;
 
 export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplanation>> = {
   up: {
@@ -145,6 +152,7 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
     labels: "collector",
     meaning: "1 if an upgrade failed and the previous version is still running.",
   },
+  ...REASON_EXPLANATIONS,
   collector_part_up: {
     topic: "collector",
     labels: "part",

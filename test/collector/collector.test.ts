@@ -433,18 +433,18 @@ describe("sync", () => {
       index.setHostFacts(index.row("h"), { ...createHostFacts("h"), dmaxS: 30 });
       accept(collector, ["h", "m", 1]);
       await clock.advance(10 * S);
-      expect([collector.health().messages, collector.problems.logFailing]).toEqual([[], false]);
+      expect([collector.health().messages, collector.problems.causes.log]).toEqual([[], []]);
       await clock.advance(2 * S);
       expect(collector.health()).toMatchObject({
         ready: false,
         messages: ["log: the disk has not responded for 11 s; a power failure would lose the data received since then"],
         counters: { logFailing: 1 },
       });
-      expect(collector.problems.logFailing).toBe(true);
+      expect(collector.problems.causes.log).toEqual(collector.health().messages);
       await clock.advance(40 * S);
       expect(getCellValue(collector, "h", "m")).toBeNaN();
       for (const finish of files.flushes?.splice(0) ?? []) finish();
-      expect([collector.health().messages, collector.problems.logFailing]).toEqual([[], false]);
+      expect([collector.health().messages, collector.problems.causes.log]).toEqual([[], []]);
     });
 
     it("shuts down without waiting for a pending sync, and ignores the sync's result", async () => {

@@ -5,6 +5,7 @@ import { printable } from "../../core/base/printable.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { formatLimitSuffix } from "../../core/model/alerts/comparison.js";
 import { computeDiskFullRange, DISK_FULL } from "../../core/model/alerts/disk-full.js";
+import { COLLECTOR_PROBLEMS, toReasonMetric } from "../../core/model/hosts/own-metrics.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import { COMPARISON, type Expression } from "../../core/promql/ast.js";
@@ -29,7 +30,7 @@ const DESCRIPTION_LENGTH_MAX = 2_000;
  */
 const QUERIES_MAX = 100;
 
-/** Maps numeric metrics to the string metrics that explain their value. */
+/** Maps numeric metrics to the string metrics that explain a value of 0. */
 const REASON_METRICS: Readonly<Record<string, string>> = {
   source_up: "source_error",
   receiver_up: "receiver_error",
@@ -137,8 +138,8 @@ export class EvidenceReader {
   }
 
   #formatReason(metric: string, value: number, labels: Labels): string {
-    if (value !== 0) return "";
-    const reason = REASON_METRICS[metric];
+    const problem = COLLECTOR_PROBLEMS.find((name) => name === metric);
+    const reason = value === 0 ? REASON_METRICS[metric] : problem && toReasonMetric(problem);
     const text = reason === undefined ? undefined : this.#series.getText(reason, labels);
     return text === undefined || text === "" ? "" : `: ${text}`;
   }

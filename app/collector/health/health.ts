@@ -135,9 +135,9 @@ function createOwnSeries(
     ...createCollectorSamples(hostname(), {
       ...collector.problems,
       stores: storage.health(),
-      isJournalOk: alerting.current.store.health().ok,
-      unreadableFiles: listQuarantined().length,
-      hasUpgradeFailed: readUpgradeFailure().length > 0,
+      journal: alerting.current.store.health(),
+      unreadableFiles: listQuarantined(),
+      upgradeFailure: readUpgradeFailure(),
     }),
     ...createPartSamples(listParts(context, dependencies)),
     ...createSourceSamples(sources.running.health()),

@@ -1,47 +1,60 @@
 /** Builds samples for the collector itself, its sources, and clusters that have no per-host data. */
+import type { ProblemCauses } from "../../../collector/health.js";
 import type { OwnSample } from "../../../collector/ingest/own-series.js";
 import type { PartHealth } from "../../../core/base/optional-parts.js";
 import { HostNames, type HostNamesConfig, PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
 import { SERIES_DISCARDED } from "../../../core/model/hosts/cluster-index.js";
 import type { ClusterView } from "../../../core/model/hosts/columns.js";
+import { COLLECTOR_PROBLEMS, type CollectorProblem, toReasonMetric } from "../../../core/model/hosts/own-metrics.js";
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
 import { getSummaryAt, type ReportedSummary } from "../../../core/model/hosts/summary.js";
 import type { SourceConfig } from "../../../sensors/config.js";
 import { listTargets } from "../../../sensors/openmetrics/targets.js";
-import { countLaggingStores, type StoreHealth } from "../../../storage/health.js";
+import { listLaggingStores, type StoreHealth } from "../../../storage/health.js";
 
 export interface CollectorState {
-  readonly logFailing: boolean;
-  readonly archiveFailing: boolean;
+  readonly causes: ProblemCauses;
   readonly framesLost: number;
   readonly stores: readonly StoreHealth[];
-  readonly isJournalOk: boolean;
-  /** Number of state files that were moved aside. */
-  readonly unreadableFiles?: number;
-  readonly hasUpgradeFailed?: boolean;
+  readonly journal: { readonly ok: boolean; readonly message: string };
+  /** One message for each state file that was moved aside. */
+  readonly unreadableFiles: readonly string[];
+  /** The message about a failed upgrade, if there is one. */
+  readonly upgradeFailure: readonly string[];
 }
 
 /**
- * Returns the collector's own health samples. A value of 0 means healthy. The triggers for these metrics are in
- * triggers/definition/built-in.ts.
+ * Returns the collector's own health samples, each with the cause that `grate status` shows. A value of 0 means
+ * healthy. The triggers for these metrics are in triggers/definition/built-in.ts.
  */
 export function createCollectorSamples(collector: string, state: CollectorState): OwnSample[] {
-  const { logFailing, archiveFailing, framesLost, stores, isJournalOk, unreadableFiles = 0 } = state;
-  const gmetad = stores.find(({ store }) => store === "rrd");
-  const values = {
-    frame_log_failing: Number(logFailing),
-    archive_failing: Number(archiveFailing) + countLaggingStores(stores),
-    frames_lost: framesLost,
-    alert_journal_failing: Number(!isJournalOk),
-    gmetad_silent: gmetad?.counters["gmetadSilent"] ?? 0,
-    history_damaged: stores.reduce((sum, { counters }) => sum + (counters["damagedFiles"] ?? 0), unreadableFiles),
-    upgrade_failed: Number(state.hasUpgradeFailed === true),
+  const { causes, framesLost, stores, journal, unreadableFiles, upgradeFailure } = state;
+  const gmetad = stores.filter(({ store }) => store === "rrd");
+  const lagging = listLaggingStores(stores);
+  const countDamaged = ({ counters }: StoreHealth) => counters["damagedFiles"] ?? 0;
+  const damaged = stores.filter((store) => countDamaged(store) > 0);
+  const describe = ({ store, message }: StoreHealth) => `storage ${store}: ${message || "it is falling behind"}`;
+  const problems: Record<CollectorProblem, [value: number, causes: readonly string[]]> = {
+    frame_log_failing: [Number(causes.log.length > 0), causes.log],
+    archive_failing: [causes.archive.length + lagging.length, [...causes.archive, ...lagging.map(describe)]],
+    frames_lost: [framesLost, [...causes.loss, ...causes.archive]],
+    alert_journal_failing: [Number(!journal.ok), [journal.message]],
+    gmetad_silent: [gmetad[0]?.counters["gmetadSilent"] ?? 0, gmetad.map(describe)],
+    history_damaged: [
+      damaged.reduce((sum, store) => sum + countDamaged(store), unreadableFiles.length),
+      [...damaged.map(describe), ...unreadableFiles],
+    ],
+    upgrade_failed: [upgradeFailure.length, upgradeFailure],
   };
   // Just after startup, it is not yet known whether gmetad is still writing, so the previous state is assumed.
-  const isUnknown = gmetad !== undefined && gmetad.counters["gmetadSilent"] === undefined;
-  return Object.entries(values).map(([name, value]) => {
-    const metric = name as keyof typeof values;
-    return { labels: { collector }, metric, value, isAssumed: isUnknown && metric === "gmetad_silent" };
+  const isUnknown = gmetad.some(({ counters }) => counters["gmetadSilent"] === undefined);
+  return COLLECTOR_PROBLEMS.flatMap((metric) => {
+    const [value, messages] = problems[metric];
+    const common = { labels: { collector }, isAssumed: isUnknown && metric === "gmetad_silent" };
+    return [
+      { ...common, metric, value },
+      { ...common, metric: toReasonMetric(metric), value: value > 0 ? messages.join("; ") : "" },
+    ];
   });
 }
 

@@ -6,17 +6,31 @@
  */
 import { CLUSTER_TOTALS } from "./cluster-totals.js";
 
-const OWN_METRICS = [
-  "ALERTS",
-  "alert_journal_failing",
+/** Metrics that are above 0 while the collector itself has a problem. Each has a text metric with the cause. */
+export const COLLECTOR_PROBLEMS = [
+  "frame_log_failing",
   "archive_failing",
+  "frames_lost",
+  "alert_journal_failing",
+  "gmetad_silent",
+  "history_damaged",
+  "upgrade_failed",
+] as const;
+
+export type CollectorProblem = (typeof COLLECTOR_PROBLEMS)[number];
+
+/** Returns the name of the text metric that holds the cause of a problem. */
+export function toReasonMetric(metric: CollectorProblem): `${CollectorProblem}_reason` {
+  return `${metric}_reason`;
+}
+
+const OWN_METRICS = [
+  ...COLLECTOR_PROBLEMS,
+  ...COLLECTOR_PROBLEMS.map(toReasonMetric),
+  "ALERTS",
   "collector_part_error",
   "collector_part_up",
   "disk_full_seconds",
-  "frame_log_failing",
-  "frames_lost",
-  "gmetad_silent",
-  "history_damaged",
   "host_silence_seconds",
   "hosts_drained",
   "jobs_startable",
@@ -35,7 +49,6 @@ const OWN_METRICS = [
   "source_error",
   "source_up",
   "up",
-  "upgrade_failed",
 ] as const;
 
 export type OwnMetric = (typeof OWN_METRICS)[number];

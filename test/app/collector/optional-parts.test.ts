@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { BASE_SETTINGS, startSite } from "./emulated-site.js";
 
 test("notifies about a port that has been unavailable for five minutes, with the reason", async () => {
@@ -11,4 +14,19 @@ test("notifies about a port that has been unavailable for five minutes, with the
   expect(notifications).toEqual([]);
   await clock.advance(4 * 60_000);
   expect(notifications).toContainEqual(expect.stringMatching(/part-failing.*this machine has no such address/));
+});
+
+test("notifies about a failed upgrade, with the reason", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "grate-upgrade-"));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(directory, { recursive: true });
+  });
+  writeFileSync(join(directory, "failure"), "version 2 did not start\n");
+  vi.stubEnv("GRATE_UPGRADE_FAILURE", join(directory, "failure"));
+  const { clock, notifications } = await startSite();
+  await clock.advance(3 * 60_000);
+  expect(notifications).toEqual([
+    expect.stringContaining("upgrade_failed = 1: upgrade failed: version 2 did not start"),
+  ]);
 });

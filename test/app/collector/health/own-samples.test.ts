@@ -75,20 +75,44 @@ test.each<[state: SourceHealth["state"], message: string, samples: string[]]>([
   );
 });
 
-test("reports collector problems as values above 0", () => {
-  const healthy = { logFailing: false, archiveFailing: false, framesLost: 0, stores: [], isJournalOk: true };
-  expect(createCollectorSamples("head", healthy).map(({ value }) => value)).toEqual([0, 0, 0, 0, 0, 0, 0]);
-  const unhealthy = { logFailing: true, archiveFailing: true, framesLost: 7, stores: [], isJournalOk: false };
-  expect(
-    formatSamples(createCollectorSamples("head", { ...unhealthy, unreadableFiles: 2, hasUpgradeFailed: true })),
-  ).toEqual([
+const HEALTHY = {
+  causes: { log: [], loss: [], archive: [] },
+  framesLost: 0,
+  stores: [],
+  journal: { ok: true, message: "" },
+  unreadableFiles: [],
+  upgradeFailure: [],
+};
+
+test("reports collector problems as values above 0, each with its cause", () => {
+  expect(new Set(createCollectorSamples("head", HEALTHY).map(({ value }) => value))).toEqual(new Set([0, ""]));
+  const samples = createCollectorSamples("head", {
+    causes: { log: ["log: full"], loss: ["dropped"], archive: ["archive: full"] },
+    framesLost: 7,
+    stores: [
+      { store: "sqlite", message: "damaged", counters: { damagedFiles: 1 } },
+      { store: "rrd", message: "not updated", counters: { gmetadSilent: 1 } },
+      { store: "remote", message: "HTTP 503", counters: { behindMs: 700_000 } },
+    ],
+    journal: { ok: false, message: "read-only" },
+    unreadableFiles: ["moved aside"],
+    upgradeFailure: ["version 2 crashed"],
+  });
+  expect(formatSamples(samples)).toEqual([
     "head frame_log_failing 1",
-    "head archive_failing 1",
+    "head frame_log_failing_reason log: full",
+    "head archive_failing 2",
+    "head archive_failing_reason archive: full; storage remote: HTTP 503",
     "head frames_lost 7",
+    "head frames_lost_reason dropped; archive: full",
     "head alert_journal_failing 1",
-    "head gmetad_silent 0",
+    "head alert_journal_failing_reason read-only",
+    "head gmetad_silent 1",
+    "head gmetad_silent_reason storage rrd: not updated",
     "head history_damaged 2",
+    "head history_damaged_reason storage sqlite: damaged; moved aside",
     "head upgrade_failed 1",
+    "head upgrade_failed_reason version 2 crashed",
   ]);
 });
 
@@ -99,7 +123,7 @@ test.each<[stores: object, value: number, isAssumed: boolean]>([
   [{ store: "rrd", counters: { gmetadSilent: 1 } }, 1, false],
 ])("reports whether gmetad is silent, given %j", (store, value, isAssumed) => {
   const stores = [{ message: "", ...store } as StoreHealth];
-  const state = { logFailing: false, archiveFailing: false, framesLost: 0, stores, isJournalOk: true };
+  const state = { ...HEALTHY, stores };
   const sample = createCollectorSamples("head", state).find(({ metric }) => metric === "gmetad_silent");
   expect(sample).toMatchObject({ value, isAssumed });
 });
