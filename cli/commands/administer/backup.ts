@@ -1,5 +1,5 @@
 /** `grate backup`: copies a collector's state to a separate directory, even while the collector is running. */
-import { statSync } from "node:fs";
+import { accessSync, constants, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { Option } from "commander";
 import { loadConfiguration } from "../../../app/config/configuration.js";
@@ -56,7 +56,11 @@ const PROGRESS_INTERVAL_MS = 1_000;
  * @throws GrateError
  */
 export async function runBackup(options: BackupCommandOptions): Promise<void> {
-  const { config, files: configuration } = loadConfiguration(options.config);
+  const { config, files: loaded, skipped } = loadConfiguration(options.config, { skipsUnusableTriggerFiles: true });
+  // An invalid trigger file is still worth keeping, but one that cannot be read must not prevent the backup.
+  const unusable = [...new Set(skipped.map(({ file }) => file))].filter((file) => !loaded.includes(file));
+  const configuration = [...loaded, ...unusable.filter(isReadable)];
+  for (const file of unusable) if (!configuration.includes(file)) printNote(`${file} cannot be read, and is left out`);
   const stateDir = resolveStateDir(options.state, process.env);
   const { keep } = options;
   if (keep === 0) throw new UsageError("backup: --keep must be at least 1");
@@ -89,6 +93,15 @@ export async function runBackup(options: BackupCommandOptions): Promise<void> {
     if (removed.length > 0) printNote(`removed: ${removed.join(", ")}`);
   } finally {
     process.off("SIGINT", stop).off("SIGTERM", stop);
+  }
+}
+
+function isReadable(file: string): boolean {
+  try {
+    accessSync(file, constants.R_OK);
+    return true;
+  } catch {
+    return false;
   }
 }
 

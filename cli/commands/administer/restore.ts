@@ -39,7 +39,10 @@ export interface RestoreCommandOptions {
  */
 export async function restore(options: RestoreCommandOptions): Promise<void> {
   const { config } = options;
-  const file = config === undefined ? HISTORY_FILE : loadConfiguration(config).config.storage.sqlite.file;
+  const file =
+    config === undefined
+      ? HISTORY_FILE
+      : loadConfiguration(config, { skipsUnusableTriggerFiles: true }).config.storage.sqlite.file;
   const stateDir = resolveStateDir(options.state, process.env);
   const historyFile = resolve(stateDir, file);
   const backup = await checkBackup(resolve(options.from));

@@ -50,7 +50,10 @@ async function checkCollector(options: WaitOptions): Promise<void> {
 
 async function createViewerCheck(file: string | undefined): Promise<() => Promise<void>> {
   const { loadConfiguration } = await import("../../../app/config/configuration.js");
-  const listen = file === undefined ? { host: "127.0.0.1", port: 8660 } : loadConfiguration(file).config.viewer.listen;
+  const listen =
+    file === undefined
+      ? { host: "127.0.0.1", port: 8660 }
+      : loadConfiguration(file, { skipsUnusableTriggerFiles: true }).config.viewer.listen;
   const url = `http://${formatAddress(toConnectAddress(listen))}/`;
   return async () => {
     const [response] = await once(openRequest(url, { method: "HEAD", agent: false }).end(), "response");

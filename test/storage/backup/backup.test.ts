@@ -228,6 +228,19 @@ test("backs up and restores a history file with a custom name", async () => {
   await restored.close();
 });
 
+test("backs up and restores despite a missing trigger file, and keeps an invalid one", async () => {
+  const config = join(directory.path, `${testNumber}.yaml`);
+  const invalid = join(directory.path, "invalid.yaml");
+  writeFileSync(config, "sources: []\ntrigger-files: [missing.yaml, invalid.yaml]\n");
+  writeFileSync(invalid, "triggers: [\n");
+  await populateHistory(1);
+  await backupCommand({ config, state: stateDir, to });
+  expect(readFileSync(join(to, "configuration", invalid), "utf8")).toBe("triggers: [\n");
+  const targetDir = join(directory.path, `into${testNumber}`);
+  await restore({ config, state: targetDir, from: to });
+  expect(readdirSync(targetDir)).toContain("history.db");
+});
+
 test("with --keep, names backups by timestamp and removes the oldest once a new backup is complete", async () => {
   const config = join(directory.path, `${testNumber}.yaml`);
   writeFileSync(config, "sources: []\n");
