@@ -73,7 +73,8 @@ export async function checkServices(sender: readonly string[], clock: Clock): Pr
 
 const listOutages = (histories: Histories) => SERVICES.flatMap((service) => histories[service].outages);
 
-function createCommandRunner(clock: Clock): RunCommand {
+/** Creates a function that runs a system command and resolves with its output. */
+export function createCommandRunner(clock: Clock): RunCommand {
   const defaults = { env: { PATH: DEFAULT_PATH }, timeoutMs: COMMAND_TIMEOUT_MS, dataBytesMax: OUTPUT_BYTES_MAX };
   return async (argv, options) => {
     const { exitCode, error, stdout, stderr } = await createProcessRunner(clock)({ argv, ...defaults, ...options })

@@ -15,6 +15,8 @@ export interface Diagnosis {
   readonly schedulers: readonly ScheduledNodes[];
   readonly disagreements: readonly Disagreement[];
   readonly forgery: ForgeryResponse | undefined;
+  /** Problems with the systemd units of the viewer and the check. */
+  readonly unitProblems?: readonly Finding[];
 }
 
 /** Lists problems with Grate itself: errors, notes, failing sources and skewed clocks. */
@@ -51,10 +53,10 @@ function findRisks({ sources, triggers }: ForgeryResponse = { sources: [], trigg
 
 /** Formats the findings and risks as text or JSON, or reports that no problems were found. */
 export function formatDoctor(
-  { report, schedulers, disagreements, forgery }: Diagnosis,
+  { report, schedulers, disagreements, forgery, unitProblems = [] }: Diagnosis,
   options: OutputOptions,
 ): string[] {
-  const grateProblems = findGrateProblems(report);
+  const grateProblems = [...findGrateProblems(report), ...unitProblems];
   if (options.json) {
     const schedulerFindings = disagreements.map((disagreement) => ({
       ...disagreement,

@@ -1,4 +1,6 @@
 /** `grate doctor`: shows discrepancies between the scheduler and Ganglia, as well as problems with Grate itself. */
+import { uptime } from "node:os";
+import { readUnitProblems } from "../../../app/systemd/unit-problems.js";
 import { systemClock } from "../../../core/base/clock.js";
 import { EXIT } from "../../../core/base/errors.js";
 import { forgeryResponseSchema } from "../../../core/control-port/forgery-response.js";
@@ -35,9 +37,11 @@ export async function runDoctor(options: TerminalOptions): Promise<number> {
     // The local clock matches the collector's, because only a process on the same machine can read the token.
     const disagreements = findDisagreements(schedulers, hosts, systemClock.nowMs());
     const forgery = await client.read("/forgery", {}, forgeryResponseSchema);
-    return report && { report, schedulers, disagreements, forgery };
+    const unitProblems = await readUnitProblems(systemClock, uptime() * 1_000);
+    return report && { report, schedulers, disagreements, forgery, unitProblems };
   });
   printLines(formatDoctor(diagnosis, getOutputOptions(options)), options);
-  const isHealthy = diagnosis.disagreements.length + findGrateProblems(diagnosis.report).length === 0;
+  const isHealthy =
+    [...diagnosis.disagreements, ...findGrateProblems(diagnosis.report), ...diagnosis.unitProblems].length === 0;
   return isHealthy ? EXIT.ok : EXIT.runtime;
 }

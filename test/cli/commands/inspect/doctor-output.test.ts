@@ -69,3 +69,7 @@ test("prints JSON", () => {
     disagreements: [{ kind: "down-but-up", source: "slurm", hosts: ["n1"], what: expect.stringContaining("n1") }],
   });
 });
+
+test("does not report that Grate is working if one of its units has a problem", () => {
+  expect(print({ unitProblems: [{ what: "grate-viewer is down", advice: "" }] })).toEqual(["grate-viewer is down"]);
+});
