@@ -2,8 +2,14 @@ import type { MetricFamily } from "../../collector/serve/control-port/prometheus
 import { createSingleSampleFamily } from "../../collector/serve/control-port/prometheus.js";
 import type { ConfigFileTracker } from "./config-file-tracker.js";
 
-/** Returns the PID to send SIGHUP to. `grate start` forwards the signal to its child processes. */
-const getServicePid = () => (process.connected ? process.ppid : process.pid);
+/** Returns the command that reloads this process. */
+function formatReloadCommand(): string {
+  // The runtime directory of each unit is named after the unit.
+  const unit = /\/(grate-(?:collector|viewer))(?::|$)/.exec(process.env["RUNTIME_DIRECTORY"] ?? "")?.[1];
+  if (unit !== undefined) return `systemctl reload ${unit}`;
+  // `grate start` forwards the signal to its child processes.
+  return `kill -HUP ${process.connected ? process.ppid : process.pid}`;
+}
 
 /** Formats a time to the minute, in UTC. The date is included, because messages may be read much later. */
 export function formatUtcMinute(timeMs: number): string {
@@ -47,19 +53,22 @@ export class ReloadReport {
     this.#restartKeys = restartKeys;
   }
 
+  /** Returns a message if the last reload was rejected, or an empty list otherwise. */
+  listRejection(): string[] {
+    if (this.#rejection === undefined) return [];
+    const { atMs, reason } = this.#rejection;
+    return [
+      `configuration: reload rejected at ${formatUtcMinute(atMs)}, still using the previous configuration: ${reason}`,
+    ];
+  }
+
   /** Returns one line for each problem. The list is empty if the files on disk match the active configuration. */
   messages(): string[] {
-    const messages: string[] = [];
-    if (this.#rejection !== undefined) {
-      const { atMs, reason } = this.#rejection;
-      messages.push(
-        `configuration: reload rejected at ${formatUtcMinute(atMs)}, still using the previous configuration: ${reason}`,
-      );
-    }
+    const messages = this.listRejection();
     const changed = this.#files?.findChanged();
     if (changed !== undefined) {
       messages.push(
-        `configuration: ${changed} has changed but has not been reloaded; to reload it, run: kill -HUP ${getServicePid()}`,
+        `configuration: ${changed} has changed but has not been reloaded; to reload it, run: ${formatReloadCommand()}`,
       );
     }
     if (this.#restartKeys.length > 0) {

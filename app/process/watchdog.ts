@@ -30,6 +30,7 @@ export class Watchdog implements Component {
   readonly #log: RateLimitedLog;
   #timer: Timer | undefined;
   #evaluations = 0;
+  #failure = "";
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
@@ -42,6 +43,11 @@ export class Watchdog implements Component {
 
   async stop(): Promise<void> {
     this.#timer?.cancel();
+  }
+
+  /** Returns a message explaining why the last ping failed, or an empty list if it succeeded. */
+  messages(): string[] {
+    return this.#failure === "" || this.#options.url() === undefined ? [] : [`watchdog: ${this.#failure}`];
   }
 
   #schedule(): void {
@@ -62,8 +68,10 @@ export class Watchdog implements Component {
     }
     try {
       const status = await call(url);
+      this.#failure = status >= 300 ? `the URL rejected the ping with HTTP status ${status}` : "";
       if (status >= 300) this.#log.warn("call", { status }, "the watchdog URL rejected the ping");
     } catch (error) {
+      this.#failure = `cannot reach the URL: ${getErrorMessage(error)}`;
       this.#log.warn("call", { error: getErrorMessage(error) }, "cannot reach the watchdog URL");
     }
   }

@@ -49,6 +49,8 @@ interface ArchiveFile {
   write<T>(work: () => Promise<T>): Promise<T>;
 }
 
+const DISK_ERRORS = ["storage-full", "storage-io", "storage-locked"];
+
 const WRITE_METHODS = ["append", "setBacklogStart"];
 
 /**
@@ -127,6 +129,8 @@ class HistoryFile implements ArchiveFile {
   #quarantinedAtMs = Number.NEGATIVE_INFINITY;
   /** Describes damage that a read has found in the current file; "" if there is none. */
   #readDamageMessage = "";
+  /** Why the file did not accept the last write; "" if it did. */
+  #writeFailure = "";
   archive: SqliteArchive;
   events: SqliteEventStore;
 
@@ -150,8 +154,20 @@ class HistoryFile implements ArchiveFile {
     if (this.#damagedFiles.length > 0) context.log.warn(this.#formatDamagedFiles());
   }
 
-  /** Runs a write. If the file is damaged, the write is retried on a new file. */
+  /** Runs a write. A failure of the file or its disk is also reported in the store's health, until a write succeeds. */
   async write<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      const result = await this.#writeOrReplace(work);
+      this.#writeFailure = "";
+      return result;
+    } catch (error) {
+      if (error instanceof StorageError && DISK_ERRORS.includes(error.code)) this.#writeFailure = error.message;
+      throw error;
+    }
+  }
+
+  /** Runs a write. If the file is damaged, the write is retried on a new file. */
+  async #writeOrReplace<T>(work: () => Promise<T>): Promise<T> {
     // Try again to create a new file if the last attempt failed, for example because the disk was full.
     if (this.#failure !== undefined) this.#replaceFile(this.#failure);
     try {
@@ -201,7 +217,7 @@ class HistoryFile implements ArchiveFile {
     // Refresh the list only while it is non-empty, because health is requested every few seconds.
     if (this.#damagedFiles.length > 0) this.#damagedFiles = listDamagedFiles(this.#path);
     const messages = [this.#damagedFiles.length === 0 ? "" : this.#formatDamagedFiles(), this.#readDamageMessage];
-    const nonEmptyMessages = messages.filter((message) => message !== "");
+    const nonEmptyMessages = [...messages, this.#writeFailure].filter((message) => message !== "");
     const damagedFiles = this.#damagedFiles.length + (this.#readDamageMessage === "" ? 0 : 1);
     return { store: "sqlite", message: nonEmptyMessages.join("; "), counters: { damagedFiles } };
   }

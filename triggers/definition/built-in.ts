@@ -113,7 +113,7 @@ export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
     for: "5m",
     severity: "warning",
     send: "at-once",
-    description: "The collector is running without this part, and keeps retrying it",
+    description: "The collector keeps running, but this part of it needs attention",
   },
   { name: "collector-log", when: "frame_log_failing > 0", severity: "critical" },
   { name: "collector-memory", when: "frames_lost > 0", severity: "critical" },

@@ -12,7 +12,7 @@ import type { DeliveryFailure, IncidentReport, Notification } from "../state/inc
 import { formatReceiverFailure } from "../state/receiver-failure.js";
 import { mergeNotifications, type RefreshReport } from "./catch-up.js";
 import { type AttemptResult, ReceiverQueue } from "./queue.js";
-import { attemptDelivery, type Delivery, NOTHING_SENT, type Receiver } from "./receiver.js";
+import { attemptDelivery, type Delivery, NOTHING_SENT, type Receiver, type Undelivered } from "./receiver.js";
 import { type StepListener, withStepListener } from "./steps.js";
 
 export interface QueueHealth {
@@ -20,6 +20,10 @@ export interface QueueHealth {
   readonly queued: number;
   /** Why the receiver or some of its recipients cannot be reached; "" if no attempt has failed since a delivery. */
   readonly message: string;
+  /** Set if nothing has been sent to the receiver since alerting started, and nothing is known to be wrong. */
+  readonly isUntested?: true;
+  /** Why the last test failed, unless its recipients have accepted a notification since. It raises no alert. */
+  readonly testFailure?: string;
 }
 
 export interface NotifierOptions {
@@ -42,6 +46,9 @@ export class Notifier {
   readonly #queues = new Map<string, ReceiverQueue>();
   readonly #repeaters: Repeater[] = [];
   readonly #abortTests = new AbortController();
+  /** The receivers that have accepted a notification. */
+  readonly #proven = new Set<string>();
+  readonly #testFailures = new Map<string, readonly Undelivered[]>();
 
   constructor({ store, receivers, refresh, findSuccessors, clock, logger }: NotifierOptions) {
     this.#store = store;
@@ -111,6 +118,7 @@ export class Notifier {
       isLast: true,
       parts: [],
     });
+    this.#testFailures.set(name, [...rejected, ...deferred]);
     // A failed test is not retried, so nothing would ever clear a failure that it recorded.
     this.#updateFailure(name, { ...NOTHING_SENT, delivered });
     if (delivered.length > 0) this.#queues.get(name)?.resume();
@@ -118,11 +126,15 @@ export class Notifier {
   }
 
   health(): QueueHealth[] {
-    return [...this.#queues].map(([receiver, { length }]) => ({
-      receiver,
-      queued: length,
-      message: formatReceiverFailure(this.#store.states.receiverFailures.get(receiver)),
-    }));
+    return [...this.#queues].map(([receiver, { length }]) => {
+      const message = formatReceiverFailure(this.#store.states.receiverFailures.get(receiver));
+      const health = { receiver, queued: length, message };
+      if (message !== "") return health;
+      const recipients = this.#testFailures.get(receiver) ?? [];
+      const isPartial = recipients.length < (this.#receivers.get(receiver)?.recipients.length ?? 0);
+      if (recipients.length > 0) return { ...health, testFailure: formatReceiverFailure({ recipients, isPartial }) };
+      return this.#proven.has(receiver) ? health : { ...health, isUntested: true };
+    });
   }
 
   async stop(graceMs: number): Promise<void> {
@@ -171,6 +183,9 @@ export class Notifier {
 
   /** Records which recipients are failing. The journal keeps them, because a restart is no evidence that they work. */
   #updateFailure(receiver: string, { delivered, rejected, deferred, isNotificationRejected }: Delivery): void {
+    if (delivered.length > 0) this.#proven.add(receiver);
+    const stillFailing = this.#testFailures.get(receiver)?.filter(({ recipient }) => !delivered.includes(recipient));
+    this.#testFailures.set(receiver, stillFailing ?? []);
     const previous = this.#store.states.receiverFailures.get(receiver);
     // Accepting other notifications does not make up for one that is still being refused.
     if (delivered.length > 0 && this.#queues.get(receiver)?.hasRefused === true) return;

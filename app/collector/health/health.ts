@@ -2,6 +2,7 @@
  * The collector's self-monitoring. Its health is reported as time series, on the collector's ports, and to a watchdog.
  */
 import { hostname } from "node:os";
+import { dirname, resolve } from "node:path";
 import { OwnSeries } from "../../../collector/ingest/own-series.js";
 import type { Pools } from "../../../collector/pick/pools.js";
 import type { SelfPort } from "../../../collector/serve/ports.js";
@@ -13,6 +14,7 @@ import { ReloadReport } from "../../config/reload-report.js";
 import { readVersion } from "../../process/version.js";
 import { Watchdog } from "../../process/watchdog.js";
 import type { QueryProcess } from "../../query-process/parent.js";
+import { checkFreeSpace } from "../../state/free-space.js";
 import type { ScheduledBackup } from "../../state/scheduled-backup.js";
 import { watchQuarantined } from "../../state/unreadable-state.js";
 import { readUpgradeFailure } from "../../state/upgrade-failure.js";
@@ -78,6 +80,13 @@ export function createHealth(context: CollectorContext, dependencies: HealthDepe
     clock,
     logger,
   });
+  const directories = [resolve(stateDir), dirname(resolve(stateDir, config.storage.sqlite.file))];
+  const listOwnParts = (): PartHealth[] => [
+    { name: "watchdog-url", problem: watchdog.messages().join("; ") },
+    { name: "disk-space", problem: checkFreeSpace(directories).join("; ") },
+    // The collector keeps running, but would probably not survive a restart.
+    { name: "configuration", problem: reloadReport.listRejection().join("; ") },
+  ];
   const self = createSelfPort({
     version: readVersion(),
     sources: sources.health,
@@ -92,6 +101,8 @@ export function createHealth(context: CollectorContext, dependencies: HealthDepe
         ...reloadReport.messages(),
         ...names.messages(),
         ...backup.messages(),
+        ...watchdog.messages(),
+        ...checkFreeSpace(directories),
         ...listQuarantined(),
         ...readUpgradeFailure(),
         ...pools.messages(),
@@ -100,7 +111,8 @@ export function createHealth(context: CollectorContext, dependencies: HealthDepe
     },
     nowMs: () => clock.nowMs(),
   });
-  return { ownSeries: createOwnSeries(context, dependencies, listQuarantined), names, watchdog, reloadReport, self };
+  const ownSeries = createOwnSeries(context, dependencies, listQuarantined, listOwnParts);
+  return { ownSeries, names, watchdog, reloadReport, self };
 }
 
 /** Lists the optional parts, including those that retry on their own and have no alert of their own. */
@@ -121,11 +133,13 @@ function listParts({ optional, storage }: CollectorContext, dependencies: Health
 /**
  * Creates the component that writes the collector's own series.
  * @param listQuarantined returns one line for each unreadable state file that was moved aside
+ * @param listOwnParts returns the state of the parts that the self-monitoring checks itself
  */
 function createOwnSeries(
   context: CollectorContext,
   dependencies: HealthDependencies,
   listQuarantined: () => readonly string[],
+  listOwnParts: () => readonly PartHealth[],
 ): OwnSeries {
   const { config, storage, clock } = context;
   const { samples, jobs, sources, alerting, pools } = dependencies;
@@ -139,7 +153,7 @@ function createOwnSeries(
       unreadableFiles: listQuarantined(),
       upgradeFailure: readUpgradeFailure(),
     }),
-    ...createPartSamples(listParts(context, dependencies)),
+    ...createPartSamples([...listParts(context, dependencies), ...listOwnParts()]),
     ...createSourceSamples(sources.running.health()),
     ...createDiscardSamples(collector.views()),
     ...createMissingHostSamples(sources.running.configs, listClusters, collector.views(), config["host-names"]),

@@ -36,6 +36,12 @@ export function createSelfPort(parts: SelfParts): SelfPort {
       const warnings = receivers
         .filter(({ message }) => message !== "")
         .map(({ receiver, queued, message }) => `receiver ${receiver}: ${message}; ${queued} notifications queued`);
+      for (const { receiver, testFailure } of receivers) {
+        if (testFailure === undefined) continue;
+        warnings.push(
+          `receiver ${receiver}: the last test failed: ${testFailure}; to try again, run: grate notify-test ${receiver}`,
+        );
+      }
       // Store errors are only warnings, because data that a store cannot accept is buffered on disk. The collector
       // reports buffering failures separately.
       const stores = storage().filter(({ message }) => message !== "");
@@ -60,8 +66,9 @@ export function createSelfPort(parts: SelfParts): SelfPort {
       }));
     },
     receivers: () =>
-      triggers().receivers.map(({ receiver, queued, message }) => {
-        return { name: receiver, isFailing: message !== "", queued };
+      triggers().receivers.map(({ receiver, queued, message, isUntested, testFailure }) => {
+        const isFailing = message !== "" || testFailure !== undefined;
+        return { name: receiver, isFailing, ...(isUntested && { isUntested }), queued };
       }),
     families: () => [...createTriggerFamilies(triggers()), ...createStorageFamilies(storage()), ...reload.families()],
   };

@@ -124,7 +124,10 @@ function formatReceivers({ receivers }: CollectorReport, options: OutputOptions)
   if (receivers.length === 0) return [];
   const columns: TableColumn<ReceiverStatus>[] = [
     { title: "RECEIVER", of: ({ name }) => name },
-    { title: "STATE", of: formatState },
+    {
+      title: "STATE",
+      of: (receiver) => (receiver.isUntested ? { text: "untested", tone: "quiet" } : formatState(receiver)),
+    },
     { title: "QUEUED", align: "right", of: ({ queued }) => queued },
   ];
   return formatTable(columns, receivers, options);

@@ -59,6 +59,8 @@ export interface ReceiverStatus {
   readonly name: string;
   /** Whether the last notification could not be delivered. */
   readonly isFailing: boolean;
+  /** Whether nothing has been sent to the receiver yet, so that it is not known to work. */
+  readonly isUntested?: boolean | undefined;
   /** Number of queued notifications. */
   readonly queued: number;
 }

@@ -213,7 +213,12 @@ const stores = z.array(
   }) satisfies z.ZodType<StoreStatus>,
 );
 const receivers = z.array(
-  z.object({ name: text, isFailing: z.boolean(), queued: count }) satisfies z.ZodType<ReceiverStatus>,
+  z.object({
+    name: text,
+    isFailing: z.boolean(),
+    isUntested: z.boolean().optional(),
+    queued: count,
+  }) satisfies z.ZodType<ReceiverStatus>,
 );
 
 export const statusResponse = new JsonResponse("status", {

@@ -26,7 +26,14 @@ test("notifies about a failed upgrade, with the reason", async () => {
   vi.stubEnv("GRATE_UPGRADE_FAILURE", join(directory, "failure"));
   const { clock, notifications } = await startSite();
   await clock.advance(3 * 60_000);
-  expect(notifications).toEqual([
+  expect(notifications).toContainEqual(
     expect.stringContaining("upgrade_failed = 1: upgrade failed: version 2 did not start"),
-  ]);
+  );
+});
+
+test("notifies about a rejected reload that is not corrected within five minutes", async () => {
+  const { clock, notifications, reload } = await startSite();
+  await reload({ typo: 1 });
+  await clock.advance(8 * 60_000);
+  expect(notifications).toContainEqual(expect.stringMatching(/part-failing.*reload rejected.*typo/));
 });

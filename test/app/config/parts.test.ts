@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { createEventReader } from "../../../app/collector/event-history.js";
 import { createSelfPort, type SelfParts } from "../../../app/collector/health/self-port.js";
 import { ConfigFileTracker } from "../../../app/config/config-file-tracker.js";
@@ -261,6 +261,29 @@ describe("collector health", () => {
         getMessagesAfter(() => rmSync(join(directory, "grate.yaml"))),
       ]).toEqual(["", "", ...["grate.yaml", "conf.d/a.yaml", "conf.d", "grate.yaml"].map(formatMessage)]);
       rmSync(directory, { recursive: true });
+    });
+
+    test("suggests systemctl in a systemd unit", () => {
+      vi.stubEnv("RUNTIME_DIRECTORY", "/run/grate-collector");
+      const messages = new ReloadReport({ findChanged: () => "grate.yaml" }).messages();
+      vi.unstubAllEnvs();
+      expect(messages).toEqual([expect.stringMatching(/run: systemctl reload grate-collector$/)]);
+    });
+
+    test("shows a receiver as untested, or as failing after a failed test", () => {
+      const port = createPort({
+        receivers: [
+          { receiver: "ops", queued: 0, message: "", isUntested: true },
+          { receiver: "sms", queued: 0, message: "", testFailure: "exit status 1" },
+        ],
+      });
+      expect(port.receivers?.()).toEqual([
+        { name: "ops", isFailing: false, isUntested: true, queued: 0 },
+        { name: "sms", isFailing: true, queued: 0 },
+      ]);
+      expect(port.health().messages).toEqual([
+        "receiver sms: the last test failed: exit status 1; to try again, run: grate notify-test sms",
+      ]);
     });
 
     test("exposes the reload metrics on /metrics", () => {

@@ -53,3 +53,26 @@ test.each<[string, number, World]>([
     expect(called).toHaveLength(calls);
   },
 );
+
+test("reports the last ping if it failed", async () => {
+  const clock = new VirtualClock();
+  const responses = [() => Promise.reject(new Error("refused")), async () => 404, async () => 200];
+  let evaluations = 1;
+  const watchdog = new Watchdog({
+    url: () => "https://hc.example/1",
+    sources: () => [],
+    triggers: () => ({ evaluations: evaluations++, receivers: [] }),
+    call: async () => (await responses.shift()?.()) ?? 0,
+    clock,
+    logger: silentLogger,
+  });
+  await watchdog.start();
+  for (const expected of [
+    ["watchdog: cannot reach the URL: refused"],
+    ["watchdog: the URL rejected the ping with HTTP status 404"],
+    [],
+  ]) {
+    await clock.advance(MINUTE_MS);
+    expect(watchdog.messages()).toEqual(expected);
+  }
+});

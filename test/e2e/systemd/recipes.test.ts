@@ -119,7 +119,7 @@ describeWithSystemd("the recipes in docs/admin", () => {
     await addSettings(machine, "docs/admin/install.md#secrets");
     await machine.run(RESTART);
     await follow(machine, "docs/admin/install.md#changing-the-configuration");
-    await poll(() => machine.run("grate status")).toMatch(/^ops +ok/m);
+    await poll(() => machine.run("grate status")).toMatch(/^ops +untested/m);
     await expectWorking(machine);
   });
 

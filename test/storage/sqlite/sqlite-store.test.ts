@@ -5,9 +5,11 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import { afterAll, afterEach, expect, test } from "vitest";
+import { afterAll, afterEach, expect, test, vi } from "vitest";
 import type { AlertEvent } from "../../../core/model/alerts/alert.js";
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
+import { StorageError } from "../../../storage/errors.js";
+import { SqliteEventStore } from "../../../storage/sqlite/event-store.js";
 import { openSqliteStore } from "../../../storage/sqlite/sqlite-store.js";
 import type { Store, StoreContext } from "../../../storage/store.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
@@ -197,4 +199,14 @@ test("rejects a file with a missing column, naming the column and leaving the sa
     .get();
   db.close();
   expect(count).toBe(5 * 200 * 40);
+});
+
+test("reports a failed write of events in its health, until a write succeeds", async () => {
+  createStateDir();
+  const { events, health } = open();
+  vi.spyOn(SqliteEventStore.prototype, "append").mockRejectedValueOnce(new StorageError("storage-full", "no space"));
+  await expect(events?.append([])).rejects.toThrow("no space");
+  expect(health?.().message).toBe("no space");
+  await events?.append([]);
+  expect(health?.().message).toBe("");
 });

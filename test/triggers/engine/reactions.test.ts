@@ -16,6 +16,13 @@ describe("notifications", () => {
     expect(h.ops.notified).toEqual(["firing hot node1"]);
   });
 
+  test("regards a receiver as untested until it has accepted a notification", async () => {
+    const h = await Harness.started({ triggers: [hot] });
+    expect(h.alerting.health().receivers[0]?.isUntested).toBe(true);
+    await h.frame(0, { node1: 90 });
+    expect(h.alerting.health().receivers).toEqual([{ receiver: "ops", queued: 0, message: "" }]);
+  });
+
   test("logs an unreachable receiver once a minute", async () => {
     const lines: Record<string, unknown>[] = [];
     const logger = createLogger("test", "info", { write: (line) => void lines.push(JSON.parse(line)) });

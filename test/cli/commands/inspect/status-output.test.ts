@@ -53,7 +53,10 @@ const REPORT: CollectorReport = {
     { name: "sqlite", isFailing: false, behindMs: 1_212_500 },
     { name: "remote", isFailing: true, behindMs: 0 },
   ],
-  receivers: [{ name: "ops", isFailing: true, queued: 3 }],
+  receivers: [
+    { name: "ops", isFailing: true, queued: 3 },
+    { name: "sms", isFailing: false, isUntested: true, queued: 0 },
+  ],
 };
 
 describe("status output", () => {
@@ -86,8 +89,9 @@ describe("status output", () => {
       "sqlite  ok       20m 13s",
       "remote  failing        -",
       "",
-      "RECEIVER  STATE    QUEUED",
-      "ops       failing       3",
+      "RECEIVER  STATE     QUEUED",
+      "ops       failing        3",
+      "sms       untested       0",
     ]);
   });
 

@@ -66,6 +66,19 @@ test("fails if the webhook rejects the notification", async () => {
   );
 });
 
+test("a failed test is shown by grate status until a delivery succeeds", async () => {
+  let status = 403;
+  const server = await startHttpServer((response) => respondWith(status, "")(response));
+  const { notify, stateDir } = await startSite({ type: "webhook", url: server.url });
+  const readStatus = async () => (await grate(["status", "--state", stateDir])).stdout;
+  expect(await readStatus()).toMatch(/^ops +untested/m);
+  await notify("ops");
+  expect(await readStatus()).toContain("receiver ops: the last test failed: server returned HTTP 403");
+  status = 200;
+  await notify("ops");
+  expect(await readStatus()).toMatch(/^ops +ok/m);
+});
+
 test("shows the SMTP dialogue without the password, and the result for each recipient", async () => {
   const server = new SMTPServer({
     allowInsecureAuth: true,

@@ -155,7 +155,7 @@ function Notifications({ receivers, undelivered, triggers }: StatusResponse) {
       rows={receivers}
       columns={[
         ["Receiver", ({ name }) => name],
-        ["State", renderHealth],
+        ["State", (receiver) => (receiver.isUntested ? "untested" : renderHealth(receiver))],
         ["Waiting", ({ queued }) => queued],
       ]}
     >
