@@ -246,6 +246,8 @@ export class Alerting implements Component {
     });
     const findJobId = ({ cluster = "", host = "" }) => findMainJob(allocation?.getJobs(cluster, host) ?? [])?.id;
     this.engine = new TriggerEngine({
+      isDrained: (cluster, host) =>
+        this.#absences.findExplanation(cluster, host, Number.POSITIVE_INFINITY)?.drainedMs !== undefined,
       ...common,
       warnings,
       triggers,

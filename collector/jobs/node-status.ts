@@ -14,6 +14,8 @@ export const nodeStatusSchema = z.object({
   enteredMs: z.number(),
   /** See Absence.drainedMs. It is retained while maintenance or power saving hides the drain. */
   drainedMs: z.number().optional(),
+  /** See Absence.rebootMs. It is meaningful only while the node is rebooting. */
+  rebootMs: z.number().optional(),
   /** See Removal.sinceMs. It is retained until the node is back in service. */
   removedMs: z.number().optional(),
   /** Whether the removal was intended; absent until that has been decided. */
@@ -70,6 +72,7 @@ export function updateStatus(last: NodeStatus | undefined, node: SchedulerNode, 
   const enteredMs = previous?.state === state ? previous.enteredMs : nowMs;
   const changedMs = estimateChangeMs(previous, node, times);
   const status: NodeStatus = { ...previous, state, reason, enteredMs };
+  if (state === "rebooting" && previous?.state !== state) status.rebootMs = estimateRebootMs(previous, times);
   if (state === "drained") status.drainedMs ??= changedMs;
   else if (!CONCEALING_STATES.has(state)) delete status.drainedMs;
   if (status.removedMs !== undefined || !REMOVED_STATES.has(state) || isRebootPending) return status;
@@ -91,13 +94,23 @@ function estimateChangeMs(
   return reasonSinceMs === 0 ? nowMs : Math.min(nowMs, Math.max(earliestMs, reasonSinceMs));
 }
 
+/** Estimates from when the silence of a node that has just begun to reboot is planned. */
+function estimateRebootMs(previous: NodeStatus | undefined, { previousMs }: ReportTimes): number {
+  // A node that is powering up has been silent since it was powered down.
+  if (previous === undefined || CONCEALING_STATES.has(previous.state)) return 0;
+  // The margin allows for a slow response from the scheduler, and for a lost heartbeat.
+  return Math.min(previous.drainedMs ?? previousMs, previousMs - MINUTE_MS);
+}
+
 /** Returns why the node is not expected to work, or undefined if it is. */
-export function toAbsence({ state, reason, enteredMs, drainedMs = 0 }: NodeStatus, nowMs: number): Absence | undefined {
+export function toAbsence(status: NodeStatus, nowMs: number): Absence | undefined {
+  const { state, reason, enteredMs, drainedMs = 0, rebootMs = 0 } = status;
   const description = ABSENCE_STATES.get(state);
   if (description === undefined || (state === "rebooting" && nowMs - enteredMs > REBOOT_MS_MAX)) return undefined;
   return {
     reason: reason === "" ? description : `${description}: ${reason}`,
     ...(state === "drained" && { drainedMs }),
+    ...(state === "rebooting" && { rebootMs }),
   };
 }
 

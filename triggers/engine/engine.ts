@@ -10,10 +10,10 @@ import type { Recorder, Recording } from "../rules/recorder.js";
 import type { CurrentSeries } from "../series/current-series.js";
 import type { AlertStore } from "../state/alert-store.js";
 import { Evaluation, type EvaluationContext } from "../state/evaluation.js";
-import { type EvaluatedAlert, Evaluator } from "./evaluator.js";
+import { type EvaluatedAlert, Evaluator, type EvaluatorOptions } from "./evaluator.js";
 import type { Trigger } from "./trigger.js";
 
-export interface TriggerEngineOptions {
+export interface TriggerEngineOptions extends Pick<EvaluatorOptions, "isDrained"> {
   readonly triggers: ReadonlyMap<string, Trigger>;
   readonly series: CurrentSeries;
   readonly recorder: Recorder;
@@ -88,10 +88,9 @@ export class TriggerEngine {
   hasHistory = false;
 
   constructor(options: TriggerEngineOptions) {
-    const { triggers, series, store, clock, warnings } = options;
     this.#options = options;
-    this.#clock = clock;
-    this.#evaluator = new Evaluator({ triggers, series, states: store.states, clock, warnings });
+    this.#clock = options.clock;
+    this.#evaluator = new Evaluator({ ...options, states: options.store.states });
   }
 
   /** Ends alerts of triggers that were removed from the configuration. Call this once the store is open. */

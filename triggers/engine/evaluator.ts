@@ -5,6 +5,7 @@
  * inactive -> pending: the condition holds.
  * pending -> firing: the condition has held for long enough.
  * pending -> inactive: the condition is false or unknown. With `overdue: paused`, unknown only pauses the timer.
+ * pending -> firing, early: a critical fault of a drained host has become unknown.
  * firing -> inactive: for keepFiringMs, the condition has been false and `recover`, if set, has held.
  *
  * Durations are measured in monotonic time between evaluations at which the condition held, so they do not depend on
@@ -40,6 +41,8 @@ export interface EvaluatorOptions {
   readonly triggers: ReadonlyMap<string, Trigger>;
   readonly series: CurrentSeries;
   readonly states: AlertStates;
+  /** Whether a drain is the only explanation for the host's silence, should it go silent now. */
+  readonly isDrained?: (cluster: string, host: string) => boolean;
   readonly clock: Clock;
   readonly warnings: RateLimitedLog;
 }
@@ -175,6 +178,15 @@ export class Evaluator {
     const active = states.getActive(trigger.name);
     const notHolding = new Map(active);
     const newlyPending: AlertLabels[] = [];
+    const fire = (variant: Variant, labels: AlertLabels, activeAtMs: number) => {
+      this.#timers.get(trigger.name)?.delete(alertKey(labels));
+      const added = this.#evidence.renderLabels(trigger, variant, labels);
+      evaluation.fire(trigger, variant, labels, activeAtMs, nowMs, {
+        evidence: this.#evidence.formatValues(variant, labels),
+        description: this.#evidence.renderDescription(trigger, variant, labels),
+        ...(added && { added }),
+      });
+    };
     for (const { variant, holds } of outcomes) {
       for (const row of holds) {
         const { labels, key } = getIdentity(row);
@@ -185,16 +197,8 @@ export class Evaluator {
           continue;
         }
         const heldMs = this.#advanceTimer(trigger.name, key, monotonicMs, alert !== undefined);
-        if (heldMs >= variant.forMs) {
-          this.#timers.get(trigger.name)?.delete(key);
-          const activeAtMs = alert?.activeAtMs ?? nowMs;
-          const added = this.#evidence.renderLabels(trigger, variant, labels);
-          evaluation.fire(trigger, variant, labels, activeAtMs, nowMs, {
-            evidence: this.#evidence.formatValues(variant, labels),
-            description: this.#evidence.renderDescription(trigger, variant, labels),
-            ...(added && { added }),
-          });
-        } else if (alert === undefined) newlyPending.push(labels);
+        if (heldMs >= variant.forMs) fire(variant, labels, alert?.activeAtMs ?? nowMs);
+        else if (alert === undefined) newlyPending.push(labels);
       }
     }
     if (notHolding.size > 0) {
@@ -206,7 +210,9 @@ export class Evaluator {
         if (alert.state === "pending") {
           const timers = this.#timers.get(trigger.name);
           const pausedTimer = unknownOutcome?.variant.overdue === "paused" ? timers?.get(key) : undefined;
-          if (pausedTimer !== undefined) pausedTimer.seenMs = undefined;
+          if (unknownOutcome !== undefined && this.#isHiddenByDrain(trigger, unknownOutcome.variant, labels))
+            fire(unknownOutcome.variant, alert.labels, alert.activeAtMs);
+          else if (pausedTimer !== undefined) pausedTimer.seenMs = undefined;
           else {
             timers?.delete(key);
             cleared.push(alert.labels);
@@ -239,6 +245,12 @@ export class Evaluator {
       evaluation.clear(trigger.name, cleared);
     }
     evaluation.begin(trigger, nowMs, newlyPending);
+  }
+
+  /** Whether dropping a pending alert would leave a critical fault unreported, because a drain explains the silence. */
+  #isHiddenByDrain({ isAboutInactivity }: Trigger, { severity }: Variant, labels: Labels): boolean {
+    if (severity !== "critical" || isAboutInactivity) return false;
+    return this.#options.isDrained?.(labels.get("cluster"), labels.get("host")) === true;
   }
 
   /** Whether the host is unknown, or has none of the metrics that the trigger uses. */

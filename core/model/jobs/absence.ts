@@ -9,14 +9,18 @@ export interface Absence {
    * checks and schedulers drain hosts because they are broken, so a drain does not prove that anybody knows.
    */
   readonly drainedMs?: number;
+  /** Set for a reboot: the earliest time at which the host may have gone silent as planned, in epoch ms. */
+  readonly rebootMs?: number;
 }
 
 /**
  * Whether an absence explains a problem of its host. A drain explains only silence and idleness that begin after it.
+ * A reboot explains everything except silence and idleness that began before it.
  * @param inactiveSinceMs when the silence or idleness began, in epoch ms; undefined for any other problem
  */
-export function explains({ drainedMs }: Absence, inactiveSinceMs: number | undefined): boolean {
-  return drainedMs === undefined || (inactiveSinceMs !== undefined && inactiveSinceMs >= drainedMs);
+export function explains({ drainedMs, rebootMs }: Absence, inactiveSinceMs: number | undefined): boolean {
+  if (inactiveSinceMs === undefined) return drainedMs === undefined;
+  return inactiveSinceMs >= (drainedMs ?? rebootMs ?? 0);
 }
 
 /** A host that the scheduler has drained or marked as down. */

@@ -138,7 +138,8 @@ function toNodeState(words: ReadonlySet<string>, isBusy: boolean): NodeState {
   if (hasState("REBOOT_ISSUED", "POWERING_UP")) return "rebooting";
   // Slurm defers power-down and reboot requests until the node's jobs have ended.
   if (!isBusy && hasState("POWER_DOWN")) return "powered-down";
-  if (!isBusy && hasState("REBOOT_REQUESTED")) return "rebooting";
+  // A node that died while the request was waiting has lost its jobs too, but its reboot is never issued.
+  if (!isBusy && hasState("REBOOT_REQUESTED") && !hasState("NOT_RESPONDING")) return "rebooting";
   if (hasState("MAINTENANCE", "MAINT")) return "maintenance";
   // FAIL means that an administrator expects the node to fail.
   if (hasState("DRAIN", "FAIL")) return isBusy ? "draining" : "drained";

@@ -129,6 +129,9 @@ describe.each([
     ["is still drained after maintenance", [drain, wait(1), become({ state: "maintenance" }), die, wait(9), drain]],
     ["is rebooting", [reboot, die, wait(30)]],
     ["is still drained after its reboot", [drain, wait(1), reboot, die, wait(9), drain, boot]],
+    ["reboots after its last job", [draining, wait(5), die, wait(0.5), reboot]],
+    ["is rebooted long after it was drained and switched off", [drain, wait(1), die, wait(9), reboot]],
+    ["is powering up", [become({ state: "powered-down" }), die, wait(9), reboot]],
     ["is powered down", [become({ state: "powered-down" }), die]],
   ])("is not reported if it %s", async (_when, steps) => {
     expect((await play(steps, hasTimes)).subjects).toEqual([]);
@@ -141,6 +144,8 @@ describe.each([
     ["is marked as down", [die, wait(1), become({ state: "down" })]],
     ["died with its jobs while draining", [draining, wait(1), die, wait(3), become({ state: "drained" })]],
     ["does not return from its reboot", [drain, wait(1), reboot, die, wait(9), drain]],
+    ["died with its jobs before its reboot", [draining, wait(1), die, wait(3), reboot]],
+    ["died before a reboot was requested, and Grate restarts", [die, wait(3), reboot, wait(1), restart]],
     ["never finishes rebooting", [reboot, die, wait(115)]],
     ["was drained, but the scheduler has long been silent", [drain, wait(1), die, stopScheduler, wait(10)]],
     ["is reserved", [become({ state: "reserved" }), wait(1), die]],
@@ -170,6 +175,16 @@ describe("a drained host", () => {
   ])("that became idle %s the drain", async (_when, steps, count) => {
     const triggers = [{ name: "unused", when: "load_one < 0.1", for: "5m", notify: ["ops"] }];
     expect((await play(steps, true, { triggers })).subjects).toHaveLength(count);
+  });
+
+  const heat: Step = (site) => site.measure(CN1, { cpu_temp: 97 });
+  const cool: Step = (site) => site.measure(CN1, { cpu_temp: 50 });
+
+  test.each<[string, Step[], string[]]>([
+    ["dies", [die], ["FIRING critical: cpu-too-hot on cn1 (khab)"]],
+    ["cools down and is switched off", [cool, wait(1), die], []],
+  ])("that %s while a critical alert is pending", async (_what, steps, subjects) => {
+    expect((await play([heat, drain, wait(2), ...steps])).subjects).toEqual(subjects);
   });
 
   test("is left alone by commands, although its fault is reported", async () => {
