@@ -8,6 +8,7 @@ import type { QueryData } from "../../core/promql/data.js";
 import type { CommandRunner } from "../actions/command-runner.js";
 import type { Recorder, Recording } from "../rules/recorder.js";
 import type { CurrentSeries } from "../series/current-series.js";
+import { getSeenMs } from "../series/universe.js";
 import type { AlertStore } from "../state/alert-store.js";
 import { Evaluation, type EvaluationContext } from "../state/evaluation.js";
 import { type EvaluatedAlert, Evaluator, type EvaluatorOptions } from "./evaluator.js";
@@ -90,7 +91,11 @@ export class TriggerEngine {
   constructor(options: TriggerEngineOptions) {
     this.#options = options;
     this.#clock = options.clock;
-    this.#evaluator = new Evaluator({ ...options, states: options.store.states });
+    this.#evaluator = new Evaluator({
+      ...options,
+      states: options.store.states,
+      getSeenMs: (cluster, host) => getSeenMs(options.views(), cluster, host),
+    });
   }
 
   /** Ends alerts of triggers that were removed from the configuration. Call this once the store is open. */

@@ -25,7 +25,7 @@ import type { CurrentSeries } from "../series/current-series.js";
 import type { ActiveAlert, AlertStates } from "../state/alert-states.js";
 import type { Evaluation } from "../state/evaluation.js";
 import { evaluateCondition, type Outcome } from "./condition.js";
-import { EvidenceReader } from "./evidence.js";
+import { EvidenceReader, type GetSeenMs } from "./evidence.js";
 import { findVariant, type Trigger, type Variant } from "./trigger.js";
 
 /** Grace period after startup. After this time, alerts expire if their host or metrics have still not been reported. */
@@ -41,6 +41,7 @@ export interface EvaluatorOptions {
   readonly triggers: ReadonlyMap<string, Trigger>;
   readonly series: CurrentSeries;
   readonly states: AlertStates;
+  readonly getSeenMs?: GetSeenMs;
   /** Whether a drain is the only explanation for the host's silence, should it go silent now. */
   readonly isDrained?: (cluster: string, host: string) => boolean;
   readonly clock: Clock;
@@ -93,7 +94,7 @@ export class Evaluator {
 
   /** Starts a new evaluation. Call this after CurrentSeries.begin(). */
   begin(nowMs: number): void {
-    this.#evidence = new EvidenceReader(this.#options.series, nowMs);
+    this.#evidence = new EvidenceReader(this.#options.series, nowMs, this.#options.getSeenMs);
   }
 
   evaluate(evaluation: Evaluation, trigger: Trigger, nowMs: number): void {
@@ -122,8 +123,8 @@ export class Evaluator {
 
   /** Returns all pending and firing alerts, with the current values of their conditions. */
   alerts(nowMs: number): EvaluatedAlert[] {
-    const { states, triggers, series } = this.#options;
-    const evidence = new EvidenceReader(series, nowMs);
+    const { states, triggers, series, getSeenMs } = this.#options;
+    const evidence = new EvidenceReader(series, nowMs, getSeenMs);
     const outcomes = new Map<Trigger, { holds: ReadonlyMap<string, Variant>; unknown: ReadonlySet<string> }>();
     return [...states.allActive()].map((active) => {
       const trigger = triggers.get(active.trigger);

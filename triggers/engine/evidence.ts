@@ -43,14 +43,19 @@ const REASON_METRICS: Readonly<Record<string, string>> = {
 const SILENCE_SECONDS = "host_silence_seconds";
 const SILENCE = parseQuery(SILENCE_SECONDS);
 
+/** Returns when a host was last heard, in epoch ms, or undefined if it is unknown. */
+export type GetSeenMs = (cluster: string, host: string) => number | undefined;
+
 /** Evaluates the operands of conditions. Each operand is evaluated once for all series of a trigger. */
 export class EvidenceReader {
   readonly #series: CurrentSeries;
   readonly #nowMs: number;
+  readonly #getSeenMs: GetSeenMs | undefined;
   readonly #operands = new Map<Expression, OperandValues>();
   readonly #queryResults = new Map<string, TemplateValue>();
 
-  constructor(series: CurrentSeries, nowMs: number) {
+  constructor(series: CurrentSeries, nowMs: number, getSeenMs?: GetSeenMs) {
+    this.#getSeenMs = getSeenMs;
     this.#series = series;
     this.#nowMs = nowMs;
   }
@@ -134,7 +139,11 @@ export class EvidenceReader {
   /** Describes how long the host has been silent. The result is empty if it is not silent. */
   #formatSilence(variant: Variant, labels: Labels): string[] {
     const silenceS = this.#findValue(variant, SILENCE, labels) ?? 0;
-    return silenceS > 0 ? [`silent for ${formatDuration(silenceS * 1_000)}`] : [];
+    if (silenceS <= 0) return [];
+    // The series is rewritten only every few minutes.
+    const seenMs = this.#getSeenMs?.(labels.get("cluster"), labels.get("host")) ?? this.#nowMs;
+    const currentS = Math.max(silenceS, Math.round((this.#nowMs - seenMs) / 1_000));
+    return [`silent for ${formatDuration(currentS * 1_000)}`];
   }
 
   #formatReason(metric: string, value: number, labels: Labels): string {

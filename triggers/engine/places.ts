@@ -28,6 +28,8 @@ interface Located {
 export interface HostPresence {
   readonly labels: AlertLabels;
   readonly isSilent: boolean;
+  /** When the host was last heard, in epoch ms. */
+  readonly seenMs: number;
 }
 
 /** The hosts of one cluster that have the same value for a label. */

@@ -116,7 +116,7 @@ export class SilentTogether {
   listPresence({ hosts, find }: Pick<SilentTogetherInputs, "hosts" | "find">): HostPresence[] {
     const silent = new Set(find(SILENT));
     return hosts().flatMap(({ labels, seenMs }) =>
-      seenMs === 0 ? [] : { labels: this.#toObject(labels), isSilent: silent.has(labels) },
+      seenMs === 0 ? [] : { labels: this.#toObject(labels), isSilent: silent.has(labels), seenMs },
     );
   }
 

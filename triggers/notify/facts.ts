@@ -185,9 +185,9 @@ export function describeReport(report: IncidentReport, site: Site): ReportFacts 
   const common = { description, firstMs };
   const alertRows = isSummarized
     ? findings.length > 1
-      ? findings.slice(0, ALERTS_LISTED_MAX).map(({ hosts, seen, firstMs }) => ({
-          subject: hosts,
-          state: `${seen}, first at ${formatTime(firstMs, site)}`,
+      ? findings.slice(0, ALERTS_LISTED_MAX).map((finding) => ({
+          subject: finding.hosts,
+          state: formatFinding(finding, "", site),
         }))
       : []
     : [...groupBy(items, (item) => describeAlertState(item, site, common))].map(([state, group]) => ({
@@ -220,7 +220,9 @@ export function describeReport(report: IncidentReport, site: Site): ReportFacts 
     alerts: isSingle || report.outage !== undefined ? [] : alertRows,
     more: isSummarized ? unlisted : count - items.length,
     facts: [
-      ...(isSingle ? listAlertFacts(first, site) : [{ name: "Since", value: formatTimestamp(firstMs, site) }]),
+      ...(isSingle
+        ? listAlertFacts(first, site)
+        : [{ name: "Since", value: formatTimestamp(report.outage?.heardMs?.[0] ?? firstMs, site) }]),
       ...listIdleFacts(report),
       ...listIncidentFacts(report),
       ...buildRunbookFields(report, site),
@@ -242,26 +244,40 @@ function formatSentence(report: IncidentReport, findings: readonly Finding[], si
   const end = joined === undefined ? "" : `, ${count} alerts in total`;
   if (finding !== undefined && other === undefined && finding.count > ALERTS_LISTED_MAX && finding.hosts !== "") {
     const unlisted = count > items.length ? ` and ${count - items.length} more` : "";
-    const seen = `${finding.seen} on ${finding.hosts}${unlisted}, first at ${formatTime(finding.firstMs, site)}`;
+    const seen = formatFinding(finding, `${finding.isTotal ? ", including" : " on"} ${finding.hosts}${unlisted}`, site);
     return `${trigger} ${verb.replace(/ on$/, "")}${formatClusterSuffix(report, place)}: ${seen}${end}.`;
   }
   const where = `${joined?.place ?? place}${formatClusterSuffix(report, place)}`;
-  const seen = finding?.count === 1 && other === undefined && !items.some(isMoreInformative) ? finding.seen : "";
+  const isSimple = finding?.count === 1 && other === undefined && !items.some(isMoreInformative);
+  const seen = !isSimple ? "" : finding.heardMs.length > 0 ? formatFinding(finding, "", site) : finding.seen;
   return `${trigger} ${verb} ${where}${seen === "" ? "" : `: ${seen}`}${end}.`;
+}
+
+/** Formats what was observed and when: "94 to 95 °C on cn[204-233], first at 15:39". */
+function formatFinding({ seen, firstMs, heardMs }: Finding, where: string, site: Site): string {
+  if (heardMs.length > 0) return `silent${where}, ${formatLastHeard(heardMs, site)}`;
+  return `${seen}${where}, first at ${formatTime(firstMs, site)}`;
+}
+
+/** Formats when silent hosts were last heard. Unlike a duration, this stays true in reminders and late emails. */
+function formatLastHeard(timesMs: readonly number[], site: Site): string {
+  const [firstMs, lastMs] = [Math.min(...timesMs), Math.max(...timesMs)];
+  const format = lastMs - firstMs < 12 * HOUR_MS ? formatTime : formatTimestamp;
+  const [first, last] = [format(firstMs, site), format(lastMs, site)];
+  return first === last ? `last heard at ${first}` : `last heard between ${first} and ${last}`;
 }
 
 /** Formats the opening sentence of an outage: "Rack 8 in cluster khab is silent, 40 of 40 hosts: n[281-320]." */
 function formatOutageSentence(report: IncidentReport, outage: Outage, site: Site): string {
-  const { kind, items, recovered, stillSilent } = report;
-  const { where, isPlural, isWhole, count, hosts } = outage;
+  const { recovered, stillSilent } = report;
+  const { where, isPlural, isWhole, count, hosts, heardMs } = outage;
   const { silence } = selectWording(report);
   const cluster = formatClusterSuffix(report, where);
   if (stillSilent !== undefined) {
     const back = recovered === undefined ? "" : `: ${formatHostCount(recovered.count)} ${silence}, ${recovered.hosts}`;
     return `The outage${where === "" ? "" : ` of ${where}`}${cluster} has ended${back}.`;
   }
-  const firstMs = Math.min(...items.map(({ activeAtMs }) => activeAtMs));
-  const end = `${hosts}${kind === "ended" ? "" : `, first at ${formatTime(firstMs, site)}`}.`;
+  const end = `${hosts}${heardMs === undefined ? "" : `, ${formatLastHeard(heardMs, site)}`}.`;
   if (where === "") return `${formatExtent(outage)}${cluster} ${count === 1 ? "is" : "are"} ${silence}: ${end}`;
   const state = isWhole ? silence : silence.replace("silent", "partly silent");
   return `${capitalize(where)}${cluster} ${isPlural ? "are" : "is"} ${state}, ${formatExtent(outage)}: ${end}`;
@@ -408,11 +424,12 @@ function describeAlertState(
   site: Site,
   common: { readonly description: string; readonly firstMs: number },
 ): string {
-  const { evidence, activeAtMs, endedAtMs, reason, description } = item;
+  const { evidence, activeAtMs, endedAtMs, reason, description, heardMs } = item;
   const end =
     endedAtMs === 0 ? "" : `, ${printable(reason ?? `ended after ${formatAlertDuration(item)}`, CONDITION_SHOWN_MAX)}`;
   const isShownElsewhere = common.description !== "" || description === "" || endedAtMs > 0;
   const suffix = isShownElsewhere ? "" : `: ${description}`;
+  if (heardMs !== undefined) return `silent, ${formatLastHeard([heardMs], site)}${suffix}`;
   const since = activeAtMs === common.firstMs ? "" : `, since ${formatTime(activeAtMs, site)}`;
   return `${formatEvidence(evidence)}${since}${end}${suffix}`;
 }

@@ -4,6 +4,7 @@ import { SPACE, toReading } from "../../core/chart/units.js";
 import { parseSimpleComparison } from "../../core/model/alerts/comparison.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { groupBy } from "../../core/model/util/group-by.js";
+import { HOSTS_DRAINED } from "../engine/removals.js";
 import type { IncidentReport, NotificationItem, Outage, ReportedIdleness } from "../state/incident.js";
 
 /** Matches one metric and its value, as formatted by engine/evidence.ts. */
@@ -20,6 +21,10 @@ export interface Finding {
   readonly count: number;
   /** When the earliest alert in the group became active, in epoch ms. */
   readonly firstMs: number;
+  /** When each host was last heard, in epoch ms; empty unless the finding is that the hosts are silent. */
+  readonly heardMs: readonly number[];
+  /** Whether `seen` is a count that may include other hosts. */
+  readonly isTotal: boolean;
 }
 
 /** Formats an alert's evidence for display: "cpu_temp = 85 Celsius" becomes "85 °C". */
@@ -44,7 +49,9 @@ export function isHostSilentEvidence(evidence: string): boolean {
 
 /** Groups alerts whose evidence differs only in numbers. The largest group comes first. */
 export function groupFindings(items: readonly NotificationItem[]): Finding[] {
-  const groups = groupBy(items, ({ evidence }) => evidence.replace(/-?\d[\d.]*(?:e[-+]?\d+)?/g, "#"));
+  const groups = groupBy(items, ({ evidence, heardMs }) =>
+    heardMs === undefined ? evidence.replace(/-?\d[\d.]*(?:e[-+]?\d+)?/g, "#") : undefined,
+  );
   const findings = [...groups.values()].map((group): Finding => {
     const values = group.flatMap(({ evidence }) => parseReading(evidence)?.value ?? []);
     const [{ evidence: first }] = group as [NotificationItem];
@@ -53,6 +60,8 @@ export function groupFindings(items: readonly NotificationItem[]): Finding[] {
       hosts: formatHostNames([...new Set(group.flatMap(({ labels }) => labels["host"] ?? []))]),
       seen: reading === undefined ? formatEvidence(first) : formatReadings(values, reading),
       count: group.length,
+      heardMs: group.flatMap(({ heardMs }) => heardMs ?? []),
+      isTotal: reading?.metric === HOSTS_DRAINED,
       firstMs: Math.min(...group.map(({ activeAtMs }) => activeAtMs)),
     };
   });
@@ -85,6 +94,7 @@ function parseReading(evidence: string): Reading | undefined {
 
 /** Formats a range of readings. Without a unit, the metric's name is included so that the number makes sense. */
 function formatReadings(values: readonly number[], { metric, units }: Reading): string {
+  if (metric === HOSTS_DRAINED && Math.min(...values) > 1) return `${formatRange(values)} hosts drained in total`;
   return `${units === "" ? `${metric} ` : ""}${formatRange(values, units)}`;
 }
 
@@ -110,7 +120,9 @@ export function formatHostNames(hosts: readonly string[]): string {
 }
 
 /** Formats the numbers of an outage: "40 of 40 hosts", or "40 of 40 hosts and 2 elsewhere". */
-export function formatExtent({ count, size, elsewhere }: Outage): string {
+export function formatExtent({ count, size, elsewhere, isPlural }: Outage): string {
+  // With several places, the size is that of the cluster, which includes the hosts elsewhere.
+  if (isPlural && elsewhere > 0) return `${count + elsewhere} of ${size} hosts, ${elsewhere} of them elsewhere`;
   return `${count} of ${size} ${size === 1 ? "host" : "hosts"}${elsewhere === 0 ? "" : ` and ${elsewhere} elsewhere`}`;
 }
 

@@ -4,7 +4,13 @@
  */
 import { getOrInsert } from "../../core/base/maps.js";
 import type { Severity } from "../../core/model/alerts/alert.js";
-import { type FiredAlert, getDeliveredMs, type Incident, type IncidentReport } from "../state/incident.js";
+import {
+  type EarlierNotice,
+  type FiredAlert,
+  getDeliveredMs,
+  type Incident,
+  type IncidentReport,
+} from "../state/incident.js";
 import type { NextReport, ReceiverView } from "./next-report.js";
 import type { Escalation, Routes } from "./routes.js";
 
@@ -43,6 +49,8 @@ export class EscalationState {
   readonly #responsible = new Set<string>();
   /** Receivers added by an escalation. */
   readonly #escalatedTo = new Set<string>();
+  /** Receivers of a step who were notified of the incident earlier, but not of the episode that is escalating now. */
+  readonly #unaware = new Map<string, Episode>();
 
   constructor(incident: Incident, context: EscalationContext) {
     this.#incident = incident;
@@ -83,6 +91,10 @@ export class EscalationState {
       // A step that adds nobody must not hide that the receivers before it are unreachable.
       if (added.length === 0) continue;
       stepReceivers = added;
+      for (const receiver of stepReceivers) {
+        if (this.#isNotified(receiver) && this.#getDeliveryTimes([receiver], episode).sentMs === NEVER)
+          this.#unaware.set(receiver, episode);
+      }
       if (atMs > nowMs) {
         for (const receiver of stepReceivers) this.next.set(receiver, Math.min(this.next.get(receiver) ?? NEVER, atMs));
         return;
@@ -149,13 +161,35 @@ export class EscalationState {
     reports: readonly NextReport[],
   ): readonly NextReport[] {
     if (notified?.state !== "firing") {
-      const nextMs = this.next.get(receiver);
-      if (nextMs !== undefined) return [...reports, { kind: "escalated", atMs: nextMs }];
+      if (this.next.has(receiver)) return [...reports, ...this.planStep(receiver)];
       return this.#escalatedTo.has(receiver) ? reports.map((report) => ({ ...report, kind: "escalated" })) : reports;
     }
+    if (this.#findNewEpisode(receiver) !== undefined && reports.some(({ kind }) => kind === "growing"))
+      return [{ kind: "escalated", atMs: this.#context.nowMs }];
     const isOpen = shown.some(({ joined }) => notified.known.has(joined));
     if (!isOpen || this.#listNewlyEscalated(receiver).length === 0) return reports;
     return [{ kind: "escalated", atMs: this.#context.nowMs }, ...reports];
+  }
+
+  /** Plans the report that the receiver will get if nobody responds before its step is due. */
+  planStep(receiver: string): NextReport[] {
+    const atMs = this.next.get(receiver);
+    const isNews = !this.#isNotified(receiver) || this.#unaware.has(receiver);
+    return atMs !== undefined && isNews ? [{ kind: "escalated", atMs }] : [];
+  }
+
+  /** Returns the episode that has just been escalated to a receiver who knows only the incident's earlier alerts. */
+  #findNewEpisode(receiver: string): Episode | undefined {
+    return this.#escalatedTo.has(receiver) ? this.#unaware.get(receiver) : undefined;
+  }
+
+  /** Lists the responders who were notified of the episode. */
+  #listNotices(episode: Episode): EarlierNotice[] {
+    return [...this.#incident.notified].flatMap(([receiver, { isResponder }]) => {
+      const { sentMs, acceptedMs } = this.#getDeliveryTimes([receiver], episode);
+      if (sentMs === NEVER || !(isResponder || this.#responsible.has(receiver))) return [];
+      return [{ receiver, agoMs: this.#context.nowMs - sentMs, isReached: acceptedMs !== NEVER }];
+    });
   }
 
   /** Whether an escalation currently expects the receiver to respond. */
@@ -166,6 +200,8 @@ export class EscalationState {
   /** Returns details about which other receivers were notified, for inclusion in this receiver's next report. */
   describeOthers(kind: NextReport["kind"], receiver: string): Pick<IncidentReport, "before" | "escalatedTo"> {
     if (kind !== "firing" && kind !== "escalated") return {};
+    const episode = this.#findNewEpisode(receiver);
+    if (episode !== undefined) return { before: this.#listNotices(episode), escalatedTo: [] };
     if (this.#isNotified(receiver)) return { escalatedTo: this.#listNewlyEscalated(receiver) };
     const isEscalated = this.#escalatedTo.has(receiver);
     const earlierNotices = [...this.#incident.notified].flatMap(([name, { firstMs, isResponder, isUnpaced }]) => {

@@ -172,11 +172,14 @@ export function planCommandReport(
  */
 function planPartialRecovery(
   { firing, ended, acknowledgement }: Incident,
-  { known, lastMs, isFlapping }: ReceiverState,
+  { known, lastMs, recoveredMs = lastMs, isFlapping }: ReceiverState,
   shown: readonly FiredAlert[],
   { clearedForMs }: Timing,
 ): NextReport[] {
-  const recovered = [...ended.values()].filter(({ alert, endedAtMs }) => endedAtMs > lastMs && known.has(alert.joined));
+  // An end is dated by the start of its evaluation, so it can precede a notification that did not know of it.
+  const recovered = [...ended.values()].filter(
+    ({ alert, endedAtMs }) => endedAtMs > recoveredMs && known.has(alert.joined),
+  );
   if (
     isFlapping ||
     recovered.length < Math.max(PLACE_HOSTS_MIN, RECOVERED_SHARE_MIN * (recovered.length + firing.size))

@@ -11,6 +11,12 @@ import type { FiredAlert, Incident, IncidentReport } from "../state/incident.js"
 /** Returns the scheduler's latest report on a host, or undefined if no scheduler manages it. */
 export type FindNode = (cluster: string, host: string) => SchedulerNode | undefined;
 
+interface HostLookup {
+  readonly findNode: FindNode;
+  /** Whether the description should say that the host is silent. */
+  readonly isSilent: (labels: FiredAlert["labels"]) => boolean;
+}
+
 const STATE_TEXTS: Partial<Record<NodeState, string>> = {
   draining: "draining",
   drained: "drained",
@@ -35,10 +41,10 @@ interface RemovedHost {
 export function describeOutOfService(
   alerts: readonly FiredAlert[],
   isEnded: boolean,
-  findNode: FindNode,
+  lookup: HostLookup,
   formatTime: (timeMs: number) => string,
 ): { readonly lines: readonly string[]; readonly stillOut?: string } {
-  const hosts = findRemovedHosts(alerts, findNode);
+  const hosts = findRemovedHosts(alerts, lookup);
   const adverb = isEnded ? "still " : "";
   const groups = groupByReason(hosts);
   const lines = groups.slice(0, REASONS_SHOWN_MAX).map((group) => {
@@ -62,12 +68,15 @@ export function listReportedAlerts({ alerts }: IncidentReport, incident: Inciden
   return members.filter(({ joined }) => reported.has(joined));
 }
 
-function findRemovedHosts(alerts: readonly FiredAlert[], findNode: FindNode): RemovedHost[] {
+function findRemovedHosts(alerts: readonly FiredAlert[], { findNode, isSilent }: HostLookup): RemovedHost[] {
   const distinct = new Map(alerts.map(({ labels }) => [hostKey(labels), labels]));
-  return [...distinct.values()].flatMap(({ cluster = "", host = "" }) => {
+  return [...distinct.values()].flatMap((labels) => {
+    const { cluster = "", host = "" } = labels;
     const node = findNode(cluster, host);
-    const state = node && STATE_TEXTS[node.state];
-    return node && state ? [{ host, state, ...parseReason(node), sinceMs: node.reasonSinceMs }] : [];
+    const text = node && STATE_TEXTS[node.state];
+    if (node === undefined || text === undefined) return [];
+    const state = isSilent(labels) ? `${text} and silent` : text;
+    return [{ host, state, ...parseReason(node), sinceMs: node.reasonSinceMs }];
   });
 }
 

@@ -21,7 +21,7 @@ const PLACES_MAX = { named: 6, listed: 25 };
 /** An outage's share of one cluster. */
 interface ClusterPart {
   readonly cluster: string;
-  readonly size: number;
+  readonly hosts: readonly HostPresence[];
   /** Empty if the outage is scattered or covers the whole cluster. */
   readonly places: readonly Place<HostPresence>[];
   /** The hosts of the places, or of the cluster if there are no places. */
@@ -69,9 +69,16 @@ export class Outages {
     const stillSilent = isOver ? cleared.filter(({ isSilent }) => isSilent) : [];
     return {
       ...(outage && { outage, place: formatOutagePlace(outage) }),
+      recoveredMs: ended.reduce((latestMs, { endedAtMs }) => Math.max(latestMs, endedAtMs), 0),
       ...(recovered.length > 0 && { recovered: countHosts(recovered) }),
       ...(stillSilent.length > 0 && { stillSilent: countHosts(stillSilent) }),
     };
+  }
+
+  /** Returns when a silent host was last heard, in epoch ms, or undefined if the host is not silent. */
+  getSilentSinceMs(labels: AlertLabels): number | undefined {
+    const host = this.#getHosts().get(hostKey(labels));
+    return host?.isSilent ? host.seenMs : undefined;
   }
 
   #describe(incident: Incident, alerts: readonly FiredAlert[], isOver: boolean): Outage | undefined {
@@ -120,7 +127,7 @@ function findClusterPart(
     .sort((a, b) => compareHosts(a.name, b.name));
   const scope = places.length > 0 ? places.flatMap((place) => place.hosts) : hosts;
   for (const host of scope) if (alerting.has(host)) lost.add(host);
-  return { cluster: getCluster(own[0] as HostPresence), size: hosts.length, places, scope, lost };
+  return { cluster: getCluster(own[0] as HostPresence), hosts, places, scope, lost };
 }
 
 function summarize(parts: readonly ClusterPart[], isOver: boolean): Outage {
@@ -129,7 +136,9 @@ function summarize(parts: readonly ClusterPart[], isOver: boolean): Outage {
   const places = parts.flatMap((part) => part.places.map((place) => ({ ...place, cluster: part.cluster })));
   const count = scope.filter((host) => lost.has(host)).length;
   const isWhole = scope.every((host) => host.isSilent || lost.has(host));
-  const others = isOver ? [] : scope.filter((host) => host.isSilent && !lost.has(host));
+  const others = isOver ? [] : parts.flatMap(({ hosts }) => hosts.filter((host) => host.isSilent && !lost.has(host)));
+  const heard = isOver ? [] : [...lost].map(({ seenMs }) => seenMs).sort((a, b) => a - b);
+  const [firstMs] = heard;
   const shares = places.map(({ label, name, cluster, hosts }) => {
     const place = withCluster(`${label} ${printableName(name)}`, parts.length > 1 ? printableName(cluster) : "");
     return `${place}: ${hosts.filter((host) => lost.has(host)).length} of ${hosts.length}`;
@@ -140,10 +149,14 @@ function summarize(parts: readonly ClusterPart[], isOver: boolean): Outage {
     isPlural: parts.length > 1 || places.length > 1,
     isWhole,
     count,
-    size: parts.length === 1 && places.length === 1 ? scope.length : parts.reduce((sum, { size }) => sum + size, 0),
+    size:
+      parts.length === 1 && places.length === 1
+        ? scope.length
+        : parts.reduce((sum, { hosts }) => sum + hosts.length, 0),
     elsewhere: lost.size - count,
     hosts: countHosts([...lost]).hosts,
     shares: unlisted > 0 ? [...shares.slice(0, PLACES_MAX.listed), `and ${unlisted} more`] : shares,
+    ...(firstMs !== undefined && { heardMs: [firstMs, heard.at(-1) ?? firstMs] }),
     ...(others.length > 0 && { others: countHosts(others) }),
   };
 }

@@ -13,7 +13,13 @@ import {
 } from "./next-report.js";
 import type { IncidentView } from "./report.js";
 import type { Routes } from "./routes.js";
-import { getCauseRank, getWorstSeverity, HOST_LOSS_TRIGGERS, type SuppressionSnapshot } from "./suppression.js";
+import {
+  getCauseRank,
+  getWorstSeverity,
+  HOST_LOSS_TRIGGERS,
+  type SilenceableAlert,
+  type SuppressionSnapshot,
+} from "./suppression.js";
 
 /** The planned reports to one receiver about one incident. The first report to become due is sent. */
 export interface Plan extends IncidentView {
@@ -108,7 +114,7 @@ export class Outlook {
   }
 
   /** Describes the silence, maintenance or planned absence that applies to the alert; "" if there is none. */
-  getSilenceReason(alert: FiredAlert): string {
+  getSilenceReason(alert: SilenceableAlert): string {
     return this.#suppression.getSilenceReason(alert);
   }
 
@@ -151,7 +157,9 @@ export class Outlook {
         ({ kind }) => isConcerned || kind === "ended",
       );
       const isRelieved = !isConcerned && receiverView.notified?.state === "firing";
-      const reports = isRelieved ? baseReports : escalated.addEscalation(receiver, receiverView, baseReports);
+      const reports = isRelieved
+        ? [...baseReports, ...escalated.planStep(receiver)]
+        : escalated.addEscalation(receiver, receiverView, baseReports);
       const command = planCommandReport(receiverProblems, informed.get(receiver), timing);
       const isRecipient = chats.has(receiver) || isAwaitingAcknowledgement(incident, receiverView.notified);
       const acknowledgement = isRecipient ? planAcknowledgementReport(incident, receiverView.notified) : undefined;

@@ -1,7 +1,7 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable } from "../../core/base/printable.js";
 import { formatLocalTime } from "../../core/chart/time-zone.js";
-import type { Alert, Audience, Notice, Severity } from "../../core/model/alerts/alert.js";
+import type { Alert, AlertLabels, Audience, Notice, Severity } from "../../core/model/alerts/alert.js";
 import { alertKey, hostKey } from "../../core/model/alerts/alert-location.js";
 import { COMMON_LOCATION_LENGTH_MAX, formatCommonLocation } from "../../core/model/alerts/common-location.js";
 import {
@@ -12,6 +12,7 @@ import {
 } from "../../core/model/alerts/incident.js";
 import { isDrainReason } from "../../core/model/alerts/note.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
+import { isHostSilentEvidence } from "../notify/findings.js";
 import type { AlertStates } from "../state/alert-states.js";
 import type { Transaction } from "../state/alert-store.js";
 import {
@@ -28,7 +29,7 @@ import { Outlook, type Plan } from "./outlook.js";
 import { buildReport, findCommonCluster, formatNotes, summarizeCommands } from "./report.js";
 import { pickMostUrgent, RECEIVER_FAILING, type Routes, resolveRosters, routeAroundReceiver } from "./routes.js";
 import type { PolicySettings } from "./settings.js";
-import { getWorstSeverity } from "./suppression.js";
+import { getWorstSeverity, HOST_LOSS_TRIGGERS } from "./suppression.js";
 import { sendChanges } from "./unpaced.js";
 import { buildWeeklyReport } from "./weekly-report.js";
 
@@ -144,7 +145,7 @@ export class Policy {
           ...(escalated.isResponder(receiver) && { isResponder: true as const }),
         };
         const described = { ...report, ...outages.describeReport(incident, report) };
-        getOrInsert(due, receiver, () => []).push(this.#enrichReport(described, states, nowMs));
+        getOrInsert(due, receiver, () => []).push(this.#enrichReport(described, states, outages, nowMs));
       }
     }
     return due;
@@ -195,6 +196,7 @@ export class Policy {
       const fired = incident?.firing.get(alertKey(alert.labels));
       const { sending: routes } =
         fired === undefined ? this.#getRoutes(alert, alert.severity, nowMs) : outlook.getRoutes(fired);
+      const reason = fired === undefined ? outlook.getSilenceReason(alert) : this.#getReason(fired, outlook);
       const names = [...new Set([...routes.keys(), ...(incident?.notified.keys() ?? [])])];
       const notices = names.flatMap((receiver): Notice[] => {
         const created = incident && fired && outlook.deliveries.listNotices(incident, fired, receiver);
@@ -203,13 +205,13 @@ export class Policy {
         if (sending === "weekly") return [{ receiver, state: "weekly", atMs: weeklyMs }];
         if (sending === "never") return [];
         if (incident === undefined || fired === undefined) {
+          if (reason !== "") return [];
           const waitMs = unpaced.has(receiver) ? 0 : timing.groupWaitMs;
           return [{ receiver, state: "due", atMs: Math.max(firesAtMs, nowMs) + waitMs }];
         }
         const atMs = getDueTimes(incident, receiver).get(fired);
         return atMs === undefined ? [] : [{ receiver, state: "due", atMs }];
       });
-      const reason = fired === undefined ? "" : this.#getReason(fired, outlook);
       if (reason !== "") return { notices, held: reason };
       return notices.length > 0
         ? { notices }
@@ -305,10 +307,13 @@ export class Policy {
       const reason = this.#getReason(alert, outlook);
       if (reason !== "") reasons.set(reason, (reasons.get(reason) ?? 0) + 1);
     }
-    const [next] = outlook
+    const upcoming = outlook
       .getPlans(incident)
       .flatMap((plan) => this.#listUpcoming(plan, states, nowMs))
       .sort((a, b) => a.atMs - b.atMs);
+    // The all-clear for someone whose alerts have ended must not hide a pending escalation of the others.
+    const nextNews = upcoming.find(({ kind }) => kind !== "ended");
+    const next = nextNews?.kind === "escalated" ? nextNews : upcoming[0];
     return {
       id,
       version,
@@ -385,8 +390,9 @@ export class Policy {
       if (shown.length === 0) notes.push("It is not firing at the moment.");
       else if (shown.length < alerts.size) {
         const view = { notified: undefined, shown, severity, isCritical: false, reasons: new Map(), problems: [] };
-        const rebuilt = this.#enrichReport(buildReport({ kind, atMs: nowMs }, incident, view), states, nowMs);
-        const outage = new Outages(states, this.#options.presence).describeReport(incident, rebuilt);
+        const outages = new Outages(states, this.#options.presence);
+        const rebuilt = this.#enrichReport(buildReport({ kind, atMs: nowMs }, incident, view), states, outages, nowMs);
+        const outage = outages.describeReport(incident, rebuilt);
         current = { ...rebuilt, ...outage, suppressed, ...(problems && { problems }) };
       }
     }
@@ -401,12 +407,26 @@ export class Policy {
     return [...names].filter((name) => !this.#options.unpaced.has(name) && notified?.has(name) !== true);
   }
 
-  /** Adds notes, the outcome of commands and the runbook. */
-  #enrichReport(report: IncidentReport, { events, incidents }: AlertStates, nowMs: number): IncidentReport {
+  /** Adds notes, the start of each silence, the outcome of commands and the runbook. */
+  #enrichReport(
+    report: IncidentReport,
+    { events, incidents }: AlertStates,
+    outages: Outages,
+    nowMs: number,
+  ): IncidentReport {
     const { triggers, openNotes, findNode, timezone } = this.#options;
     const formatTime = (timeMs: number) => formatLocalTime(timeMs, nowMs, timezone);
     const alerts = listReportedAlerts(report, incidents.get(report.incident));
-    const { lines, stillOut } = describeOutOfService(alerts, report.kind === "ended", findNode, formatTime);
+    const isEnded = report.kind === "ended";
+    // A report about silent hosts need not repeat that they are silent.
+    const isObvious = !isEnded && HOST_LOSS_TRIGGERS.includes(report.trigger);
+    const isSilent = (labels: AlertLabels) => !isObvious && outages.getSilentSinceMs(labels) !== undefined;
+    const { lines, stillOut } = describeOutOfService(alerts, isEnded, { findNode, isSilent }, formatTime);
+    const items = report.items.map((item) => {
+      const isAboutSilence = item.endedAtMs === 0 && isHostSilentEvidence(item.evidence);
+      const heardMs = isAboutSilence ? outages.getSilentSinceMs(item.labels) : undefined;
+      return heardMs === undefined ? item : { ...item, heardMs };
+    });
     const userNotes = openNotes().filter((note) => !isDrainReason(note));
     const notes = [...lines, ...formatNotes(report, userNotes, formatTime)];
     const { run = [], runbook = "", condition = report.condition } = triggers.get(report.trigger) ?? {};
@@ -414,6 +434,7 @@ export class Policy {
     const commands = run.length === 0 ? [] : summarizeCommands(incidentEvents);
     return {
       ...report,
+      items,
       condition,
       ...(notes.length === 0 ? {} : { notes }),
       ...(stillOut !== undefined && { stillOut }),
@@ -436,9 +457,11 @@ export class Policy {
     if (fromMs === 0) return [];
     const events = states.events.all().filter(({ trigger, timeMs }) => trigger !== "" && timeMs >= fromMs);
     const open = this.incidents(states, nowMs).filter(({ clearedMs }) => clearedMs === 0);
+    const outages = new Outages(states, this.#options.presence);
+    const hosts = { findNode, isSilent: (labels: AlertLabels) => outages.getSilentSinceMs(labels) !== undefined };
     const describeHosts = (id: string) => {
       const alerts = [...(states.incidents.get(id)?.firing.values() ?? [])];
-      return describeOutOfService(alerts, false, findNode, (timeMs) => formatLocalTime(timeMs, nowMs, timezone)).lines;
+      return describeOutOfService(alerts, false, hosts, (timeMs) => formatLocalTime(timeMs, nowMs, timezone)).lines;
     };
     return [...receivers].flatMap((receiver) => {
       if (unpaced.has(receiver)) return [];

@@ -195,8 +195,11 @@ interface Decision {
   readonly isDrain?: boolean;
 }
 
+/** A pending or firing alert. */
+export type SilenceableAlert = FilterableAlert & Pick<FiredAlert, "activeAtMs">;
+
 interface Rules extends Pick<SuppressionOptions, "isMeasuredElsewhere"> {
-  readonly getDecision: (alert: FiredAlert) => Decision | undefined;
+  readonly getDecision: (alert: SilenceableAlert) => Decision | undefined;
   readonly inhibitedBy: (alert: FilterableAlert) => string | undefined;
 }
 
@@ -232,7 +235,7 @@ export class SuppressionSnapshot {
    * Describes the silence, maintenance period or planned absence that applies to the alert, or returns "" if there is
    * none. Acknowledgements are ignored.
    */
-  getSilenceReason(alert: FiredAlert): string {
+  getSilenceReason(alert: SilenceableAlert): string {
     return this.#rules.getDecision(alert)?.reason ?? "";
   }
 

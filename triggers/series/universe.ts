@@ -129,6 +129,12 @@ export function* listKnownHosts(views: readonly ClusterView[], labels: HostLabel
   }
 }
 
+/** Returns when a host was last heard, in epoch ms, or undefined if it is unknown. */
+export function getSeenMs(views: readonly ClusterView[], cluster: string, host: string): number | undefined {
+  const view = views.find(({ index }) => index.name === cluster);
+  return view?.reportedMs[view.index.findRow(host)] || undefined;
+}
+
 /** Upper limit on the time between a host's last report and the start of its silence. */
 const HEARTBEAT_MS_MAX = 60_000;
 

@@ -408,6 +408,7 @@ export class AlertStates {
       returns,
       isFlapping: kind === "flapping" || (previous?.isFlapping === true && kind !== "ended"),
       toldOf: [...alsoNotified, ...others],
+      ...(report.recoveredMs !== undefined && { recoveredMs: report.recoveredMs }),
       ...((report.isResponder || previous?.isResponder) && { isResponder: true }),
     });
   }

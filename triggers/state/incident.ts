@@ -79,6 +79,8 @@ export interface ReceiverState {
   readonly deliveredMs?: number;
   /** Set if the last finished notification did not reach all recipients. */
   readonly failure?: DeliveryFailure;
+  /** IncidentReport.recoveredMs of the last notification. */
+  readonly recoveredMs?: number;
   /** Number of non-urgent updates sent. */
   readonly slowUpdates: number;
   readonly state: "firing" | "ended";
@@ -218,6 +220,8 @@ export interface NotificationItem
     Partial<Pick<EndedAlert, "ending" | "reason">> {
   /** When the alert ended; 0 while it is firing. */
   readonly endedAtMs: number;
+  /** When the host was last heard, in epoch ms. Set only if the alert is about a silence that continues. */
+  readonly heardMs?: number;
 }
 
 /** Maximum number of alerts listed in a notification. The total count also includes alerts beyond this limit. */
@@ -261,7 +265,9 @@ export interface Outage {
   readonly hosts: string;
   /** The numbers of each place, such as "rack 3: 40 of 40". */
   readonly shares: readonly string[];
-  /** Silent hosts in those places that are not part of the outage, for example because their absence is planned. */
+  /** When the first and the last of its hosts were last heard, in epoch ms; absent if the outage is over. */
+  readonly heardMs?: readonly [first: number, last: number];
+  /** Silent hosts in the same clusters that are not part of the outage, for example because their absence is planned. */
   readonly others?: CountedHosts;
 }
 
@@ -312,9 +318,11 @@ export interface IncidentReport
   readonly outage?: Outage;
   /** Hosts of the outage that are reporting again. */
   readonly recovered?: CountedHosts;
+  /** The latest end of an outage's alert that the report takes into account, in epoch ms; 0 if there is none. */
+  readonly recoveredMs?: number;
   /** Hosts that have not come back although the outage has ended. */
   readonly stillSilent?: CountedHosts;
-  /** Receivers that were notified earlier. Set only if this receiver is new to the incident. */
+  /** Receivers that were notified earlier. Set only if this receiver is new to the incident or to its escalation. */
   readonly before?: readonly EarlierNotice[];
   /** Receivers that were notified because nobody acknowledged the incident. */
   readonly escalatedTo?: readonly string[];

@@ -102,8 +102,8 @@ function formatAudience(alerts: Group, nowMs: number): string {
     const times = alerts.map((alert) => alert.audience?.notices[i]?.atMs ?? 0);
     if (state === "weekly") return `${receiver} in the weekly report`;
     if (state === "sent") return `${receiver} ${formatAge(nowMs, Math.max(...times))} ago`;
-    const lastMs = Math.max(...times);
-    return lastMs <= nowMs ? `${receiver} now` : `${receiver} in ${formatAge(lastMs, nowMs)}`;
+    const firstMs = Math.min(...times);
+    return firstMs <= nowMs ? `${receiver} now` : `${receiver} in ${formatAge(firstMs, nowMs)}`;
   });
   if (held === undefined) return notices.join(", ");
   return `${notices.length === 0 ? "nobody" : notices.join(", ")}: ${held}`;

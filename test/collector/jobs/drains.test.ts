@@ -154,6 +154,22 @@ describe.each([
   });
 });
 
+test("a silent host is described by when it was last heard, and by its current silence", async () => {
+  const site = await Site.start(3);
+  const heard = new Date(site.harness.clock.nowMs()).toISOString().slice(11, 16);
+  die(site);
+  await site.run(9);
+  expect(site.mails[0]?.body).toContain(`host-down is firing on cn1 in cluster khab: silent, last heard at ${heard}.`);
+  expect(site.harness.alerting.alerts()).toMatchObject([{ evidence: "up = 0, silent for 9m" }]);
+});
+
+test("a pending alert of a rebooting host says why nobody will be notified", async () => {
+  const site = await Site.start(3);
+  for (const step of [reboot, die, wait(3)]) await step(site);
+  const [{ state, audience } = {}] = site.harness.alerting.alerts();
+  expect([state, audience]).toEqual(["pending", { notices: [], held: "planned absence: rebooting" }]);
+});
+
 describe("a drained host", () => {
   const corrupt: Step = (site) => site.measure(CN1, { ecc_uncorrected: 1 });
   const repair: Step = (site) => site.measure(CN1, { ecc_uncorrected: 0 });
@@ -185,6 +201,11 @@ describe("a drained host", () => {
     ["cools down and is switched off", [cool, wait(1), die], []],
   ])("that %s while a critical alert is pending", async (_what, steps, subjects) => {
     expect((await play([heat, drain, wait(2), ...steps])).subjects).toEqual(subjects);
+  });
+
+  test("that has died is described as silent in the report of its fault", async () => {
+    const { mails } = await play([heat, drain, wait(2), die]);
+    expect(mails[0]?.body).toContain("cn1 is drained and silent: Kill task failed");
   });
 
   test("is left alone by commands, although its fault is reported", async () => {
@@ -336,6 +357,7 @@ describe("many-hosts-drained", () => {
     site.resume(range(1, 90));
     await site.run(15);
     site.resume(range(91, 100));
+    site.silent.add("cn103");
     await site.run(15);
     expect(listReports(site)).toEqual([
       "firing many-hosts-drained 103",
@@ -348,6 +370,8 @@ describe("many-hosts-drained", () => {
       /100 hosts \(cn\[1-100\]\) are drained: NHC: \/home .*\n3 hosts .* are drained: Prolog error/,
     );
     expect(recovered).toContain("10 hosts (cn[91-100]) are still drained: NHC");
-    expect(resolved).toContain("3 hosts (cn[101-103]) are still drained: Prolog error");
+    expect(resolved).toContain("2 hosts (cn[101-102]) are still drained: Prolog error");
+    expect(resolved).toContain("cn103 is still drained and silent: Prolog error");
+    expect(drained).toContain("103 hosts drained in total, including cn[1-103]");
   });
 });

@@ -183,11 +183,12 @@ describe("several hosts", () => {
         elsewhere: 0,
         hosts: "node[0-39]",
         shares: [],
+        heardMs: [item.activeAtMs - 120_000, item.activeAtMs - 120_000] as const,
       },
     };
     const { subject, body } = renderReport(silent);
     expect(subject).toBe("[grate] FIRING critical: rack 2 (khab) silent, 40 of 40 hosts");
-    expect(body).toContain("Rack 2 in cluster khab is silent, 40 of 40 hosts: node[0-39], first at 21:00.\n");
+    expect(body).toContain("Rack 2 in cluster khab is silent, 40 of 40 hosts: node[0-39], last heard at 20:58.\n");
   });
 
   test("that recovered are each shown with their duration", () => {

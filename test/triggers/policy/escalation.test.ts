@@ -144,6 +144,17 @@ test("does not measure the delay from an alert that was acknowledged and has end
   expect(notified.filter((entry) => entry.includes("second"))).toEqual(["22 second escalated"]);
 });
 
+test("announces and explains a second escalation to someone who knows only the acknowledged alerts", async () => {
+  const { h } = await playScenario("20 ack 21 both 25");
+  expect(h.alerting.reporting.incidents()[0]?.next).toMatchObject({ receiver: "second", kind: "escalated" });
+  const { notified, receivers } = await playScenario("20 ack 21 both 45");
+  expect(notified.slice(-2)).toEqual(["22 first growing", "37 second escalated"]);
+  const last = receivers.get("second")?.attempts.at(-1) as Notification;
+  expect(formatNotification(last, { timezone: "UTC", link: "" }).body).toContain(
+    "Nobody has acknowledged it: first was notified 15m ago.",
+  );
+});
+
 test("a step that repeats an unreachable receiver does not block the next step", async () => {
   const config = parseRoutes({ notify: ["first"], escalate: [{ after: "15m", notify: ["first"] }, ESCALATE[1]] });
   expect((await playScenario("deaf:first 5", { config })).notified).toContain("2 boss escalated");

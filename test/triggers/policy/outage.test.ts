@@ -1,8 +1,10 @@
 /** Tests that messages about silent hosts describe what is broken, and when they are sent. */
 import { expect, test } from "vitest";
+import { formatTimestamp } from "../../../triggers/notify/facts.js";
 import { serializeNotification } from "../../../triggers/notify/json.js";
 import type { Notification } from "../../../triggers/state/incident.js";
 import { SITE } from "../notify/notifications.js";
+import { START_MS } from "../support/harness.js";
 import { FailingCluster, type Loss, lose, range } from "../support/outages.js";
 
 const MINUTE = 60;
@@ -31,6 +33,11 @@ test.each<[string, Loss[], string[]]>([
     "a rack and two other hosts",
     lose([1, 50, ...rack(8)], 60),
     ["4 FIRING critical: rack 8 (khab) silent, 40 of 40 hosts and 2 elsewhere"],
+  ],
+  [
+    "two racks and two other hosts",
+    lose([1, 50, ...rack(7), ...rack(8)], 60),
+    ["4 FIRING critical: racks 7 and 8 (khab) silent, 82 of 323 hosts, 2 of them elsewhere"],
   ],
   [
     "a rack that dies over two minutes",
@@ -131,6 +138,27 @@ test("reports the hosts that stay dead, and the rack's next outage, despite an a
     "63 FIRING critical: rack 1 (khab) silent, 40 of 40 hosts",
   ]);
   expect(cluster.emails[1]?.body).toContain("38 hosts are reporting again: n[0003-0040].");
+});
+
+test.each([510, 525, 540, 555, 570])("reports a partial recovery at %d s, around an update", async (backS) => {
+  const { emails } = await play(
+    [...lose(range(1, 10), 60, 0, backS), ...lose(range(11, 20), 60), ...lose([21], 300)],
+    16,
+  );
+  expect(emails.at(-1)?.body).toContain("10 hosts are reporting again: n[0001-0010].");
+});
+
+test("says when the hosts were last heard, however late the email is sent", async () => {
+  const { emails } = await play(lose(rack(8), 60, 300), 12);
+  const at = (minute: number) => formatTimestamp(START_MS + minute * 60_000, SITE).slice(11, 16);
+  expect(emails[1]?.body).toContain(`n[0281-0320], last heard between ${at(1)} and ${at(6)}.`);
+});
+
+test("counts the silent hosts in other racks that are not part of the outage", async () => {
+  const cluster = await play([...lose(rack(1), 2 * MINUTE), ...lose(rack(2), 5 * MINUTE)], 1);
+  silenceFirstRack(cluster);
+  await cluster.runUntil(9 * MINUTE);
+  expect(cluster.emails[0]?.body).toContain("In addition, 40 hosts are not reporting: n[0001-0040].");
 });
 
 test("does not claim that a small cluster is back when only one host is", async () => {

@@ -77,7 +77,7 @@ test("the notification also names the rack when only built-in triggers are used"
   ]);
   const [firing = "", resolved = ""] = h.ops.attempts.map((entry) => formatNotification(entry, SITE).body);
   expect(firing).toMatch(
-    /^Rack r3 in cluster khab is silent, 40 of 40 hosts and 2 elsewhere: n\[007,081-120,150\], first at \d\d:\d\d\.\n/,
+    /^Rack r3 in cluster khab is silent, 40 of 40 hosts and 2 elsewhere: n\[007,081-120,150\], last heard at \d\d:\d\d\.\n/,
   );
   expect(resolved).toMatch(
     /^Rack r3 in cluster khab is reporting again, 40 of 40 hosts and 2 elsewhere: n\[007,081-120,150\]\.\n/,
