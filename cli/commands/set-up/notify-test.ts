@@ -14,8 +14,8 @@ export const command: CommandDefinition = {
   define: (command) => addTerminalOptions(command).argument("<receiver>", "the receiver's name in the configuration"),
   examples: [
     "grate notify-test ops",
-    "grate notify-test night                            for a duty roster, notifies whoever is on duty",
-    "grate notify-test ops --state state                for the collector that uses this state directory",
+    "grate notify-test night              for a duty roster, notifies whoever is on duty",
+    "grate notify-test ops --state state  for the collector that uses this state directory",
   ],
   run: sendTestNotification,
 };
