@@ -11,7 +11,7 @@ import { definePublicFields } from "./fields.js";
 import { isPrivateMetric } from "./metrics.js";
 
 /** The metrics whose evidence quotes a private metric. */
-const PRIVATELY_EXPLAINED = Object.entries(REASON_METRICS).flatMap(([metric, name]) =>
+const PRIVATELY_EXPLAINED = [...REASON_METRICS].flatMap(([metric, name]) =>
   isPrivateMetric({ name, kind: "text" }) ? [metric] : [],
 );
 
@@ -20,7 +20,7 @@ function toPublicEvidence(text: string): string {
   let end = text.length;
   for (const metric of PRIVATELY_EXPLAINED) {
     const nameAt = text.indexOf(metric);
-    const valueAt = nameAt < 0 ? -1 : text.indexOf(" = 0", nameAt);
+    const valueAt = nameAt < 0 ? -1 : text.indexOf(" = ", nameAt);
     const colonAt = valueAt < 0 ? -1 : text.indexOf(": ", valueAt);
     if (colonAt >= 0) end = Math.min(end, colonAt + 2);
   }

@@ -6,7 +6,7 @@ import { printable } from "../../core/base/printable.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { formatLimitSuffix } from "../../core/model/alerts/comparison.js";
 import { computeDiskFullRange, DISK_FULL } from "../../core/model/alerts/disk-full.js";
-import { REASON_METRICS } from "../../core/model/alerts/reason-metrics.js";
+import { findReasonMetric } from "../../core/model/alerts/reason-metrics.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import { COMPARISON, type Expression } from "../../core/promql/ast.js";
@@ -34,14 +34,19 @@ const QUERIES_MAX = 100;
 const SILENCE_SECONDS = "host_silence_seconds";
 const SILENCE = parseQuery(SILENCE_SECONDS);
 
+/** Returns when a host was last heard, in epoch ms, or undefined if it is unknown. */
+export type GetSeenMs = (cluster: string, host: string) => number | undefined;
+
 /** Evaluates the operands of conditions. Each operand is evaluated once for all series of a trigger. */
 export class EvidenceReader {
   readonly #series: CurrentSeries;
   readonly #nowMs: number;
+  readonly #getSeenMs: GetSeenMs | undefined;
   readonly #operands = new Map<Expression, OperandValues>();
   readonly #queryResults = new Map<string, TemplateValue>();
 
-  constructor(series: CurrentSeries, nowMs: number) {
+  constructor(series: CurrentSeries, nowMs: number, getSeenMs?: GetSeenMs) {
+    this.#getSeenMs = getSeenMs;
     this.#series = series;
     this.#nowMs = nowMs;
   }
@@ -125,12 +130,15 @@ export class EvidenceReader {
   /** Describes how long the host has been silent. The result is empty if it is not silent. */
   #formatSilence(variant: Variant, labels: Labels): string[] {
     const silenceS = this.#findValue(variant, SILENCE, labels) ?? 0;
-    return silenceS > 0 ? [`silent for ${formatDuration(silenceS * 1_000)}`] : [];
+    if (silenceS <= 0) return [];
+    // The series is rewritten only every few minutes.
+    const seenMs = this.#getSeenMs?.(labels.get("cluster"), labels.get("host")) ?? this.#nowMs;
+    const currentS = Math.max(silenceS, Math.round((this.#nowMs - seenMs) / 1_000));
+    return [`silent for ${formatDuration(currentS * 1_000)}`];
   }
 
   #formatReason(metric: string, value: number, labels: Labels): string {
-    if (value !== 0) return "";
-    const reason = REASON_METRICS[metric];
+    const reason = findReasonMetric(metric, value);
     const text = reason === undefined ? undefined : this.#series.getText(reason, labels);
     return text === undefined || text === "" ? "" : `: ${text}`;
   }

@@ -12,7 +12,7 @@ import type { DeliveryFailure, IncidentReport, Notification } from "../state/inc
 import { formatReceiverFailure } from "../state/receiver-failure.js";
 import { mergeNotifications, type RefreshReport } from "./catch-up.js";
 import { type AttemptResult, ReceiverQueue } from "./queue.js";
-import { attemptDelivery, type Delivery, NOTHING_SENT, type Receiver } from "./receiver.js";
+import { attemptDelivery, type Delivery, NOTHING_SENT, type Receiver, type Undelivered } from "./receiver.js";
 import { type StepListener, withStepListener } from "./steps.js";
 
 export interface QueueHealth {
@@ -20,12 +20,18 @@ export interface QueueHealth {
   readonly queued: number;
   /** Why the receiver or some of its recipients cannot be reached; "" if no attempt has failed since a delivery. */
   readonly message: string;
+  /** Set if nothing has been sent to the receiver since alerting started, and nothing is known to be wrong. */
+  readonly isUntested?: true;
+  /** Why the last test failed, unless its recipients have accepted a notification since. It raises no alert. */
+  readonly testFailure?: string;
 }
 
 export interface NotifierOptions {
   readonly store: AlertStore;
   readonly receivers: ReadonlyMap<string, Receiver>;
   readonly refresh: RefreshReport;
+  /** Lists the receivers that should get a report whose own receiver has been removed. */
+  readonly findSuccessors: (report: IncidentReport) => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -35,14 +41,21 @@ export class Notifier {
   readonly #store: AlertStore;
   readonly #receivers: ReadonlyMap<string, Receiver>;
   readonly #logger: Logger;
+  readonly #merge: (queued: readonly Notification[]) => Notification;
+  readonly #findSuccessors: NotifierOptions["findSuccessors"];
   readonly #queues = new Map<string, ReceiverQueue>();
   readonly #repeaters: Repeater[] = [];
   readonly #abortTests = new AbortController();
+  /** The receivers that have accepted a notification. */
+  readonly #proven = new Set<string>();
+  readonly #testFailures = new Map<string, readonly Undelivered[]>();
 
-  constructor({ store, receivers, refresh, clock, logger }: NotifierOptions) {
+  constructor({ store, receivers, refresh, findSuccessors, clock, logger }: NotifierOptions) {
     this.#store = store;
     this.#receivers = receivers;
     this.#logger = logger;
+    this.#merge = (queued) => mergeNotifications(queued, clock.nowMs(), refresh);
+    this.#findSuccessors = findSuccessors;
     const limitedLog = createRateLimitedLog(logger, clock);
     for (const [name, receiver] of receivers) {
       const onAttempt = (delivery: Delivery) => this.#updateFailure(name, delivery);
@@ -51,7 +64,7 @@ export class Notifier {
         receiver,
         clock,
         lookUp: (id) => store.states.notifications.get(id),
-        merge: receiver.isUnpaced ? undefined : (queued) => mergeNotifications(queued, clock.nowMs(), refresh),
+        merge: receiver.isUnpaced ? undefined : this.#merge,
         onAttempt,
         onSettled: (notification, outcome) => this.#settle(notification, outcome),
         deferred: (reason) =>
@@ -105,6 +118,7 @@ export class Notifier {
       isLast: true,
       parts: [],
     });
+    this.#testFailures.set(name, [...rejected, ...deferred]);
     // A failed test is not retried, so nothing would ever clear a failure that it recorded.
     this.#updateFailure(name, { ...NOTHING_SENT, delivered });
     if (delivered.length > 0) this.#queues.get(name)?.resume();
@@ -112,11 +126,15 @@ export class Notifier {
   }
 
   health(): QueueHealth[] {
-    return [...this.#queues].map(([receiver, { length }]) => ({
-      receiver,
-      queued: length,
-      message: formatReceiverFailure(this.#store.states.receiverFailures.get(receiver)),
-    }));
+    return [...this.#queues].map(([receiver, { length }]) => {
+      const message = formatReceiverFailure(this.#store.states.receiverFailures.get(receiver));
+      const health = { receiver, queued: length, message };
+      if (message !== "") return health;
+      const recipients = this.#testFailures.get(receiver) ?? [];
+      const isPartial = recipients.length < (this.#receivers.get(receiver)?.recipients.length ?? 0);
+      if (recipients.length > 0) return { ...health, testFailure: formatReceiverFailure({ recipients, isPartial }) };
+      return this.#proven.has(receiver) ? health : { ...health, isUntested: true };
+    });
   }
 
   async stop(graceMs: number): Promise<void> {
@@ -128,10 +146,30 @@ export class Notifier {
   #enqueue(receiver: string, notifications: readonly Notification[]): void {
     const queue = this.#queues.get(receiver);
     if (queue === undefined) {
+      this.#handOver(notifications);
       for (const { id } of notifications) this.#giveUp(id, "the receiver is no longer in the configuration");
     } else {
       for (const id of queue.push(...notifications))
         this.#giveUp(id, "too many notifications queued for this receiver");
+    }
+  }
+
+  /**
+   * Passes on the incidents that began and ended while a removed receiver was failing. The policy reports only those
+   * that are still firing to its successors.
+   */
+  #handOver(notifications: readonly Notification[]): void {
+    const queued = notifications.filter(({ reports, isUnpaced }) => reports.length > 0 && !isUnpaced);
+    if (queued.length === 0) return;
+    const { id: oldId, createdMs, reports } = this.#merge(queued);
+    const missed = reports.filter(({ isMissed }) => isMissed);
+    const pairs = missed.flatMap((report) => this.#findSuccessors(report).map((receiver) => ({ receiver, report })));
+    for (const [receiver, group] of groupBy(pairs, (pair) => pair.receiver)) {
+      const id = `${oldId}-${receiver}`;
+      const handed = group.map(({ report }) => report);
+      const notification = { id, thread: id, receiver, createdMs, reports: handed, unrecorded: false };
+      this.#store.transact((transaction) => transaction.add({ k: "notification", notification }));
+      this.add(id);
     }
   }
 
@@ -144,15 +182,21 @@ export class Notifier {
   }
 
   /** Records which recipients are failing. The journal keeps them, because a restart is no evidence that they work. */
-  #updateFailure(receiver: string, { delivered, rejected, deferred }: Delivery): void {
+  #updateFailure(receiver: string, { delivered, rejected, deferred, isNotificationRejected }: Delivery): void {
+    if (delivered.length > 0) this.#proven.add(receiver);
+    const stillFailing = this.#testFailures.get(receiver)?.filter(({ recipient }) => !delivered.includes(recipient));
+    this.#testFailures.set(receiver, stillFailing ?? []);
     const previous = this.#store.states.receiverFailures.get(receiver);
+    // Accepting other notifications does not make up for one that is still being refused.
+    if (delivered.length > 0 && this.#queues.get(receiver)?.hasRefused === true) return;
     const failed = [...(previous?.recipients ?? []), ...rejected, ...deferred];
     const all = this.#receivers.get(receiver)?.recipients ?? [];
     const recipients = all.flatMap((recipient) => {
       const { reason } = failed.findLast((entry) => entry.recipient === recipient) ?? {};
       return reason === undefined || delivered.includes(recipient) ? [] : [{ recipient, reason }];
     });
-    const failure = { recipients, isPartial: recipients.length < all.length };
+    const isSelective = deferred.length > 0 ? isNotificationRejected : previous?.isSelective;
+    const failure = { recipients, isPartial: recipients.length < all.length, ...(isSelective && { isSelective }) };
     if (previous === undefined ? recipients.length === 0 : isDeepStrictEqual(previous, failure)) return;
     this.#store.transact((transaction) => transaction.add({ k: "receiver", receiver, failure }));
   }

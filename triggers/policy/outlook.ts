@@ -14,7 +14,13 @@ import {
 } from "./next-report.js";
 import type { IncidentView } from "./report.js";
 import type { Routes } from "./routes.js";
-import { getCauseRank, getWorstSeverity, HOST_LOSS_TRIGGERS, type SuppressionSnapshot } from "./suppression.js";
+import {
+  getCauseRank,
+  getWorstSeverity,
+  HOST_LOSS_TRIGGERS,
+  type SilenceableAlert,
+  type SuppressionSnapshot,
+} from "./suppression.js";
 
 /** The planned reports to one receiver about one incident. The first report to become due is sent. */
 export interface Plan extends IncidentView {
@@ -111,7 +117,7 @@ export class Outlook {
   }
 
   /** Describes the silence, maintenance or planned absence that applies to the alert; "" if there is none. */
-  getSilenceReason(alert: FiredAlert): string {
+  getSilenceReason(alert: SilenceableAlert): string {
     return this.#suppression.getSilenceReason(alert);
   }
 
@@ -141,14 +147,22 @@ export class Outlook {
         incident.severity,
         ...view.shown.map((alert) => this.#suppression.getSeverity(alert)),
       ]);
-      const receiverView = { ...view, notified: notified.get(receiver), isCritical: severity === "critical" };
+      const isFailing = this.#states.receiverFailures.has(receiver);
+      const receiverView = {
+        ...view,
+        notified: notified.get(receiver),
+        isCritical: severity === "critical",
+        isFailing,
+      };
       const plan = { ...receiverView, receiver, severity, problems: receiverProblems, escalated };
       if (unpaced.has(receiver)) return { ...plan, reports: planUnpacedReports(plan) };
       const baseReports = planReports(incident, receiverView, timing).filter(
         ({ kind }) => isConcerned || kind === "ended",
       );
       const isRelieved = !isConcerned && receiverView.notified?.state === "firing";
-      const reports = isRelieved ? baseReports : escalated.addEscalation(receiver, receiverView, baseReports);
+      const reports = isRelieved
+        ? [...baseReports, ...escalated.planStep(receiver)]
+        : escalated.addEscalation(receiver, receiverView, baseReports);
       const command = planCommandReport(receiverProblems, informed.get(receiver), timing);
       const isRecipient = chats.has(receiver) || isAwaitingAcknowledgement(incident, receiverView.notified);
       const acknowledgement = isRecipient ? planAcknowledgementReport(incident, receiverView.notified) : undefined;

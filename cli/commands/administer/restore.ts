@@ -41,7 +41,10 @@ export interface RestoreCommandOptions {
  */
 export async function restore(options: RestoreCommandOptions): Promise<number> {
   const { config } = options;
-  const file = config === undefined ? HISTORY_FILE : loadConfiguration(config).config.storage.sqlite.file;
+  const file =
+    config === undefined
+      ? HISTORY_FILE
+      : loadConfiguration(config, { skipsUnusableTriggerFiles: true }).config.storage.sqlite.file;
   const stateDir = resolveStateDir(options.state, process.env);
   return withOwnedDirectories([stateDir, resolve(options.from)], async ([state, source]) => {
     const historyFile = state.resolve(file);

@@ -129,6 +129,9 @@ describe.each([
     ["is still drained after maintenance", [drain, wait(1), become({ state: "maintenance" }), die, wait(9), drain]],
     ["is rebooting", [reboot, die, wait(30)]],
     ["is still drained after its reboot", [drain, wait(1), reboot, die, wait(9), drain, boot]],
+    ["reboots after its last job", [draining, wait(5), die, wait(0.5), reboot]],
+    ["is rebooted long after it was drained and switched off", [drain, wait(1), die, wait(9), reboot]],
+    ["is powering up", [become({ state: "powered-down" }), die, wait(9), reboot]],
     ["is powered down", [become({ state: "powered-down" }), die]],
   ])("is not reported if it %s", async (_when, steps) => {
     expect((await play(steps, hasTimes)).subjects).toEqual([]);
@@ -141,12 +144,30 @@ describe.each([
     ["is marked as down", [die, wait(1), become({ state: "down" })]],
     ["died with its jobs while draining", [draining, wait(1), die, wait(3), become({ state: "drained" })]],
     ["does not return from its reboot", [drain, wait(1), reboot, die, wait(9), drain]],
+    ["died with its jobs before its reboot", [draining, wait(1), die, wait(3), reboot]],
+    ["died before a reboot was requested, and Grate restarts", [die, wait(3), reboot, wait(1), restart]],
     ["never finishes rebooting", [reboot, die, wait(115)]],
     ["was drained, but the scheduler has long been silent", [drain, wait(1), die, stopScheduler, wait(10)]],
     ["is reserved", [become({ state: "reserved" }), wait(1), die]],
   ])("is reported if it %s", async (_when, steps) => {
     expect((await play(steps, hasTimes)).subjects).toEqual(["FIRING critical: host-down on cn1 (khab)"]);
   });
+});
+
+test("a silent host is described by when it was last heard, and by its current silence", async () => {
+  const site = await Site.start(3);
+  const heard = new Date(site.harness.clock.nowMs()).toISOString().slice(11, 16);
+  die(site);
+  await site.run(9);
+  expect(site.mails[0]?.body).toContain(`host-down is firing on cn1 in cluster khab: silent, last heard at ${heard}.`);
+  expect(site.harness.alerting.alerts()).toMatchObject([{ evidence: "up = 0, silent for 9m" }]);
+});
+
+test("a pending alert of a rebooting host says why nobody will be notified", async () => {
+  const site = await Site.start(3);
+  for (const step of [reboot, die, wait(3)]) await step(site);
+  const [{ state, audience } = {}] = site.harness.alerting.alerts();
+  expect([state, audience]).toEqual(["pending", { notices: [], held: "planned absence: rebooting" }]);
 });
 
 describe("a drained host", () => {
@@ -170,6 +191,21 @@ describe("a drained host", () => {
   ])("that became idle %s the drain", async (_when, steps, count) => {
     const triggers = [{ name: "unused", when: "load_one < 0.1", for: "5m", notify: ["ops"] }];
     expect((await play(steps, true, { triggers })).subjects).toHaveLength(count);
+  });
+
+  const heat: Step = (site) => site.measure(CN1, { cpu_temp: 97 });
+  const cool: Step = (site) => site.measure(CN1, { cpu_temp: 50 });
+
+  test.each<[string, Step[], string[]]>([
+    ["dies", [die], ["FIRING critical: cpu-too-hot on cn1 (khab)"]],
+    ["cools down and is switched off", [cool, wait(1), die], []],
+  ])("that %s while a critical alert is pending", async (_what, steps, subjects) => {
+    expect((await play([heat, drain, wait(2), ...steps])).subjects).toEqual(subjects);
+  });
+
+  test("that has died is described as silent in the report of its fault", async () => {
+    const { mails } = await play([heat, drain, wait(2), die]);
+    expect(mails[0]?.body).toContain("cn1 is drained and silent: Kill task failed");
   });
 
   test("is left alone by commands, although its fault is reported", async () => {
@@ -321,6 +357,7 @@ describe("many-hosts-drained", () => {
     site.resume(range(1, 90));
     await site.run(15);
     site.resume(range(91, 100));
+    site.silent.add("cn103");
     await site.run(15);
     expect(listReports(site)).toEqual([
       "firing many-hosts-drained 103",
@@ -333,6 +370,8 @@ describe("many-hosts-drained", () => {
       /100 hosts \(cn\[1-100\]\) are drained: NHC: \/home .*\n3 hosts .* are drained: Prolog error/,
     );
     expect(recovered).toContain("10 hosts (cn[91-100]) are still drained: NHC");
-    expect(resolved).toContain("3 hosts (cn[101-103]) are still drained: Prolog error");
+    expect(resolved).toContain("2 hosts (cn[101-102]) are still drained: Prolog error");
+    expect(resolved).toContain("cn103 is still drained and silent: Prolog error");
+    expect(drained).toContain("103 hosts drained in total, including cn[1-103]");
   });
 });
