@@ -29,7 +29,7 @@ export const COMMANDS_BY_HEADING: Readonly<Record<string, readonly ListedCommand
     { name: "check", summary: "Validate a configuration.", load: () => import("./set-up/check.js") },
     {
       name: "notify-test",
-      summary: "Have the collector send a test notification, and show each step.",
+      summary: "Have the collector send a test notification.",
       load: () => import("./set-up/notify-test.js"),
     },
     { name: "triggers", summary: "Show what each trigger matches now.", load: () => import("./set-up/triggers.js") },

@@ -12,6 +12,7 @@ export const command: CommandDefinition = {
     "and then daily, but not one that was stopped with systemctl stop.",
   define: (command) => command.addOption(new Option("--send", "run the unprivileged part").hideHelp()),
   examples: [
+    "grate check-services                   what the service runs, as root",
     "systemctl start grate-check            check now",
     "journalctl -u grate-check              show who was notified",
   ],
