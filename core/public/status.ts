@@ -65,7 +65,12 @@ const toPublicSummaries = definePublicFields<SummariesStatus>({
 });
 
 const toPublicStore = definePublicFields<StoreStatus>({ name: "public", isFailing: "public", behindMs: "public" });
-const toPublicReceiver = definePublicFields<ReceiverStatus>({ name: "public", isFailing: "public", queued: "public" });
+const toPublicReceiver = definePublicFields<ReceiverStatus>({
+  name: "public",
+  isFailing: "public",
+  isUntested: "public",
+  queued: "public",
+});
 
 /** Returns the public version of the collector's status. */
 export const toPublicStatus = definePublicFields<Status>({

@@ -59,7 +59,9 @@ async function startServices(gmondPort: number, webhookUrl: string) {
   const directory = mkdtempSync(join(tmpdir(), "grate-flood-"));
   onTestFinished(() => rmSync(directory, { recursive: true, maxRetries: 5 }));
   const settings = {
-    sources: [{ name: "lab", type: "ganglia-xml", address: `127.0.0.1:${gmondPort}`, every: "1s", expected: "node[0-19]" }],
+    sources: [
+      { name: "lab", type: "ganglia-xml", address: `127.0.0.1:${gmondPort}`, every: "1s", expected: "node[0-19]" },
+    ],
     serve: { dump: ANY_PORT, query: ANY_PORT, control: ANY_PORT },
     triggers: [{ name: "flood-test", when: "load_one > 50", severity: "critical" }],
     receivers: { default: { type: "webhook", url: webhookUrl } },

@@ -1,9 +1,9 @@
-import { fetchControl } from "../../support/control-socket.js";
 import { createSocket } from "node:dgram";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { systemClock } from "../../../core/base/clock.js";
+import { fetchControl } from "../../support/control-socket.js";
 import { sendRequest } from "../../support/loopback.js";
 import { CURRENT_EXAMPLES } from "../../support/packet-examples.js";
 import { eventually } from "../../support/rig/eventually.js";
