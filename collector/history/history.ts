@@ -12,7 +12,7 @@ import type { Buckets, Series, SeriesKey } from "../../core/model/history/series
 import { SPACING_SAMPLES_MIN } from "../../core/model/history/time-grid.js";
 import { type ClusterIndex, NONE } from "../../core/model/hosts/cluster-index.js";
 import type { ValueKind } from "../../core/model/hosts/metric.js";
-import { isPrivateMetric } from "../../core/public/metrics.js";
+import { isPrivateMetric } from "../../core/model/hosts/private-metrics.js";
 import type { RecentWindow } from "../samples/window/recent-window.js";
 import {
   alignToBuckets,

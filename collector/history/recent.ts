@@ -9,7 +9,7 @@ import { FloatArena } from "../../core/model/history/float-arena.js";
 import type { Series } from "../../core/model/history/series.js";
 import { type ClusterIndex, type ColumnFacts, NONE } from "../../core/model/hosts/cluster-index.js";
 import type { ValueKind } from "../../core/model/hosts/metric.js";
-import { isPrivateMetric } from "../../core/public/metrics.js";
+import { isPrivateMetric } from "../../core/model/hosts/private-metrics.js";
 import type { ColumnVisitor, RecentWindow } from "../samples/window/recent-window.js";
 import { sortByTime } from "../samples/window/sort-by-time.js";
 import type { HistoryRange } from "./limits.js";

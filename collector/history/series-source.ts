@@ -14,6 +14,7 @@ import { type LabelPair, parseColumnName } from "../../core/model/hosts/column-n
 import { type ClusterView, findSlot, listColumnRows } from "../../core/model/hosts/columns.js";
 import { createHostFacts, type HostFacts } from "../../core/model/hosts/host.js";
 import { TMAX_FACTOR } from "../../core/model/hosts/liveness.js";
+import { isPrivateMetric } from "../../core/model/hosts/private-metrics.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import { parseAddress } from "../../core/net/address.js";
 import type { Matcher } from "../../core/promql/ast.js";
@@ -26,7 +27,6 @@ import { matches } from "../../core/promql/parse/matcher.js";
 import type { SeriesName } from "../../core/promql/port.js";
 import { withTarget } from "../../core/promql/target-labels.js";
 import { TEXT_LABEL } from "../../core/promql/text-label.js";
-import { isPrivateMetric } from "../../core/public/metrics.js";
 import { ALERTS, toAlertSeries } from "./alert-series.js";
 import { HistoryError, type HistoryPort } from "./history.js";
 

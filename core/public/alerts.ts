@@ -5,10 +5,10 @@ import { formatAlertLocation } from "../model/alerts/alert-location.js";
 import type { IncidentStatus, SilenceStatus } from "../model/alerts/incident.js";
 import type { Note } from "../model/alerts/note.js";
 import { REASON_METRICS } from "../model/alerts/reason-metrics.js";
+import { isPrivateMetric } from "../model/hosts/private-metrics.js";
 import type { Alerts } from "../wire/query-port/json-responses.js";
 import { toPublicError } from "./errors.js";
 import { definePublicFields } from "./fields.js";
-import { isPrivateMetric } from "./metrics.js";
 
 /** The metrics whose evidence quotes a private metric. */
 const PRIVATELY_EXPLAINED = [...REASON_METRICS].flatMap(([metric, name]) =>

@@ -1,8 +1,8 @@
 import type { SeriesBatch } from "../../../core/model/history/archive.js";
 import type { Series } from "../../../core/model/history/series.js";
 import type { ClusterIndex } from "../../../core/model/hosts/cluster-index.js";
+import { isPrivateMetric } from "../../../core/model/hosts/private-metrics.js";
 import { getTarget } from "../../../core/promql/target-labels.js";
-import { isPrivateMetric } from "../../../core/public/metrics.js";
 import type { CellVisitor, ClusterFrames, PackedFrame } from "./packed-frame.js";
 import type { SampleMemory } from "./sample-memory.js";
 import { sortByTime } from "./sort-by-time.js";

@@ -13,8 +13,8 @@ import type { ClusterFacts, HostFacts } from "../../model/hosts/host.js";
 import { isExpired } from "../../model/hosts/liveness.js";
 import type { ExtraPair, MetricMeta } from "../../model/hosts/metric.js";
 import { formatNumber } from "../../model/hosts/number-text.js";
+import { isPrivateMetric } from "../../model/hosts/private-metrics.js";
 import { type ClusterSummary, getSummaryAt, type MetricSum, type ReportedSummary } from "../../model/hosts/summary.js";
-import { isPrivateMetric } from "../../public/metrics.js";
 import { escapeXml } from "../xml/escape.js";
 
 const TYPES = "(string | int8 | uint8 | int16 | uint16 | int32 | uint32 | float | double | timestamp)";

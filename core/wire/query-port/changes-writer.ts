@@ -8,8 +8,8 @@ import {
   type TextColumn,
 } from "../../model/hosts/columns.js";
 import { isSameMeta, type MetricMeta } from "../../model/hosts/metric.js";
+import { isPrivateMetric } from "../../model/hosts/private-metrics.js";
 import { groupBy } from "../../model/util/group-by.js";
-import { isPrivateMetric } from "../../public/metrics.js";
 import type { Changes, ClusterChanges } from "./changes.js";
 import { toSourceStateAttributes } from "./cluster-response.js";
 import {

@@ -1,10 +1,10 @@
 /** Tests the rules of core/public. test/app/marked-secrets.slow.test.ts tests that every entry point applies them. */
 import { expect, test } from "vitest";
 import { ALERT_EVENT_KINDS, type AlertEvent } from "../../../core/model/alerts/alert.js";
+import { isPrivateMetric } from "../../../core/model/hosts/private-metrics.js";
 import { toPublicEvent } from "../../../core/public/alerts.js";
 import { toPublicError, WITHHELD } from "../../../core/public/errors.js";
 import { definePublicFields } from "../../../core/public/fields.js";
-import { isPrivateMetric } from "../../../core/public/metrics.js";
 
 const createEvent = (fields: Partial<AlertEvent>): AlertEvent => ({
   sequence: 1,

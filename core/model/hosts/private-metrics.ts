@@ -1,7 +1,8 @@
 /** Which metrics are private. Everything that hosts report is public, as in Ganglia, apart from the usage by jobs. */
-import type { ValueKind } from "../model/hosts/metric.js";
-import { isOwnMetric } from "../model/hosts/own-metrics.js";
-import { JOB_USAGE_METRIC } from "../model/jobs/job-usage.js";
+
+import { JOB_USAGE_METRIC } from "../jobs/job-usage.js";
+import type { ValueKind } from "./metric.js";
+import { isOwnMetric } from "./own-metrics.js";
 
 /**
  * Whether a metric is private. All of Grate's own text series are, because they quote errors. Only the collector's parts
