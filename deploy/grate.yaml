@@ -20,6 +20,8 @@ sources:
     # raise alerts for the other's hosts. "grate status" lists such clusters. To prevent it, name the
     # clusters of each source; two gmonds of one cluster may both name it.
     # clusters: [khab]
+    # The full names of all hosts. Commands, pools and "grate pick" use only these and a scheduler's nodes.
+    # expected: "node[01-40],login[1-2]"
     every: 15s
 
   # Listens to the multicast channel and sees values as soon as they are sent. Metadata

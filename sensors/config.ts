@@ -5,8 +5,7 @@
 
 import { isIP } from "node:net";
 import { z } from "zod";
-import { address, createTransform, displayName, duration, name, size } from "../core/config/fields.js";
-import { expandHosts } from "../core/config/host-pattern.js";
+import { address, displayName, duration, name, size } from "../core/config/fields.js";
 import { resolveTlsPaths, tlsClient } from "../core/config/tls.js";
 import { findNameProblem, quoteName } from "../core/model/hosts/names.js";
 import { HOUR_MS } from "../core/model/util/duration.js";
@@ -14,6 +13,7 @@ import { NETWORK_EXPECTED, parseNetwork } from "../core/net/access-list.js";
 import { ADDRESS_EXPECTED, type Address, parseAddress } from "../core/net/address.js";
 import { LEGACY_SYSTEMS } from "../core/wire/ganglia/packets/legacy-metrics.js";
 import { emulatedSchema } from "./emulated/config.js";
+import { expectedHosts } from "./expected-hosts.js";
 import { isMulticast } from "./ganglia/listener/addresses.js";
 import { openMetricsSchema } from "./openmetrics/config.js";
 import { gangliaFilesSchema } from "./replay/config.js";
@@ -52,26 +52,6 @@ const createRenameSchema = () =>
 
 /** Polling interval. Polling more than once a second puts more load on the peer than the data is worth. */
 const createIntervalSchema = () => duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("15s");
-
-/** Maximum number of expected hosts. The largest known Ganglia clusters have about 50,000 hosts. */
-const EXPECTED_HOSTS_MAX = 65_536;
-
-/** Hosts that must exist. An expected host that has never reported counts as down. */
-const createExpectedHostsSchema = () =>
-  z
-    .string('expected host names such as "node[0001-1000]"')
-    .transform(
-      createTransform(
-        (list): readonly string[] | undefined => {
-          const names = expandHosts(list, EXPECTED_HOSTS_MAX);
-          return names?.length === 0 ? undefined : names;
-        },
-        () => `expected up to ${EXPECTED_HOSTS_MAX} host names without wildcards, such as "node[0001-1000]"`,
-      ),
-    )
-    .meta({
-      description: 'Expected hosts, for example "node[0001-1000]"; hosts that have never reported count as down',
-    });
 
 /** Maximum number of addresses per source. More would only prolong each poll of a dead cluster. */
 const ADDRESSES_MAX = 16;
@@ -147,7 +127,7 @@ export const gangliaXmlSchema = z
       .describe(
         "Clusters that this source is allowed to report, named as after `rename`; defaults to the clusters in its first document. Setting this prevents a compromised gmond from reporting hosts in other clusters",
       ),
-    expected: createExpectedHostsSchema().optional(),
+    expected: expectedHosts(),
     tls: tlsClient().optional(),
   })
   .refine((source) => (source["connect-timeout"] ?? 0) <= source.timeout, {
@@ -182,7 +162,7 @@ const gangliaUdpSchema = z
     name: name().describe("A unique name, shown in the status, logs and alerts"),
     type: z.literal("ganglia-udp").describe("Receives the datagrams that gmond, gmetric and grate-sensor send"),
     cluster: displayName().describe("The cluster that these hosts belong to; datagrams do not include a cluster name"),
-    expected: createExpectedHostsSchema().optional(),
+    expected: expectedHosts(),
     listen: address()
       .refine(
         (listen) => isIP(listen.host) !== 0,
@@ -246,6 +226,7 @@ const sensorSchema = z.strictObject({
   name: name().describe("A unique name, shown in the status, logs and alerts"),
   type: z.literal("sensor").describe("Collects metrics from the machine that the collector runs on"),
   cluster: displayName().describe("The cluster in which this machine is shown"),
+  expected: expectedHosts(),
   every: createIntervalSchema().describe("Interval between measurements"),
   "each-core": z.boolean("expected true or false").optional().describe("Also report the idle time of each CPU"),
   host: displayName().optional().describe("The name under which this machine is shown (default: its host name)"),

@@ -5,6 +5,7 @@ import { getErrorMessage } from "../core/base/errors.js";
 import { createRateLimitedLog, type Logger } from "../core/base/log.js";
 import { readTextFile } from "../core/base/read-text-file.js";
 import type { TextStore } from "../core/base/text-store.js";
+import type { NamedHosts } from "../core/config/named-hosts.js";
 import { ALLOCATED_BUT_IDLE } from "../core/jobs/conditions.js";
 import type { Alert, AlertLabels } from "../core/model/alerts/alert.js";
 import { getAlertHost } from "../core/model/alerts/alert-location.js";
@@ -35,6 +36,7 @@ import { generateRemovalSamples } from "./engine/removals.js";
 import { Reporting } from "./engine/reporting.js";
 import { SilentTogether } from "./engine/silent-together.js";
 import { prepareTrigger, type Trigger, toTriggerInfo } from "./engine/trigger.js";
+import { generateUnexpectedHostSamples } from "./engine/unexpected-hosts.js";
 import { findMainJob, type HostAllocation, type IdleExplainer, withIdleCauses } from "./jobs/idle-explainer.js";
 import { JobOwners } from "./jobs/job-owners/job-owners.js";
 import { createRecentValuesReader } from "./notify/chart/recent-values.js";
@@ -69,6 +71,8 @@ export interface AlertingOptions {
   readonly logger: Logger;
   /** Returns all clusters, including the collector's own. */
   readonly views: () => readonly ClusterView[];
+  /** Returns the hosts that the site has named. */
+  readonly namedHosts: () => NamedHosts;
   readonly labels?: HostLabels;
   /** Data from before startup, for conditions that query a time range. */
   readonly history?: QueryData;
@@ -207,12 +211,11 @@ export class Alerting implements Component {
       run: runProcess,
       findAbsence: (cluster, host) => this.#absences.findAbsence(cluster, host),
       timezone: config.notifications.timezone,
-      nodeName: (cluster, host) => allocation?.findNode(cluster, host)?.name ?? host,
+      nodeName: (cluster, host) => allocation?.findNode(cluster, host)?.name,
       commandsByTrigger: new Map(
         [...triggers].filter(([, { run }]) => run.length > 0).map(([name, { run }]) => [name, run]),
       ),
-      hostCount: (cluster) =>
-        this.#hosts().filter(({ labels }) => cluster === undefined || labels.get("cluster") === cluster).length,
+      namedHosts: options.namedHosts,
     });
     this.#receivers = this.#createReceivers();
     this.#owners = createJobOwners(options, (receiver) => createReceiver(receiver, this.#createReceiverContext()));
@@ -279,7 +282,10 @@ export class Alerting implements Component {
     return {
       logger,
       clock,
-      site: getSite(config),
+      site: {
+        ...getSite(config),
+        isUnexpected: (cluster: string, host: string) => this.#options.namedHosts().isUnexpected(cluster, host),
+      },
       recent: history && createRecentValuesReader(history),
       getRunbook: (name: string) => this.#triggers.get(name)?.runbook || undefined,
       alerts: () => this.alerts(),
@@ -427,7 +433,7 @@ export class Alerting implements Component {
 
   /**
    * Yields the series that Grate itself produces: results of recording rules, disk-full estimates, planned absences,
-   * the state of the receivers, and hosts that went silent together.
+   * the state of the receivers, unexpected hosts, and hosts that went silent together.
    */
   *recordedSamples(): Iterable<Omit<RecordedSample, "value"> & { readonly value: number | string }> {
     yield* this.#recorder.samples();
@@ -454,7 +460,15 @@ export class Alerting implements Component {
       const { cluster, host } = getAlertHost(labels);
       return (this.#absences.getAbsenceReason(cluster, host) ?? silenced(cluster, host, labels)) !== undefined;
     };
-    yield* this.#silentTogether.samples({ hosts: this.#hosts, find, isPlanned, nowMs: this.#options.clock.nowMs() });
+    const namedHosts = this.#options.namedHosts();
+    yield* generateUnexpectedHostSamples(this.#hosts(), namedHosts, find);
+    yield* this.#silentTogether.samples({
+      hosts: this.#hosts,
+      namedHosts,
+      find,
+      isPlanned,
+      nowMs: this.#options.clock.nowMs(),
+    });
   }
 
   health(): TriggerHealth {

@@ -35,6 +35,7 @@ export function createAlerting(context: CollectorContext, dependencies: Alerting
       openJournal,
       eventSink: createEventSink(storage.events),
       views: () => collector.allViews(),
+      namedHosts: samples.namedHosts.get,
       history: collector.series,
       scheduler,
       dutyShifts: stateFile.part("duty-shifts"),

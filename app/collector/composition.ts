@@ -74,6 +74,7 @@ export function composeCollector(context: CollectorContext): Composition {
     serve: servers.ports,
     sources: sources.running,
     "name-check": health.names,
+    "host-addresses": samples.addresses,
     pools,
     watchdog: health.watchdog,
     "backup-schedule": backup,

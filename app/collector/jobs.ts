@@ -28,12 +28,14 @@ export function createJobs(context: CollectorContext, samples: Samples): Jobs {
   const scheduler = new SchedulerState({
     hosts: samples.listHosts,
     names: config["host-names"],
+    namedHosts: samples.namedHosts.get,
     store: stateFile.part("scheduler-hosts"),
     onLabelsChanged: () => labels.invalidate(),
     clock,
   });
   scheduler.setSources(sourceNames);
   labels.setDynamicLabels(scheduler);
+  samples.namedHosts.setSchedulers(scheduler);
   const store = new SqliteJobStore({ file: join(stateDir, "jobs.sqlite"), clock, log: logger });
   const history = new JobHistory({
     store,

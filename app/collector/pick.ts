@@ -32,6 +32,8 @@ export function createPicker(context: CollectorContext, dependencies: PickerDepe
   const site: PickSite = {
     views: () => collector.views(),
     getReachability: (view) => collector.getReachability(view),
+    namedHosts: samples.namedHosts.get,
+    addresses: samples.addresses,
     infra: () => live.config.infra ?? [],
     exclusions: (cluster) => [
       ...createSchedulerExclusions(jobs.scheduler, sources.listSchedulers(), cluster),
@@ -41,7 +43,13 @@ export function createPicker(context: CollectorContext, dependencies: PickerDepe
   };
   const pools = new Pools({
     pools: () => live.config.pools,
-    hosts: () => [...samples.listHosts().values()].flat(),
+    // An invented host with the pool's name must not stop the updates.
+    hosts: () => {
+      const named = samples.namedHosts.get();
+      return [...samples.listHosts()].flatMap(([cluster, hosts]) =>
+        hosts.filter((host) => !named.isUnexpected(cluster, host)),
+      );
+    },
     site,
     runProcess: createProcessRunner(clock),
     path: getNsupdatePath(),

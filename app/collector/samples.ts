@@ -1,10 +1,12 @@
 /** The part of the collector that receives samples, stores them and reads them back. */
+
 import { randomBytes } from "node:crypto";
 import { Collector } from "../../collector/collector.js";
 import { Queries } from "../../collector/history/queries.js";
 import { GangliaHandler } from "../../collector/serve/ganglia/ganglia-handler.js";
 import { systemClock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
+import { HostAddresses } from "../../core/net/host-addresses.js";
 import { createHostProber } from "../../core/net/probe-host.js";
 import { HostLabels } from "../../core/promql/host-labels.js";
 import { getSpillIntervalMs } from "../../storage/config.js";
@@ -12,6 +14,7 @@ import { DocumentRecorder } from "../../storage/xml/document-recorder.js";
 import { isReservedForRule } from "../../triggers/rules/recorder.js";
 import type { CollectorContext } from "./context.js";
 import { listCurrentHosts } from "./health/own-samples.js";
+import { HostRegistry } from "./named-hosts.js";
 
 /** The components that hold samples. */
 export interface Samples {
@@ -25,13 +28,16 @@ export interface Samples {
   readonly queries: Queries;
   /** Lists the host names in each cluster. */
   readonly listHosts: () => Map<string, string[]>;
+  readonly namedHosts: HostRegistry;
+  readonly addresses: HostAddresses;
 }
 
 /** Creates the components that hold samples. They do not depend on any other part of the collector. */
 export function createSamples(context: CollectorContext): Samples {
   const { config, live, storage, stateFile, clock, logger } = context;
   const labels = new HostLabels(config.labels);
-  const collector = new Collector({
+  const addresses = new HostAddresses(clock);
+  const collector: Collector = new Collector({
     config: { ...config, "spill-every": getSpillIntervalMs(config["spill-every"], config.storage) },
     labels,
     isReservedForRule: (metric) => isReservedForRule(metric, live.config.groups),
@@ -43,13 +49,16 @@ export function createSamples(context: CollectorContext): Samples {
     archive: storage.archive,
     claims: stateFile.part("cluster-sources"),
     forgotten: stateFile.part("forgotten-hosts"),
-    createProber: config["ask-silent-hosts"] ? () => createHostProber(clock) : undefined,
+    createProber: config["ask-silent-hosts"] ? () => createHostProber(clock, namedHosts.get(), addresses) : undefined,
     // Spill on shutdown so that a gmetad that takes over the files can continue from the newest value.
     spillAtStop: config.storage.rrd?.mode === "write",
   });
+  const namedHosts = new HostRegistry(context, collector);
   return {
     stores: { start: async () => {}, stop: () => storage.close() },
     collector,
+    namedHosts,
+    addresses,
     recorder: createRecorder(context, collector),
     labels,
     // The demo's clock runs through a day in seconds, so query timeouts must use the real clock.

@@ -10,7 +10,6 @@ import { systemClock } from "../../core/base/clock.js";
 import type { Component } from "../../core/base/component.js";
 import { Rejection } from "../../core/base/rejection.js";
 import type { Reads } from "../../core/control-port/handlers.js";
-import { listEnabledTriggers } from "../../triggers/config.js";
 import { IdleHandlers } from "../../triggers/jobs/idle-handlers.js";
 import type { ReloadReport } from "../config/reload-report.js";
 import type { QueryProcess } from "../query-process/parent.js";
@@ -93,7 +92,7 @@ function createAlertsPort({ storage }: CollectorContext, alerting: TriggerHost):
 
 /** Creates the read handlers that are available only on the control port. */
 function createReadHandlers(context: CollectorContext, dependencies: ServersDependencies): Reads {
-  const { jobs, sources, alerting } = dependencies;
+  const { samples, jobs, sources, alerting } = dependencies;
   const { scheduler, history, visibility } = jobs;
   const userNames = new UserNames(systemClock);
   return {
@@ -108,7 +107,7 @@ function createReadHandlers(context: CollectorContext, dependencies: ServersDepe
     "/notes": { permission: "read", read: () => ({ notes: alerting.current.reporting.operations.notes.all() }) },
     "/forgery": {
       permission: "output",
-      read: () => assessForgeryRisk(sources.running.configs, listEnabledTriggers(context.live.config)),
+      read: () => assessForgeryRisk(context.live.config, samples.listHosts(), samples.namedHosts.get()),
     },
     "/notify-test": {
       permission: "notify-test",

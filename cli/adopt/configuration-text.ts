@@ -1,10 +1,13 @@
 /** Generates a configuration for the detected Ganglia setup, with comments for administrators who are new to Grate. */
+
 import { printable } from "../../core/base/printable.js";
+import { foldHosts } from "../../core/model/hosts/host-list.js";
 import { findNameProblem } from "../../core/model/hosts/names.js";
 import { formatAddress } from "../../core/net/address.js";
 import { areDefaultPorts, choosePorts } from "./choose-ports.js";
 import type { DataSource } from "./facts/gmetad-facts.js";
 import type { GangliaSetup, RrdSetup, SlurmSetup } from "./find-ganglia.js";
+import type { PolledHosts } from "./poll-hosts.js";
 
 /** Maximum polling interval that a source accepts, in seconds. */
 const INTERVAL_MAX_S = 3_600;
@@ -15,11 +18,12 @@ const AUTHORITY = /^https?:\/\/[^\s/]+(\/\S*)?$/;
 /**
  * Returns the configuration as commented YAML.
  * @param file path of the configuration file, used in the example commands in the comments
+ * @param hosts the hosts of each data source
  */
-export function generateConfiguration(setup: GangliaSetup, file: string): string {
+export function generateConfiguration(setup: GangliaSetup, file: string, hosts: readonly PolledHosts[] = []): string {
   const parts = [
     formatHeading(file),
-    formatSources(setup),
+    formatSources(setup, hosts),
     formatStorage(setup.rrds),
     formatServe(setup),
     formatReceivers(file),
@@ -43,7 +47,7 @@ function formatHeading(file: string): string {
 # deploy/grate.yaml in the distribution shows all other settings.`;
 }
 
-function formatSources({ dataSources, slurm }: GangliaSetup): string {
+function formatSources({ dataSources, slurm }: GangliaSetup, hosts: readonly PolledHosts[]): string {
   const names = new Set<string>();
   const renameHint =
     dataSources.length < 2
@@ -54,9 +58,14 @@ function formatSources({ dataSources, slurm }: GangliaSetup): string {
         ];
   return [
     "# gmetad's data sources, with the same addresses and intervals. If there are several addresses, the first that responds is used.",
+    '# Anyone can make Ganglia report a host, so commands and "grate pick" use only the hosts in "expected" and a scheduler\'s nodes.',
+    "# Check that the expected hosts are yours, and keep the lists up to date: a host that is missing counts as down.",
     ...renameHint,
     "sources:",
-    ...dataSources.map((source) => formatSource(source, claimSourceName(source.label, names))),
+    ...dataSources.flatMap((source, i) => [
+      formatSource(source, claimSourceName(source.label, names)),
+      ...formatExpected(hosts[i]),
+    ]),
     ...(slurm === undefined ? [] : [formatSlurmSource(slurm, claimSourceName("slurm", names))]),
   ].join("\n");
 }
@@ -68,6 +77,17 @@ function formatSource({ label, addresses, everyS, location }: DataSource, name: 
     type: ganglia-xml
     address: [${addresses.map((address) => quote(formatAddress(address))).join(", ")}]
     every: ${intervalS}s`;
+}
+
+function formatExpected(hosts: PolledHosts = new Map()): string[] {
+  const [first, second] = hosts.values();
+  if (first === undefined)
+    return ["    # This source did not report any hosts. Enter their full names:", '    # expected: "node[01-40]"'];
+  if (second === undefined) return [`    expected: ${quote(foldHosts(first))}`];
+  return [
+    "    expected:",
+    ...[...hosts].map(([cluster, names]) => `      ${quote(cluster)}: ${quote(foldHosts(names))}`),
+  ];
 }
 
 function formatSlurmSource({ file, commands }: SlurmSetup, name: string): string {

@@ -1,17 +1,18 @@
 import type { Clock, Timer } from "../../core/base/clock.js";
 import { getOrInsert } from "../../core/base/maps.js";
+import type { ClusterHost } from "../../core/config/host-names.js";
 import type { ClusterView } from "../../core/model/hosts/columns.js";
 import { DEFAULT_HOST_TMAX_S, type HostFacts } from "../../core/model/hosts/host.js";
 import type { ClusterReachability } from "../../core/model/hosts/liveness.js";
 import { normalizeAddress } from "../../core/net/access-list.js";
 
 /**
- * Probes a host. Never rejects, and resolves within half a second.
+ * Probes a host. Never rejects, and resolves within two seconds.
  * @param address the address as reported by a source, which may be an arbitrary string
  * @returns true only if the host is definitely running; false otherwise, including for addresses that must not be
  *   contacted
  */
-export type HostProber = (address: string) => Promise<boolean>;
+export type HostProber = (address: string, host: ClusterHost) => Promise<boolean>;
 
 export interface SilentHostsOptions {
   readonly views: () => readonly ClusterView[];
@@ -45,8 +46,7 @@ const REPROBE_MS_MAX = 600_000;
  */
 const MISSES_MAX = 3;
 
-interface SilentHost {
-  readonly name: string;
+interface SilentHost extends ClusterHost {
   /** Whether the host is running; undefined until the first probe has finished. */
   isRunning: boolean | undefined;
   misses: number;
@@ -122,8 +122,14 @@ export class SilentHosts {
         silent.delete(row);
         continue;
       }
-      if (silent.get(row)?.name !== facts.name) silent.delete(row);
-      const host = getOrInsert(silent, row, () => ({ name: facts.name, isRunning: undefined, misses: 0, dueMs: 0 }));
+      if (silent.get(row)?.host !== facts.name) silent.delete(row);
+      const host = getOrInsert(silent, row, () => ({
+        cluster: index.name,
+        host: facts.name,
+        isRunning: undefined,
+        misses: 0,
+        dueMs: 0,
+      }));
       // While no source is responding, the host may have resumed reporting without our knowledge.
       if (silentSources === undefined && host.dueMs <= clock.monotonicMs())
         yield { host, address: normalizeAddress(facts.ip), silenceMs };
@@ -135,7 +141,8 @@ export class SilentHosts {
     const { createProber, clock } = this.#options;
     const batch = probes.slice(0, PROBE_BATCH_SIZE);
     const prober = batch.length > 0 ? createProber() : undefined;
-    for (const probe of batch) void prober?.(probe.address).then((isRunning) => this.#recordResult(probe, isRunning));
+    for (const probe of batch)
+      void prober?.(probe.address, probe.host).then((isRunning) => this.#recordResult(probe, isRunning));
     const remaining = probes.slice(PROBE_BATCH_SIZE);
     const [next, pauseMs] =
       remaining.length === 0

@@ -15,6 +15,7 @@ const storedSchema = z.object({
   sources: z
     .record(z.string(), z.object({ reportedMs: z.number(), hosts: z.array(z.tuple([z.string(), nodeStatusSchema])) }))
     .default({}),
+  nodeNames: z.array(z.tuple([z.string(), z.array(z.string())])).default([]),
 });
 
 /** The status of a source's hosts as of its latest report. */
@@ -26,18 +27,20 @@ interface SourceStatus {
 /** While hosts are out of service, the time of the latest report is saved this often, to tell how long a gap was. */
 const SAVE_INTERVAL_MS = 10 * 60_000;
 
-/** Scheduler data that must survive a restart: host labels, and since when hosts have been out of service. */
+/** Scheduler data that must survive a restart: node names, host labels, and since when hosts have been out of service. */
 export class PersistedHosts {
   readonly #store: TextStore | undefined;
   readonly #labels = new Map<string, LabelSet>();
   readonly #sources = new Map<string, SourceStatus>();
+  readonly #nodeNames = new Map<string, readonly string[]>();
   #isSaved = true;
   #savedMs = 0;
 
   constructor(store: TextStore | undefined) {
     this.#store = store;
     try {
-      const { labels, sources } = storedSchema.parse(JSON.parse(store?.load() ?? ""));
+      const { labels, sources, nodeNames } = storedSchema.parse(JSON.parse(store?.load() ?? ""));
+      for (const [source, names] of nodeNames) this.#nodeNames.set(source, names);
       for (const [key, hostLabels] of labels) this.#labels.set(key, hostLabels as LabelSet);
       for (const [source, { reportedMs, hosts }] of Object.entries(sources))
         this.#sources.set(source, { reportedMs, hosts: new Map(hosts) });
@@ -59,7 +62,19 @@ export class PersistedHosts {
     return this.#labels.get(key);
   }
 
+  listNodeNames(source: string): readonly string[] | undefined {
+    return this.#nodeNames.get(source);
+  }
+
+  /** Records the names of a source's nodes. The next `update` saves them. */
+  setNodeNames(source: string, names: readonly string[]): void {
+    if (isDeepStrictEqual(names, this.#nodeNames.get(source))) return;
+    this.#nodeNames.set(source, names);
+    this.#isSaved = false;
+  }
+
   setSources(names: readonly string[]): void {
+    for (const source of this.#nodeNames.keys()) if (!names.includes(source)) this.#nodeNames.delete(source);
     for (const source of this.#sources.keys()) if (!names.includes(source)) this.#sources.delete(source);
   }
 
@@ -118,7 +133,7 @@ export class PersistedHosts {
       [...this.#sources].map(([source, { reportedMs, hosts }]) => [source, { reportedMs, hosts: [...hosts] }]),
     );
     try {
-      this.#store?.save(`${JSON.stringify({ labels: [...this.#labels], sources })}\n`);
+      this.#store?.save(`${JSON.stringify({ labels: [...this.#labels], sources, nodeNames: [...this.#nodeNames] })}\n`);
       this.#isSaved = true;
     } catch {
       // Other components already report a full disk. Saving is retried on the next report.

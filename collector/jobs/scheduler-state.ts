@@ -2,6 +2,7 @@ import type { Clock } from "../../core/base/clock.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import type { TextStore } from "../../core/base/text-store.js";
 import { type ClusterHost, findNearestHost, HostNames, type HostNamesConfig } from "../../core/config/host-names.js";
+import type { NamedHosts } from "../../core/config/named-hosts.js";
 import { DRAIN_REASON_ID_PREFIX, type Note } from "../../core/model/alerts/note.js";
 import { type Absence, parseReason, type Removal, type RemovalChecks } from "../../core/model/jobs/absence.js";
 import {
@@ -23,6 +24,8 @@ export interface SchedulerStateOptions {
   /** Returns the host names known to Ganglia, keyed by cluster. */
   readonly hosts: () => ReadonlyMap<string, readonly string[]>;
   readonly names: HostNamesConfig;
+  /** Returns the named hosts, which take precedence over hosts whose names are merely similar. */
+  readonly namedHosts?: () => NamedHosts;
   /**
    * Persists host labels and absences so that they are available after a restart, before any scheduler has responded.
    */
@@ -123,7 +126,11 @@ export class SchedulerState implements SchedulerSink, DynamicHostLabels {
 
   accept(report: SchedulerReport): void {
     const { source, kind, timeMs, everyMs, waiting, privacy } = report;
-    const findHost = this.#createHostFinder(report.clusters);
+    this.#hosts.setNodeNames(
+      source,
+      report.nodes.map(({ name }) => name),
+    );
+    const findHost = this.#createHostFinder(report);
     const nodes = new Map<string, KnownNode>();
     const unmatched: string[] = [];
     for (const node of report.nodes) {
@@ -153,13 +160,17 @@ export class SchedulerState implements SchedulerSink, DynamicHostLabels {
   }
 
   /** Creates a function that finds the Ganglia host for a node. Each name is looked up only once. */
-  #createHostFinder(clusters: readonly string[]): (node: string) => ClusterHost | undefined {
+  #createHostFinder({ source, clusters }: SchedulerReport): (node: string) => ClusterHost | undefined {
+    const named = this.#options.namedHosts?.();
     const known = [...this.#options.hosts()]
       .filter(([cluster]) => clusters.length === 0 || clusters.includes(cluster))
       .map(([cluster, hosts]) => ({ cluster, names: new HostNames(hosts, this.#options.names) }));
     const byKey = new Map<string, ClusterHost | undefined>();
     return (node) => {
-      if (!byKey.has(node)) byKey.set(node, findNearestHost(known, node));
+      if (!byKey.has(node)) {
+        const host = named?.findNode(source, node);
+        byKey.set(node, host === undefined ? findNearestHost(known, node) : { cluster: host.cluster, host: host.host });
+      }
       return byKey.get(node);
     };
   }
@@ -168,6 +179,11 @@ export class SchedulerState implements SchedulerSink, DynamicHostLabels {
   setSources(names: readonly string[]): void {
     for (const source of this.#bySource.keys()) if (!names.includes(source)) this.#bySource.delete(source);
     this.#hosts.setSources(names);
+  }
+
+  /** Returns the names of a source's nodes as of its last report, which may be from before a restart. */
+  listNodeNames(source: string): readonly string[] | undefined {
+    return this.#hosts.listNodeNames(source);
   }
 
   views(): readonly SchedulerView[] {

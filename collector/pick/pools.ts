@@ -118,15 +118,20 @@ export class Pools implements Component {
   #check(config: PoolConfig, pool: Pool): void {
     const { site, hosts, clock, logger } = this.#options;
     const nowMs = clock.monotonicMs();
-    const suitable: Candidate[] = [];
+    const suitable = new Map<Candidate, string>();
+    let isResolving = false;
     const surveyResult = surveyHosts(site, createSelection(config.hosts), NO_REQUIREMENTS, clock.nowMs(), (host) => {
-      if (getIpVersion(host.facts.ip) !== 0) suitable.push(copyCandidate(host));
+      const { address, isPending } = site.addresses.peek(host.target);
+      if (address !== undefined) suitable.set(copyCandidate(host), address);
+      isResolving ||= isPending;
     });
     const { addresses: previous } = pool;
-    const isIntact = previous?.every((address) => suitable.some(({ facts }) => facts.ip === address));
-    const isRecovered = previous?.length === 0 && suitable.length > 0;
+    if (suitable.size === 0 && isResolving && previous === undefined) return;
+    const available = new Set(suitable.values());
+    const isIntact = previous?.every((address) => available.has(address));
+    const isRecovered = previous?.length === 0 && suitable.size > 0;
     if (nowMs < pool.dueMs && isIntact !== false && !isRecovered) return;
-    if (suitable.length === 0 && previous === undefined && nowMs < this.#graceEndMs) return;
+    if (suitable.size === 0 && previous === undefined && nowMs < this.#graceEndMs) return;
     pool.dueMs = nowMs + RANK_INTERVAL_MS;
     const conflict = findNameConflict(config, hosts());
     if (conflict !== undefined) {
@@ -134,7 +139,7 @@ export class Pools implements Component {
       return;
     }
     pool.addresses = chooseAddresses(suitable, config.best, previous ?? []);
-    if (suitable.length === 0 && previous?.length !== 0) {
+    if (suitable.size === 0 && previous?.length !== 0) {
       const excluded = new Map(surveyResult.excluded);
       if (surveyResult.suitable > 0) excluded.set("address-unknown", surveyResult.suitable);
       logger.warn(
@@ -172,14 +177,21 @@ export class Pools implements Component {
 
 /**
  * Chooses the addresses of the best hosts.
+ * @param suitable the hosts, each with its address
  * @param current the current addresses, which are retained unless other hosts are clearly better
  */
-function chooseAddresses(suitable: readonly Candidate[], count: number, current: readonly string[]): string[] {
-  const free = suitable.filter((host) => countFreeCores(host) > 0);
-  const tieBreak = ({ facts }: Candidate) => (current.includes(facts.ip) ? 0 : (1 + Math.random()) / 2);
+function chooseAddresses(
+  suitable: ReadonlyMap<Candidate, string>,
+  count: number,
+  current: readonly string[],
+): string[] {
+  const addresses = new Map([...suitable].map(([{ target }, address]) => [target, address]));
+  const getAddress = ({ target }: Candidate) => addresses.get(target) as string;
+  const free = [...suitable.keys()].filter((host) => countFreeCores(host) > 0);
+  const tieBreak = (host: Candidate) => (current.includes(getAddress(host)) ? 0 : (1 + Math.random()) / 2);
   const ranking = new Ranking({ needs: { ...NO_REQUIREMENTS, cores: 1 }, by: "cores", count, tieBreak });
-  for (const host of free.length > 0 ? free : suitable) ranking.offer(host);
-  return [...new Set(ranking.best().map(({ facts }) => facts.ip))].sort();
+  for (const host of free.length > 0 ? free : suitable.keys()) ranking.offer(host);
+  return [...new Set(ranking.best().map(getAddress))].sort();
 }
 
 /** Builds the nsupdate script. It uses a single transaction so that the name never temporarily resolves to nothing. */

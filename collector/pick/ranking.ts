@@ -97,7 +97,7 @@ export class Ranking {
     // Recommendations can only worsen a host's rank, so most hosts can be ruled out without looking up their
     // recommendations.
     if (computeWholeScore(host, needs, NO_RESOURCES, by) + tie > this.#rankToBeat) return;
-    const reserved = expected?.get(host.facts.name) ?? NO_RESOURCES;
+    const reserved = expected?.get(host.target.host) ?? NO_RESOURCES;
     const overbooked =
       countOverbooking(needs.gpus, host.freeGpus - reserved.gpus) +
       countOverbooking(needs.memoryMb, host.freeMemoryMb - reserved.memoryMb);
@@ -117,7 +117,7 @@ export class Ranking {
     const names = new Set<string>();
     this.#topHosts = this.#topHosts
       .sort((a, b) => a.rank - b.rank)
-      .filter(({ host: { facts } }) => names.size < count && !names.has(facts.name) && names.add(facts.name));
+      .filter(({ host: { target } }) => names.size < count && !names.has(target.host) && names.add(target.host));
     this.#rankToBeat = this.#topHosts[count - 1]?.rank ?? this.#rankToBeat;
   }
 }

@@ -16,13 +16,14 @@ const HOST_REASONS = {
   ],
   absent: ["is drained", "are drained"],
   maintenance: ["is in maintenance", "are in maintenance"],
+  unnamed: ["is not named in the configuration", "are not named in the configuration"],
   down: ["is down", "are down"],
   silent: ["is silent", "are silent"],
   alert: ["has a critical alert", "have a critical alert"],
   name: ["has a name that is not safe for ssh", "have a name that is not safe for ssh"],
   except: ["was skipped", "were skipped"],
   where: ["does not meet the condition", "do not meet the condition"],
-  "address-unknown": ["has no known IP address", "have no known IP address"],
+  "address-unknown": ["has a name that does not resolve", "have a name that does not resolve"],
   "gpus-unknown": ["reports no GPU data", "report no GPU data"],
   "no-gpu": ["has no free GPU", "have no free GPU"],
   gpus: ["has too few free GPUs", "have too few free GPUs"],
@@ -43,6 +44,9 @@ const SCHEDULER_REASONS = {
   "grid-engine": ["Grid Engine", "use qsub or qrsh"],
   scheduler: ["A scheduler", "submit a job to use them"],
 } as const;
+
+const UNNAMED_ADVICE =
+  "To have hosts offered, an administrator adds their full names to the source, as in expected: node[01-40]";
 
 export type Reason = keyof typeof HOST_REASONS | keyof typeof SCHEDULER_REASONS;
 
@@ -70,6 +74,7 @@ export function summarizeExclusions(suitable: number, excluded: ReadonlyMap<Reas
   const allSuitable = otherCount === 1 ? "it is suitable" : "all are suitable";
   if (otherCount > 0)
     sentences.push(`${formatHostCount(otherCount, sentences.length > 0)}: ${reasons.join(", ") || allSuitable}`);
+  if (suitable === 0 && excluded.has("unnamed")) sentences.push(UNNAMED_ADVICE);
   return sentences.join(". ") || "no known host matches; grate hosts lists them";
 }
 

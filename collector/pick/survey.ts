@@ -5,12 +5,13 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import type { NameMatcher } from "../../core/config/glob.js";
 import { compileHostPatterns, splitList } from "../../core/config/host-pattern.js";
+import type { NamedHost, NamedHosts } from "../../core/config/named-hosts.js";
 import type { Alert } from "../../core/model/alerts/alert.js";
 import { isPlainHost } from "../../core/model/alerts/runbook.js";
 import type { ClusterIndex } from "../../core/model/hosts/cluster-index.js";
 import { type ClusterView, isServed, type NumberColumn } from "../../core/model/hosts/columns.js";
-import type { HostFacts } from "../../core/model/hosts/host.js";
 import { type ClusterReachability, getHostState, isStale } from "../../core/model/hosts/liveness.js";
+import type { HostAddresses } from "../../core/net/host-addresses.js";
 import type { Reason } from "./reasons.js";
 
 /** Returns the reason for excluding a host of one cluster, or undefined if the host is not excluded. */
@@ -20,6 +21,8 @@ export type Exclusion = (host: string) => Reason | undefined;
 export interface PickSite {
   views(): readonly ClusterView[];
   getReachability(view: ClusterView): ClusterReachability;
+  namedHosts(): Pick<NamedHosts, "find">;
+  readonly addresses: Pick<HostAddresses, "peek" | "resolve">;
   /** Returns the name patterns of infrastructure servers. */
   infra(): readonly string[];
   /** Returns the exclusions for schedulers, planned absences and maintenance. The first reason that applies is used. */
@@ -43,9 +46,9 @@ export interface Selection {
   readonly exclusion?: (cluster: string, host: string) => Reason | undefined;
 }
 
+/** A suitable host. It has nothing from a packet but numbers. */
 export interface Candidate {
-  readonly cluster: string;
-  readonly facts: HostFacts;
+  readonly target: NamedHost;
   readonly load: number;
   readonly cores: number;
   /** Free memory, or NaN if unknown. */
@@ -74,8 +77,8 @@ export function createSelection(patterns: readonly string[]): Selection {
 export const countFreeCores = ({ cores, load }: Candidate) => Math.max(0, Math.round(cores - load));
 
 /** Takes a snapshot of a candidate, which remains valid after `surveyHosts` moves on to the next host. */
-export function copyCandidate({ cluster, facts, load, cores, freeMemoryMb, freeGpus }: Candidate): Candidate {
-  return { cluster, facts, load, cores, freeMemoryMb, freeGpus };
+export function copyCandidate({ target, load, cores, freeMemoryMb, freeGpus }: Candidate): Candidate {
+  return { target, load, cores, freeMemoryMb, freeGpus };
 }
 
 /**
@@ -92,6 +95,7 @@ export function surveyHosts(
   visit: (host: Candidate) => void,
 ): Survey {
   let suitable = 0;
+  const namedHosts = site.namedHosts();
   const excluded = new Map<Reason, number>();
   const critical = site.alerts().filter(({ severity, state }) => severity === "critical" && state !== "pending");
   for (const view of site.views()) {
@@ -114,12 +118,14 @@ export function surveyHosts(
         if (reason !== undefined) return reason;
       }
       if (kinds[row] === "server" && !selection.offersServers) return "server";
+      const target = namedHosts.find(cluster, name);
+      if (target === undefined) return "unnamed";
       const lastReport = { row, reportedMs: reportedMs[row] as number, tmaxS: tmaxS[row] as number };
       const state = getHostState(lastReport, reachability, nowMs);
       if (state !== "up") return state === "down" ? "down" : "silent";
       if (alerted.size > 0 && alerted.has(row)) return "alert";
       if (kinds[row] === "unsafe") return "name";
-      host.moveTo(row);
+      host.moveTo(row, target);
       return selection.exclusion?.(cluster, name) ?? findShortage(host, requirements);
     };
     for (let row = 0; row < rowCount; row++) {
@@ -183,19 +189,17 @@ function findShortage(host: Candidate, { cores, memoryMb, gpus }: Requirements):
  * few hosts.
  */
 class MeasuredHost implements Candidate {
-  readonly cluster: string;
+  /** Set by moveTo. */
+  target!: NamedHost;
   load = Number.NaN;
   cores = Number.NaN;
   #row = 0;
-  readonly #index: ClusterIndex;
   readonly #metrics: Readonly<
     Record<"load" | "cores" | "gpus" | "available" | "free" | "buffers" | "cached", CurrentValues>
   >;
 
   constructor(view: ClusterView, nowMs: number) {
     const metric = (name: string) => new CurrentValues(view, name, nowMs);
-    this.cluster = view.index.name;
-    this.#index = view.index;
     this.#metrics = {
       load: metric("load_one"),
       cores: metric("cpu_num"),
@@ -207,14 +211,11 @@ class MeasuredHost implements Candidate {
     };
   }
 
-  moveTo(row: number): void {
+  moveTo(row: number, target: NamedHost): void {
+    this.target = target;
     this.#row = row;
     this.load = this.#metrics.load.at(row);
     this.cores = this.#metrics.cores.at(row);
-  }
-
-  get facts(): HostFacts {
-    return this.#index.host(this.#row) as HostFacts;
   }
 
   get freeGpus(): number {

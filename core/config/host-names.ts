@@ -5,6 +5,11 @@ const ALIASES_MAX = 65_536;
 
 export const hostNamesSchema = z
   .strictObject({
+    domains: z
+      .array(z.string().regex(/^[\w-]+(?:\.[\w-]+)*$/, 'expected a domain such as "cluster.example"'))
+      .max(20)
+      .default([])
+      .describe("The site's own domains: a host that a scheduler calls node01 is also named as node01.DOMAIN"),
     endings: z
       .array(z.string().min(1).max(64))
       .max(100)
@@ -21,7 +26,7 @@ export const hostNamesSchema = z
 
 export type HostNamesConfig = z.output<typeof hostNamesSchema>;
 
-export const PLAIN_HOST_NAMES: HostNamesConfig = Object.freeze({ endings: [], aliases: {} });
+export const PLAIN_HOST_NAMES: HostNamesConfig = Object.freeze({ domains: [], endings: [], aliases: {} });
 
 interface HostMatch {
   /** The matching host, or undefined if the name is ambiguous. */

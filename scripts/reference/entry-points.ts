@@ -30,6 +30,7 @@ import { SECRET_CHARS_MAX } from "../../core/config/read-secret.js";
 import * as renderer from "../../core/image/render-png.js";
 import { formatDuration as time } from "../../core/model/util/duration.js";
 import { WRITE_LIMITS } from "../../core/net/client-writer.js";
+import { ADDRESS_VALID_MS, RESOLVE_TIMEOUT_MS } from "../../core/net/host-addresses.js";
 import * as sockets from "../../core/net/private-socket.js";
 import * as hosts from "../../core/net/probe-host.js";
 import { CLIENTS_MAX } from "../../core/net/tcp-server.js";
@@ -546,6 +547,14 @@ export const PROCESSES: readonly Row[] = [
     concurrency: "1 lookup at a time; each user is looked up at most once an hour",
     remaining: "nothing else is affected; users are shown by numeric ID until their names are resolved",
     code: ["collector/people/user-names.ts"],
+  },
+  {
+    entry: "address lookups for `grate pick`, pools and probes of silent hosts",
+    memory: "1 address per named host",
+    time: `a request waits for ${time(RESOLVE_TIMEOUT_MS)}`,
+    concurrency: `1 lookup at a time; an address is reused for ${time(ADDRESS_VALID_MS)}`,
+    remaining: "the last known addresses stay in use",
+    code: ["core/net/host-addresses.ts"],
   },
   {
     entry: "DNS updates for `pools`, via `nsupdate`",

@@ -23,6 +23,11 @@ export const OWN_METRIC_EXPLANATIONS: Readonly<Record<OwnMetric, OwnMetricExplan
     unit: "s",
     meaning: "Time since a silent host last reported; 0 while the host is reporting.",
   },
+  host_unexpected: {
+    topic: "hosts",
+    labels: HOST_LABELS,
+    meaning: "1 for a host that is not named although its cluster has an `expected` list.",
+  },
   silent_together: {
     topic: "hosts",
     labels: HOST_LABELS,

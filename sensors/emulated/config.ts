@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { duration, name } from "../../core/config/fields.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
+import { expectedHosts } from "../expected-hosts.js";
 
 /**
  * Allowed range and default for the host count. The minimum is needed to form racks, and the maximum limits the
@@ -28,6 +29,7 @@ export const emulatedSchema = z.strictObject({
     .max(EMULATED_HOSTS.max, HOST_COUNT_MESSAGE)
     .default(EMULATED_HOSTS.default)
     .describe("Number of hosts"),
+  expected: expectedHosts(),
   "short-jobs": z
     .boolean()
     .default(false)

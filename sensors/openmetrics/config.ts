@@ -7,6 +7,7 @@ import { basicAuth } from "../../core/config/http.js";
 import { serverName, tlsClient } from "../../core/config/tls.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
 import { ADDRESS_EXPECTED } from "../../core/net/address.js";
+import { expectedHosts } from "../expected-hosts.js";
 import type { AccessConfig } from "./access.js";
 import {
   EXPORTERS_MAX,
@@ -60,6 +61,7 @@ export const openMetricsSchema = z
         'URL of an exporter that monitors other hosts, such as "http://gateway:9290/ipmi?target={{ host }}-bmc"',
       ),
     hosts: z.string().optional().describe('Hosts to monitor through the exporter at `url`, such as "node[01-40]"'),
+    expected: expectedHosts(),
     every: duration({ minMs: 1_000, maxMs: HOUR_MS }).prefault("15s").describe("Interval between scrapes"),
     timeout: duration({ minMs: 100, maxMs: 600_000 })
       .prefault("10s")

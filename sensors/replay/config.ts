@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { duration, name, size } from "../../core/config/fields.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
+import { expectedHosts } from "../expected-hosts.js";
 
 const FILES_MAX = 10_000;
 
@@ -14,6 +15,7 @@ export const gangliaFilesSchema = z.strictObject({
     .min(1)
     .max(FILES_MAX)
     .meta({ description: "Files (.xml, .xml.gz) or directories of them, replayed in this order" }),
+  expected: expectedHosts(),
   every: duration({ minMs: 1, maxMs: HOUR_MS }).prefault("100ms").meta({ description: "Interval between documents" }),
   "size-limit": size()
     .refine((bytes) => bytes >= 2 ** 16 && bytes <= 2 ** 30, "out of range, expected 64K to 1G")

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { displayName, duration, name } from "../../core/config/fields.js";
 import { HOUR_MS } from "../../core/model/util/duration.js";
+import { expectedHosts } from "../expected-hosts.js";
 
 /** Supported schedulers. `file` reads nodes and jobs from a file that the site writes; see file/. */
 export const SCHEDULERS = ["slurm", "pbs", "grid-engine", "file"] as const;
@@ -23,6 +24,7 @@ export const schedulerSchema = z
       .max(CLUSTERS_MAX)
       .default([])
       .describe("Ganglia clusters that contain the scheduler's nodes (default: all)"),
+    expected: expectedHosts(),
     every: duration({ minMs: 5_000, maxMs: HOUR_MS }).prefault("30s").describe("How often to query the scheduler"),
     commands: z
       .string()

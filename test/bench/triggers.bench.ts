@@ -2,6 +2,7 @@
  * Measures the cost of evaluating 1,000 triggers on 10,000 hosts. 100 of the triggers use a range, and 2 % of the hosts
  * are silent.
  */
+
 import { test } from "vitest";
 import { silentLogger } from "../../core/base/log.js";
 import { Alerting } from "../../triggers/alerting.js";
@@ -9,6 +10,7 @@ import { triggersSchema } from "../../triggers/config.js";
 import { policySchema } from "../../triggers/policy/config.js";
 import { createRecordLogJournal } from "../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../support/memory-log-files.js";
+import { nameHosts } from "../support/named-hosts.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { TestOwnSeries } from "../triggers/support/own-series.js";
 import { TestTable } from "../triggers/support/table.js";
@@ -50,6 +52,7 @@ test("measures an evaluation of all triggers", { timeout: 0 }, async () => {
     },
     clock,
     logger: silentLogger,
+    namedHosts: nameHosts(() => [table, own.table]),
     views: () => [table, own.table],
     openJournal: createRecordLogJournal(new MemoryLogFiles()),
   });

@@ -241,7 +241,7 @@ triggers: [{ name: there, when: cpu_num > 0, severity: critical, notify: [ops] }
     const file = writeConfig(
       anywhere,
       `commands:
-  touch: { by-hand: operators, run: [/usr/bin/touch, "${path}"], undo: [/bin/rm, "${path}"], only-if: [/bin/true] }
+  touch: { by-hand: operators, run: [/usr/bin/touch, "${path}"], undo: [/bin/rm, "${path}"], only-if: [/bin/true], hosts: "10.77.0.[11-13]" }
   fail: { by-hand: operators, run: [/bin/sh, -c, "echo broken; test $GRATE_HOST != 10.77.0.12"] }
   hidden: { run: [/bin/true] }
 `,

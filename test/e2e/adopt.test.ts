@@ -149,9 +149,12 @@ describeWithPeers("Grate next to a Ganglia", ["gmond", "gmetad", "rrdtool", "str
     const entry = process.env["GRATE_ENTRY_POINT"] ?? join(import.meta.dirname, "../../dist/cli/grate.js");
     const adopt = [entry, "adopt", "--gmetad", join(folder, "gmetad.conf"), "-o", configuration];
     const calls = `trace=${[...WRITE_SYSCALLS, ...OTHER_WRITE_SYSCALLS].join(",")}`;
-    const run = await runProcess("strace", ["-f", "-o", trace, "-e", calls, process.execPath, ...adopt]);
+    const run = await runProcess("strace", ["-f", "-o", trace, "-e", calls, process.execPath, ...adopt], {
+      namespace: rig.bridge,
+    });
     expect([run.code, run.stderr]).toEqual([0, ""]);
     expect(run.stdout).toMatch(/^1 cluster, 1 host, 12 months of history\n/);
+    expect(readFileSync(configuration, "utf8")).toMatch(/^ {4}expected: "\S+"$/m);
     const lines = readFileSync(trace, "utf8").split("\n");
     expect(lines.some((line) => line.includes(".rrd"))).toBe(true);
     const writeCalls = lines.filter((line) => /\w+\(/.test(line) && !/O_RDONLY|^\d+ +<\.\.\./.test(line));

@@ -31,7 +31,7 @@ receivers:
   ops: { type: email, smtp: "smtp://127.0.0.1:${SMTP_PORT}", from: grate@rig.example, to: [root@rig.example] }
 notifications: { group-wait: 1s, cleared-for: 1s }
 commands:
-  note: { run: ["/bin/echo", "{{host}}", "by", "{{trigger}}"], timeout: 5s, hosts: "10.77.*" }
+  note: { run: ["/bin/echo", "{{host}}", "by", "{{trigger}}"], timeout: 5s, hosts: "10.77.0.[11-13]" }
 triggers:
   - name: cpu-too-hot
     when: cpu_temp > 70

@@ -11,7 +11,7 @@ import { findProgram } from "../setup/peers.mjs";
 import { cluster, document, host, metric } from "../support/ganglia-documents.js";
 import { describeWithPeers } from "../support/peer-test.js";
 import { eventually } from "../support/rig/eventually.js";
-import { ENTRY_POINT, startGrate, writeConfig } from "../support/rig/grate.js";
+import { ENTRY_POINT, writeConfig } from "../support/rig/grate.js";
 import { BRIDGE_ADDRESS, makeRig, type Rig } from "../support/rig/namespaces.js";
 import { type RunningProcess, runProcess, startProcess } from "../support/rig/process.js";
 import { sendRequestIn, stopRequester } from "../support/rig/request.js";
@@ -22,25 +22,21 @@ const LOGINS = IS_THOROUGH ? 20 : 2;
 
 /**
  * Creates the gmond document. lab3 is busy, and ghost appears to be the best host but has no sshd. Each of the other
- * hosts is ruled out for a different reason.
+ * hosts is ruled out for a different reason. All addresses are forged.
  */
 function createGmondDocument(down = ""): string {
-  const createHost = (name: string, IP: string, load = 0, cores = 8, celsius = 40) => {
+  const createHost = (name: string, load = 0, cores = 8, celsius = 40) => {
     const TN = name === down ? 600 : 0;
     const values = Object.entries({ cpu_num: cores, load_one: load, cpu_temp: celsius });
     return host(name, values.map(([key, value]) => metric(key, value, { TN })).join(""), {
-      IP,
+      IP: "203.0.113.7",
       TN,
       TMAX: TN > 0 ? 2 : 20,
     });
   };
-  const labs = [
-    createHost("lab1", "10.77.0.11"),
-    createHost("lab2", "10.77.0.12", 2, 8, 60),
-    createHost("lab3", "10.77.0.13", 8),
-  ];
-  const others = ["cn1", "login1", "drained1", "repair1"].map((name) => createHost(name, "10.77.0.99"));
-  const rest = [createHost("ghost", BRIDGE_ADDRESS, 0, 512), createHost("hot1", "10.77.0.99", 0, 8, 99)];
+  const labs = [createHost("lab1"), createHost("lab2", 2, 8, 60), createHost("lab3", 8)];
+  const others = ["cn1", "login1", "drained1", "repair1"].map((name) => createHost(name));
+  const rest = [createHost("ghost", 0, 512), createHost("lab1.evil.example", 0, 512), createHost("hot1", 0, 8, 99)];
   return document(cluster("lab", [...labs, ...others, ...rest].join("")));
 }
 
@@ -48,7 +44,7 @@ const GMOND = `require("net").createServer((socket) => socket.on("error", () => 
 
 const createGrateConfig = (folder: string) => `
 sources:
-  - { name: gmond, type: ganglia-xml, address: "127.0.0.1:8649", every: 1s }
+  - { name: gmond, type: ganglia-xml, address: "127.0.0.1:8649", every: 1s, expected: "lab[1-3],cn1,login1,drained1,repair1,ghost,hot1" }
   - { name: batch, type: scheduler, scheduler: file, file: "${folder}/nodes.yaml" }
 infra: "login*"
 planned-absence: [{ file: "${folder}/absent" }]
@@ -65,6 +61,8 @@ options { directory "${folder}"; pid-file none; session-keyfile none; recursion 
 controls { inet 127.0.0.1 allow { localhost; } keys { grate-pool; }; };
 zone "lab.example" { type primary; file "zone"; update-policy { grant grate-pool name ${POOL}. A AAAA; }; };
 `;
+
+const HOSTS_FILE = `127.0.0.1 localhost\n${BRIDGE_ADDRESS} ghost\n${[1, 2, 3].map((i) => `10.77.0.1${i} lab${i}\n`).join("")}`;
 
 const ZONE = "$TTL 60\n@ SOA ns root 1 60 60 60 1\n@ NS ns\nns A 10.77.0.1\nwww A 10.77.0.80\n";
 
@@ -125,6 +123,7 @@ describeWithPeers("finding a free host", ["ssh", "sshd", "named", "nsupdate"], (
     writeTempFile("ssh_config", createSshConfig(folder));
     writeTempFile("named.conf", createNamedConfig(folder));
     writeTempFile("zone", ZONE);
+    writeTempFile("hosts.txt", HOSTS_FILE, 0o644);
     writeTempFile("gmond.xml", createGmondDocument());
     writeTempFile("nodes.yaml", "nodes: [cn1]\njobs: []\n");
     writeTempFile("absent", "drained1 new memory\n");
@@ -147,12 +146,13 @@ describeWithPeers("finding a free host", ["ssh", "sshd", "named", "nsupdate"], (
       for (const { stderr } of running.slice(0, 4))
         expect(stderr()).toMatch(/Server listening on 0\.0\.0\.0| running$/m);
     });
-    const args = ["collector", "-c", writeConfig(folder, createGrateConfig(folder)), "--state", join(folder, "state")];
-    running.push(startGrate(args, { namespace: rig.bridge }));
+    // The mount is private to the collector, because "ip netns exec" creates a mount namespace.
+    const collector = `grate collector -c ${writeConfig(folder, createGrateConfig(folder))} --state ${folder}/state`;
+    start(rig.bridge, `mount --bind hosts.txt /etc/hosts && exec ${collector}`);
     // This request does not recommend a host, so it does not affect the host order.
     await eventually("all reasons", async () => {
       const { excluded } = JSON.parse(await sendRequestIn(rig.bridge, "127.0.0.1", 8662, "grate:2/pick?cores=999\n"));
-      expect(excluded).toEqual({ scheduler: 1, server: 1, absent: 1, maintenance: 1, alert: 1, small: 4 });
+      expect(excluded).toEqual({ scheduler: 1, server: 1, absent: 1, maintenance: 1, alert: 1, unnamed: 1, small: 4 });
     });
   });
 

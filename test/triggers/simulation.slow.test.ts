@@ -3,6 +3,7 @@
  * when the kill happens, the restarted process must not lose or repeat anything, even if the journal is gone by then
  * and only the store is left.
  */
+
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../../core/base/log.js";
 import { Rejection } from "../../core/base/rejection.js";
@@ -19,6 +20,7 @@ import type { IncidentTiming } from "../../triggers/state/evaluation.js";
 import type { IncidentReport } from "../../triggers/state/incident.js";
 import { createRecordLogJournal } from "../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../support/memory-log-files.js";
+import { nameHosts } from "../support/named-hosts.js";
 import { IS_THOROUGH } from "../support/thorough.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { START_MS, SUCCESSFUL_EXIT } from "./support/harness.js";
@@ -268,6 +270,7 @@ class ProcessInstance {
       },
       clock: this.clock,
       logger: silentLogger,
+      namedHosts: nameHosts(() => [world.table, world.own.table]),
       views: () => [world.table, world.own.table],
       openJournal: createRecordLogJournal(this.files),
       receivers: new Map([

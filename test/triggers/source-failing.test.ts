@@ -2,6 +2,7 @@
  * Tests the path from a failed poll to the notification. There is only one source, so no frames arrive while it is
  * failing.
  */
+
 import { expect, test } from "vitest";
 import { createSourceSamples } from "../../app/collector/health/own-samples.js";
 import { OwnSeries } from "../../collector/ingest/own-series.js";
@@ -17,6 +18,7 @@ import { createRecordLogJournal } from "../../triggers/state/journal.js";
 import { makeCollector } from "../collector/support.js";
 import { buildGmondDocument } from "../sensors/support/ganglia-xml.js";
 import { MemoryLogFiles } from "../support/memory-log-files.js";
+import { nameHosts } from "../support/named-hosts.js";
 import { VirtualClock } from "../support/virtual-clock.js";
 import { NO_DELAYS, TestReceiver } from "./support/harness.js";
 
@@ -41,6 +43,7 @@ test("a failing source is reported after 5 minutes, and its recovery 5 s after t
     },
     clock,
     logger: silentLogger,
+    namedHosts: nameHosts(() => collector.allViews()),
     views: () => collector.allViews(),
     openJournal: createRecordLogJournal(new MemoryLogFiles()),
     receivers: new Map([["ops", ops]]),

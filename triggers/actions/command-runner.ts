@@ -3,6 +3,7 @@ import type { Logger } from "../../core/base/log.js";
 import { getOrInsert } from "../../core/base/maps.js";
 import { printableName } from "../../core/base/printable.js";
 import { formatLocalTime } from "../../core/chart/time-zone.js";
+import type { NamedHosts } from "../../core/config/named-hosts.js";
 import type { Absence } from "../../core/model/jobs/absence.js";
 import { formatDuration } from "../../core/model/util/duration.js";
 import type { RunProcess } from "../../core/process/process-runner.js";
@@ -40,8 +41,8 @@ export interface CommandRunnerOptions extends CommandsConfig {
   readonly store: AlertStore;
   /** Names of the commands that each trigger runs. */
   readonly commandsByTrigger: ReadonlyMap<string, readonly string[]>;
-  /** Returns the number of known hosts in the given cluster, or in all clusters. */
-  readonly hostCount: (cluster?: string) => number;
+  /** Returns the named hosts. Commands run only on those, and percentages refer to their number. */
+  readonly namedHosts: () => NamedHosts;
   /** Returns why a host is out of service, or undefined if it is in service. */
   readonly findAbsence: (cluster: string, host: string) => Absence | undefined;
   readonly nodeName: NodeName;
@@ -70,7 +71,7 @@ export class CommandRunner {
 
   constructor(options: CommandRunnerOptions) {
     this.#options = options;
-    this.#prepare = createCommandPreparer(options.commands, options.nodeName);
+    this.#prepare = createCommandPreparer(options.commands, options.nodeName, options.namedHosts);
     this.#resources = new Resources(options);
     this.#queue = new CommandQueue({
       ...options,

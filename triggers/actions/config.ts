@@ -2,10 +2,12 @@
  * Configuration of the programs that triggers and users can run, and of the limits on how many hosts they may affect at
  * once. Keys match the YAML; durations are converted to ms.
  */
+
 import { z } from "zod";
 import { printable, printableName } from "../../core/base/printable.js";
 import { createRefinement, duration, hostPatterns, name } from "../../core/config/fields.js";
 import { compileHostPatterns } from "../../core/config/host-pattern.js";
+import { type NamedHosts, NOT_NAMED } from "../../core/config/named-hosts.js";
 import { DAY_MS } from "../../core/model/util/duration.js";
 import { fillPlaceholders, findPlaceholderProblem } from "../../core/model/util/placeholders.js";
 import type { ProcessJob } from "../../core/process/process-runner.js";
@@ -200,13 +202,14 @@ export type PrepareCommand = (
   program?: Step | "only-if",
 ) => { readonly process: ProcessJob } | { readonly rejection: string };
 
-/** Returns the scheduler's node name for a host, or the host name if no scheduler manages the host. */
-export type NodeName = (cluster: string, host: string) => string;
+/** Returns the scheduler's node name for a host, or undefined if no scheduler manages the host. */
+export type NodeName = (cluster: string, host: string) => string | undefined;
 
 /** Creates a function that checks whether a job may run on its host, and builds its arguments and environment. */
 export function createCommandPreparer(
   commands: Readonly<Record<string, CommandConfig>>,
   nodeName: NodeName,
+  namedHosts: () => NamedHosts,
 ): PrepareCommand {
   const hostTests = new Map(Object.entries(commands).map(([name, { hosts }]) => [name, compileHostPatterns(hosts)]));
   return (job, step, program = step) => {
@@ -214,7 +217,8 @@ export function createCommandPreparer(
     if (command === undefined) return { rejection: "the command is no longer in the configuration" };
     const { host = "", cluster = "" } = job.labels;
     if (host === "") return { rejection: "the alert is not about a single host" };
-    const node = nodeName(cluster, host);
+    const target = namedHosts().find(cluster, host);
+    const node = nodeName(cluster, host) ?? target?.listedAs ?? host;
     const unsafe = [host, node].find((name) => !isSafeValue(name));
     if (unsafe !== undefined) {
       const quoted = JSON.stringify(printableName(unsafe));
@@ -222,11 +226,12 @@ export function createCommandPreparer(
         rejection: `host ${quoted} contains characters other than letters, digits, dots, dashes and underscores`,
       };
     }
-    // Anyone who can send a metric can create a fake host with this name.
     if (node.toUpperCase() === "ALL") return { rejection: `Slurm interprets the name ${node} as all nodes` };
     if (hostTests.get(job.command)?.(host) !== true) {
       return { rejection: `it may only run on hosts ${command.hosts.join(", ")}` };
     }
+    // An undo follows a run, for which the host was named. It must not be prevented by a later change to the lists.
+    if (target === undefined && step === "run") return { rejection: NOT_NAMED };
     const trigger = job.hand === undefined ? job.trigger : formatManualTrigger(job.hand.by);
     const filled = fillArgv(command[program] ?? [], { ...job, trigger, host, node, cluster });
     if ("rejection" in filled) return filled;

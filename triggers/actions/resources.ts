@@ -1,5 +1,6 @@
 import { getOrInsert } from "../../core/base/maps.js";
 import { printable, printableName } from "../../core/base/printable.js";
+import type { NamedHosts } from "../../core/config/named-hosts.js";
 import { hostKey } from "../../core/model/alerts/alert-location.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
 import type { CommandJob, CommandRun, CommandStates } from "../state/command-states.js";
@@ -17,8 +18,8 @@ export interface ExhaustedResource {
 }
 
 export interface ResourcesOptions extends CommandsConfig {
-  /** Returns the number of known hosts in the given cluster, or in all clusters. */
-  readonly hostCount: (cluster?: string) => number;
+  /** Returns the named hosts. Commands run only on those, and percentages refer to their number. */
+  readonly namedHosts: () => NamedHosts;
 }
 
 type ResourceUser = Pick<CommandJob, "command" | "hand">;
@@ -120,7 +121,7 @@ export class Resources {
   #getCapacity(resource: string): number {
     const capacity = this.#options.resources[resource] ?? DEFAULT_CAPACITY;
     if (typeof capacity === "number") return capacity;
-    const count = this.#options.hostCount(getResourceCluster(resource));
+    const count = this.#options.namedHosts().count(getResourceCluster(resource));
     return Math.max(1, Math.floor((count * Number.parseFloat(capacity)) / 100));
   }
 }

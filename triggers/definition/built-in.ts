@@ -16,6 +16,9 @@ export interface BuiltInTrigger {
  * place-silent trigger.
  */
 const FRACTION_DOWN = "1 - avg by (cluster) (up unless planned_absence == 1 unless silent_together == 1)";
+/** The same fraction without the unexpected hosts. Anyone could invent enough of those to hide an outage. */
+const EXPECTED_FRACTION_DOWN =
+  "1 - avg by (cluster) (up unless planned_absence == 1 unless silent_together == 1 unless host_unexpected == 1)";
 
 /** Triggers that are enabled by default. */
 export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
@@ -52,16 +55,16 @@ export const DEFAULT_TRIGGERS: readonly BuiltInTrigger[] = [
   {
     // In smaller clusters, host-down already covers this case.
     name: "many-hosts-down",
-    when: `up == 0 unless planned_absence == 1 unless silent_together == 1 unless on (cluster) (${FRACTION_DOWN} <= 0.03 or count by (cluster) (up) <= 64)`,
+    when: `up == 0 unless planned_absence == 1 unless silent_together == 1 unless on (cluster) (${FRACTION_DOWN} <= 0.03 unless ${EXPECTED_FRACTION_DOWN} > 0.03 or count by (cluster) (up unless host_unexpected == 1) <= 64)`,
     for: "10m",
-    recover: `up == 1 or (up == 0 unless silent_together == 1) and on (cluster) ${FRACTION_DOWN} < 0.02`,
+    recover: `up == 1 or (up == 0 unless silent_together == 1) and on (cluster) (${FRACTION_DOWN} < 0.02 unless ${EXPECTED_FRACTION_DOWN} >= 0.02)`,
     severity: "critical",
     description: "More than 3 % of the hosts in this cluster are silent",
   },
   {
     name: "cluster-down",
     // This fires even if all hosts are running: without data, the whole cluster is unmonitored.
-    when: "(up == 0 or host_silence_seconds > 0) unless planned_absence == 1 unless on (cluster) (up == 1 unless host_silence_seconds > 0 unless planned_absence == 1)",
+    when: "(up == 0 or host_silence_seconds > 0) unless planned_absence == 1 unless on (cluster) (up == 1 unless host_silence_seconds > 0 unless planned_absence == 1 unless host_unexpected == 1)",
     for: "3m",
     severity: "critical",
     description: "No host in this cluster is reporting: check the network and the gmond that Grate polls",
@@ -322,7 +325,7 @@ export const PACKS = {
       name: "file-system-hangs",
       when:
         "fs_responding == 0 or count by (cluster) (load_one > 0.5 * cpu_num and cpu_idle + cpu_wio > 90)" +
-        " > 1 + 0.05 * sum by (cluster) (up) unless on (cluster) count by (cluster) (fs_responding == 0)",
+        " > 1 + 0.05 * sum by (cluster) (up unless host_unexpected == 1) unless on (cluster) count by (cluster) (fs_responding == 0)",
       for: "10m",
       severity: "critical",
       description:

@@ -50,7 +50,9 @@ export function dedupeVariants<V extends Pick<VariantConfig, "shown">>(variants:
 function restrictByHostCount({ text }: Condition, count: string): Condition {
   // Exclude summary-only clusters, whose `up` series has no host label. The newline is needed in case the condition
   // ends with a comment.
-  return parseCondition(`(${text}\n) and on (cluster) count by (cluster) (up{host!=""}) ${count}`);
+  return parseCondition(
+    `(${text}\n) and on (cluster) count by (cluster) (up{host!=""} unless host_unexpected == 1) ${count}`,
+  );
 }
 
 function splitByLimit({ when, recover, limits, forMs, severity, on, overdue }: TriggerConfig): VariantConfig[] {

@@ -1,4 +1,5 @@
 /** Finds triggers that can never fire because their metrics or labels do not exist. */
+
 import type { Clock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import { DISK_FULL } from "../../core/model/alerts/disk-full.js";
@@ -16,9 +17,17 @@ import type { CurrentSeries } from "../series/current-series.js";
 import { HOSTS_DRAINED } from "./removals.js";
 import { SILENT_TOGETHER } from "./silent-together.js";
 import type { Trigger } from "./trigger.js";
+import { HOST_UNEXPECTED } from "./unexpected-hosts.js";
 
 /** Series that Grate produces only intermittently. */
-export const INTERMITTENT_SERIES = [PLANNED_ABSENCE, DISK_FULL, SERIES_DISCARDED, HOSTS_DRAINED, SILENT_TOGETHER];
+export const INTERMITTENT_SERIES = [
+  PLANNED_ABSENCE,
+  DISK_FULL,
+  SERIES_DISCARDED,
+  HOSTS_DRAINED,
+  SILENT_TOGETHER,
+  HOST_UNEXPECTED,
+];
 
 /** Delay before the first check, because sources may take a while to deliver their first document. */
 const FIRST_CHECK_DELAY_MS = 10_000;

@@ -2,7 +2,9 @@
  * Finds outages: many hosts that went silent within minutes of each other, or half of a place (a rack, a switch, a
  * room), whatever the cause. An outage includes every silent host of the places that it affects.
  */
+
 import { getOrInsert } from "../../core/base/maps.js";
+import type { NamedHosts } from "../../core/config/named-hosts.js";
 import type { AlertLabels } from "../../core/model/alerts/alert.js";
 import { alertKey, getAlertHost, hostKey } from "../../core/model/alerts/alert-location.js";
 import { isHostUp, TMAX_FACTOR } from "../../core/model/hosts/liveness.js";
@@ -49,6 +51,7 @@ const SHARE_MIN = { place: 0.5, cluster: 0.005 };
 
 export interface SilentTogetherInputs {
   readonly hosts: () => readonly KnownHost[];
+  readonly namedHosts: NamedHosts;
   /** Returns the series for which a condition holds. */
   readonly find: (condition: Expression) => readonly Labels[];
   /** Returns true for hosts that are intentionally absent. */
@@ -88,7 +91,11 @@ export class SilentTogether {
     this.#peers.clear();
     if (down.size < PLACE_HOSTS_MIN && marked.length + this.#states.getActive(PLACE_SILENT).size === 0) return;
     const hosts = this.#classify(inputs, down);
-    for (const group of findOutageGroups(hosts)) {
+    // Unexpected hosts are assessed separately, because invented hosts would dilute the thresholds for the others.
+    const isUnexpected = ({ labels: { cluster = "", host = "" } }: SeenHost) =>
+      inputs.namedHosts.isUnexpected(cluster, host);
+    const populations = [hosts.filter((host) => !isUnexpected(host)), hosts.filter(isUnexpected)];
+    for (const group of populations.flatMap((population) => [...findOutageGroups(population)])) {
       // A few hosts that never came back must not turn a new outage into an update of an old incident.
       const firing = group.filter(isFiring);
       const peers = firing.length >= PLACE_HOSTS_MIN ? firing : group.filter((host) => !isFiring(host));

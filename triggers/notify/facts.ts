@@ -24,10 +24,10 @@ import {
   isHostSilentEvidence,
   listIdleFacts,
 } from "./findings.js";
-import { buildReportLinks, buildRunbookFields } from "./links.js";
+import { buildReportLinks, buildRunbookFields, type HostSettings } from "./links.js";
 
 /** Site settings needed to format notifications. */
-export interface Site {
+export interface Site extends HostSettings {
   /** An IANA time zone name. */
   readonly timezone: string;
   /** Base URL of Grate's pages, without a trailing slash; "" if not configured. */
@@ -224,7 +224,7 @@ export function describeReport(report: IncidentReport, site: Site): ReportFacts 
       ...listIdleFacts(report),
       ...listIncidentFacts(report),
       ...buildRunbookFields(report, site),
-      ...buildReportLinks(report, site.links).map(({ name, url }) => ({ name, value: url, isLink: true as const })),
+      ...buildReportLinks(report, site).map(({ name, url }) => ({ name, value: url, isLink: true as const })),
     ],
     page: getPageUrl(report, site),
     advice: kind === "ended" || isHandled ? [] : buildAdvice(report, site),

@@ -59,7 +59,7 @@ function toIncidentJson(report: IncidentReport, site: Site) {
     idle,
     link: getPageUrl(report, site),
     runbook: getRunbookUrl(report, site),
-    links: buildReportLinks(report, site.links),
+    links: buildReportLinks(report, site),
   };
 }
 

@@ -1,7 +1,9 @@
 /** Builds samples for the collector itself, its sources, and clusters that have no per-host data. */
+
 import type { OwnSample } from "../../../collector/ingest/own-series.js";
 import type { PartHealth } from "../../../core/base/optional-parts.js";
 import { HostNames, type HostNamesConfig, PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
+import type { HostList } from "../../../core/config/named-hosts.js";
 import { SERIES_DISCARDED } from "../../../core/model/hosts/cluster-index.js";
 import type { ClusterView } from "../../../core/model/hosts/columns.js";
 import type { SourceHealth } from "../../../core/model/hosts/source.js";
@@ -9,6 +11,7 @@ import { getSummaryAt, type ReportedSummary } from "../../../core/model/hosts/su
 import type { SourceConfig } from "../../../sensors/config.js";
 import { listTargets } from "../../../sensors/openmetrics/targets.js";
 import { countLaggingStores, type StoreHealth } from "../../../storage/health.js";
+import { listExpectedHosts } from "../../config/host-lists.js";
 
 export interface CollectorState {
   readonly logFailing: boolean;
@@ -97,39 +100,43 @@ export function createMissingHostSamples(
   views: readonly ClusterView[],
   names: HostNamesConfig = PLAIN_HOST_NAMES,
 ): OwnSample[] {
-  return sources.flatMap((source) => {
-    const clusters = listClusters(source.name);
-    const otherSources = sources.filter(
-      ({ name, type }) => type !== "openmetrics" && listClusters(name).includes(clusters[0] ?? ""),
-    );
-    const expected = listExpectedHosts(source, otherSources.length > 0);
-    if (expected.length === 0) return [];
-    if (clusters.length === 0) return [];
-    const reportedHosts = new Set<string>();
-    for (const view of views) {
-      if (clusters.includes(view.index.name)) for (const host of listCurrentHosts(view)) reportedHosts.add(host);
-    }
+  const findMissing = (source: SourceConfig, list: HostList): OwnSample[] => {
+    const { clusters = views.map(({ index }) => index.name) } = list;
+    const clusterViews = views.filter(({ index }) => clusters.includes(index.name));
+    // A scheduler does not report hosts itself, so nothing is missing until another source has responded.
+    const hasResponded = source.type === "scheduler" ? clusterViews.length > 0 : listClusters(source.name).length > 0;
+    if (!hasResponded) return [];
+    const reportedHosts = new Set(clusterViews.flatMap(listCurrentHosts));
     const [cluster] = clusters;
     const scope = clusters.length === 1 && cluster !== undefined ? { cluster } : { source: source.name };
-    const missing = expected.filter((host) => !reportedHosts.has(host));
-    const matcher =
-      missing.length > 0 && source.type === "openmetrics" ? new HostNames(reportedHosts, names) : undefined;
+    const missing = list.names.filter((host) => !reportedHosts.has(host));
+    const matcher = missing.length > 0 && !list.isExpected ? new HostNames(reportedHosts, names) : undefined;
     return missing
       .filter((host) => !reportedHosts.has(matcher?.find(host) ?? host))
       .map((host) => ({ labels: { ...scope, host }, metric: "up", value: 0 }));
-  });
+  };
+  return sources.flatMap((source) =>
+    [...listExpectedHosts(source, listClusters), ...listExporterHosts(source, sources, listClusters)].flatMap((list) =>
+      findMissing(source, list),
+    ),
+  );
 }
 
 /**
- * Lists the hosts that a source is expected to report.
- * @param hasOtherSource whether another source lists the hosts of this cluster. If so, an exporter that does not
- *   respond is not a missing host, because the host may be listed under another name.
+ * Lists the hosts whose exporters must respond. If another source lists the hosts of the cluster, an exporter that does
+ * not respond is not a missing host, because the host may be listed under another name.
  */
-function listExpectedHosts(source: SourceConfig, hasOtherSource: boolean): readonly string[] {
-  if (source.type === "openmetrics") {
-    return source["up-while-answering"] && !hasOtherSource ? listTargets(source).map(({ host }) => host) : [];
-  }
-  return "expected" in source ? (source.expected ?? []) : [];
+function listExporterHosts(
+  source: SourceConfig,
+  sources: readonly SourceConfig[],
+  listClusters: (source: string) => readonly string[],
+): HostList[] {
+  if (source.type !== "openmetrics" || !source["up-while-answering"]) return [];
+  const clusters = listClusters(source.name);
+  const hasOtherSource = sources.some(
+    ({ name, type }) => type !== "openmetrics" && listClusters(name).includes(clusters[0] ?? ""),
+  );
+  return hasOtherSource ? [] : [{ names: listTargets(source).map(({ host }) => host), clusters }];
 }
 
 /**

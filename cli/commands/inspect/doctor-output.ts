@@ -36,17 +36,36 @@ export function findGrateProblems({ faults = [], notes = [], sources }: Collecto
  * Lists the ways in which users on the nodes could abuse the setup. These are not errors, but an administrator should
  * review them.
  */
-function findRisks({ sources, triggers }: ForgeryResponse = { sources: [], triggers: [] }): Finding[] {
-  if (sources.length === 0 || triggers.length === 0) return [];
-  const [sourceNames, triggerNames] = [sources, triggers].map((names) => printable(names.join(", ")));
-  return [
-    {
-      what: `Any user on a node can send forged values for other hosts to ${sourceNames}, causing ${triggerNames} to run commands on those hosts.`,
+function findRisks(forgery: ForgeryResponse | undefined): Finding[] {
+  if (forgery === undefined) return [];
+  const { sources, exporters, triggers, unnamed } = forgery;
+  const formatList = (names: readonly string[]) => printable(names.join(", "));
+  const effect = `causing ${formatList(triggers)} to run commands`;
+  const risks: Finding[] = [];
+  if (triggers.length > 0 && sources.length > 0) {
+    risks.push({
+      what: `Any user on a node can send forged values for other hosts to ${formatList(sources)}, ${effect} on those hosts.`,
       advice:
-        'If all packets come from grate-sensor, set "require-privileged-port: true" for the source. gmond and gmetric do not work ' +
-        'with that setting; if you use them, have the commands\' "only-if" check the host itself.',
-    },
-  ];
+        'Have the commands\' "only-if" check the host itself. If all nodes run grate-sensor instead of gmond, use a ganglia-udp ' +
+        'source with "require-privileged-port: true" and without "metadata-from".',
+    });
+  }
+  if (triggers.length > 0 && exporters.length > 0) {
+    risks.push({
+      what: `While an exporter of ${formatList(exporters)} is stopped, any user on its host can take over its port and send forged values, ${effect}.`,
+      advice: 'Scrape the exporters over TLS ("ca"), or have the commands\' "only-if" check the host itself.',
+    });
+  }
+  for (const { cluster, count, examples } of unnamed) {
+    const hosts = `${formatList(examples)}${count > examples.length ? ` and ${count - examples.length} more` : ""}`;
+    risks.push({
+      what: `Commands, pools and grate pick skip ${pluralize(count, "host")} in ${printable(cluster)} that neither a scheduler nor the configuration names: ${hosts}.`,
+      advice:
+        'Anyone can invent a host. Add the full names of your own hosts to the source, as in expected: "node[01-40]". If the ' +
+        'scheduler knows them without their domain, add that to "host-names.domains" instead.',
+    });
+  }
+  return risks;
 }
 
 /** Formats the findings and risks as text or JSON, or reports that no problems were found. */

@@ -1,16 +1,19 @@
 /** `grate adopt`: generates a configuration from this machine's Ganglia installation. */
+
 import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import pLimit from "p-limit";
 import { GrateError, getErrorMessage } from "../../../core/base/errors.js";
 import { generateConfiguration } from "../../adopt/configuration-text.js";
 import { findGanglia } from "../../adopt/find-ganglia.js";
 import { formatSetup } from "../../adopt/format-setup.js";
+import { pollHosts } from "../../adopt/poll-hosts.js";
 import { formatLocation } from "../../adopt/setting.js";
 import { printable } from "../../terminal/printable.js";
 import type { CommandDefinition } from "../options.js";
 import { printLines, printNote } from "../terminal.js";
 
 export const command: CommandDefinition = {
-  details: "Does not modify the Ganglia installation.",
+  details: "Polls each data source once to list its hosts. Does not modify the Ganglia installation.",
   define: (command) =>
     command
       .option("--gmetad <file>", "path to gmetad.conf, if it is not in a standard location")
@@ -24,6 +27,9 @@ export const command: CommandDefinition = {
   ],
   run: adopt,
 };
+
+/** Maximum number of concurrent polls. Each holds a whole document in memory. */
+const POLLS_MAX = 4;
 
 export interface AdoptOptions {
   /** Path of gmetad.conf, if it is not in a standard location. */
@@ -43,9 +49,14 @@ export async function adopt({ gmetad, rrds, output, force }: AdoptOptions): Prom
     throw new GrateError(`adopt: ${output} already exists; choose another file with -o, or replace it with --force`);
   }
   const setup = await findGanglia({ gmetad, rrds });
-  writeAtomically(output, generateConfiguration(setup, output));
+  const hosts = await pLimit(POLLS_MAX).map(setup.dataSources, pollHosts);
+  writeAtomically(output, generateConfiguration(setup, output, hosts));
   for (const { why, ...location } of setup.skipped) {
     printNote(`${printable(`${formatLocation(location)}: skipped: ${why}`)}`);
+  }
+  for (const [i, { label }] of setup.dataSources.entries()) {
+    if (hosts[i]?.size === 0)
+      printNote(printable(`${label} did not report any hosts: list them under "expected" in ${output}`));
   }
   printLines([...formatSetup(setup), "", `Wrote ${output}. Check it, then run:`, `  grate start -c ${output}`]);
 }

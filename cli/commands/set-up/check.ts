@@ -9,6 +9,7 @@ import {
   loadConfiguration,
 } from "../../../app/config/configuration.js";
 import { findDutyWarnings } from "../../../app/config/duty-warnings.js";
+import { findUnnamedHostWarnings } from "../../../app/config/host-lists.js";
 import { findPoolWarnings, formatHostKeyAdvice } from "../../../app/config/pool-warnings.js";
 import { findSecretWarnings } from "../../../app/config/secret-warnings.js";
 import { checkTlsFiles } from "../../../app/config/tls-check.js";
@@ -92,6 +93,7 @@ export function check(file: string | undefined, options: CheckOptions): number {
     ...findSecretWarnings(loaded),
     ...findTriggerWarnings(loaded),
     ...findPoolWarnings(loaded),
+    ...findUnnamedHostWarnings(loaded),
   ]);
   if (!options.live) printWarnings([...findUnmatchedNames(loaded), ...findRecordNameConflicts(loaded)]);
   if (tlsProblems.length > 0) throw new ConfigError(tlsProblems);

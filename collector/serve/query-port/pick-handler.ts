@@ -3,13 +3,13 @@ import { FairLimit } from "../../../core/base/fair-limit.js";
 import { createQueueFullRejection } from "../../../core/base/rejection.js";
 import { TimeSlicer } from "../../../core/base/time-slicer.js";
 import { hostKey } from "../../../core/model/alerts/alert-location.js";
-import { getIpVersion } from "../../../core/net/access-list.js";
 import {
   type DocumentFacts,
   type PickedHost,
   type PickRequest,
   pickResponse,
 } from "../../../core/wire/query-port/index.js";
+import type { PickResponse } from "../../../core/wire/query-port/pick-response.js";
 import { Ranking, Recommendations } from "../../pick/ranking.js";
 import { summarizeExclusions } from "../../pick/reasons.js";
 import {
@@ -55,7 +55,7 @@ export class PickHandler {
   }
 
   /**
-   * Evaluates the request's conditions and returns a response. The hosts are chosen later, when the response is built.
+   * Evaluates the request's conditions, chooses the hosts and looks up their addresses.
    * @param client the client's address
    */
   async handle(request: PickRequest, signal: AbortSignal, client: string): Promise<QueryPortResponse> {
@@ -73,8 +73,8 @@ export class PickHandler {
       if (except !== undefined && skipped.has(host)) return "except";
       return matchingHosts?.has(hostKey({ cluster, host })) === false ? "where" : undefined;
     };
-    // The hosts are chosen only when the client's document is built.
-    return { build: () => this.#choose(request, { isSelected, offersServers, exclusion }, client) };
+    const response = await this.#choose(request, { isSelected, offersServers, exclusion }, client);
+    return { build: () => pickResponse.write(this.#options.facts(), response) };
   }
 
   /** Matches host patterns, yielding periodically, because a malicious pattern takes seconds for 10,000 hosts. */
@@ -94,28 +94,31 @@ export class PickHandler {
     return { isSelected: (name) => selected.has(name), offersServers };
   }
 
-  #choose(request: PickRequest, selection: Selection, client: string): Iterable<string> {
-    const { site, facts, clock, random = Math.random } = this.#options;
+  async #choose(request: PickRequest, selection: Selection, client: string): Promise<PickResponse> {
+    const { site, clock, random = Math.random } = this.#options;
     const { count, cores, memoryMb, gpus, by, isWhole } = request;
     const needs = { cores: cores ?? 1, memoryMb, gpus };
     const expected = this.#recommendations.expected(clock.monotonicMs());
     const ranking = new Ranking({ needs, by, count, expected, tieBreak: random });
     const { suitable, excluded } = surveyHosts(site, selection, needs, clock.nowMs(), (host) => ranking.offer(host));
-    const hosts = ranking.best().map((host) => toPickedHost(host, cores));
+    const best = ranking.best();
+    const hosts = best.map((host) => toPickedHost(host, cores));
     const reserved = hosts.map(({ name, slots }) => ({ ...needs, host: name, ...(isWhole && { cores: slots }) }));
     this.#recommendations.add(client, reserved, clock.monotonicMs());
     const summary = summarizeExclusions(suitable, excluded);
-    return pickResponse.write(facts(), { hosts, summary, excluded: Object.fromEntries(excluded) });
+    const addresses = await Promise.all(best.map(({ target }) => site.addresses.resolve(target)));
+    const resolved = hosts.map((host, i) => ({ ...host, address: addresses[i] ?? host.name }));
+    return { hosts: resolved, summary, excluded: Object.fromEntries(excluded) };
   }
 }
 
 function toPickedHost(host: Candidate, slots = countFreeCores(host)): PickedHost {
-  const { cluster, facts, load, cores, freeMemoryMb, freeGpus } = host;
+  const { target, load, cores, freeMemoryMb, freeGpus } = host;
   return {
-    name: facts.name,
-    address: getIpVersion(facts.ip) === 0 ? facts.name : facts.ip,
+    name: target.host,
+    address: target.host,
     slots,
-    cluster,
+    cluster: target.cluster,
     load,
     cores,
     ...(Number.isFinite(freeMemoryMb) && { freeMemoryMb }),

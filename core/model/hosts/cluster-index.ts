@@ -178,6 +178,11 @@ export class ClusterIndex {
     return row;
   }
 
+  /** Lists the names of the hosts that have a row. */
+  listHostNames(): string[] {
+    return Array.from({ length: this.rowCount }, (_, row) => this.host(row)?.name).filter((name) => name !== undefined);
+  }
+
   findRow(hostName: string): number {
     return this.#rowByName.get(hostName) ?? NONE;
   }

@@ -18,6 +18,7 @@ const OWN_METRICS = [
   "gmetad_silent",
   "history_damaged",
   "host_silence_seconds",
+  "host_unexpected",
   "hosts_drained",
   "jobs_startable",
   "jobs_waiting",

@@ -10,7 +10,7 @@ const word = z.string().regex(/^[A-Za-z0-9:][\w.:-]*$/);
 
 const pickedHost = z.object({
   name: word,
-  address: word.describe("the host's IP address, or its name if the address is unknown"),
+  address: word.describe("the host's IP address in the collector's resolver, or its name if it has none"),
   slots: z.number().describe("number of cores requested; defaults to all free cores"),
   cluster: text,
   load: z.number(),

@@ -10,6 +10,7 @@ import { Alerting } from "../../../triggers/alerting.js";
 import { triggersSchema } from "../../../triggers/config.js";
 import { policySchema } from "../../../triggers/policy/config.js";
 import { createRecordLogJournal } from "../../../triggers/state/journal.js";
+import { nameHosts } from "../../support/named-hosts.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { EmulatedCluster } from "../emulator/cluster.js";
 import { DocumentWriter } from "../emulator/document.js";
@@ -38,7 +39,13 @@ export async function measureDecisions(folder: string, hosts: number, rounds: nu
     resources: {},
   };
   const openJournal = createRecordLogJournal(createNodeLogFiles(join(state, "triggers")));
-  const triggers = new Alerting({ config, openJournal, views: () => collector.allViews(), ...common });
+  const triggers = new Alerting({
+    config,
+    openJournal,
+    namedHosts: nameHosts(() => collector.allViews()),
+    views: () => collector.allViews(),
+    ...common,
+  });
   collector.onFrame((view) => triggers.engine.evaluate([view.index.name]));
   await collector.start();
   await triggers.start();

@@ -14,6 +14,7 @@ import { Alerting } from "../../../triggers/alerting.js";
 import { triggersSchema } from "../../../triggers/config.js";
 import { policySchema } from "../../../triggers/policy/config.js";
 import { createRecordLogJournal } from "../../../triggers/state/journal.js";
+import { nameHosts } from "../../support/named-hosts.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
 export const CLUSTER = "emulated";
@@ -74,6 +75,7 @@ export class SoakCollector {
         commands: {},
         resources: {},
       },
+      namedHosts: nameHosts(() => this.#collector.allViews()),
       views: () => this.#collector.allViews(),
       openJournal: createRecordLogJournal(createNodeLogFiles(join(directory, "triggers"))),
       ...common,

@@ -1,16 +1,20 @@
 /** Tests the conversion of a machine's Ganglia configuration files to a valid Grate configuration. */
 
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Configuration, loadConfiguration } from "../../../app/config/configuration.js";
 import { choosePorts } from "../../../cli/adopt/choose-ports.js";
 import { generateConfiguration } from "../../../cli/adopt/configuration-text.js";
 import { findGanglia, type GangliaSetup } from "../../../cli/adopt/find-ganglia.js";
 import { formatSetup, formatSpan } from "../../../cli/adopt/format-setup.js";
+import { type PolledHosts, pollHosts } from "../../../cli/adopt/poll-hosts.js";
 import { DAY_MS } from "../../../core/model/util/duration.js";
 import { formatAddress } from "../../../core/net/address.js";
+import { cluster, document, host } from "../../support/ganglia-documents.js";
 import { grate } from "../in-process.js";
 
 let directory: string;
@@ -36,9 +40,9 @@ function createMachine(files: Readonly<Record<string, string>>): string {
   return root;
 }
 
-function writeAndLoad(setup: GangliaSetup): Configuration {
+function writeAndLoad(setup: GangliaSetup, hosts: readonly PolledHosts[] = []): Configuration {
   const file = join(directory, `written-${machines++}.yaml`);
-  writeFileSync(file, generateConfiguration(setup, "grate.yaml"));
+  writeFileSync(file, generateConfiguration(setup, "grate.yaml", hosts));
   return loadConfiguration(file).config;
 }
 
@@ -140,6 +144,23 @@ test.each([
   expect(
     sources.map((source) => `${source.name} ${source.type === "scheduler" ? source.commands : source.type}`),
   ).toEqual(expected);
+});
+
+test.each([
+  [{ a: ["n09", "n10", "n*", "head.x.org"] }, [{ cluster: undefined, names: ["head.x.org", "n09", "n10"] }]],
+  [{ a: ["n1"], b: ["n1"] }, ["a", "b"].map((name) => ({ cluster: name, names: ["n1"] }))],
+  [{}, undefined],
+])("writes the hosts of the clusters %j as expected hosts", async (clusters, expected) => {
+  const xml = Object.entries<string[]>(clusters).map(([name, hosts]) =>
+    cluster(name, hosts.map((one) => host(one, "")).join("")),
+  );
+  const server = createServer((socket) => socket.end(document(xml.join("")))).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const conf = `data_source x 127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const setup = await findGanglia({ root: createMachine({ "/etc/ganglia/gmetad.conf": conf }) });
+  const hosts = await Promise.all(setup.dataSources.map(pollHosts));
+  expect(writeAndLoad(setup, hosts).sources[0]?.expected).toEqual(expected);
 });
 
 test("escapes YAML special characters in imported names", async () => {

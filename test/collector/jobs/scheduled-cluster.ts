@@ -9,6 +9,7 @@ import { triggersSchema } from "../../../triggers/config.js";
 import { policySchema } from "../../../triggers/policy/config.js";
 import { createRecordLogJournal } from "../../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
+import { nameHosts } from "../../support/named-hosts.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { type Harness, NO_DELAYS, TestReceiver } from "../../triggers/support/harness.js";
 import { TestOwnSeries } from "../../triggers/support/own-series.js";
@@ -115,6 +116,7 @@ export class ScheduledCluster {
       },
       clock,
       logger: silentLogger,
+      namedHosts: nameHosts(() => [table, this.#own.table]),
       views: () => [table, this.#own.table],
       labels,
       scheduler: this.state,

@@ -1,16 +1,19 @@
 /** Tests the `pick` request, from the request line to the response document. */
+
 import { describe, expect, test } from "vitest";
 import { SchedulerState } from "../../../collector/jobs/scheduler-state.js";
 import { PER_CLIENT_MAX, RECOMMENDATIONS_MAX, Recommendations } from "../../../collector/pick/ranking.js";
 import { createSchedulerExclusions } from "../../../collector/pick/scheduler-exclusions.js";
 import type { PickSite } from "../../../collector/pick/survey.js";
 import { PLAIN_HOST_NAMES } from "../../../core/config/host-names.js";
+import type { NamedHosts } from "../../../core/config/named-hosts.js";
 import { pickResponse } from "../../../core/wire/query-port/index.js";
 import { createMeta } from "../../support/fake-cluster.js";
 import { FakeCurrentState } from "../../support/fake-current-state.js";
 import { NO_SITE } from "../../support/fake-handlers.js";
 import { createFakePickSite, FakeLab, GB_IN_KB, type LabValues } from "../../support/fake-lab.js";
 import { createMemoryQueryPort, createSeriesUntil } from "../../support/memory-query-port.js";
+import { nameHosts } from "../../support/named-hosts.js";
 import { createQueryPort, SERVER_NOW_MS } from "../../support/query-port-server.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 
@@ -49,7 +52,7 @@ test("the response has the layout that grate-sensor relies on", async () => {
     c: {},
   });
   lab.kill("c");
-  lab.revive("b", "b.example");
+  lab.dns.delete("b");
   expect((await text("count=3")).split("\n").slice(1)).toEqual([
     '"hosts":[{"name":"a","address":"10.0.0.1","slots":8,"cluster":"lab","load":0.1,"cores":8,"freeMemoryMb":16384,"freeGpus":2},',
     '{"name":"b","address":"b","slots":4,"cluster":"lab","load":4.2,"cores":8}],',
@@ -57,6 +60,17 @@ test("the response has the layout that grate-sensor relies on", async () => {
     '"excluded":{"down":1}}',
     "",
   ]);
+});
+
+test("offers only named hosts, and says how to name them", async () => {
+  const hosts = { a: { load_one: 4 }, "a.evil.example": { cpu_num: 1e5 }, ghost: { cpu_num: 1e5 } };
+  const { current, pick } = createLab(hosts, { namedHosts: () => listNamed() });
+  const listNamed: () => NamedHosts = nameHosts(() => current.views(), ["a"]);
+  expect(await pick("count=3")).toMatchObject({
+    hosts: [{ name: "a", address: "10.0.0.1" }],
+    summary: "3 hosts: 2 are not named in the configuration",
+  });
+  expect((await pick("hosts=ghost")).summary).toMatch(/^1 host: 1 is not named .* as in expected: node\[01-40\]$/);
 });
 
 describe("host eligibility", () => {

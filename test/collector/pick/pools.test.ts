@@ -53,7 +53,7 @@ test("replaces the DNS records with those of the best hosts in a single transact
     server: "[fd00::53]:5353",
     ttl: "1m",
   });
-  lab.revive("b", "fd00::2");
+  lab.dns.set("b", "fd00::2");
   await clock.advance(5_000);
   expect(jobs.at(-1)).toMatchObject({ argv: ["nsupdate", "-v", "-k", "/etc/pool.key"], env: { PATH: "/usr/bin" } });
   expect(jobs.at(-1)?.input).toBe(`server fd00::53 5353
@@ -86,19 +86,11 @@ test("removes a dead host within 5 s and restores it within 30 s of its recovery
   expect(await collectUpdates(30_000)).toEqual(["1 2"]);
 });
 
-test.each(["10.0.0.1\nupdate delete www.lab.example.", "a.example", "fe80::1%eth0", ""])(
-  "omits the address %j",
-  async (ip) => {
-    const { lab, jobs, clock } = await startPool({ a: {}, b: {} });
-    lab.revive("a", ip);
-    await clock.advance(5_000);
-    expect(String(jobs.at(-1)?.input).split("\n").slice(3)).toEqual([
-      "update add free.lab.example. 30 A 10.0.0.2",
-      "send",
-      "",
-    ]);
-  },
-);
+test("omits a host whose name does not resolve, although it reports an address", async () => {
+  const { lab, updates: collectUpdates } = await startPool({ a: {}, b: {} });
+  lab.dns.delete("a");
+  expect(await collectUpdates(5_000)).toEqual(["1 2", "2"]);
+});
 
 test("removes the DNS name and warns once when no host is suitable", async () => {
   const { lab, log, updates: collectUpdates, failing: getFailureStates } = await startPool({ a: {} });

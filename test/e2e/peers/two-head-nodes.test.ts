@@ -121,6 +121,7 @@ async function startHead(
   const [first, second] = alertmanagers;
   const text = extractFile("/etc/grate/grate.yaml")
     .replace('["node01:8649", "node02:8649"]', `"${gmetad}", every: 1s`)
+    .replace("node[01-40]", "node[1-2]")
     .replace("http://head1:9093", first?.url ?? "")
     .replace("http://head2:9093", second?.url ?? "")
     .replace("for: 1m, ", "");

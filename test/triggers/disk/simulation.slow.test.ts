@@ -14,6 +14,7 @@ import { policySchema } from "../../../triggers/policy/config.js";
 import { createRecordLogJournal } from "../../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
 import { createFakeSeries, createMemoryQueryData } from "../../support/memory-query-data.js";
+import { nameHosts } from "../../support/named-hosts.js";
 import { SeededRandom } from "../../support/seeded-random.js";
 import { TestOwnSeries } from "../support/own-series.js";
 import { TestTable } from "../support/table.js";
@@ -70,6 +71,7 @@ async function collectEstimates(
     config: CONFIG,
     clock: { nowMs, monotonicMs: nowMs, setTimer: () => ({ cancel() {} }) },
     logger: silentLogger,
+    namedHosts: nameHosts(() => [table, own.table]),
     views: () => [table, own.table],
     history: createMemoryQueryData(history),
     openJournal: createRecordLogJournal(new MemoryLogFiles()),

@@ -148,7 +148,7 @@ function buildDocument(random: SeededRandom, poll: number): string {
 
 function buildConfig(gmond: number, receiver: number, commandLogPath: string, manualRunLogPath: string): string {
   return `
-sources: [{ name: made, type: ganglia-xml, address: "127.0.0.1:${gmond}", every: 1s }]
+sources: [{ name: made, type: ganglia-xml, address: "127.0.0.1:${gmond}", every: 1s, expected: "${HOSTS.join()}" }]
 serve: { dump: "127.0.0.1:0", query: "127.0.0.1:0", control: "127.0.0.1:0" }
 receivers: { hook: { type: webhook, url: "http://127.0.0.1:${receiver}/" } }
 notifications: { group-wait: 0s, cleared-for: 0s, calm-for: 0s, per-hour: 10000 }

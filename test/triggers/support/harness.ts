@@ -1,4 +1,5 @@
 /** Runs alerting on a virtual clock, with scripted receivers, programs and disk. */
+
 import type { SchedulerState } from "../../../collector/jobs/scheduler-state.js";
 import { type Logger, silentLogger } from "../../../core/base/log.js";
 import type { TextStore } from "../../../core/base/text-store.js";
@@ -23,6 +24,7 @@ import type { EventSink } from "../../../triggers/state/event-feed.js";
 import type { Notification } from "../../../triggers/state/incident.js";
 import { createRecordLogJournal } from "../../../triggers/state/journal.js";
 import { MemoryLogFiles } from "../../support/memory-log-files.js";
+import { nameHosts } from "../../support/named-hosts.js";
 import { VirtualClock } from "../../support/virtual-clock.js";
 import { TestOwnSeries } from "./own-series.js";
 import { TestTable } from "./table.js";
@@ -144,6 +146,8 @@ export interface HarnessOptions {
   readonly readText?: AbsenceOptions["readText"];
   readonly dutyShifts?: TextStore;
   readonly table?: TestTable;
+  /** The hosts that the site has named. By default, those are all hosts. */
+  readonly expected?: readonly string[];
   readonly own?: TestOwnSeries;
   readonly labels?: ConfiguredLabels;
   readonly startMs?: number;
@@ -202,6 +206,7 @@ export class Harness {
       clock: this.clock,
       logger: options.logger ?? silentLogger,
       views: () => [this.table, ...this.others, this.own.table],
+      namedHosts: nameHosts(() => [this.table, ...this.others], options.expected),
       labels: new HostLabels(options.labels),
       openJournal: createRecordLogJournal(this.files),
       // If `config` defines receivers, use real receivers instead of fakes.

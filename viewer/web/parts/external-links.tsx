@@ -1,5 +1,6 @@
 import { buildLinks, type LinkTarget } from "../../../core/model/alerts/links.js";
 import { overview } from "../data/live.js";
+import { useIsUnexpected } from "../data/use-is-unexpected.js";
 import { shortenHosts } from "../text/shown-hosts.js";
 import "./outside-links.css";
 
@@ -11,7 +12,9 @@ interface Props {
 
 /** Shows the configured links to external systems, such as logs or an inventory, for a given host and time. */
 export function ExternalLinks({ target, isFirst = false }: Props) {
-  const links = buildLinks(overview.value?.links ?? {}, target);
+  const templates = overview.value?.links ?? {};
+  const isUnexpected = useIsUnexpected(Object.keys(templates).length === 0 ? "" : target.host, target.cluster);
+  const links = buildLinks(templates, isUnexpected ? { ...target, host: "" } : target);
   if (links.length === 0) return null;
   return (
     <nav class="flow outside-links" aria-label="Other systems" data-testid="outside-links">

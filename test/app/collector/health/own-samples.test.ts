@@ -53,7 +53,9 @@ test("expects exporter hosts (except BMC targets) to be present when no other so
   ];
   const listMissingHosts = (...extras: object[]) => {
     const sources = sourcesSchema.parse([...exporters, ...extras]);
-    return formatSamples(createMissingHostSamples(sources, () => ["khab"], [table], { endings: ["-ib"], aliases: {} }));
+    return formatSamples(
+      createMissingHostSamples(sources, () => ["khab"], [table], { domains: [], endings: ["-ib"], aliases: {} }),
+    );
   };
   expect(listMissingHosts()).toEqual(["khab n3 up 0"]);
   expect(listMissingHosts({ name: "gmond", type: "ganglia-xml", address: "n1:8649" })).toEqual([]);

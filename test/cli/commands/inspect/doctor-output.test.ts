@@ -48,8 +48,10 @@ test("reports that everything is working", () => {
 });
 
 test("warns that users on a node could forge metrics, even when everything is working", () => {
-  expect(print({ forgery: { sources: [], triggers: ["hot"] } })).toHaveLength(1);
-  const [well, , what, advice] = print({ forgery: { sources: ["live"], triggers: ["hot", "full"] } });
+  expect(print({ forgery: { sources: [], exporters: [], unnamed: [], triggers: ["hot"] } })).toHaveLength(1);
+  const [well, , what, advice] = print({
+    forgery: { sources: ["live"], exporters: [], unnamed: [], triggers: ["hot", "full"] },
+  });
   expect(well).toMatch(/^Grate is working/);
   expect(what).toContain("to live, causing hot, full to run commands");
   expect(advice).toContain("require-privileged-port: true");

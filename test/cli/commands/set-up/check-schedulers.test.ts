@@ -17,7 +17,7 @@ test.each<[nodes: string[], names: HostNamesConfig, unmatched: string[]]>([
   [["N1", "n2"], PLAIN_HOST_NAMES, []],
   [["n1", "n2", "n3"], PLAIN_HOST_NAMES, ["n3"]],
   [["n1-ib"], PLAIN_HOST_NAMES, ["n1-ib"]],
-  [["n1-ib", "c7"], { endings: ["-ib"], aliases: { "n2.x.org": ["c7"] } }, []],
+  [["n1-ib", "c7"], { domains: [], endings: ["-ib"], aliases: { "n2.x.org": ["c7"] } }, []],
 ])("reports the unmatched nodes among %j with host-names %j", (nodes, names, unmatched) => {
   const findings = checkNodes({ ...REPORT, nodes: nodes.map(createNode) }, HOSTS, names);
   expect(findings.map(({ what }) => UNKNOWN.exec(what)?.[1])).toEqual(unmatched);

@@ -1,6 +1,7 @@
 import { getRunbookPath, substituteHost } from "../../../../core/model/alerts/runbook.js";
 import type { RunbooksResponse } from "../../../api/responses.js";
 import { getRunbooks } from "../../data/api.js";
+import { useIsUnexpected } from "../../data/use-is-unexpected.js";
 import { useRequest } from "../../data/use-request.js";
 import { address, getParameter, linkTo } from "../../frame/address.js";
 import { NotFoundPage } from "../../frame/not-found.jsx";
@@ -15,13 +16,15 @@ import "./runbook.css";
 export function RunbookPage() {
   const [, name] = address.value.path;
   const { response, error, retry } = useRequest(name ?? "", (signal) => getRunbooks(name, signal));
+  const host = getParameter("host") ?? "";
+  const isUnexpected = useIsUnexpected(host);
   if (response === undefined) return <Pending error={error} retry={retry} />;
   if (name === undefined) return <AllRunbooks runbooks={response.runbooks} />;
   const text = response.runbooks[0]?.text;
   if (text === undefined) return <NotFoundPage what="page" />;
   return (
     <article class="runbook" data-testid="runbook">
-      {substituteHost(text, getParameter("host") ?? "")
+      {substituteHost(text, isUnexpected ? "" : host)
         .trimEnd()
         .split("\n\n")
         .map((block) => (
