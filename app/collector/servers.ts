@@ -14,7 +14,6 @@ import type { Reads } from "../../core/control-port/handlers.js";
 import { canSeePrivateData } from "../../core/model/people/people.js";
 import { toPublicAlert, toPublicNote } from "../../core/public/alerts.js";
 import { toPublicDuty } from "../../core/public/status.js";
-import { listEnabledTriggers } from "../../triggers/config.js";
 import { IdleHandlers } from "../../triggers/jobs/idle-handlers.js";
 import type { ReloadReport } from "../config/reload-report.js";
 import type { QueryProcess } from "../query-process/parent.js";
@@ -97,7 +96,7 @@ function createAlertsPort({ storage }: CollectorContext, alerting: TriggerHost):
 
 /** Creates the read handlers that are available only on the control port. */
 function createReadHandlers(context: CollectorContext, dependencies: ServersDependencies): Reads {
-  const { jobs, sources, alerting } = dependencies;
+  const { samples, jobs, sources, alerting } = dependencies;
   const { scheduler, history, visibility } = jobs;
   const userNames = new UserNames(systemClock);
   return {
@@ -115,7 +114,7 @@ function createReadHandlers(context: CollectorContext, dependencies: ServersDepe
     },
     "/forgery": {
       permission: "output",
-      read: () => assessForgeryRisk(sources.running.configs, listEnabledTriggers(context.live.config)),
+      read: () => assessForgeryRisk(context.live.config, samples.listHosts(), samples.namedHosts.get()),
     },
     "/notify-test": {
       permission: "notify-test",

@@ -32,6 +32,7 @@ const OWN_METRICS = [
   "collector_part_up",
   "disk_full_seconds",
   "host_silence_seconds",
+  "host_unexpected",
   "hosts_drained",
   "jobs_startable",
   "jobs_waiting",
