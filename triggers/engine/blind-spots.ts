@@ -3,6 +3,7 @@ import type { Clock } from "../../core/base/clock.js";
 import type { Logger } from "../../core/base/log.js";
 import { DISK_FULL } from "../../core/model/alerts/disk-full.js";
 import { SERIES_DISCARDED } from "../../core/model/hosts/cluster-index.js";
+import { HOSTS_DRAINED } from "../../core/model/hosts/own-metrics.js";
 import type { Expression, Matcher } from "../../core/promql/ast.js";
 import { getChildren } from "../../core/promql/children.js";
 import { type Labels, METRIC_NAME } from "../../core/promql/labels.js";
@@ -13,7 +14,6 @@ import { TEXT_LABEL } from "../../core/promql/text-label.js";
 import { DEFAULT_TRIGGERS, POOL_TRIGGERS } from "../definition/built-in.js";
 import { PLANNED_ABSENCE } from "../policy/planned-absence.js";
 import type { CurrentSeries } from "../series/current-series.js";
-import { HOSTS_DRAINED } from "./removals.js";
 import { SILENT_TOGETHER } from "./silent-together.js";
 import type { Trigger } from "./trigger.js";
 

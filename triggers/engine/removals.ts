@@ -1,7 +1,7 @@
 /** Counts the hosts that a scheduler has unexpectedly taken out of service at about the same time. */
 import type { AlertEvent } from "../../core/model/alerts/alert.js";
 import { hostKey } from "../../core/model/alerts/alert-location.js";
-import type { OwnMetric } from "../../core/model/hosts/own-metrics.js";
+import { HOSTS_DRAINED } from "../../core/model/hosts/own-metrics.js";
 import { REMOVAL_WINDOW_MS, type Removal, type RemovalChecks } from "../../core/model/jobs/absence.js";
 import { groupBy } from "../../core/model/util/group-by.js";
 import type { Expression } from "../../core/promql/ast.js";
@@ -10,9 +10,6 @@ import type { PlannedAbsence } from "../policy/suppression.js";
 import type { RecordedSample } from "../rules/recorder.js";
 import { type CurrentSeries, EVERYTHING } from "../series/current-series.js";
 import { evaluateNow, matchesNoSeries } from "./condition.js";
-
-/** Name of the series that has, for each such host, the number of hosts that were removed together with it. */
-export const HOSTS_DRAINED = "hosts_drained" satisfies OwnMetric;
 
 const REMOVED_BEFORE = parseQuery(`${HOSTS_DRAINED} > 0`);
 const SILENT = parseQuery("up == 0");

@@ -3,8 +3,8 @@ import { printable, printableName } from "../../core/base/printable.js";
 import { SPACE, toReading } from "../../core/chart/units.js";
 import { parseSimpleComparison } from "../../core/model/alerts/comparison.js";
 import { foldHosts } from "../../core/model/hosts/host-list.js";
+import { HOSTS_DRAINED } from "../../core/model/hosts/own-metrics.js";
 import { groupBy } from "../../core/model/util/group-by.js";
-import { HOSTS_DRAINED } from "../engine/removals.js";
 import type { IncidentReport, NotificationItem, Outage, ReportedIdleness } from "../state/incident.js";
 
 /** Matches one metric and its value, as formatted by engine/evidence.ts. */

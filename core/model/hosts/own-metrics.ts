@@ -67,3 +67,6 @@ export function isOwnMetric(metric: string): boolean {
 export function toExportedName(name: string): string {
   return `exported_${name}`;
 }
+
+/** The series that has, for each host that a scheduler took out of service, the number removed together with it. */
+export const HOSTS_DRAINED = "hosts_drained" satisfies OwnMetric;
