@@ -1,5 +1,6 @@
+import type { SenderRole } from "../model/people/people.js";
 import { getOrInsert } from "./maps.js";
-import { type Sender, type SenderRole, Usage } from "./sender.js";
+import { type Sender, Usage } from "./sender.js";
 
 export interface FairLimitOptions {
   /** Number of shared slots. A role that holds none of them can still run one request. */

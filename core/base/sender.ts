@@ -2,9 +2,8 @@
  * Identifies who uses a limited resource. Capacity is reserved by role before it is shared by sender, because anyone
  * can pose as any number of addresses, but nobody can pose as another role.
  */
+import type { SenderRole } from "../model/people/people.js";
 
-/** The roles that have capacity of their own. Admins and Grate's own processes count as operators. */
-export type SenderRole = "anonymous" | "user" | "operator";
 /** The number of sender roles. */
 export const SENDER_ROLE_COUNT = 3;
 

@@ -3,8 +3,6 @@
  * reject.
  */
 
-import type { SenderRole } from "../../base/sender.js";
-
 /** The roles, from least to most privileged. Each role includes the permissions of the roles before it. */
 export const ROLES = ["anonymous", "user", "operator", "admin"] as const;
 export type Role = (typeof ROLES)[number];
@@ -73,6 +71,9 @@ export function getRolePermissions(role: Role): Permission[] {
 export function getRequiredRole(permission: Permission): Role {
   return MINIMUM_ROLE_BY_PERMISSION[permission];
 }
+
+/** The roles that have capacity of their own. Admins and Grate's own processes count as operators. */
+export type SenderRole = "anonymous" | "user" | "operator";
 
 /** Returns the role whose reserved capacity a person uses. */
 export function toSenderRole(role: Role): SenderRole {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { SenderRole } from "../../../core/base/sender.js";
+import type { SenderRole } from "../../../core/model/people/people.js";
 import { ClientLimit, type ClientSlot, toAnonymousSender } from "../../../core/net/client-limit.js";
 
 /** Creates a four-client limit and records which clients are disconnected. */
