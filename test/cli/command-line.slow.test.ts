@@ -46,7 +46,7 @@ describe("an invalid command line exits with code 2 and a one-line error", () =>
     ],
     [["idle"], "grate: unknown command 'idle'"],
     [["ready"], "grate: unknown command 'ready' (Did you mean replay?)"],
-    [["resume", "drain"], "grate: unknown command 'resume' (Did you mean restore?)"],
+    [["resume", "drain"], "grate: unknown command 'resume' (Did you mean one of restore, revoke?)"],
     [["jobs", "--idle", "--user", "eva"], "grate: option '--idle' cannot be used with option '--user <name>'"],
     [["jobs", "--idle", "--limit", "5"], "grate: option '--idle' cannot be used with option '--limit <count>'"],
     [["jobs", "--idle", "n1"], "grate: jobs: --idle cannot be used with hosts; for one host, use grate explain HOST"],

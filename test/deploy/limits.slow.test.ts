@@ -91,6 +91,10 @@ async function groupRoutesByLimit(): Promise<Map<string, string[]>> {
     ["alerts", "/api/v1/triggers"],
     ["drawing", "/api/v1/chart.png"],
     ["changes", "/api/v1/runs"],
+    // Each method has a limiter of its own.
+    ["signing in", "/api/v1/sign-in/link"],
+    ["signing in", "/api/v1/sign-in/munge"],
+    ["signing in", "/api/v1/sign-in/password"],
     ["signing in", "/api/v1/sign-out"],
   ] as const) {
     for (const limit of await requestRoute(route)) if (!names.has(limit)) names.set(limit, name);
@@ -145,9 +149,9 @@ async function listControlPaths(): Promise<string[]> {
 
 /** Code that opens a port, a connection, a file, a process or a thread imports one of these modules. */
 const IO_MODULES =
-  /^node:(?:net|tls|https?|dgram|child_process|worker_threads|fs|fs\/promises)$|^fastify$|\/(?:outgoing|tcp-server|control-server|process-runner|read-text-file|config-files)\.js$/;
+  /^node:(?:net|tls|https?|dgram|child_process|worker_threads|fs|fs\/promises|dns\/promises)$|^fastify$|\/(?:outgoing|tcp-server|control-server|process-runner|read-text-file|config-files)\.js$/;
 const IO_FUNCTIONS =
-  /\b(?:createServer|createSocket|connect|request|openRequest|TcpServer|ControlServer|spawn|execFile|fork|createProcessRunner|Worker|open|openSync|readFile|readFileSync|createReadStream|readTextFile|nodeConfigFiles|Fastify)\b|\* as fs/;
+  /\b(?:createServer|createSocket|connect|lookup|request|openRequest|TcpServer|ControlServer|spawn|execFile|fork|createProcessRunner|Worker|open|openSync|readFile|readFileSync|createReadStream|readTextFile|nodeConfigFiles|Fastify)\b|\* as fs/;
 
 function findFilesThatOpenResources(): string[] {
   return ["core", "sensors", "collector", "viewer", "triggers", "storage", "app", "cli"]

@@ -184,13 +184,15 @@ describe.skipIf(findProgram("openssl") === undefined)("ports with serve.tls", ()
 
   test("releases resources when a peer disconnects during the handshake", async () => {
     const { query, clock, servers: stopping } = await startServers();
+    // The servers always have a timer that expires credentials.
+    const idleTimers = clock.pendingTimers;
     const leavingPeer = await openConnection(query);
     leavingPeer.write(Buffer.from("16030100c8010000c40303", "hex"));
     await waitUntil(() => stopping.counters.query.clients === 1);
     leavingPeer.destroy();
     await clock.advance(10_000);
     expect(await getConnectionStats("query")).toEqual({ ...ZERO_COUNTS, refused: 1 });
-    expect(clock.pendingTimers).toBe(0);
+    expect(clock.pendingTimers).toBe(idleTimers);
   });
 
   test("disconnects a TLS client that stops reading, like any other client", async () => {

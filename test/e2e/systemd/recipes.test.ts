@@ -49,8 +49,8 @@ async function runInTerminal(machine: SystemdMachine, commands: string, typed = 
 const follow = (machine: SystemdMachine, section: string) =>
   runInTerminal(machine, readBlocks(section, "sh").join("\n"), readBlocks(section, "ini")[0]);
 
-const addDropIn = (machine: SystemdMachine, service: string, section: string) =>
-  runInTerminal(machine, `systemctl edit grate-${service}`, readBlock(section, "ini"));
+const addDropIn = (machine: SystemdMachine, service: string, section: string, index = 0) =>
+  runInTerminal(machine, `systemctl edit grate-${service}`, readBlock(section, "ini", index));
 
 const addSettings = (machine: SystemdMachine, section: string, index = 0) =>
   machine.writeFile("/etc/grate/conf.d/recipe.yaml", readBlock(section, "yaml", index));
@@ -232,7 +232,8 @@ triggers: [{ name: always, when: proc_total > 0, run: [drain] }]`,
     const machine = await bootAndInstall();
     await machine.run("useradd --system ganglia; install -d -o ganglia /var/lib/ganglia/rrds");
     await addDropIn(machine, "collector", section);
-    await machine.run("systemctl restart grate-collector");
+    await addDropIn(machine, "viewer", section, 1);
+    await machine.run(RESTART);
     await expectWorking(machine);
     await machine.reboot();
     await expectWorking(machine);

@@ -128,7 +128,7 @@ describe("limits", () => {
     const { text: fetchDocument } = setUp({ bucketMany: () => new Promise(() => {}) });
     for (let i = 0; i < 202; i++) fetchDocument("host=a&from=-1h&step=1m", "10.0.0.1").catch(() => {});
     await expect(fetchDocument("host=a&from=-1h&step=1m", "10.0.0.1")).rejects.toThrow(
-      "200 of your requests are already waiting",
+      "200 requests are already waiting",
     );
     expect(readHistory(await fetchDocument("host=a&metric=load&from=-1h", "10.0.0.2")).series.length).toBe(1);
   });
