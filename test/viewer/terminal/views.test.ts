@@ -235,6 +235,14 @@ describe("alerts", () => {
     expect(line).toMatch(/node\[0-1\] +for example, node0: 85 °C$/);
   });
 
+  test("shows the earliest notification that is due for a group of alerts", () => {
+    const alerts = [300_000, 120_000].map((waitMs, i) =>
+      createAlert(`node${i}`, { audience: { notices: [{ receiver: "ops", state: "due", atMs: NOW_MS + waitMs }] } }),
+    );
+    const [, line] = formatAlerts({ ...EMPTY_ALERTS, alerts }, NOW_MS, { ...PLAIN_OUTPUT, width: 200 });
+    expect(line).toMatch(/ops in 2m$/);
+  });
+
   test("hosts that share a note share a line", () => {
     const createNotes = (prefix: string, count: number, text: string, by: string) =>
       Array.from({ length: count }, (_, i) => {
