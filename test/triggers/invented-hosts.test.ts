@@ -4,9 +4,11 @@ import { NOT_NAMED } from "../../core/config/named-hosts.js";
 import { buildReportLinks, buildRunbookFields } from "../../triggers/notify/links.js";
 import type { IncidentReport } from "../../triggers/state/incident.js";
 import { Harness } from "./support/harness.js";
+import { TestTable } from "./support/table.js";
 
 const createNames = (prefix: string, count: number) => Array.from({ length: count }, (_, i) => `${prefix}${i}`);
 const withValue = (hosts: readonly string[], value: number) => Object.fromEntries(hosts.map((host) => [host, value]));
+const createTable = () => new TestTable("khab", 512);
 const DRAIN = {
   triggers: [{ name: "hot", when: "x > 90", run: ["drain"] }],
   commands: { drain: { run: ["/bin/drain", "{{host}}"] } },
@@ -22,7 +24,7 @@ test("a command runs only on named hosts, and the history says how to name the o
 
 test("a percentage limit counts only named hosts", async () => {
   const expected = createNames("n", 40);
-  const harness = await Harness.started({ ...DRAIN, expected, resources: { drain: "5%" } });
+  const harness = await Harness.started({ ...DRAIN, expected, table: createTable(), resources: { drain: "5%" } });
   await harness.frame(1, { ...withValue(createNames("ghost", 400), 0), ...withValue(expected, 99) });
   expect(harness.programs.started).toHaveLength(2);
 });
@@ -40,18 +42,20 @@ test.each([
   ["cluster-down", 3, 3, 400],
   ["host-down", 40, 1, 500],
   ["many-hosts-down", 70, 3, 800],
-])(
-  "%s is critical with %i hosts, of which %i are lost, despite 200 invented hosts",
-  async (name, count, lost, endS) => {
-    const expected = createNames("n", count);
-    const harness = await Harness.started({ triggers: [], builtIn: { "trigger-packs": [] }, expected });
-    for (let atS = 0; atS <= endS; atS += 20) {
-      await harness.frame(atS, withValue([...expected.slice(atS === 0 ? 0 : lost), ...createNames("ghost", 200)], 1));
-    }
-    const firing = harness.alerting.alerts().filter(({ trigger, state }) => trigger === name && state === "firing");
-    expect(firing.map(({ severity }) => severity)).toEqual(new Array(lost).fill("critical"));
-  },
-);
+])("%s is critical with %i hosts, %i of them lost, despite 200 invented hosts", async (name, count, lost, endS) => {
+  const expected = createNames("n", count);
+  const harness = await Harness.started({
+    triggers: [],
+    builtIn: { "trigger-packs": [] },
+    expected,
+    table: createTable(),
+  });
+  for (let atS = 0; atS <= endS; atS += 20) {
+    await harness.frame(atS, withValue([...expected.slice(atS === 0 ? 0 : lost), ...createNames("ghost", 200)], 1));
+  }
+  const firing = harness.alerting.alerts().filter(({ trigger, state }) => trigger === name && state === "firing");
+  expect(firing.map(({ severity }) => severity)).toEqual(new Array(lost).fill("critical"));
+});
 
 test("a host stops being unexpected once it is named", async () => {
   const triggers = [{ name: "stranger", when: "host_unexpected == 1" }];
