@@ -61,7 +61,7 @@ async function checkConfiguration(text: string, page: readonly Settings[]): Prom
   const settings: Settings = parse(text);
   const base: Record<string, unknown> = {};
   if (settings["sources"] === undefined)
-    base["sources"] = [{ name: "base", type: "ganglia-xml", address: "head:8649" }];
+    base["sources"] = [{ name: "base", type: "ganglia-xml", address: "head:8649", expected: "head" }];
   if (settings["trigger-packs"] !== undefined && settings["infra"] === undefined) base["infra"] = "head";
   const runsCommands = /\brun:/.test(stringify([settings["triggers"], settings["groups"]]));
   if (runsCommands && settings["commands"] === undefined)
