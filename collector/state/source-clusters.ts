@@ -207,7 +207,11 @@ export class SourceClusters {
 
   /** Returns the clusters that the source is known to report, excluding summaries. */
   listSourceClusters(name: string): readonly string[] {
-    return [...(this.#sources.get(name)?.clusters ?? [])].filter((cluster) => !cluster.endsWith("\t"));
+    const source = this.#sources.get(name);
+    if (source === undefined) return [];
+    // Alerts can fire before the first document has ended, and their commands need to know that the hosts are named.
+    const clusters = new Set([...source.clusters, ...(isFirstContact(source) ? source.first : [])]);
+    return [...clusters].filter((cluster) => !cluster.endsWith("\t"));
   }
 
   /** Whether the cluster's hosts really exist, as opposed to being recorded or emulated. */

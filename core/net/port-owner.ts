@@ -10,6 +10,8 @@ import { isLocalOrigin } from "./browser-guard.js";
 /** Maximum amount to read from a socket table, enough for 20,000 listeners. Any further listeners count as absent. */
 const TABLE_BYTES_MAX = 4 * 2 ** 20;
 const LISTENING_STATE = "0A";
+/** The state of a UDP socket that is bound but not connected. */
+const BOUND_STATE = "07";
 /** The lowest ID of an ordinary user on current distributions. Lower IDs belong to root and to system accounts. */
 const ORDINARY_UID_MIN = 1_000;
 /** systemd creates these directories for the services' users, whose IDs are dynamic. */
@@ -19,12 +21,12 @@ export interface Listener extends Address {
   readonly uid: number;
 }
 
-/** Parses the listening sockets in /proc/net/tcp or /proc/net/tcp6. */
-export function parseListeners(table: string): Listener[] {
+/** Parses the listening sockets in /proc/net/tcp or /proc/net/tcp6, or the sockets in another state. */
+export function parseListeners(table: string, wantedState = LISTENING_STATE): Listener[] {
   return table.split("\n").flatMap((line) => {
     const [, local = "", , state, , , , uid, timeout] = line.trim().split(/\s+/);
     // The last line may be truncated.
-    if (state !== LISTENING_STATE || timeout === undefined) return [];
+    if (state !== wantedState || timeout === undefined) return [];
     const [host = "", port = ""] = local.split(":");
     // The kernel prints an address as 32-bit words in the machine's byte order.
     const bytes = Buffer.from(host, "hex");
@@ -143,6 +145,14 @@ export function describePortHolder(address: Address, error: unknown): string | u
   const exact = isIP(address.host) === 0 ? undefined : selectListener(listeners, address);
   const uid = (exact ?? listeners.find(({ port }) => port === address.port))?.uid;
   return uid === undefined || uid === process.getuid?.() ? undefined : describeUser(uid);
+}
+
+/** Names the ordinary user who occupies a UDP port. Returns undefined for a system account, such as gmond's. */
+export function describeUdpPortHolder({ port }: Address): string | undefined {
+  const holder = ["/proc/net/udp", "/proc/net/udp6"]
+    .flatMap((path) => parseListeners(readStartOfTable(path), BOUND_STATE))
+    .find((socket) => socket.port === port && !isOwnOrSystemUid(socket.uid));
+  return holder && describeUser(holder.uid);
 }
 
 /** Checks whether a user ID is that of the current user, root or a system account. */

@@ -83,7 +83,9 @@ describeWithPeers("exporters", ["gmond", "prometheus-node-exporter", "ip"], () =
   });
 
   test("names the unresponsive target in the status", async () => {
-    const { stdout } = await runGrate(["status", "-c", join(folder, "grate.yaml")], { namespace: rig.bridge });
+    const { stdout } = await runGrate(["status", "-c", join(folder, "grate.yaml"), "--state", join(folder, "state")], {
+      namespace: rig.bridge,
+    });
     expect(stdout).toMatch(/1 of 2 targets is not responding:\s+10\.77\.0\.12/);
   });
 });

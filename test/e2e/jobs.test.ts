@@ -51,7 +51,9 @@ function readStoredText(path = state): string {
   const names = readdirSync(path).filter((name) => !name.startsWith("jobs.sqlite"));
   const texts = names.map((name) => {
     const inner = join(path, name);
-    return statSync(inner).isDirectory() ? readStoredText(inner) : readFileSync(inner, "latin1");
+    const stats = statSync(inner);
+    if (stats.isSocket()) return "";
+    return stats.isDirectory() ? readStoredText(inner) : readFileSync(inner, "latin1");
   });
   return texts.join("\n");
 }

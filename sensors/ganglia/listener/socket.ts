@@ -11,6 +11,7 @@ import { isIP, isIPv6 } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
 import { GrateError, getErrorCode, getErrorMessage } from "../../../core/base/errors.js";
 import { type Address, formatAddress } from "../../../core/net/address.js";
+import { describeUdpPortHolder } from "../../../core/net/port-owner.js";
 import { isMulticast } from "./addresses.js";
 import { hasUnintendedReceiver, type ReadNeighbours, readNeighbours } from "./neighbours.js";
 
@@ -146,6 +147,9 @@ function createBindError(error: Error, listen: Address): GrateError {
   if (code === "EACCES")
     return new UnusableAddressError(`Cannot listen on ${address}: this user is not permitted to use the port`);
   if (code !== "EADDRINUSE") return new GrateError(`Cannot listen on ${address}: ${getErrorMessage(error)}`);
+  const holder = describeUdpPortHolder(listen);
+  if (holder !== undefined)
+    return new UnusableAddressError(`Cannot listen on ${address}: the address is in use by ${holder}`);
   return new UnusableAddressError(
     `Cannot listen on ${address}: the address is in use by another process, most likely gmond, and packets cannot be shared. ` +
       `Poll it instead (type: ganglia-xml, on its TCP port, 8649 by default), ` +
