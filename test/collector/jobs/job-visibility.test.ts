@@ -31,7 +31,7 @@ const PUBLIC: JobPrivacy = { isPrivate: false, coordinators: new Map([["ann", ["
 let directory: string;
 let history: JobHistory;
 let state: SchedulerState;
-let jobs: (name: string, scope: JobScope, query?: string) => JobsResponse;
+let jobs: (name: string, scope: JobScope, query?: string) => Promise<JobsResponse>;
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "grate-visible-"));
@@ -49,9 +49,9 @@ beforeEach(async () => {
   state = new SchedulerState({ hosts: () => new Map(), names: PLAIN_HOST_NAMES, clock });
   reportPrivacy(PUBLIC);
   const reads = createSchedulerReads(state, history, new JobVisibility(state, history));
-  jobs = (name, scope, query = "") => {
+  jobs = async (name, scope, query = "") => {
     const role: Role = name === "" ? "anonymous" : "user";
-    return reads["/jobs"].read(new URLSearchParams(query), createCaller(name, role, scope)) as JobsResponse;
+    return (await reads["/jobs"].read(new URLSearchParams(query), createCaller(name, role, scope))) as JobsResponse;
   };
 });
 afterEach(async () => {
@@ -65,9 +65,9 @@ function reportPrivacy(privacy: JobPrivacy | undefined, source = "slurm") {
 }
 
 /** Returns the job IDs that a user sees, with "-" for each job whose names are hidden. */
-const listVisibleIds = (...callArgs: Parameters<typeof jobs>) =>
-  jobs(...callArgs)
-    .jobs.map(({ id, isHidden }) => (isHidden ? "-" : id))
+const listVisibleIds = async (...callArgs: Parameters<typeof jobs>) =>
+  (await jobs(...callArgs)).jobs
+    .map(({ id, isHidden }) => (isHidden ? "-" : id))
     .sort()
     .join(" ");
 
@@ -81,30 +81,38 @@ test.each<[string, JobScope, string]>([
   ["ann", "own", "- - 2 4"],
   ["ann", "none", "- - - -"],
   ["EVA", "own", "- - - -"],
-])("user %j with job scope %s sees jobs %s", (name, scope, expected) => {
-  expect(listVisibleIds(name, scope)).toBe(expected);
+])("user %j with job scope %s sees jobs %s", async (name, scope, expected) => {
+  expect(await listVisibleIds(name, scope)).toBe(expected);
 });
 
-test("colleagues see each other's jobs if the scope is account", () => {
+test("colleagues see each other's jobs if the scope is account", async () => {
   const ownJob = createFakeJob({ id: "5", user: "max", account: "physics", nodes: ["cn3"] });
   history.report({ source: "slurm", timeMs: START_MS + HOUR_MS }, [...JOBS, ownJob]);
-  expect(listVisibleIds("max", "account")).toBe("- - 1 3 5");
-  expect(listVisibleIds("max", "own")).toBe("- - - - 5");
+  expect(await listVisibleIds("max", "account")).toBe("- - 1 3 5");
+  expect(await listVisibleIds("max", "own")).toBe("- - - - 5");
 });
 
-test("a hidden job exposes only its hosts and usage", () => {
-  const [shown, hidden] = [jobs("", "all", "host=cn2&state=running"), jobs("", "none", "host=cn2&state=running")];
+test("a hidden job exposes only its hosts and usage", async () => {
+  const [shown, hidden] = [
+    await jobs("", "all", "host=cn2&state=running"),
+    await jobs("", "none", "host=cn2&state=running"),
+  ];
   const { id, name, user, account, ...rest } = shown.jobs[0] ?? createFakeJob();
   expect([id, name, user, account]).toEqual(["2", "fold", "tom", "biology"]);
   const key = expect.stringMatching(/^[\w-]{16}$/);
   expect(hidden.jobs).toEqual([{ ...rest, id: key, name: "", user: "", account: "", isHidden: true }]);
-  expect(jobs("", "none", "host=cn2&state=running")).toEqual(hidden);
-  expect(new Set(jobs("", "none").jobs.map((job) => job.id)).size).toBe(4);
+  expect(await jobs("", "none", "host=cn2&state=running")).toEqual(hidden);
+  expect(new Set((await jobs("", "none")).jobs.map((job) => job.id)).size).toBe(4);
 });
 
-test("a hidden job cannot be looked up by its displayed key", () => {
-  const keys = jobs("eva", "own").jobs.flatMap(({ id, isHidden }) => (isHidden ? [id, `slurm/${id}`] : []));
-  expect(keys.map((id) => jobs("eva", "own", `id=${id}`).jobs)).toEqual([[], [], [], []]);
+test("a hidden job cannot be looked up by its displayed key", async () => {
+  const keys = (await jobs("eva", "own")).jobs.flatMap(({ id, isHidden }) => (isHidden ? [id, `slurm/${id}`] : []));
+  expect(await Promise.all(keys.map(async (id) => (await jobs("eva", "own", `id=${id}`)).jobs))).toEqual([
+    [],
+    [],
+    [],
+    [],
+  ]);
 });
 
 test.each([
@@ -131,18 +139,18 @@ describe("searching for hidden jobs", () => {
     "state=running&find=biol",
     "state=running&find=2",
     ...["user=", "id=", "find="].map((start) => `${start}%27%20OR%201%3D1&state=running`),
-  ])("does not reveal a hidden job for %s", (query) => {
-    const { schedulers, ...found } = jobs("eva", "own", query);
+  ])("does not reveal a hidden job for %s", async (query) => {
+    const { schedulers, ...found } = await jobs("eva", "own", query);
     expect(found).toEqual({ jobs: [], more: false, running: 0 });
     expect(schedulers).toHaveLength(1);
   });
 
-  test("finds a hidden job by host, and a user's own jobs by any field", () => {
-    expect(listVisibleIds("eva", "own", "state=running&find=cn2")).toBe("-");
-    expect(listVisibleIds("eva", "own", "user=eva")).toBe("1 3");
-    expect(listVisibleIds("eva", "own", "id=3")).toBe("3");
-    expect(listVisibleIds("ann", "own", "user=tom")).toBe("2 4");
-    expect(jobs("eva", "own").running).toBe(2);
+  test("finds a hidden job by host, and a user's own jobs by any field", async () => {
+    expect(await listVisibleIds("eva", "own", "state=running&find=cn2")).toBe("-");
+    expect(await listVisibleIds("eva", "own", "user=eva")).toBe("1 3");
+    expect(await listVisibleIds("eva", "own", "id=3")).toBe("3");
+    expect(await listVisibleIds("ann", "own", "user=tom")).toBe("2 4");
+    expect((await jobs("eva", "own")).running).toBe(2);
   });
 });
 
