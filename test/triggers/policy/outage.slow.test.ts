@@ -76,11 +76,12 @@ test.each(CLUSTERS.flatMap(([size, rackSize]) => range(1, SEEDS).map((seed) => [
     const getRack = (host: number) => String(Math.ceil(host / rackSize));
 
     for (const { atS, subject } of emails) {
-      const [, racks, state, count, total] =
-        /^(?!RESOLVED)[A-Z ]+ critical: (?:(?:racks? ([\d, and]+) \(khab\)|cluster khab) (partly silent|silent), )?(\d+) of (\d+) hosts/.exec(
+      const [, racks, state, all, total, elsewhere = 0] =
+        /^(?!RESOLVED)[A-Z ]+ critical: (?:(?:racks? ([\d, and]+) \(khab\)|cluster khab) (partly silent|silent), )?(\d+) of (\d+) hosts(?:, (\d+) of them elsewhere)?/.exec(
           subject,
         ) ?? [];
-      if (count === undefined) continue;
+      if (all === undefined) continue;
+      const count = Number(all) - Number(elsewhere);
       const names = racks?.split(/, | and /);
       const isInside = (host: number) => names?.includes(getRack(host)) ?? true;
       const countSilent = (forS: number, slackS: number) =>
@@ -90,7 +91,7 @@ test.each(CLUSTERS.flatMap(([size, rackSize]) => range(1, SEEDS).map((seed) => [
       const [least, most] = [countSilent(DOWN.latestS, 0), countSilent(DOWN.earliestS, 2 * FRAME_S)];
       // What remains of an outage no longer draws in the other silent hosts.
       const isRemainder = subject.startsWith("STILL");
-      if ((Number(count) < least && !isRemainder) || Number(count) > most)
+      if ((count < least && !isRemainder) || count > most)
         problems.push(`${subject}: ${least} to ${most} were silent`);
       if (Number(total) !== (names?.length === 1 ? inside : size)) problems.push(`${subject}: wrong total`);
       if (state === "silent" && most < inside) problems.push(`${subject}: some hosts were reporting`);
