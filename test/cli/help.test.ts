@@ -11,7 +11,7 @@ const HEADINGS = [
   ["Inspect", "inspect", "status doctor alerts hosts explain jobs why query duty runbook"],
   ["Act", "act", "ack silence maintenance note run forget"],
   ["Find a free host", "free-host", "pick ssh"],
-  ["Administer", "administer", "sign-in token audit backup restore check-services rrd"],
+  ["Administer", "administer", "sign-in token revoke audit backup restore check-services rrd"],
 ] as const;
 const COMMANDS = HEADINGS.flatMap(([, , names]) => names.split(" "));
 

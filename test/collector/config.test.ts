@@ -12,7 +12,7 @@ describe("defaults", () => {
       "ask-silent-hosts": true,
       sync: 1_000,
       labels: {},
-      "host-names": { endings: [], aliases: {} },
+      "host-names": { endings: [], domains: [], aliases: {} },
       pools: [],
       jobs: { keep: 90 * 86_400_000 },
       access: { admins: [], operators: [], users: ["*"], anonymous: "read" },

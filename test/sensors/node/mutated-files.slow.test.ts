@@ -50,7 +50,7 @@ describeCompiled(`mutated files (SEED=${SEED})`, () => {
     const program = compile({
       program: "mutate-files",
       compiler: "gcc",
-      flags: [...SANITIZERS, "-O1", "-g", "-Wl,--wrap=statfs"],
+      flags: [...SANITIZERS, "-O1", "-g", "-Wl,--wrap=statfs,--wrap=enter_sandbox"],
     });
     const folder = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "grate-mutated-"));
     cpSync(join(import.meta.dirname, "../../fixtures/probes"), folder, { recursive: true, verbatimSymlinks: true });

@@ -91,8 +91,7 @@ test.each(CLUSTERS.flatMap(([size, rackSize]) => range(1, SEEDS).map((seed) => [
       const [least, most] = [countSilent(DOWN.latestS, 0), countSilent(DOWN.earliestS, 2 * FRAME_S)];
       // What remains of an outage no longer draws in the other silent hosts.
       const isRemainder = subject.startsWith("STILL");
-      if ((count < least && !isRemainder) || count > most)
-        problems.push(`${subject}: ${least} to ${most} were silent`);
+      if ((count < least && !isRemainder) || count > most) problems.push(`${subject}: ${least} to ${most} were silent`);
       if (Number(total) !== (names?.length === 1 ? inside : size)) problems.push(`${subject}: wrong total`);
       if (state === "silent" && most < inside) problems.push(`${subject}: some hosts were reporting`);
       if (state === "partly silent" && least === inside) problems.push(`${subject}: no host was reporting`);
