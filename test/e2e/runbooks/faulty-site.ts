@@ -129,7 +129,7 @@ function formatNodeName(number: number): string {
 /**
  * Duration of the data flood, at one document per second. It must keep memory full while the runbooks are being tested.
  */
-const FLOOD_S = 40;
+const FLOOD_S = 80;
 
 /** Creates more data than fits in 16 MB, no matter how well it is compressed. */
 export function createFlood(nowS: number): string {

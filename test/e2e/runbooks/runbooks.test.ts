@@ -192,15 +192,16 @@ describeWithPeers("a runbook's commands show the fault", ["ip", "ping", "lsof", 
     head = await start("head", createHeadConfig(folder));
     const waitForOutput = (machine: Machine, command: string, text: RegExp) =>
       eventually(command, async () => expect(await machine.run(command)).toMatch(text), 2_000);
-    await waitForOutput(head, "grate status", /^STORE/m);
-    await head.run(FILL_DISK);
-    writeTempFile("flood.new", createFlood(nowS));
-    renameSync(join(folder, "flood.new"), join(folder, "flood.xml"));
     site.start("perl", ["-e", FAKE_GMOND_SCRIPT, String(WEB_PORT), join(folder, "web.xml")]);
     await waitForOutput(site, "grate explain cn027", /Idle for/);
     await waitForOutput(site, "grate explain web1", /not measuring/);
     await waitForOutput(site, "grate status", /pool free/);
     await waitForOutput(site, "grate status", /receiver ops: /);
+    // The flood comes last, because a slow site would otherwise still be starting when it has passed.
+    await waitForOutput(head, "grate status", /^STORE/m);
+    await head.run(FILL_DISK);
+    writeTempFile("flood.new", createFlood(nowS));
+    renameSync(join(folder, "flood.new"), join(folder, "flood.xml"));
     for (const problem of [/ERROR: alerts: .*ENOSPC/, /ERROR: archive/, /ERROR: window/]) {
       await waitForOutput(head, "grate status", problem);
     }
