@@ -76,6 +76,8 @@ describeInChromium("making changes through the pages", () => {
     await other.goto(await createSignInLink("op1", "operator"));
     await other.getByTestId("user").getByText("op1").waitFor();
     expect(other.url()).toBe(base);
+    // While the other tab is open, this one may get no animation frames, and a click waits for those.
+    await other.close();
     await page.bringToFront();
     await page.evaluate(() => dispatchEvent(new Event("focus")));
     await getForm(page).getByRole("button", { name: "Acknowledge", exact: true }).waitFor();
