@@ -349,7 +349,7 @@ export class Policy {
    */
   #getReason(alert: FiredAlert, outlook: Outlook): string {
     const routed = [...outlook.getRoutes(alert).sending];
-    // If the alert is routed to people, the question is why they are not notified.
+    // If the alert is routed to people, report why they are not notified.
     const paced = routed.filter(([name]) => !this.#options.unpaced.has(name));
     const receivers = (paced.length > 0 ? paced : routed).flatMap(([name, sending]) =>
       sending === "at-once" ? [name] : [],
